@@ -21,6 +21,7 @@ import { checkRealTimers } from './real-timers.ts';
 import { withTestSecurity } from './security/test-security.ts';
 import { nodeSettings } from './settings/node-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
+import { chosenPorts, settingIn, withSettingsAsOptions } from './start-cluster-settings.ts';
 
 /**
  * Starts a cluster and resolves when all nodes are ready. If the start fails, it throws a `NodeError`, and no node is
@@ -36,7 +37,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
   const size = sizeOf(options);
   return await startAndApply(
     options,
-    () => startNodes(options, size),
+    () => startNodes(withSettingsAsOptions(options), size),
     ({ nodes }) => nodes.slice(0, size.brokers),
   );
 }
@@ -54,12 +55,13 @@ async function startReal(
   defaults: readonly SettingSource[],
 ): Promise<Cluster> {
   const randomness = createNodeRandomness();
-  const clusterId = (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
-  const { host = '127.0.0.1', httpPort = 0 } = options;
+  const clusterId =
+    settingIn(options, nodeSettings.clusterId) ?? (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
+  const { host = '127.0.0.1' } = options;
   return await withFreePorts({ host, count: size.nodes * listenersPerNode, randomness }, (ports, releasePorts) => {
     const places = idsOf(size).map((id) => {
       const free = portsOf(ports.slice((id - 1) * listenersPerNode));
-      return { name: nameOf(id), host, ports: id === 1 && httpPort !== 0 ? { ...free, http: httpPort } : free };
+      return { name: nameOf(id), host, ports: { ...free, ...chosenPorts(options, id) } };
     });
     return startOn(createRealMachines, options, { size, clusterId, places, defaults, releasePorts });
   });
@@ -75,8 +77,12 @@ async function startVirtual(options: StartClusterOptions, size: ClusterSize): Pr
   if (options.httpPort !== undefined)
     throw new NodeError('invalidSettings', "httpPort needs real connections: use clock: 'real'");
   const { createVirtualMachines } = await import('./embedded/virtual-machines.ts');
-  const places = idsOf(size).map((id) => ({ name: nameOf(id), host: nameOf(id), ports: virtualPorts }));
-  const clusterId = 'virtual-cluster';
+  const places = idsOf(size).map((id) => ({
+    name: nameOf(id),
+    host: nameOf(id),
+    ports: { ...virtualPorts, ...chosenPorts(options, id) },
+  }));
+  const clusterId = settingIn(options, nodeSettings.clusterId) ?? 'virtual-cluster';
   return await startOn((machines) => createVirtualMachines(options.seed ?? 1, machines), options, {
     size,
     clusterId,

@@ -361,9 +361,9 @@ function sourceOf(options: StartNodeOptions): SettingSource {
   for (const [name, value] of Object.entries(options.settings ?? {})) texts.set(name, formatSetting(value));
   if (options.dataDir !== undefined) texts.set(nodeSettings.dataDir.name, options.dataDir);
   if (options.host !== undefined) texts.set(nodeSettings.host.name, options.host);
-  texts.set(nodeSettings.kafkaPort.name, String(ports.kafka ?? 0));
-  texts.set(nodeSettings.grpcPort.name, String(ports.grpc ?? 0));
-  texts.set(nodeSettings.peerPort.name, String(ports.peer ?? 0));
-  texts.set(nodeSettings.httpPort.name, String(ports.http ?? 0));
+  for (const listener of ['kafka', 'grpc', 'peer', 'http'] as const) {
+    const { name } = nodeSettings[`${listener}Port`];
+    texts.set(name, String(ports[listener] ?? texts.get(name) ?? 0));
+  }
   return { name: 'options of startNode', texts };
 }

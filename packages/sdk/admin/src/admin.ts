@@ -15,6 +15,7 @@ import {
   clientOptionNames,
   closeTimeoutOf,
   type Duration,
+  listArgument,
   parseAddress,
   platformOf,
   resolveClientOptions,
@@ -23,6 +24,7 @@ import {
 import { Coordination } from '@ottla/coordination';
 import { AdminAreas } from './admin-areas.ts';
 import { type AdminParts, adminParts } from './admin-parts.ts';
+import { newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
 import { describeCluster } from './call.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
@@ -101,9 +103,10 @@ export class Admin extends AdminAreas {
     topics: readonly NewTopic[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<readonly CreatedTopic[]> {
-    return this.#guard.run({ method: 'createTopics', names: { validateOnly: true } }, options, () =>
-      this.#parts.topics.create(topics, options.validateOnly ?? false),
-    );
+    return this.#guard.run({ method: 'createTopics', names: { validateOnly: true } }, options, () => {
+      for (const topic of listArgument('topics', topics)) this.#guard.checkFields(topic, newTopicFields);
+      return this.#parts.topics.create(topics, options.validateOnly ?? false);
+    });
   }
 
   /** Deletes topics with all their records. */
@@ -170,9 +173,10 @@ export class Admin extends AdminAreas {
     changes: readonly QuotaChange[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<void> {
-    return this.#guard.run({ method: 'alterQuota', names: { validateOnly: true } }, options, () =>
-      this.#parts.quotas.alter(entity, changes, options.validateOnly ?? false),
-    );
+    return this.#guard.run({ method: 'alterQuota', names: { validateOnly: true } }, options, () => {
+      this.#guard.checkFields(entity, quotaEntityFields);
+      return this.#parts.quotas.alter(entity, changes, options.validateOnly ?? false);
+    });
   }
 
   /** Looks up offsets by position or timestamp at the partitions' leaders. Rejects if one lookup fails. */
@@ -248,7 +252,10 @@ export class Admin extends AdminAreas {
 
   /** The offsets that `resetOffsets` would set now. Changes nothing, and accepts a group with members. */
   previewOffsetReset(groupId: string, reset: OffsetReset, options: AbortOptions = {}): Promise<OffsetResetPlan> {
-    return this.#guard.run('previewOffsetReset', options, () => planOffsetReset(this, groupId, reset, 'preview'));
+    return this.#guard.run('previewOffsetReset', options, () => {
+      this.#guard.checkFields(reset, offsetResetFields);
+      return planOffsetReset(this, groupId, reset, 'preview');
+    });
   }
 
   /**
@@ -256,6 +263,7 @@ export class Admin extends AdminAreas {
    */
   resetOffsets(groupId: string, reset: OffsetReset, options: AbortOptions = {}): Promise<OffsetResetPlan> {
     return this.#guard.run({ method: 'resetOffsets', readsSignal: true }, options, async ({ signal }) => {
+      this.#guard.checkFields(reset, offsetResetFields);
       const plan = await abortable(signal, () => planOffsetReset(this, groupId, reset, 'reset'));
       const offsets = plan.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
       await this.setGroupOffsets(groupId, offsets);

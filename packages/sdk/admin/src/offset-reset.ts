@@ -113,7 +113,11 @@ function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
     if ('offset' in to) integerArgument('offset', to.offset, 0);
     if ('by' in to) integerArgument('by', to.by, Number.MIN_SAFE_INTEGER);
   }
-  for (const { partitions = [] } of listArgument('topics', topics))
+  if (listArgument('topics', topics).some((one) => 'partition' in Object(one) && one.partitions === undefined))
+    throw new InvalidOptionError(
+      'an entry of topics has the field partition, and would reset all partitions; write { topic, partitions: [0] }',
+    );
+  for (const { partitions = [] } of topics)
     for (const partition of listArgument('partitions', partitions)) integerArgument('partition', partition, 0);
   return topics;
 }

@@ -4,6 +4,7 @@ import {
   type CallGuard,
   type Duration,
   durationOption,
+  entriesOf,
   flagOption,
   InvalidOptionError,
   isBytes,
@@ -141,9 +142,7 @@ function optionsOf({
   headers: texts = {},
   skipIfUnfinished = false,
 }: NewSchedule<Duration>): ScheduleOptions | undefined {
-  const entries =
-    Symbol.iterator in Object(texts) ? [...(texts as unknown as Map<string, string>)] : Object.entries(texts);
-  const headers = entries.map(([key, text]) => ({ key, value: bytesOf(`header ${key}`, text) }));
+  const headers = entriesOf(texts).map(([key, text]) => ({ key, value: bytesOf(`header ${key}`, text) }));
   return flagOption('skipIfUnfinished', skipIfUnfinished) || headers.length > 0
     ? { headers, skipIfUnfinished }
     : undefined;

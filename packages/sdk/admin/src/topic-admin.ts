@@ -1,7 +1,7 @@
 /** The topics part of the admin client. */
 
 import { firstLife } from '@ottla/base';
-import { errorOfItem, integerOption, listArgument, objectArgument, textArgument } from '@ottla/client-core';
+import { entriesOf, errorOfItem, integerOption, listArgument, objectArgument, textArgument } from '@ottla/client-core';
 import type { adminService as AdminService, TopicReference, NewTopic as WireTopic } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { configText } from './config-admin.ts';
@@ -109,7 +109,7 @@ function wireTopic(topic: NewTopic): WireTopic {
     numPartitions: partitions === undefined ? 0 : integerOption('partitions', partitions, 0),
     replicationFactor: replicationFactor === undefined ? 0 : integerOption('replicationFactor', replicationFactor, 0),
     assignments: [],
-    configs: Object.entries(configs ?? {}).map(([config, value]) => ({
+    configs: entriesOf(configs ?? {}).map(([config, value]) => ({
       name: config,
       value: configText(config, value),
     })),

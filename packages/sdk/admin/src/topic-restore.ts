@@ -1,6 +1,14 @@
 /** Restores one topic from a backup point. The cluster does the work; this client only begins it and waits. */
 import type { Timers } from '@ottla/base';
-import { flagOption, integerArgument, OttlaClientError, TimedOutError, textArgument, wait } from '@ottla/client-core';
+import {
+  entriesOf,
+  flagOption,
+  integerArgument,
+  OttlaClientError,
+  TimedOutError,
+  textArgument,
+  wait,
+} from '@ottla/client-core';
 import { type RestoredTopic, type RestoreTopicRequest, type RestoreTopicResponse, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { restorePollMs, restoreProblemMsMax, restoreRetries, restoreUnseenMsMax } from './limits.ts';
@@ -233,6 +241,6 @@ function requestOf(topic: string, options: RestoreTopicOptions): RestoreTopicReq
     skipUndoPoint: !flagOption('undo', options.undo ?? true),
     skipLost: flagOption('skipLost', skipLost),
     replicationFactor: replicationFactor === undefined ? 0 : integerArgument('replicationFactor', replicationFactor, 1),
-    configs: Object.entries(configs).map(([name, value]) => ({ name, value: String(value) })),
+    configs: entriesOf(configs).map(([name, value]) => ({ name, value: String(value) })),
   };
 }

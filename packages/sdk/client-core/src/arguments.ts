@@ -110,3 +110,10 @@ export function integerArgument(name: string, value: number, least: number): num
   if (Number.isSafeInteger(value) && value >= least) return value;
   throw new InvalidOptionError(`${name} is ${shown(value)}; it must be an integer from ${least} on`);
 }
+
+/** The entries of an object or a `Map`. `Object.entries` finds none in a `Map`, or in the `Headers` of a request. */
+export function entriesOf<Value>(
+  given: Readonly<Record<string, Value>> | ReadonlyMap<string, Value>,
+): [string, Value][] {
+  return Symbol.iterator in Object(given) ? [...(given as ReadonlyMap<string, Value>)] : Object.entries(given);
+}

@@ -1,4 +1,5 @@
 /** Creates the parts of a consumer and connects them. */
+import type { Logger } from '@ottla/base';
 import {
   asClientError,
   Connection,
@@ -51,10 +52,24 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value, D
   const connection = new Connection(settings, platformOf(options));
   const { compression, crc32c, logger } = connection.platform;
   warnOfUnknownOptions(logger, options, consumerOptionNames);
+  for (const option of ['enableAutoCommit', 'autoCommitIntervalMs', 'groupInstanceId'] as const)
+    if (settings.group === undefined && (options[option] ?? false) !== false)
+      logger.warn(consumerOptionNames.event, {
+        option,
+        advice: 'a consumer without a group ignores this option, and commits nothing; set groupId',
+      });
   const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: settings.metadataMaxAgeMs });
   const offsets = new OffsetFinder(connection, metadata, settings.readCommitted);
   const { checkCrcs, readCommitted, maxDecompressedBatchBytes } = settings;
-  const assignment = new Assignment({ compression, crc32c, checkCrcs, readCommitted, maxDecompressedBatchBytes });
+  const readsTransaction = isolationWarning(logger, options.isolationLevel !== undefined);
+  const assignment = new Assignment({
+    compression,
+    crc32c,
+    checkCrcs,
+    readCommitted,
+    maxDecompressedBatchBytes,
+    readsTransaction,
+  });
   const conditions = new Conditions();
   const lookedUp = (place: TopicPartition, rule: StartAt): void => {
     assignment.find(place)?.lookedUp(rule);
@@ -116,4 +131,18 @@ export function closeParts<Key, Value>(parts: ConsumerParts<Key, Value>, timeout
   };
   if (group === undefined) disconnect();
   return group?.close(closeTimeoutOf(connection.platform.logger, timeout)).finally(disconnect) ?? Promise.resolve();
+}
+
+/** The default is Kafka's, but few users of transactions or an outbox want it. */
+function isolationWarning(logger: Logger, hasChosen: boolean): (topic: string) => void {
+  let shouldWarn = !hasChosen;
+  return (topic) => {
+    if (!shouldWarn) return;
+    shouldWarn = false;
+    logger.warn('consumer.isolation.unset', {
+      topic,
+      advice:
+        "this topic has records of transactions or an outbox, and this consumer also gets those that are aborted; set isolationLevel to 'read_committed', or to 'read_uncommitted' if you want them",
+    });
+  };
 }

@@ -19,7 +19,7 @@ import type { CommittedOffset } from './groups/coordinator-calls.ts';
 import { type RebalanceListener, subscriptionOf } from './groups/subscription.ts';
 import { offsetsTimeoutMsDefault } from './limits.ts';
 import { findPosition, partitionsOf } from './look-ups.ts';
-import { type ByteLimits, type ConsumerOptions, resolveByteLimits } from './options.ts';
+import { type ByteLimits, byteLimitsDefault, type ConsumerOptions, resolveByteLimits } from './options.ts';
 import { identity } from './ownership/assignment.ts';
 import type { Ownership } from './ownership/ownership.ts';
 import type {
@@ -164,6 +164,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   setByteLimits(limits: Partial<ByteLimits>): void {
     const { settings, changed } = this.#parts;
+    this.#guard.checkFields(limits, { of: 'setByteLimits', names: byteLimitsDefault });
     Object.assign(settings, resolveByteLimits(limits, settings));
     changed();
   }

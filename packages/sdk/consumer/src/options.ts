@@ -174,7 +174,7 @@ function groupSettings(groupId: string, options: ConsumerOptions<unknown, unknow
 /** The options that `setByteLimits` can change. */
 export type ByteLimits = Record<'maxPollBytes' | 'prefetchBytes' | 'fetchMaxBytes' | 'maxPartitionFetchBytes', number>;
 
-const byteLimitsDefault: ByteLimits = {
+export const byteLimitsDefault: ByteLimits = {
   maxPollBytes: Infinity,
   prefetchBytes: 67_108_864,
   fetchMaxBytes: 33_554_432,

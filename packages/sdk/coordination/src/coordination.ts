@@ -36,6 +36,7 @@ import {
   resultOf,
   type Transaction,
   type TransactionResult,
+  transactionFields,
   unchanged,
   wireTransaction,
   written,
@@ -119,7 +120,7 @@ export class Coordination {
   put(path: string, value: Value, options: PutOptions & AbortOptions = {}): Promise<Key> {
     return this.#guard.run({ method: 'put', names: { session: true, sequential: true } }, options, async () => {
       const { results } = await this.#transact(
-        { operations: [{ kind: 'put', path, value, ...options }] },
+        { operations: [{ ...options, kind: 'put', path, value }] },
         `put key ${path}`,
         options,
       );
@@ -146,7 +147,7 @@ export class Coordination {
         // A sequential key gets a new path, so it never inherits the session of `seen`.
         const owner = options.sequential === true ? 0 : (seen?.sessionId ?? 0);
         const session = options.session ?? { id: owner };
-        const operations = [{ kind: 'put', path, value, ...options, session }] as const;
+        const operations = [{ ...options, kind: 'put', path, value, session }] as const;
         const { held, results } = await this.#transact(
           { conditions, operations },
           `compare and set key ${path}`,
@@ -216,7 +217,10 @@ export class Coordination {
 
   /** Applies one of two lists of operations atomically, at one revision. */
   transaction(transaction: Transaction, options?: AbortOptions): Promise<TransactionResult> {
-    return this.#guard.run('transaction', options, () => this.#transact(transaction, 'transaction', options));
+    return this.#guard.run('transaction', options, () => {
+      this.#guard.checkFields(transaction, transactionFields);
+      return this.#transact(transaction, 'transaction', options);
+    });
   }
 
   /** Opens a session and keeps it alive until it is closed. */

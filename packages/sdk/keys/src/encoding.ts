@@ -2,6 +2,7 @@
 import { messageOf } from '@ottla/base';
 import {
   DeserializationError,
+  entriesOf,
   errorOfLoad,
   InvalidOptionError,
   integerArgument,
@@ -119,10 +120,12 @@ export async function decodeRecord<Value>(
 
 function headersOf(input: unknown): SerializerContext['headers'] {
   if (input === undefined || input === null) return [];
-  // A `Map` has no own entries, so its headers would be dropped.
-  if (typeof input !== 'object' || (!Array.isArray(input) && Symbol.iterator in input))
-    throw new TypeError(`its headers are ${shown(input)}; they are an object, or an array of pairs of name and value`);
-  return (Array.isArray(input) ? input : Object.entries(input)).map((pair: unknown) => {
+  // An iterator would be empty for the next record.
+  if (typeof input !== 'object' || (Symbol.iterator in input && 'next' in input))
+    throw new TypeError(
+      `its headers are ${shown(input)}; they are an object, a Map, or an array of pairs of name and value`,
+    );
+  return entriesOf(input as Record<string, unknown>).map((pair: unknown) => {
     if (!Array.isArray(pair) || typeof pair[0] !== 'string')
       throw new TypeError('a header is no pair of a name and a value');
     const [key, value] = pair as [string, string | Uint8Array | null];

@@ -119,9 +119,10 @@ export type Decide<Value> = (
 export interface NewKeyRecord<Value> {
   /** The record's value. Null means no value, which deletes the key in a compacted topic. */
   readonly value: Value | null;
-  /** An object, or a list of `[name, value]` pairs if a name repeats. Strings are encoded as UTF-8. Default: none. */
+  /** An object, a `Map`, or a list of `[name, value]` pairs if a name repeats. Strings are encoded as UTF-8. Default: none. */
   readonly headers?:
     | Readonly<Record<string, string | Uint8Array | null>>
+    | ReadonlyMap<string, string | Uint8Array | null>
     | readonly (readonly [name: string, value: string | Uint8Array | null])[];
   /** Milliseconds since 1970. Default: the broker's time. */
   readonly timestamp?: number;

@@ -61,13 +61,19 @@ export class QueueModule {
   }
 }
 
-function queueProvider({ name, inject = [], useFactory }: AsyncQueueOptions): FactoryProvider {
+function queueProvider({
+  name,
+  imports: _imports,
+  inject = [],
+  useFactory,
+  ...fixed
+}: AsyncQueueOptions): FactoryProvider {
   checkFactory('registerQueueAsync', useFactory);
   return {
     provide: getQueueToken(name),
     inject: [QueueRegistry, ...inject],
     useFactory: async (registry: QueueRegistry, ...injected: unknown[]) =>
-      registry.register({ ...(await useFactory(...injected)), name }),
+      registry.register({ ...fixed, ...(await useFactory(...injected)), name }),
   };
 }
 

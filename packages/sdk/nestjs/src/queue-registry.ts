@@ -10,6 +10,7 @@ import {
   InvalidOptionError,
   objectArgument,
   withClientDefaults,
+  writeLimitNames,
 } from '@ottla/client-core';
 import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
 
@@ -55,7 +56,9 @@ export class QueueRegistry implements OnApplicationShutdown {
     this.hasWorkers = flagOption('workers', workers);
     this.closeTimeoutMs = durationOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
     this.defaults = defaults;
-    const common = Object.entries(withClientDefaults(defaults)).filter(([name]) => name in clientOptionNames.names);
+    const common = Object.entries(withClientDefaults(defaults)).filter(
+      ([name]) => name in clientOptionNames.names || name in writeLimitNames,
+    );
     this.client = defaults.client ?? new Client(Object.fromEntries(common));
   }
 

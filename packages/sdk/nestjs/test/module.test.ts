@@ -245,3 +245,12 @@ test.each([
 
   expect(logged).toEqual(expected);
 });
+
+test('the write limits of forRoot reach the client, and options beside a factory reach the queue', async () => {
+  const jobs = { name: 'jobs', group: 'mailers', useFactory: () => ({}) };
+  const queue = await boot([], { maxRequestSize: 2_000 }, [QueueModule.registerQueueAsync(jobs)]);
+  const producer = await app!.get(Client).producer();
+
+  await expect(settle(producer.send({ topic: 'jobs', value: 'x'.repeat(3_000) }))).rejects.toThrow(/\(2000\)/);
+  expect(queue.group).toBe('mailers');
+});

@@ -1,6 +1,13 @@
 /** Serializes records for batches. */
 import { messageOf } from '@ottla/base';
-import { isBytes, SerializationError, type Serializer, type SerializerContext, shown } from '@ottla/client-core';
+import {
+  entriesOf,
+  isBytes,
+  SerializationError,
+  type Serializer,
+  type SerializerContext,
+  shown,
+} from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import { packedTextLengthMax, recordOverheadBytesMax, textBlockBytes } from './limits.ts';
 import { type HeadersInput, type ProducerRecord, type Receipt, receiptKey } from './record.ts';
@@ -141,12 +148,13 @@ function headerOf(pair: unknown, topic: string): RecordHeader {
   );
 }
 
-/** A `Map` or a string has no own entries. Without this check its headers would be dropped silently. */
+/** An iterator is rejected, because a second record with the same headers would find it empty. */
 function pairsOf(input: unknown, topic: string): readonly unknown[] {
   if (Array.isArray(input)) return input;
-  if (typeof input === 'object' && input !== null && !(Symbol.iterator in input)) return Object.entries(input);
+  if (typeof input === 'object' && input !== null && !(Symbol.iterator in input && 'next' in input))
+    return entriesOf(input as Record<string, unknown>);
   throw new SerializationError(
-    `the headers of a record for ${topic} are ${shown(input)}; they are an object, or an array of pairs of name and value`,
+    `the headers of a record for ${topic} are ${shown(input)}; they are an object, a Map, or an array of pairs of name and value`,
   );
 }
 

@@ -2,9 +2,10 @@
 import { type TopicLife } from '@ottla/base';
 import type { OttlaClientError } from '@ottla/client-core';
 
-/** The headers of a record: an object, or pairs if a name occurs repeatedly. Strings are encoded as UTF-8. */
+/** The headers of a record: an object, a `Map`, or pairs if a name occurs repeatedly. Strings are encoded as UTF-8. */
 export type HeadersInput =
   | Readonly<Record<string, string | Uint8Array | null>>
+  | ReadonlyMap<string, string | Uint8Array | null>
   | readonly (readonly [name: string, value: string | Uint8Array | null])[];
 
 /** A record to send. */

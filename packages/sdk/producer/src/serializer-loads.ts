@@ -206,6 +206,12 @@ function copyOf(value: unknown, copies: Map<object, unknown>): unknown {
   if (isBytes(value)) return Uint8Array.prototype.slice.call(value);
   if (value instanceof Date) return new Date(value);
   const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === Map.prototype) {
+    const map = new Map<unknown, unknown>();
+    copies.set(value, map);
+    for (const [key, member] of value as Map<unknown, unknown>) map.set(key, copyOf(member, copies));
+    return map;
+  }
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   if (!isPlain && !Array.isArray(value)) return value;
   // The spread keeps a property named `__proto__` as data.

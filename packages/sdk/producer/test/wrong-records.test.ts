@@ -27,7 +27,11 @@ const wrong: readonly (readonly [string, unknown, RegExp])[] = [
   ['a number as header', { topic: 't', value: 'a', headers: { tries: 3 } }, /header tries .* number 3/],
   ['a date as header', { topic: 't', value: 'a', headers: [['at', new Date(0)]] }, /header at .* Date/],
   ['an object as header', { topic: 't', value: 'a', headers: { a: {} } }, /header a .* Object/],
-  ['a map of headers', { topic: 't', value: 'a', headers: new Map([['a', 'b']]) }, /headers .* Map/],
+  [
+    'an iterator of headers',
+    { topic: 't', value: 'a', headers: new Map([['a', 'b']]).entries() },
+    /headers .* a Map, or/,
+  ],
   ['text as headers', { topic: 't', value: 'a', headers: 'a=b' }, /headers .* text "a=b"/],
   ['headers that are no pairs', { topic: 't', value: 'a', headers: [{ key: 'a', value: 'b' }] }, /no pair/],
 ];

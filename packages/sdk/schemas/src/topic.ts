@@ -5,10 +5,12 @@ import {
   type Duration,
   InvalidOptionError,
   objectArgument,
+  platformOf,
   type Serializer,
   serdes,
   shown,
   textArgument,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Consumer, type ConsumerOptions } from '@ottla/consumer';
 import {
@@ -81,6 +83,12 @@ export function defineTopic<Value extends PartDefinition, Key extends PartDefini
 ): Topic<Key, Value> {
   textArgument('the name of the topic', name);
   const { registry } = objectArgument('the definition', definition, 'an object, for example { value: avro(schema) }');
+  warnOfUnknownOptions(platformOf({}).logger, definition, {
+    event: 'serde.option.unknown',
+    of: 'defineTopic',
+    names: { key: true, value: true, registry: true },
+    advice: { partitions: 'give it to admin.createTopics', configs: 'give it to admin.createTopics' },
+  });
   const key = serdeOf('key', definition.key ?? serdes.string, registry) as Topic<Key, Value>['key'];
   const value = serdeOf('value', definition.value, registry) as Topic<Key, Value>['value'];
   return {

@@ -2,6 +2,7 @@
 import type { Logger } from '@ottla/base';
 import {
   type Duration,
+  entriesOf,
   InvalidStateError,
   type KnownOptions,
   partitionOfKey,
@@ -133,7 +134,9 @@ export class TestDriver {
       readonly value: NoInfer<Value> | null;
       readonly timestamp?: number;
       readonly partition?: number;
-      readonly headers?: Readonly<Record<string, string | Uint8Array | null>>;
+      readonly headers?:
+        | Readonly<Record<string, string | Uint8Array | null>>
+        | ReadonlyMap<string, string | Uint8Array | null>;
     },
   ): void {
     const { name, ...codecs } = topicOf(topic);
@@ -143,7 +146,7 @@ export class TestDriver {
       throw invalidTopology(`the topology does not read ${name}; it reads ${inputs.join(', ')}`);
     warnOfUnknownOptions(this.#logger, record, recordNames);
     const { key = null, value, headers = {}, ...rest } = record;
-    const own = Object.entries(headers).map(([header, data]) => headerOf(header, data));
+    const own = entriesOf(headers).map(([header, data]) => headerOf(header, data));
     this.#lastWriteMs = this.#wallMs;
     const bytes = {
       key: key === null ? null : codecs.key.encode(key, own),

@@ -169,3 +169,26 @@ test('a join does not see what the stream of its late records changes', () => {
 
   expect([textsOf(driver), driver.counts.late]).toEqual([['a=ann@example.com'], 1]);
 });
+
+test('without a grace, late gets the records that are joined with a newer row', () => {
+  const topology = new Topology();
+  topology
+    .stream('orders')
+    .join(topology.table('prices'), (order, price) => `${order}+${price}`, { late: (orders) => orders.to('late') })
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('prices', { key: 'tea', value: '5', timestamp: 100 });
+  driver.write('orders', { key: 'tea', value: 'old', timestamp: 99, headers: new Map([['shop', 'east']]) });
+  driver.write('orders', { key: 'tea', value: 'new', timestamp: 100 });
+
+  expect(textsOf(driver)).toEqual(['tea=old+5', 'tea=new+5']);
+  expect(driver.read('late')).toMatchObject([{ value: 'old', headers: [{ key: 'shop' }] }]);
+});
+
+test('an outer join of tables rejects a foreign key instead of joining by the primary one', () => {
+  const topology = new Topology();
+  const outerJoin = topology.table('orders').outerJoin as (...given: unknown[]) => unknown;
+
+  expect(() => outerJoin(topology.table('customers'), String, { name: 'a', foreignKey: String })).toThrow(/leftJoin/);
+});

@@ -33,7 +33,10 @@ export interface StartClusterOptions {
    * listeners.
    */
   readonly httpPort?: number | undefined;
-  /** Any other setting by its name, for all nodes: `{ 'log.retention.ms': 60_000 }`. */
+  /**
+   * Any other setting by its name, for all nodes: `{ 'log.retention.ms': 60_000 }`. A port such as `kafka.port` is that
+   * of the first node, and each further node adds 10.
+   */
   readonly settings?: Readonly<Record<string, SettingValue>>;
   /** Requires TLS and a login, with a new CA and the super user `admin`. `Cluster.security` has what clients need. */
   readonly security?: boolean;

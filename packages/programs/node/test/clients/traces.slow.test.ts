@@ -237,7 +237,7 @@ describe('a producer and a consumer', () => {
     null,
     { value: 'v' },
     { topic: 't', messages: [] },
-    { topic: 't', value: 'v', headers: new Map() },
+    { topic: 't', value: 'v', headers: 'text' },
     { topic: 't', value: 'v', headers: { count: 1 } },
   ])('refuse %j with the same error as without traces', async (record) => {
     const errorsOf = (producer: Producer<string, string>): Promise<unknown[]> => {

@@ -5,6 +5,7 @@ import {
   type Connection,
   type Duration,
   durationOption,
+  entriesOf,
   flagOption,
   InvalidOptionError,
   integerArgument,
@@ -227,7 +228,7 @@ function wireOptions(options: Partial<MirrorOptions<Duration>>): WireOptions {
   if (typeof source !== 'object')
     throw new InvalidOptionError("source must be like { 'bootstrap.servers': 'kafka:9092' }");
   return {
-    source: Object.entries(source).map(([name, value]) => ({ name, value: text(name, value) ?? '' })),
+    source: entriesOf(source).map(([name, value]) => ({ name, value: text(name, value) ?? '' })),
     topics: text('topics', options.topics),
     excludeTopics: text('excludeTopics', options.excludeTopics),
     groups: groups === false ? '' : text('groups', groups),

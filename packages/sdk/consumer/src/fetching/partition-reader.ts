@@ -35,6 +35,8 @@ export interface ReaderPorts {
   /** The option of the consumer with this name. */
   readonly maxDecompressedBatchBytes: number;
   readonly readCommitted: boolean;
+  /** Called for each batch of a transaction that is read without `readCommitted`. */
+  readonly readsTransaction?: (topic: string) => void;
 }
 
 /** The bytes of one response, with the aborted transactions in them. */
@@ -256,7 +258,10 @@ export class PartitionReader {
   /** Whether to skip the batch: control batches always, and with `read_committed` also aborted transactions. */
   #isPassedOver({ bytes, at, aborted }: Chunk): boolean {
     const isControl = batchIsControl(bytes, at);
-    if (!this.#ports.readCommitted) return isControl;
+    if (!this.#ports.readCommitted) {
+      if (!isControl && batchIsTransactional(bytes, at)) this.#ports.readsTransaction?.(this.#place.topic);
+      return isControl;
+    }
     const lastOffset = batchLastOffset(bytes, at);
     for (let first = aborted[0]; first !== undefined && first.firstOffset <= lastOffset; first = aborted[0]) {
       this.#abortedProducers.add(first.producerId);

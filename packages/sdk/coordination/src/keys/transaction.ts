@@ -1,5 +1,12 @@
 /** Transactions: their conditions, operations and results. */
-import { asClientError, integerArgument, listArgument, textArgument, wordArgument } from '@ottla/client-core';
+import {
+  asClientError,
+  integerArgument,
+  type KnownOptions,
+  listArgument,
+  textArgument,
+  wordArgument,
+} from '@ottla/client-core';
 import {
   KeyComparison,
   type KeyCondition as WireCondition,
@@ -43,6 +50,14 @@ export interface Transaction {
   readonly operations?: readonly Operation[];
   readonly otherwise?: readonly Operation[];
 }
+
+/** Without its conditions, a transaction would always write. The other names are those of etcd. */
+export const transactionFields: Omit<KnownOptions<Transaction>, 'event'> = {
+  of: 'transaction',
+  names: { conditions: true, operations: true, otherwise: true },
+  renamed: { if: 'conditions', compare: 'conditions', success: 'operations', else: 'otherwise', failure: 'otherwise' },
+  restricting: ['conditions'],
+};
 
 export interface TransactionResult {
   /** Whether all conditions were true. */

@@ -85,6 +85,8 @@ export function storedTableOf(table: Changes): object {
 function tableOf(table: Changes): Untyped<Table<unknown, unknown>> {
   const joinOf = (kind: JoinKind) => (other: unknown, given: unknown, store: unknown) => {
     const [right, join] = [flowOf(other, 'table', table) as Changes, functionOf('a join', given)];
+    if (kind === 'outer' && 'foreignKey' in Object(store))
+      throw invalidTopology('outerJoin cannot join by a foreignKey; use join or leftJoin');
     if (store === undefined || kind === 'outer') return tableOf(joinTables(table, right, kind, join));
     const storing = storingOf('a join by a foreign key', store, ['foreignKey']);
     const foreignKey = functionOf('the option foreignKey', storing.options['foreignKey']);

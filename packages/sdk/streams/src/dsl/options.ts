@@ -117,7 +117,7 @@ export interface StreamJoinOptions<Late, Time extends Duration = number> extends
 
 /**
  * With `graceMs`, a record waits that long for delayed rows, and is then joined with the row that was valid at the
- * record's time.
+ * record's time. Without it, `late` gets a copy of each record that was joined with a row newer than itself.
  */
 export interface TableJoinOptions<Late, Time extends Duration = number> extends LatenessOptions<Late, Time> {
   /**

@@ -199,7 +199,21 @@ export function joinTable(stream: Flow, table: Changes, joining: Joining): Flow 
   };
   const result = through(input, `${joining.kind} join with a table`, create, { value: undefined });
   result.node.reads.push(table.node);
+  if (joining.late !== undefined) joining.late(olderThanRows(input, table));
   return result;
+}
+
+/** A join without a grace keeps no versions. A record is late if its row has changed since the record's time, and it is joined all the same. */
+function olderThanRows(stream: Flow, table: Changes): Flow {
+  const late = through(stream, 'late', (task, forward) => {
+    const read = table.readerIn(task);
+    return (key, value, timestamp) => {
+      const row = key === null || value === null ? undefined : read(key);
+      if (row !== undefined && timestamp < row.timestamp) forward(key, value, timestamp);
+    };
+  });
+  late.node.reads.push(table.node);
+  return late;
 }
 
 export function joinGlobal(

@@ -1,0 +1,28 @@
+/** The fields of those arguments whose fields are optional, so that a misspelled one would silently get its default. */
+import type { KnownOptions } from '@ottla/client-core';
+
+type Fields = Omit<KnownOptions, 'event'>;
+
+export const newTopicFields: Fields = {
+  of: 'a topic of createTopics',
+  names: { name: true, partitions: true, replicationFactor: true, configs: true },
+  renamed: { topic: 'name', numPartitions: 'partitions', configEntries: 'configs' },
+  advice: { validateOnly: 'the call is createTopics(topics, { validateOnly })' },
+};
+
+export const offsetResetFields: Fields = {
+  of: 'a reset of offsets',
+  // The result of a preview is a valid reset.
+  names: { to: true, topics: true, offsets: true, groupId: true, groupExists: true, memberCount: true },
+  renamed: { topic: 'topics', partition: 'topics', partitions: 'topics' },
+  restricting: ['topics'],
+  advice: { dryRun: 'use previewOffsetReset', validateOnly: 'use previewOffsetReset' },
+};
+
+export const quotaEntityFields: Fields = {
+  of: 'the entity of alterQuota',
+  // A listed quota is a valid entity.
+  names: { user: true, clientId: true, limits: true },
+  renamed: { username: 'user', client: 'clientId' },
+  restricting: ['user', 'clientId'],
+};

@@ -1,0 +1,85 @@
+/** An accepted option has its effect. One that cannot have any is reported, or rejected if the call would change too much. */
+import { Admin } from '@ottla/admin';
+import { Consumer } from '@ottla/consumer';
+import { Coordination, present, textOf } from '@ottla/coordination';
+import { KeyedTopic } from '@ottla/keys';
+import { Producer } from '@ottla/producer';
+import { expect, test } from 'vitest';
+import { failureOf, kept, logged, online, settle, useCluster } from './contract-rig.ts';
+
+useCluster();
+
+const rejectionOf = async (call: Promise<unknown>): Promise<string> => String(await settle(failureOf(call)));
+
+test('headers and configs may be a Map', async () => {
+  const admin = kept(new Admin(online()));
+  const headers = new Map([['tenant', 'ada']]);
+  const configs = new Map([['key.index.enable', 'true']]) as never;
+  const keyed = kept(new KeyedTopic('maps', online()));
+
+  await settle(admin.createTopics([{ name: 'maps', partitions: 1, configs }]));
+  await settle(kept(new Producer(online())).send({ topic: 'maps', key: 'sent', value: '1', headers }));
+  await settle(keyed.append('appended', [{ value: 1, headers }], { expected: null }));
+  await settle(admin.schedules.put({ topic: 'maps', name: 'daily', everyMs: '1d', headers: headers as never }));
+
+  for (const key of ['sent', 'appended']) expect((await settle(keyed.last(key)))?.headers[0]?.key).toBe('tenant');
+  expect((await settle(admin.schedules.list('maps')))[0]?.headers).toEqual({ tenant: 'ada' });
+});
+
+test('a field that would silently get its default is reported', async () => {
+  const admin = kept(new Admin(online()));
+
+  await settle(admin.createTopics([{ name: 'fields', numPartitions: 3 } as never]));
+  await settle(admin.schedules.put({ topic: 'fields', name: 'a', cron: '0 9 * * *', timezone: 'Asia/Tokyo' } as never));
+  kept(new Consumer({ ...online(), enableAutoCommit: true })).setByteLimits({ maxPollRecords: 1 } as never);
+
+  expect(JSON.stringify(logged)).toMatch(/numPartitions.*timezone.*enableAutoCommit.*maxPollRecords/);
+});
+
+test('a misnamed restriction changes nothing', async () => {
+  const admin = kept(new Admin(online()));
+  const coordination = kept(new Coordination(online()));
+  const reset = (fields: object): Promise<unknown> => admin.resetOffsets('shop', { to: 'earliest', ...fields });
+  const write = { condition: [present('/stock')], operations: [{ kind: 'put', path: '/stock', value: '' }] } as const;
+
+  expect(await rejectionOf(reset({ topic: 'orders' }))).toMatch(/done nothing; use the option topics/);
+  expect(await rejectionOf(reset({ dryRun: true }))).toMatch(/use previewOffsetReset/);
+  expect(await rejectionOf(reset({ topics: [{ topic: 'orders', partition: 1 }] }))).toMatch(/all partitions/);
+  expect(await rejectionOf(admin.createTopics([{ name: 'a', validateOnly: true } as never]))).toMatch(/done nothing/);
+  expect(await rejectionOf(admin.alterQuota({ user: 'a', clientID: 'b' } as never, []))).toMatch(/option clientId/);
+  expect(await rejectionOf(coordination.transaction(write))).toMatch(/did you mean conditions/);
+  expect(await settle(coordination.get('/stock'))).toBeUndefined();
+});
+
+test('a request with a signal and a path does not redirect a put', async () => {
+  const coordination = kept(new Coordination(online()));
+  const request = { signal: new AbortController().signal, path: '/checkout', value: 'other' };
+
+  const key = await settle(coordination.put('/wanted', 'own', request));
+
+  expect([key.path, textOf(key)]).toEqual(['/wanted', 'own']);
+});
+
+test('a consumer that has chosen no isolation warns once, at its first transactional record', async () => {
+  const topic = 'isolation';
+  await settle(kept(new Admin(online())).createTopics([{ name: topic, partitions: 1 }]));
+  const warningsOf = async (options: object, count: number): Promise<number> => {
+    const before = logged.length;
+    const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', ...options }));
+    consumer.assign([{ topic, partition: 0 }]);
+    for (let read = 0; read < count; ) read += (await settle(consumer.poll('1s'))).length;
+    await settle(consumer.close());
+    return logged.length - before;
+  };
+  await settle(kept(new Producer(online())).send({ topic, value: 'plain' }));
+  expect(await warningsOf({}, 1)).toBe(0);
+
+  const producer = kept(new Producer({ ...online(), transactionalId: topic }));
+  for (const value of ['a', 'b'])
+    await settle(producer.transaction((transaction) => transaction.send({ topic, value })));
+
+  expect(await warningsOf({}, 3)).toBe(1);
+  expect(JSON.stringify(logged)).toContain('consumer.isolation.unset');
+  for (const isolationLevel of ['read_committed', 'read_uncommitted'])
+    expect(await warningsOf({ isolationLevel }, 3)).toBe(0);
+});
