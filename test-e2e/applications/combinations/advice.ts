@@ -109,6 +109,11 @@ export const advice: Readonly<Record<string, Advice>> = {
     isUrgent: true,
     text: 'A mirror does not copy coordination keys or locks, and `promote` warns about this. Write the keys again, and reset the highest fencing token seen by each system that checks tokens.',
   },
+  'abandoned rows': {
+    verdict: 'named',
+    message: /if this cluster replaces it, run: (update .*)/,
+    text: 'Rows that were added for the former cluster stay in the outbox table. `ottla doctor` shows the SQL that assigns them to the new one.',
+  },
   'schedule writes': {
     verdict: 'refused',
     message: /still gets records in .* delete their schedules/,
@@ -128,6 +133,11 @@ export const advice: Readonly<Record<string, Advice>> = {
     verdict: 'named',
     message: /ottla connect rebuild reports (shop[\w.]*\w)/,
     text: 'The copy has rows that are not in the topic. Run `ottla connect rebuild SINK TOPIC --execute` to bring it back in sync with the original table.',
+  },
+  'rights of the relay': {
+    verdict: 'named',
+    message: /^outbox\.(?=.*lacks the right)/m,
+    text: 'The outbox logs which permission is missing, and its rows wait in the table. Grant it, and the relay continues.',
   },
   rights: {
     verdict: 'stopped',

@@ -14,6 +14,8 @@ export interface Application {
   /** The commands that create its topics. The first one is for `topic`. */
   readonly setUp: readonly string[];
   readonly needsDatabase?: boolean;
+  /** It passes each use of the database to `standStill`, so virtual time can run at full speed. */
+  readonly holdsTime?: boolean;
   /** Creates what lies outside of the cluster and outlives each process, such as a list of sent mails. */
   install(surroundings: Surroundings): Installation | Promise<Installation>;
 }
@@ -28,6 +30,8 @@ export interface Surroundings {
   readonly ottla: (line: string) => Promise<string>;
   /** For a client of the operator. */
   readonly client: () => ClientOptions;
+  /** Virtual time stands still until this work in the real world has ended. */
+  readonly standStill: <Result>(work: Promise<Result>) => Promise<Result>;
   readonly pass: (durationMs: number) => Promise<void>;
 }
 

@@ -31,6 +31,7 @@ const excerpt = [
   'connectors/compaction/behind',
   'queue/return to the primary/live',
   'locks/fewer brokers/live',
+  'outbox/lose the primary/behind',
 ];
 
 /** The first case that needs one of these starts or loads it. */

@@ -31,7 +31,7 @@ export async function runCase(
   version: Version,
   database: Postgres | undefined,
 ): Promise<CaseResult> {
-  const world = new World(seed, database !== undefined);
+  const world = new World(seed, database !== undefined && application.holdsTime !== true);
   const settings = Object.fromEntries(steps.flatMap(({ operation }) => Object.entries(operation.settings ?? {})));
   const site = new Site(world, 'first', settings, nodes);
   site.version = version;

@@ -110,6 +110,8 @@ export class Trial implements Surroundings {
 
   readonly pass = (durationMs: number): Promise<void> => this.world.pass(durationMs);
 
+  readonly standStill: Surroundings['standStill'] = (work) => work.finally(this.world.holdTime());
+
   readonly ottla = async (line: string): Promise<string> => {
     const { code, text } = await this.#command(line);
     if (code !== 0) throw new Error(`"ottla ${line}" has failed: ${text}`);

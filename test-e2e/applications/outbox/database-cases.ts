@@ -21,11 +21,13 @@ export const databaseCases: Cases = {
 
     // The sample of the guide adds jobs without keys to the same queue.
     const contentOf = async (topic: string): Promise<string[][]> =>
-      (await trial.records(topic)).filter(({ key }) => key !== null).map(({ key, value, headers }) => [
-        textOf(key),
-        textOf(value),
-        ...headers.map((header) => `${header.key}=${textOf(header.value)}`),
-      ]);
+      (await trial.records(topic))
+        .filter(({ key }) => key !== null)
+        .map(({ key, value, headers }) => [
+          textOf(key),
+          textOf(value),
+          ...headers.map((header) => `${header.key}=${textOf(header.value)}`),
+        ]);
     deepEqual(await contentOf('receipts'), [
       ['ada', '{"order":1}', 'ottla-job-id=order-1'],
       ['ada', '{"order":2}', 'ottla-job-name=gift'],

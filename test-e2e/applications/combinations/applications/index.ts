@@ -4,7 +4,8 @@ import { copy } from './copy.ts';
 import { events } from './events.ts';
 import { group } from './group.ts';
 import { locks } from './locks.ts';
+import { outbox } from './outbox.ts';
 import { queue } from './queue.ts';
 import { streams } from './streams.ts';
 
-export const applications: readonly Application[] = [group, copy, queue, events, streams, connectors, locks];
+export const applications: readonly Application[] = [group, copy, queue, events, streams, connectors, locks, outbox];

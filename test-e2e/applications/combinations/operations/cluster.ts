@@ -121,7 +121,8 @@ function revocation(right: 'read' | 'write'): Operation {
       await begin();
       const rule = `ANONYMOUS ${resources} --operation ${right} --deny`;
       await trial.ottla(`acl grant ${rule}`);
-      trial.remedies = { rights: () => trial.ottla(`acl revoke ${rule}`) };
+      const allow = (): Promise<string> => trial.ottla(`acl revoke ${rule}`);
+      trial.remedies = { rights: allow, 'rights of the relay': allow };
     },
   };
 }

@@ -30,8 +30,8 @@ export class World {
   /** Commands, their output, and warnings, for the report of a failure. */
   readonly timeline: string[] = [];
   #isPaced: boolean;
-  /** Time stands still until it resolves. */
-  #hold: Promise<unknown> | undefined;
+  /** Time stands still until all of them have resolved. */
+  readonly #holds = new Set<Promise<void>>();
   #failure: Error | undefined;
   #processes = 0;
 
@@ -61,7 +61,7 @@ export class World {
       if (this.#failure !== undefined) throw this.#failure;
       if (this.time.elapsedMs > runMsMax) throw new Error('the run does not end');
       await this.time.step();
-      await this.#hold;
+      for (const hold of this.#holds) await hold;
       if (!this.#isPaced || this.time.elapsedMs < pacedUntilMs) continue;
       pacedUntilMs = this.time.elapsedMs + 20 * pace;
       await sleep(20);
@@ -89,8 +89,12 @@ export class World {
   /** Time stands still until the result is called. Otherwise hours could pass while Node loads a module. */
   holdTime(): () => void {
     let release = (): void => undefined;
-    this.#hold = new Promise<void>((resolve) => (release = resolve));
-    return release;
+    const hold = new Promise<void>((resolve) => (release = resolve));
+    this.#holds.add(hold);
+    return () => {
+      this.#holds.delete(hold);
+      release();
+    };
   }
 
   note(line: string): void {
