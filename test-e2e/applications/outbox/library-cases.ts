@@ -80,7 +80,8 @@ const libraries: Readonly<Record<string, Open>> = {
     const { load } = await installed('e2e-prisma-8', { '@prisma/orm-postgres': '8.0.1', pg: small.pg });
     const { defineContract, postgres15, postgresDriver } = load('@prisma/orm-postgres/contract-builder');
     const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] });
-    const db = load('@prisma/orm-postgres/runtime').default({ contract, url });
+    // With a URL, Prisma sends a startup parameter that PgBouncer rejects.
+    const db = load('@prisma/orm-postgres/runtime').default({ contract, pg: trial.newPool(url) });
     trial.atEnd(() => db.close());
     return { outside: [db], transaction: (work) => db.transaction(work, { timeout: 60_000 }) };
   },
