@@ -8,7 +8,7 @@ const [bootstrapServers] = process.argv.slice(2);
 const admin = new Admin({ bootstrapServers });
 const topics = {};
 for (const { name, topicId, partitions, internal } of await admin.listTopics()) {
-  if (internal || name.startsWith('app-')) continue;
+  if (internal || name.startsWith('app-') || name === 'dlq.app-invoices') continue;
   if (name === 'table') {
     topics[name] = { topicId, rows: await latestValues(name) };
     continue;
