@@ -80,6 +80,13 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
   await damaged?.mustBeCopied();
   await restartWith(undefined, second);
   await mustNameOnly(leader, release, cluster, second);
+  if (release.isLast && release.level < metadataLevel) {
+    const { code, stderr } = await cluster.cliAt(leader, 'cluster', 'upgrade', '--execute');
+    expect([code, stderr], 'the upgrade through the older node').toEqual([
+      1,
+      expect.stringContaining(`start node ${leader.id} `),
+    ]);
+  }
   await writeWith(release.program, cluster, 'between');
   await restartWith(undefined, leader);
   // This node registers with a leader of the current version.

@@ -1,5 +1,5 @@
 /** `ottla cluster upgrade`: makes the functions of a new version available when all nodes run it. */
-import type { FeatureLevel } from '@ottla/admin';
+import type { ExaminedNode, FeatureLevel } from '@ottla/admin';
 import { nodesText, ottlaVersion } from '@ottla/base';
 import type { Command } from 'commander';
 import { notice } from '../output/print.ts';
@@ -24,18 +24,30 @@ export function addUpgradeCommand(cluster: Command): void {
 
 async function upgrade(flags: UpgradeFlags): Promise<void> {
   const { execute = false } = flags;
-  const { version, levels } = await withAdmin(flags, async (admin) => ({
+  const { version, levels, nodes } = await withAdmin(flags, async (admin) => ({
     version: (await admin.describeCluster()).version,
     levels: await admin.raiseFeatureLevels({ validateOnly: !execute }),
+    // The levels are raised by now, so a failure here must not hide them.
+    nodes: execute ? await admin.examineNodes().catch(() => []) : [],
   }));
   say(flags, upgradeText(levels, execute).split('\n'), levels);
   if (version !== ottlaVersion)
     notice(`these are the levels of version ${version}, which the node that was asked runs`);
-  const older = [...new Set(levels.flatMap(({ olderBrokerIds }) => olderBrokerIds))];
+  const older = [...new Set([...levels.flatMap(({ olderBrokerIds }) => olderBrokerIds), ...olderNodes(nodes)])];
   if (execute && older.length > 0)
     throw new Error(
       `the upgrade is not complete; start ${nodesText(older)} with the new version, or remove and unregister nodes that never return. Then run this command again`,
     );
+}
+
+/** An older node knows no higher level, so it reports a mixed cluster as complete. Patch releases add no level, and count as equal. */
+function olderNodes(nodes: readonly ExaminedNode[]): number[] {
+  const known = nodes.flatMap(({ id, examination }) =>
+    examination === undefined ? [] : [{ id, line: examination.version.split('.', 2).join('.') }],
+  );
+  return known
+    .filter(({ line }) => known.some((other) => other.line.localeCompare(line, 'en', { numeric: true }) > 0))
+    .map(({ id }) => id);
 }
 
 /** One line for each feature, one for each function that the higher levels enable, and the next step. */
