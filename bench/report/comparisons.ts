@@ -296,6 +296,7 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
 /** The rows of the README, beside the worst load. */
 export const headlineLabels: readonly string[] = [
   ...productionRows.map(({ label }) => label),
+  'highest sustained rate, three replicas',
   'memory under load',
   'failover after a leader is killed',
   'kcat produces, 1 partition',
