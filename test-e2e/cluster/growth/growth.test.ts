@@ -62,15 +62,15 @@ async function install(site: Site): Promise<Sdk> {
   return (await import(pathToFileURL(join(folder, 'node_modules/ottla/dist/client.js')).href)) as Sdk;
 }
 
-/** The clients know only the first machine, and all topics have the defaults. No write may fail. */
+/** The clients list the first three machines, as the guide says, and all topics have the defaults. No write may fail. */
 async function startLoad(site: Site, { connect }: Sdk) {
-  const client = await connect({ bootstrapServers: site.servers() });
+  const client = await connect({ bootstrapServers: site.servers('grpc', site.machines) });
   const queue = await client.queue<string>('jobs');
   const values = new Set<string>();
   const ran = new Set<string>();
   queue.work(({ data }) => void ran.add(data));
   const producer = await client.producer();
-  const kcat = spawn('kcat', ['-P', '-E', '-b', site.servers('kafka'), '-t', 'by-kcat']);
+  const kcat = spawn('kcat', ['-P', '-E', '-b', site.servers('kafka', site.machines), '-t', 'by-kcat']);
   endWithUs(kcat);
   const output = gatherOutput(kcat);
   const stopping = new AbortController();

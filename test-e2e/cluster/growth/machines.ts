@@ -114,9 +114,8 @@ export class Site {
     return machine;
   }
 
-  servers(port: 'grpc' | 'kafka' = 'grpc'): string {
-    const running = this.machines.filter(({ isRunning }) => isRunning);
-    return running.map(({ host, ports }) => `${host}:${ports[port]}`).join();
+  servers(port: 'grpc' | 'kafka' = 'grpc', machines = this.machines.filter(({ isRunning }) => isRunning)): string {
+    return machines.map(({ host, ports }) => `${host}:${ports[port]}`).join();
   }
 
   attempt(...words: string[]): Promise<Finished> {
