@@ -49,7 +49,12 @@ export async function otherNodes(host: Host): Promise<void> {
   }
   await host.mustStop();
 
-  await assert.rejects(host.startWith(2), /a cluster of several nodes, but metadata.nodes is empty/);
+  // The directory knows its peers, so the host does not close its peer ports again.
+  await host.startWith(2);
+  const channel = network.channel({ host: host.address, port: host.process.ports.peer, messageBytesMax: 65_536 });
+  const { members } = await channel.unary(introductionService.introduce, {}).finally(() => channel.close());
+  assert.deepEqual(members, [1, 2, 100_001, 200_001]);
+  await host.mustStop();
   await host.startWith(3, { flags });
   await host.untilLogged('supervisor.brokers_waiting');
   assert.match(host.process.output(), /needs the id 200001, which another node of the cluster has/);

@@ -119,6 +119,23 @@ describe('with --join', () => {
     await site.writeAndRead();
   });
 
+  test('the third machine is missing, and both others reboot, the first without its volume', async ({ site }) => {
+    const first = await firstNode(site);
+    const second = await site.machine();
+    await second.start('--join', first.peer);
+    for (const machine of [first, second]) await machine.kill();
+    renameSync(first.directory, `${first.directory}-volume`);
+
+    await second.launch(...second.flags).says(/no leader yet/);
+    await first.launch(...first.flags).says(/had another data directory/);
+
+    await first.destroy();
+    renameSync(`${first.directory}-volume`, first.directory);
+    await first.start(...first.flags);
+    await second.ready();
+    await site.writeAndRead();
+  });
+
   test('a node with the setting of the systemd unit lacks its directory', async ({ site }) => {
     expect(readFileSync(`${root}deploy/ottla.service`, 'utf8')).toContain(
       '\nEnvironment=OTTLA_DATA_DIR_REQUIRED=true\n',
@@ -151,6 +168,9 @@ describe('with --join', () => {
     await second.start(...second.flags);
     await second.kill('SIGTERM');
 
+    // A single node would close its peer port with this setting, which the recovery of the admin password needs.
+    await first.kill('SIGTERM');
+    await first.start(...config, '--set', 'security.allow.plaintext=true');
     await second.launch(...config).says(/Ottla is ready: node 4/);
   });
 

@@ -62,10 +62,7 @@ export const peerMessageBytesMax: number = 48 * 1024 * 1024;
 export const peerStreamsPerConnectionMax = 100;
 /** Connections at the peer port: five for each member of the largest cluster. Above: new ones are closed at once. */
 export const peerConnectionsMax = 5_000;
-/**
- * Addresses that a node remembers from received messages. Above: it can answer only nodes whose address the membership
- * contains.
- */
+/** Addresses that a node remembers from received messages. Above: the oldest is forgotten. */
 export const announcedAddressesMax = 256;
 /** Milliseconds for which the connection to a removed node stays open, so that the node learns of its removal. */
 export const leavingMs = 2_000;

@@ -29,7 +29,8 @@ export async function joinedSettings(settings: NodeSettings, hasDirectory: boole
   const isHostGiven = settings.resolved.values.get(nodeSettings.host.name)?.source !== undefined;
   const name = isWildcard(peerHost(settings)) ? 'advertised.host' : nodeSettings.host.name;
   if (name === 'advertised.host' || (!isHostGiven && targets.length > 0)) found.set(name, await ownHostTowards(peers));
-  return found.size === 0 ? settings : withValues(settings, found);
+  const hasStoredPeers = stored?.peers !== undefined && settings.peerPort > 0;
+  return { ...(found.size === 0 ? settings : withValues(settings, found)), hasStoredPeers };
 }
 
 /** The certificate is needed for the first call, and is valid for one id. */

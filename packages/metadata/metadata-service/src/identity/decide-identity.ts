@@ -20,7 +20,7 @@ import {
   type Term,
 } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding, type RaftHello } from '@ottla/rpc';
-import { refusedLingerMs } from '../limits.ts';
+import { claimableMs, refusedLingerMs } from '../limits.ts';
 import { isKeptByMajority, provesRemoval, removalInLog } from '../probes/removal.ts';
 import { isSameCluster } from '../probes/same-cluster.ts';
 import type {
@@ -213,11 +213,16 @@ function decideRunning(facts: IdentityFacts, log: RunningLog): IdentityDecision 
 
 /**
  * Another cluster has this address in its membership, so one of the two directories stands in for a missing one. That is the newer one.
- * Clocks do not matter for a node that has just created its cluster. A cluster of several voters is no accident, and never stops for this.
+ * Clocks do not matter for a node that has just created its cluster. A cluster that has several voters, or has not been called for a week,
+ * is no accident. It must not stop because someone starts a node of a retired cluster that once had its address.
  */
-function claimOn({ node, calls }: IdentityFacts, { voters, learners }: Membership): Refusal | undefined {
+function claimOn(
+  { node, calls, elapsedMs, wallMs }: IdentityFacts,
+  { voters, learners }: Membership,
+): Refusal | undefined {
   const { createdAtMs, isNew } = node;
   if (voters.length !== 1 || createdAtMs === undefined) return undefined;
+  if ((isNew ? elapsedMs : wallMs - createdAtMs) > claimableMs) return undefined;
   const call = calls.find(
     ({ caller, isGuess, directoryCreatedAtMs = -1 }) =>
       caller === 'foreign' && !isGuess && (createdAtMs > directoryCreatedAtMs || (isNew && learners.length === 0)),

@@ -17,6 +17,8 @@ export interface IdentityFacts {
   readonly calls: readonly Call[];
   /** The time since the peer port was opened. */
   readonly elapsedMs: number;
+  /** Milliseconds since 1970. */
+  readonly wallMs: number;
 }
 
 /** What the data directory and the settings say. */

@@ -118,9 +118,14 @@ export class IdentityLoop implements BootstrapGate {
     return place === undefined || (joinedAt !== undefined && raftRules.isUpToDate(joinedAt, place)) ? joinedAt : place;
   }
 
-  /** A voter that lags asks for no votes. If it has moved, the others would therefore never learn its address. */
+  /**
+   * The voters that this node must call although Raft sends them nothing. A voter that lags asks for no votes, so the others would never
+   * learn that it has moved. A learner never does, so its only voter would not learn that it has started without its volume.
+   */
   get unaskedVoters(): readonly NodeId[] {
-    const voters = this.#ahead?.isOlderCopy === false ? this.#ahead.member.voters : [];
+    const stored =
+      this.#log.kind === 'stored' && this.#log.membership.voters.length === 1 ? this.#log.membership.voters : [];
+    const voters = this.#ahead?.isOlderCopy === false ? this.#ahead.member.voters : stored;
     return voters.filter((id) => id !== this.#options.node().nodeId) as NodeId[];
   }
 
@@ -271,8 +276,17 @@ export class IdentityLoop implements BootstrapGate {
   #facts(): IdentityFacts {
     const node = this.#options.node();
     const elapsedMs = this.#elapsedMs;
+    const wallMs = this.#options.platform.clock.wallMs();
     const calls = [...this.#calls.values()].filter(({ atMs }) => elapsedMs - atMs < callKeptMs);
-    return { node, log: this.#logFacts(node), probes: this.#probes, handshakes: this.#handshakes, calls, elapsedMs };
+    return {
+      node,
+      log: this.#logFacts(node),
+      probes: this.#probes,
+      handshakes: this.#handshakes,
+      calls,
+      elapsedMs,
+      wallMs,
+    };
   }
 
   #logFacts(node: NodeFacts): LogFacts {

@@ -27,7 +27,9 @@ export class NodeIds {
     const known = [this.#reserved.get(address), brokerAt(image, address)].find(
       (one) => one !== undefined && !members.includes(one),
     );
-    const id = known ?? nextId(new Set([...members, ...this.#reserved.values(), ...brokerIdsIn(image)]));
+    const taken = new Set([...members, ...this.#reserved.values(), ...image.brokers.keys()]);
+    const { holding, awaited } = replicaIdsIn(image);
+    const id = known ?? awaited.find((one) => !taken.has(one)) ?? nextId(new Set([...taken, ...holding, ...awaited]));
     this.reserve(address, id);
     return id;
   }
@@ -39,12 +41,18 @@ function brokerAt({ brokers }: MetadataImage, address: string): number | undefin
   )?.id;
 }
 
-/** After a recovery, partitions wait for brokers that are not registered. An empty node with such an id would lead them without records. */
-function brokerIdsIn({ brokers, topics }: MetadataImage): ReadonlySet<number> {
-  const ids = new Set<number>(brokers.keys());
+/**
+ * `holding`: after a recovery, partitions wait for brokers that are not registered. An empty node with such an id would lead them without
+ * records. `awaited`: after `ottla restore --nodes 1,2,3`, the partitions wait to be copied to 2 and 3.
+ */
+function replicaIdsIn({ topics }: MetadataImage): { holding: ReadonlySet<number>; awaited: readonly number[] } {
+  const holding = new Set<number>();
+  const adding = new Set<number>();
   for (const { partitions } of topics.values())
-    for (const { replicas } of partitions) for (const id of replicas) ids.add(id);
-  return ids;
+    for (const { replicas, reassignment } of partitions)
+      for (const id of replicas) (reassignment?.adding.includes(id) ? adding : holding).add(id);
+  const awaited = [...adding].filter((id) => !holding.has(id) && id < assignedIdEnd);
+  return { holding, awaited: awaited.sort((one, other) => one - other) };
 }
 
 /** Gaps stay, because a removed node may still have its directory. */

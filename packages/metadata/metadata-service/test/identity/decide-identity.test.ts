@@ -57,7 +57,14 @@ const reaching = (processId: string, probe: Probe): Probe => ({
 
 /** The node is always node 1. */
 function factsOf({ node, ...rest }: Situation): IdentityFacts {
-  const nothing = { log: { kind: 'none' }, probes: [], handshakes: new Map(), calls: [], elapsedMs: 0 } as const;
+  const nothing = {
+    log: { kind: 'none' },
+    probes: [],
+    handshakes: new Map(),
+    calls: [],
+    elapsedMs: 0,
+    wallMs: 5000,
+  } as const;
   return { ...nothing, node: nodeFacts(1, node), ...rest };
 }
 
@@ -133,6 +140,7 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['a new cluster that an older one calls', 'refuse: claimed', { node: accident, log: alone, calls: [call(2, 'foreign', { directoryCreatedAtMs: 1000 })] }],
   ['the same at its next start', 'refuse: claimed', { node: accident, log: stored([1]), calls: [call(2, 'foreign')] }],
   ['the same with a clock in 1970', 'refuse: claimed', { node: { ...accident, isNew: true }, log: alone, calls: [call(2, 'foreign', { directoryCreatedAtMs: 3000 })] }],
+  ['a cluster of a year ago that a retired one calls', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign')], wallMs: 3e10 }],
   ['a cluster that a newer one calls', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign', { directoryCreatedAtMs: 3000 })] }],
   ['a cluster that is named in wrong settings', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign', { isGuess: true })] }],
   ['a restored node that a leftover node calls', 'resume', { node: second, log: alone, calls: [call(2, 'foreign')] }],

@@ -260,8 +260,10 @@ export class RpcPeerTransport implements PeerTransport {
    * right.
    */
   #learnAddress(from: NodeId, address: string): void {
-    if (this.#announcedAddresses.has(from) || this.#announcedAddresses.size < announcedAddressesMax)
-      this.#announcedAddresses.set(from, address);
+    this.#announcedAddresses.delete(from);
+    this.#announcedAddresses.set(from, address);
+    const [oldest = from] = this.#announcedAddresses.keys();
+    if (this.#announcedAddresses.size > announcedAddressesMax) this.#announcedAddresses.delete(oldest);
     const known = this.#links.get(from);
     if (known === undefined) return;
     if (known.link.isOpen) known.route.announce(address);

@@ -51,6 +51,7 @@ import { createFirstUser } from './first-user.ts';
 import { amendIdentity, type NodeIdentity } from './identity.ts';
 import { kafkaConfigsOf } from './kafka-configs.ts';
 import { keptPaths } from './kept-directories.ts';
+import { keepClusterKnown } from './known-cluster.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
 import { createListedUsers } from './listed-users.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
@@ -305,6 +306,7 @@ async function assemble(
   undo.add(await protections.remember(joined, watch));
   // From its first complete start on, a restored node follows its settings like any other.
   if (hasOldProtections) await amendIdentity(platform.files, directory, { protections: undefined });
+  undo.add(await keepClusterKnown(platform, { directory, identity }, made));
   if (haltedBy !== undefined) throw haltedBy;
   hasStarted = true;
   made.identityLoop.noteStarted();

@@ -19,11 +19,11 @@ export interface NodeIdentity {
   readonly initialised: boolean;
   /** The committed entry at which the node has joined a running cluster (`RaftOptions.joinedAt`). */
   readonly joinedAt?: Place | undefined;
-  /** The id of the cluster's bootstrap at the last start. The metadata has it too, but peers call before that is read. */
+  /** The id of the cluster's bootstrap. The metadata has it too, but peers call before that is read. */
   readonly bootstrapId?: string | undefined;
   /** When a start has created the directory, in milliseconds since 1970. Missing after a restore or a recovery. */
   readonly createdAtMs?: number | undefined;
-  /** The peer addresses of other members at the last start, or those through which the node joins. */
+  /** The peer addresses of other members, or those through which the node joins. */
   readonly peers?: readonly string[] | undefined;
   /** The node has come with `join`, so it gets a vote if the cluster needs one. */
   readonly wantsVote?: true | undefined;

@@ -1,11 +1,11 @@
 /** The steps of a node's start from its closed metadata store to metadata that the cluster has confirmed. */
-import { messageOf, type Platform } from '@ottla/base';
+import type { Platform } from '@ottla/base';
 import { IdentityError, type Removal } from '@ottla/metadata-service';
 import { NodeError } from '../node-error.ts';
 import type { NodeTls } from '../security/node-tls.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { hearsPeers } from '../settings/peer-port.ts';
-import { amendIdentity, type NodeIdentity } from './identity.ts';
+import type { NodeIdentity } from './identity.ts';
 import { afterRefusal } from './identity-errors.ts';
 import {
   joinCluster,
@@ -68,23 +68,6 @@ export async function startAndJoin(platform: Platform, context: StartContext, un
     () => 'the cluster is being told the new address of this node',
     made.address.publish(log.node.membership, service.quorum),
   );
-  await rememberCluster(platform, context);
-}
-
-/** A node with a full disk must still start, and its log has these facts too. */
-async function rememberCluster(
-  { files, logger }: Platform,
-  { directory, identity, made }: StartContext,
-): Promise<void> {
-  const { bootstrapId } = made.service.image().cluster;
-  const { voters, labels } = made.log.node.membership;
-  const others = voters.filter((id) => id !== identity.nodeId).flatMap((id) => labels.get(id) ?? []);
-  // A copy from the time of a single voter keeps the address from which its cluster has called it.
-  const peers = bootstrapId === undefined || others.length === 0 ? identity.peers : others;
-  if (bootstrapId === identity.bootstrapId && peers?.join() === identity.peers?.join()) return;
-  await amendIdentity(files, directory, { bootstrapId, peers }).catch((error: unknown) => {
-    logger.warn('node.peers_not_stored', { reason: messageOf(error) });
-  });
 }
 
 /** No log is opened and no client is served before this resolves. A difference that shows later leads back here, by a restart. */

@@ -148,7 +148,7 @@ function startFacts(options: QuorumOptions, processId: string): NodeFacts {
   const { nodeId, initialised, peers = [] } = identity;
   const address = settings.initialVoters.get(nodeId) ?? localPeerAddress(settings);
   const targets = joinTargets(settings);
-  const listed = namesPeers(settings) ? settings.initialVoters : new Map([[nodeId, address]]);
+  const listed = settings.initialVoters.size > 0 ? settings.initialVoters : new Map([[nodeId, address]]);
   // A directory that has learned of a cluster never creates another one, even if its next start lacks `join`.
   const mayBootstrap = listed.has(nodeId) && targets.length === 0 && (initialised || peers.length === 0);
   const voters = [...listed].map(([id, at]) => ({ id: id as NodeId, address: at }));
@@ -173,8 +173,10 @@ function joinsAs({ settings, identity }: QuorumOptions): NodeFacts['joinsAs'] {
 
 function listenMs({ settings, identity, hostSecret }: QuorumOptions): number {
   if (hostSecret !== undefined) return 0;
-  if (identity.initialised) return namesPeers(settings) ? soleVoterWaitMs : 0;
   const given = settingValue(settings.resolved, nodeSettings.bootstrapWaitMs);
+  // The directory may be a snapshot from before other nodes joined.
+  if (identity.initialised)
+    return namesPeers(settings) || (expectsPeers(settings) && given !== 0) ? soleVoterWaitMs : 0;
   if (given >= 0) return given;
   return expectsPeers(settings) ? firstNodeWaitMs : 0;
 }

@@ -28,7 +28,7 @@ export const joinSettings: JoinSettingDeclarations = {
   bootstrapWaitMs: {
     name: 'bootstrap.wait.ms',
     documentation:
-      'How long a node with an empty directory listens for former peers before it creates a single-node cluster. With -1, it listens for 2.5 seconds if `metadata.nodes` is set or other machines can join it, and otherwise starts immediately.',
+      'How long a node with an empty directory listens for former peers before it creates a single-node cluster. With -1, it listens for 2.5 seconds if `metadata.nodes` is set or other machines can join it, and otherwise starts immediately. With 0, a single node without `metadata.nodes` also restarts without listening.',
     kind: 'int',
     default: -1,
     min: -1,
@@ -42,6 +42,7 @@ const defaultPeerPort = 9094;
 
 interface JoiningSettings {
   readonly resolved: Parameters<typeof settingValue>[0];
+  readonly hasStoredPeers?: boolean;
   readonly initialVoters: ReadonlyMap<number, string>;
 }
 
@@ -55,9 +56,9 @@ export function joinTargets({ resolved }: Pick<JoiningSettings, 'resolved'>): re
   });
 }
 
-/** Whether the settings name nodes of a cluster. */
+/** Whether the settings or the data directory name nodes of a cluster. */
 export function namesPeers(settings: JoiningSettings): boolean {
-  return settings.initialVoters.size > 0 || joinTargets(settings).length > 0;
+  return settings.hasStoredPeers === true || settings.initialVoters.size > 0 || joinTargets(settings).length > 0;
 }
 
 export function joinProblems(settings: JoiningSettings & { readonly peerPort: number }): readonly string[] {

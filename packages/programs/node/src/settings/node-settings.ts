@@ -29,6 +29,8 @@ export interface NodeSettings {
   readonly roles: readonly string[];
   /** Empty without `metadata.nodes`. */
   readonly initialVoters: InitialVoters;
+  /** Set if the data directory belongs to a cluster with other machines. The first node of a grown cluster has no flag that says so. */
+  readonly hasStoredPeers?: boolean;
   /** @deprecated The same as `initialVoters`. */
   readonly founders: InitialVoters;
   readonly host: string;

@@ -87,7 +87,8 @@ export function openPorts(settings: SecuredSettings): readonly string[] {
   const { resolved, listeners, security, host, httpPort, peerPort } = settings;
   const allowsPlaintext = settingValue(resolved, tlsSettings.allowPlaintext);
   const isOpen = (protocol: SecurityProtocol): boolean => !requiresLogin(settings, protocol);
-  const isPeerOpen = namesPeers(settings) && (allowsPlaintext || security.peer === 'PLAINTEXT');
+  const isPeerOpen =
+    (namesPeers(settings) || !security.isSecured) && (allowsPlaintext || security.peer === 'PLAINTEXT');
   const ports = [
     ...listeners.kafka.map((one) => ({ ...one, title: 'Kafka', isOpen: isOpen(one.securityProtocol) })),
     ...listeners.grpc.map((one) => ({ ...one, title: 'gRPC', isOpen: isOpen(one.securityProtocol) })),

@@ -40,7 +40,7 @@ const member = { host: '10.0.0.1', 'metadata.nodes': '1@a:9094', 'node.id': '1' 
 
 test.each<[Record<string, string>, string]>([
   [{}, ''],
-  [{ host: '0.0.0.0' }, 'Kafka gRPC HTTP'],
+  [{ host: '0.0.0.0' }, 'Kafka gRPC peer HTTP'],
   [{ ...member, 'security.protocol': 'SASL_PLAINTEXT' }, 'peer'],
   [{ ...member, ...files, 'security.protocol': 'SSL' }, 'Kafka gRPC HTTP'],
   [{ ...member, ...files, 'security.protocol': 'SSL', 'ssl.client.auth': 'required' }, ''],

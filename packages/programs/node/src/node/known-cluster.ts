@@ -1,0 +1,50 @@
+/** Keeps the bootstrap id and the addresses of other members in `node.json`. The next start needs them before it opens the metadata. */
+import { messageOf, type Platform, SerialQueue } from '@ottla/base';
+import { firstBrokerIdOf } from '../settings/host-settings.ts';
+import { amendIdentity, type NodeIdentity } from './identity.ts';
+import type { NodeMetadata } from './metadata.ts';
+
+type Known = Pick<NodeIdentity, 'bootstrapId' | 'peers'>;
+
+/** For a node that has caught up. Returns the function that ends it. */
+export async function keepClusterKnown(
+  { files, logger }: Pick<Platform, 'files' | 'logger'>,
+  { directory, identity }: { readonly directory: string; readonly identity: NodeIdentity },
+  made: NodeMetadata,
+): Promise<() => Promise<void>> {
+  const writes = new SerialQueue();
+  let stored: Known = identity;
+  const store = async (): Promise<void> => {
+    const known = knownNow(made);
+    if (known.bootstrapId === stored.bootstrapId && known.peers?.join() === stored.peers?.join()) return;
+    try {
+      await amendIdentity(files, directory, known);
+      stored = known;
+    } catch (error) {
+      // A node with a full disk must still run, and its log has these facts too.
+      logger.warn('node.peers_not_stored', { reason: messageOf(error) });
+    }
+  };
+  await store();
+  // A broker registers after it has become a member, and is unregistered after its removal.
+  const unsubscribe = made.service.subscribe(({ brokers, cluster }) => {
+    if (brokers.length > 0 || cluster !== undefined) void writes.run(store);
+  });
+  return () => {
+    unsubscribe();
+    return writes.run(() => Promise.resolve());
+  };
+}
+
+/** The other voters, or one learner of the only voter. The brokers of its own host don't make a node part of a larger cluster. */
+function knownNow({ service, log, self }: NodeMetadata): Known {
+  const { bootstrapId } = service.image().cluster;
+  const { voters, learners, labels } = log.node.membership;
+  const host = self.hostId ?? self.nodeId;
+  const addressesOf = (ids: typeof voters): readonly string[] =>
+    ids
+      .filter((id) => id !== self.nodeId && (firstBrokerIdOf(id) ?? id) !== host)
+      .flatMap((id) => labels.get(id) ?? []);
+  const peers = [addressesOf(voters), addressesOf(learners).slice(0, 1)].find(({ length }) => length > 0);
+  return { bootstrapId, peers: bootstrapId === undefined ? undefined : peers };
+}
