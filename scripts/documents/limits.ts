@@ -108,7 +108,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/services': 'groupHeapShare',
     'metadata/metadata-core': 'configuredGroupsMax',
   },
-  Transactions: { 'broker/coordinators': 'transactionalIdCharsMax', 'broker/services': 'transactionHeapShare' },
+  Transactions: {
+    'broker/coordinators': 'transactionalIdCharsMax pooledIdExpirationMs evictionIdleMsMin',
+    'broker/services': 'transactionHeapShare',
+  },
   'Schema registry': {
     'metadata/metadata-core': 'subjectCharsMax versionsPerSubjectMax registryBytesMax registryHeapShare',
     'broker/registry': 'referencedSchemasMax checkedSchemaCharsMax',

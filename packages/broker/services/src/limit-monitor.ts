@@ -1,6 +1,8 @@
 /** The limits that fill up over time. Each row gives one series of `ottla_limit_used_ratio`, and a warning of `ottla doctor`. */
 import type { Metrics } from '@ottla/base';
+import { PRODUCERS_MAX } from '@ottla/log';
 import { type LimitUsage, type MetadataAccess, metadataLimitUsage, type NodeDefaults } from '@ottla/metadata-core';
+import type { PartitionTable } from '@ottla/partitions';
 import type { NodeFinding } from './admin/node-finding.ts';
 import { declaredUses } from './declared-uses.ts';
 import { declaredUsesMax, limitWarningShare } from './limits.ts';
@@ -8,6 +10,7 @@ import { scheduleUsage } from './schedules/schedule-problems.ts';
 
 interface LimitContext {
   readonly metadata: Pick<MetadataAccess, 'image'>;
+  readonly partitions: PartitionTable;
   readonly defaults: NodeDefaults;
   readonly heapBytesMax?: number | undefined;
   /** The parts of this node that have a limit of their own. */
@@ -51,7 +54,21 @@ export class LimitMonitor {
         remedy:
           'the topics and offsets of new stream applications and connectors will not be protected; remove retired ones with "ottla topic forget-uses"',
       },
+      producerUsage(this.#context.partitions),
       ...parts.map((part) => part.limitUsage()),
     ];
   }
+}
+
+function producerUsage(partitions: PartitionTable): LimitUsage {
+  let used = 0;
+  for (const { log } of partitions) used = Math.max(used, log.producers.count);
+  return {
+    limit: 'producers',
+    unit: 'producers of one partition',
+    used,
+    max: PRODUCERS_MAX,
+    remedy:
+      'the partition will forget the producers that have been idle longest, and may store their retries twice; reuse producers, or lower producer.id.expiration.ms',
+  };
 }

@@ -134,3 +134,17 @@ test('a group that has read all committed records has no next record, behind mar
   await write();
   expect(await next(1)).toBe(4);
 });
+
+test('the metrics show how much room is left for transactional ids and producers', async () => {
+  await rig.node.stop();
+  rig = await startGrpcRig({ settings: { 'transaction.state.log.num.partitions': '1' }, heapBytesMax: 2 ** 27 });
+  await rig.node.createTopic('t');
+  identity = { producerId: -1, producerEpoch: -1 };
+  await transact({ kind: 'init', value: { timeoutMs: 60_000 } });
+  await write();
+
+  await rig.node.metrics.scrape();
+
+  for (const limit of ['transaction_memory', 'producers'])
+    expect(rig.node.metrics.value('ottla_limit_used_ratio', { limit })).toBeGreaterThan(0);
+});

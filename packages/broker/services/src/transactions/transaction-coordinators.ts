@@ -8,6 +8,7 @@ import {
   type TopicId,
 } from '@ottla/base';
 import {
+  newTransactionalIdsShare,
   partitionOfGroup,
   type RequestId,
   type Transaction,
@@ -19,7 +20,7 @@ import {
   type TransactionReplies,
   type TransactionReply,
 } from '@ottla/coordinators';
-import { type MetadataAccess, type NodeDefaults, topicByName } from '@ottla/metadata-core';
+import { type LimitUsage, type MetadataAccess, type NodeDefaults, topicByName } from '@ottla/metadata-core';
 import type { PartitionTable, Readiness } from '@ottla/partitions';
 import { type EnlistPartitionsRequest, type EnlistPartitionsResponse, peerTransactionsService } from '@ottla/rpc';
 import type { ActiveContext } from '../coordinators/active-coordinator.ts';
@@ -88,6 +89,19 @@ export class TransactionCoordinators {
       send: (markers, sender) => void sendMarkers(senderContext, markers, sender),
     });
     this.topic = new InternalTopic(transactionTopicName, transactionTopicSettings(context.settings), context);
+  }
+
+  /** Evictable ids do not count, because they make room for new ones. */
+  limitUsage(): LimitUsage {
+    const { usedBytes, evictableBytes, bytesMax } = this.#memory;
+    return {
+      limit: 'transaction_memory',
+      unit: 'bytes of memory for transactional ids',
+      used: usedBytes - evictableBytes,
+      max: bytesMax * newTransactionalIdsShare,
+      remedy:
+        'new transactional ids will be rejected; reuse ids, lower transactional.id.expiration.ms, or start the node with a larger heap',
+    };
   }
 
   /** Partitions of a topic were opened or removed on this node. */

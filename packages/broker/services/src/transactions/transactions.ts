@@ -1,5 +1,6 @@
 import type { Admission } from '@ottla/admission';
 import type { Metrics, RpcNetwork, TopicId } from '@ottla/base';
+import type { LimitUsage } from '@ottla/metadata-core';
 import { Deadlines } from '@ottla/partitions';
 import { peerTransactionsService } from '@ottla/rpc';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
@@ -80,6 +81,10 @@ export class Transactions implements HostedCoordinator {
   topicChanged(topicId: TopicId): void {
     this.#coordinators.topicChanged(topicId);
     this.#watchIfUsed();
+  }
+
+  limitUsage(): LimitUsage {
+    return this.#coordinators.limitUsage();
   }
 
   #watchIfUsed(): void {
