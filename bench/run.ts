@@ -13,6 +13,7 @@ import { runPublished } from './published/run-published.ts';
 import { currentCommit } from './report/commit.ts';
 import type { BenchRun } from './report/result.ts';
 import { resultText } from './report/text.ts';
+import { agingScenario } from './scenarios/aging.ts';
 import { balancerScenario } from './scenarios/balancer.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
@@ -64,6 +65,7 @@ const scenarios: readonly Scenario[] = [
   serializersScenario,
   partitionsScenario,
   failoverScenario,
+  agingScenario,
   balancerScenario,
   sizingScenario,
   brokersScenario,
