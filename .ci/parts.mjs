@@ -294,6 +294,8 @@ const furtherParts = [
   suites('kill', 'durability/kill/ operations/footprint/start', { needs: 'python' }),
   suites('hostile', 'security/hostile/ security/hostile-bytes/'),
   suites('limits', 'security/limits/ durability/log/big-log', { needs: 'kcat' }),
+  suites('year', 'operations/aging/year', { uses: computing }),
+  suites('short-lived-clients', 'operations/aging/short-lived-clients', { uses: computing }),
   // It makes the machine busy, and no broker may be fenced.
   suites('stalls', 'cluster/replication/stalls', { needs: 'python', uses: alone }),
 ];

@@ -1,5 +1,12 @@
 /** A cluster of real nodes on virtual machines, with a bucket. Its settings are the defaults, except for addresses and those of the caller. */
-import { BufferPool, createSameThreadPool, type Platform, settingValue, silentMetrics } from '@ottla/base';
+import {
+  BufferPool,
+  createSameThreadPool,
+  type Metrics,
+  type Platform,
+  settingValue,
+  silentMetrics,
+} from '@ottla/base';
 import { NodeMirroring } from '@ottla/mirror';
 import { type AssembledNode, storageSettings } from '@ottla/node';
 import {
@@ -26,6 +33,8 @@ export class Site {
   readonly settings: Record<string, string>;
   version: Version = presentVersion;
   bucket: VirtualObjectStore;
+  /** Called for each process. */
+  metricsOf: (machine: Machine) => Metrics = () => silentMetrics;
   readonly machines: Machine[] = [];
   /** What the nodes have logged. */
   readonly events: string[] = [];
@@ -83,6 +92,15 @@ export class Machine {
     this.member = `${id}@${this.host}:9094`;
     this.#site = site;
     this.#voters = voters;
+  }
+
+  /** Undefined unless it runs. */
+  get node(): AssembledNode | undefined {
+    return this.#node;
+  }
+
+  get disk(): VirtualDisk {
+    return this.#disk;
   }
 
   async start(): Promise<void> {
@@ -168,7 +186,7 @@ export class Machine {
         },
         (line) => events.push(line),
       ),
-      metrics: silentMetrics,
+      metrics: this.#site.metricsOf(this),
     };
   }
 }
