@@ -23,6 +23,16 @@ export const jobTasks: Tasks = {
     }
   },
 
+  'a queue is deleted with its topic': async ({ visitor, admin }) => {
+    await admin.createTopics([{ name: 'faxes', replicationFactor: 2 }]);
+    await admin.queues.create('faxes', 'faxes');
+    await visitor.open('queues/faxes');
+
+    await visitor.submit('Delete queue', { 'Type faxes to confirm': 'faxes' }, 'Deleted queue faxes.');
+
+    await until('the topic', async () => (await admin.listTopics()).some(({ name }) => name === 'faxes'), false);
+  },
+
   'the form of a schedule keeps and changes the options of its jobs': async ({ visitor, admin, inspect }) => {
     await admin.createTopics([{ name: 'digests', replicationFactor: 2 }]);
     const headers = { 'ottla-priority': 'high', note: `${markup}\r\n ` };

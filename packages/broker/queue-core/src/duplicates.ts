@@ -6,7 +6,7 @@ import type { RecordOptions } from './types.ts';
 /** Finishes the record and returns true, if it is a duplicate. All earlier records with an id must be read. */
 export function dropIfDuplicate(records: Records, offset: number, customId: string, options: RecordOptions): boolean {
   const { table, ids, takenIds, now } = records;
-  const { keepsOneMore = false, debounces = false, periodMs, addedMs = now.wallMs } = options;
+  const { keepsOneMore = false, debounces = false, periodMs, copyOf, addedMs = now.wallMs } = options;
   // A cancelled record that is still held stands for no other one. The new record only waits for its handler to stop.
   const unfinished = ids.offsetsOf(customId).filter((other) => !records.cancellations.has(other));
   const isHeld = (other: number | undefined): boolean => other !== undefined && table.phase(other) === Phase.held;
@@ -15,6 +15,11 @@ export function dropIfDuplicate(records: Records, offset: number, customId: stri
     records.addEvent(dropped, { kind: 'duplicate', customId, duplicateOf });
     records.finish(dropped);
   };
+  if (copyOf !== undefined && unfinished.length === 1 && unfinished[0] === copyOf && !isHeld(copyOf)) {
+    takenIds.move(copyOf, offset);
+    drop(copyOf, offset);
+    return false;
+  }
   const replaces = debounces || (keepsOneMore && isHeld(unfinished[0]));
   // A record that has ended meanwhile may have been held when this one was added.
   const ended = keepsOneMore ? undefined : ids.endedAfter(customId, offset);

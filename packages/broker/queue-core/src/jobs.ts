@@ -39,6 +39,17 @@ export class Jobs {
     return this.#parts.records.lastDueMs();
   }
 
+  /** The number of delayed records below this offset. If there are too many for one step, the number of all delayed records. */
+  delayedBelow(endOffset: number): number {
+    const { table } = this.#parts.records;
+    const isDelayed = (state: number): boolean => (state & phaseMask) === Phase.waiting;
+    for (let count = 0, offset = -1; count < recordsPerStepMax; count += 1) {
+      offset = table.first(offset + 1, isDelayed, endOffset);
+      if (offset >= endOffset) return count;
+    }
+    return table.count(isDelayed);
+  }
+
   /** The number of accepted records whose outcome is kept. */
   get completed(): number {
     return this.#parts.records.history.completed;

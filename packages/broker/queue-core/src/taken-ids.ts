@@ -48,6 +48,11 @@ export class TakenIds {
     this.#index(this.list.append(values));
   }
 
+  move(fromOffset: number, offset: number): void {
+    const entry = this.#entryOf.get(fromOffset);
+    if (entry !== undefined) this.take({ ...entry, offset });
+  }
+
   release(offsetOrId: number | string): void {
     const entry = this.#entryOf.get(offsetOrId);
     if (entry === undefined) return;

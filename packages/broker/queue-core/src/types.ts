@@ -189,6 +189,8 @@ export interface RecordOptions {
   readonly debounces?: boolean | undefined;
   /** The id stays taken for this long from `addedMs` on, also after the record has ended. */
   readonly periodMs?: number | undefined;
+  /** The record is a copy of the one at this offset, and takes its place if that one still waits with the same id. */
+  readonly copyOf?: number | undefined;
   /** The timestamp of a record with an id. Default: the time of the read. */
   readonly addedMs?: number | undefined;
 }

@@ -60,7 +60,6 @@ export function adminParts(connection: Connection, guard: CallGuard, coordinatio
   const balancer = new BalancerAdmin(guard, call, configs);
   const acls = new AclAdmin(guard, call);
   const nodes = new NodeAdmin(guard, connection);
-  const queues = new QueueAdmin(guard, call, configs, { connection, metadata, leaders });
   const schedules = new ScheduleAdmin(guard, call);
   const storage = new StorageAdmin(guard, call, connection.platform.timers);
   const mirrors = new MirrorAdmin(guard, connection);
@@ -71,6 +70,7 @@ export function adminParts(connection: Connection, guard: CallGuard, coordinatio
   const replicas = new ReplicaAdmin(call, replicasService);
   const offsets = new OffsetAdmin(connection, leaders);
   const groups = new GroupAdmin(connection, metadata, leaders);
+  const queues = new QueueAdmin(guard, call, { configs, groups, topics, uses }, { connection, metadata, leaders });
   const transactions = new TransactionAdmin(guard, connection, metadata, leaders);
   const moves = new ReplicaMoves(guard, {
     platform: connection.platform,

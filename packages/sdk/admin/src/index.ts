@@ -21,6 +21,7 @@ export { aclRights } from './acl-rights.ts';
 export type * from './acl-types.ts';
 export * from './admin.ts';
 export type * from './balancer-admin.ts';
+export type { QueueDeletion } from './delete-queue.ts';
 export { queueRisks } from './doctor/check-queues.ts';
 export { checkStandby } from './doctor/check-standby.ts';
 export type { Finding } from './doctor/finding.ts';

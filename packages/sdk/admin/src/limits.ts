@@ -53,6 +53,10 @@ export const queueWaitWarningMs = 900_000;
 export const queueLossWarningMs: number = 7 * 86_400_000;
 /** `doctor` warns when the ids that `deduplicateFor` keeps reach this percentage of their limit. */
 export const takenIdsWarningPercent = 80;
+/** `doctor` warns when delayed jobs keep this many bytes of a queue on disk beyond its retention. */
+export const pinnedWarningBytes: number = 1024 * 1024;
+/** `doctor` warns when this many groups have the options of a queue, but no topic. */
+export const leftoverQueuesWarningCount = 100;
 
 /** How often `storage.backUp` asks whether its point is complete. */
 export const backupPollMs = 250;

@@ -3,7 +3,10 @@ import { isJobOf, parseJobId } from '@ottla/base';
 import {
   type AbortOptions,
   type CallGuard,
+  flagOption,
   InvalidOptionError,
+  OttlaClientError,
+  objectArgument,
   RequestFailedError,
   shown,
   textArgument,
@@ -11,6 +14,13 @@ import {
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
+import {
+  checkUnusedQueue,
+  type DeletionParts,
+  performDeletion,
+  planDeletion,
+  type QueueDeletion,
+} from './delete-queue.ts';
 import { JobAdmin, type JobAdminOptions, type LeaderAccess } from './job-admin.ts';
 
 /** The unfinished and dead records of a queue, or of one partition. */
@@ -54,6 +64,11 @@ export interface QueuePartition extends QueueCounts {
   readonly lostAgoMs: number;
   /** How close the ids that `deduplicateFor` keeps are to their limit. At 100, ids are freed early. Undefined if there are none. */
   readonly takenIdsPercent?: number | undefined;
+  /**
+   * Set if the first unfinished job is delayed, and keeps records on disk that retention would otherwise delete. It has
+   * that job's id, the estimated size of those records on each replica, and the offset after them.
+   */
+  readonly pinned?: { readonly jobId: string; readonly bytes: number; readonly endOffset: number } | undefined;
   /** Why the numbers of this partition are unknown. */
   readonly error: string | undefined;
 }
@@ -83,14 +98,21 @@ export interface QueueDescription extends QueueCounts {
 export class QueueAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
+  readonly #parts: DeletionParts;
   readonly #leaders: LeaderAccess;
   readonly #guard: CallGuard;
 
-  constructor(guard: CallGuard, call: Call, configs: ConfigAdmin, leaders: LeaderAccess) {
+  constructor(
+    guard: CallGuard,
+    call: Call,
+    parts: DeletionParts & { readonly configs: ConfigAdmin },
+    leaders: LeaderAccess,
+  ) {
     this.#guard = guard;
     this.#leaders = leaders;
     this.#call = call;
-    this.#configs = configs;
+    this.#configs = parts.configs;
+    this.#parts = parts;
   }
 
   /** Returns an object for looking up, listing, cancelling and promoting a queue's jobs. */
@@ -127,6 +149,49 @@ export class QueueAdmin {
     return this.#guard.run('create', options, async () => {
       const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
       await this.#call(queuesService.createQueue, request, `create queue ${group}`);
+    });
+  }
+
+  /**
+   * Deletes a queue that has no workers: its group and options, and the topics `GROUP` and `dlq.GROUP` with all their
+   * jobs and schedules. A topic is kept if it has another name, or if another group or application uses it.
+   * `validateOnly` only returns what would be deleted.
+   *
+   * @example
+   * const { deletedTopics, keptTopics } = await admin.queues.delete('emails');
+   */
+  delete(group: string, options: { readonly validateOnly?: boolean } & AbortOptions = {}): Promise<QueueDeletion> {
+    return this.#guard.run({ method: 'delete', names: { validateOnly: true } }, options, async () => {
+      // `delete(group, topic)` looks like the other calls, and must not delete the queues on the group's other topics.
+      const { validateOnly = false } = objectArgument(
+        'options',
+        options,
+        'an object, for example { validateOnly: true }',
+      );
+      flagOption('validateOnly', validateOnly);
+      const exists = await checkUnusedQueue(this.#parts, textArgument('group', group));
+      if (!exists && validateOnly && !(await this.leftovers()).includes(group))
+        throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
+      const queues = exists ? await this.#describe(group, `delete queue ${group}`) : [];
+      const plan = await planDeletion(this.#parts, group, queues);
+      if (validateOnly) return plan;
+      options.signal?.throwIfAborted();
+      await performDeletion(this.#parts, plan);
+      // A node before 0.8.0 keeps the configs of a deleted group, and the pause would stop the next queue with this name.
+      if (queues.some(({ paused }) => paused)) await this.resume(group).catch(unlessDenied);
+      return plan;
+    });
+  }
+
+  /** The groups that still have a queue's options although they read no topic, usually because it was deleted. `delete` removes them. */
+  leftovers(options?: AbortOptions): Promise<readonly string[]> {
+    return this.#guard.run('leftovers', options, async () => {
+      const request = { groupId: '', listsLeftovers: true };
+      const { leftovers } = await this.#call(queuesService.describeQueues, request, 'list the leftovers of queues');
+      if (leftovers !== undefined) return leftovers.groupIds;
+      throw new RequestFailedError('the node cannot list the leftovers of queues; upgrade it to 0.8.0', {
+        kafkaError: 'UNSUPPORTED_VERSION',
+      });
     });
   }
 
@@ -168,6 +233,10 @@ export class QueueAdmin {
     const nameOf = ({ group, topic }: QueueDescription): string => `${group}\0${topic}`;
     return queues.map(described).sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }
+}
+
+function unlessDenied(error: unknown): void {
+  if (!(error instanceof OttlaClientError) || error.kafkaError !== 'GROUP_AUTHORIZATION_FAILED') throw error;
 }
 
 function notFound(message: string): Error {

@@ -8,6 +8,7 @@ export type {
   ListableJobState,
   ListedJobState,
   ListJobsOptions,
+  QueueDeletion,
   QueueDescription,
   QueuePartition,
   ScheduleDescription,
@@ -52,6 +53,7 @@ export type {
   WorkOptions,
 } from './options.ts';
 export { Queue } from './queue.ts';
+export type { RequeuedJob } from './requeue.ts';
 export type { StopReason, UntilEmptyOptions } from './until-empty.ts';
 export type { BatchOptions } from './work-settings.ts';
 export type { Worker } from './worker.ts';

@@ -14,6 +14,7 @@ export const jobHeaders = {
   keepOneMore: 'ottla-keep-one-more',
   periodMs: 'ottla-deduplicate-ms',
   debounce: 'ottla-debounce',
+  copyOf: 'ottla-copy-of',
   priority: 'ottla-priority',
   attempts: 'ottla-attempts',
   backoff: 'ottla-backoff',
@@ -57,11 +58,13 @@ export function headerEntries(headers: NonNullable<AddOptions['headers']>): [str
   return entries;
 }
 
-const idHeaders: readonly string[] = [
+/** The id of a job, and the headers that say what happens to other jobs with that id. */
+export const idHeaders: readonly string[] = [
   jobHeaders.customId,
   jobHeaders.keepOneMore,
   jobHeaders.periodMs,
   jobHeaders.debounce,
+  jobHeaders.copyOf,
 ];
 
 /** In `add(next, { headers: job.headers })`, the id of the running job would make the next one its duplicate. */

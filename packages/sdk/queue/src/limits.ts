@@ -61,5 +61,7 @@ export const resultCheckMs = 10_000;
 export const abortedHandlerMsMax = 1_000;
 /** Ids of jobs whose partition a queue remembers, to warn if an id goes to two partitions. Then it forgets them all. */
 export const placedIdsMax = 1_000;
+/** Jobs of a partition that one call of `requeue` moves, and that it moves at once. The next call moves further ones. */
+export const requeuedJobs = { countMax: 100_000, atOnce: 16 } as const;
 /** Milliseconds for which a worker postpones a job whose codec module it cannot load. That uses no attempt. */
 export const missingCodecDelayMs = 5_000;

@@ -404,10 +404,13 @@ export function checkBackoff(
   );
   checkNames(backoff, ['type', 'delay', 'maxDelay', 'jitter'], 'backoff');
   if (type !== undefined) wordArgument('backoff.type', type, ['fixed', 'exponential']);
+  const delayMs = delay === undefined ? undefined : msOf('backoff.delay', delay, 0, delayMsMax);
+  const maxDelayMs = maxDelay === undefined ? undefined : msOf('backoff.maxDelay', maxDelay, 0, delayMsMax);
   return {
     type,
-    delayMs: delay === undefined ? undefined : msOf('backoff.delay', delay, 0, delayMsMax),
-    maxDelayMs: maxDelay === undefined ? undefined : msOf('backoff.maxDelay', maxDelay, 0, delayMsMax),
+    // Nodes never wait less than the first delay, so `{ maxDelay: 200 }` must lower that one too.
+    delayMs: (maxDelayMs ?? Infinity) < (delayMs ?? 1_000) ? maxDelayMs : delayMs,
+    maxDelayMs,
     jitterPercent: jitter === undefined ? undefined : percentOf(jitter),
   };
 }

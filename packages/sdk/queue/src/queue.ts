@@ -5,6 +5,7 @@ import {
   type JobPage,
   type ListableJobState,
   type ListJobsOptions,
+  type QueueDeletion,
   type QueueDescription,
   type ScheduleDescription,
 } from '@ottla/admin';
@@ -17,6 +18,7 @@ import {
   type ClientPlatform,
   checkCallOptions,
   closeWithClient,
+  flagOption,
   type InDatabase,
   InvalidOptionError,
   objectArgument,
@@ -60,6 +62,7 @@ import {
 import { OutboxJobs } from './outbox-jobs.ts';
 import { putSchedule } from './put-schedule.ts';
 import { resolveQueueSettings } from './queue-settings.ts';
+import { type RequeuedJob, requeue } from './requeue.ts';
 import { SetUp } from './set-up.ts';
 import { type BatchOptions, batchSettingsOf, type WorkSettings, workSettingsOf } from './work-settings.ts';
 import { Worker } from './worker.ts';
@@ -384,6 +387,50 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Retries all dead jobs, or the one with this id, with a full set of attempts. Resolves with the number of jobs. */
   redrive(jobId?: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('redrive', options, () => this.#admin.queues.redrive(this.group, this.name, jobId));
+  }
+
+  /**
+   * Moves the delayed jobs that keep expired records on disk to the end of the topic, so that retention can delete those
+   * records. The jobs keep their data, options and due time, and get new ids. `validateOnly` only lists them.
+   */
+  requeue(options: { readonly validateOnly?: boolean } & AbortOptions = {}): Promise<RequeuedJob[]> {
+    return this.#guard.run({ method: 'requeue', names: { validateOnly: true }, readsSignal: true }, options, () => {
+      const { validateOnly = false, signal } = objectArgument(
+        'options',
+        options,
+        'an object; redrive(id) retries one job',
+      );
+      this.#setUp.checkOpen();
+      const parts = {
+        admin: this.#admin,
+        jobs: this.#jobs,
+        producer: this.#sender.producer,
+        topic: this.name,
+        group: this.group,
+        hasUniqueIds: this.#hasUniqueIds,
+      };
+      return requeue(parts, flagOption('validateOnly', validateOnly), signal);
+    });
+  }
+
+  /**
+   * Deletes the queue with its jobs, schedules, dead letters and options, like `admin.queues.delete`, and then closes this
+   * object. Rejects while the queue has workers.
+   */
+  delete(options: AbortOptions = {}): Promise<QueueDeletion> {
+    return this.#guard.run('delete', options, async () => {
+      // `delete(id)` or `delete(job)` is meant for one job.
+      objectArgument('options', options, 'an object; delete removes the whole queue, and cancel(id) one job');
+      checkNames(options, ['signal'], 'delete', () => 'it removes the whole queue, and cancel(id) one job');
+      const other = (await this.#admin.queues.describe(this.group)).find(({ topic }) => topic !== this.name);
+      if (other !== undefined)
+        throw new InvalidOptionError(
+          `queue ${this.name} was not deleted, because it shares group ${this.group} with ${other.topic}; delete only its topic with "ottla topic delete ${this.name}"`,
+        );
+      const deletion = await this.#admin.queues.delete(this.group, options);
+      await this.close();
+      return deletion;
+    });
   }
 
   /** Closes the workers like `Worker.close`, waits for pending `add` calls within the same timeout, and disconnects. */

@@ -137,3 +137,14 @@ test.each([3, 17])('the dead letter of a job with %i MiB has its data', async (m
   const reader = queueOf({ group: 'reader', deadLetterTopic: false }, 'dlq.jobs');
   expect((await settle(reader.getJob('0-0')))?.data?.length).toBe(mebibytes * 2 ** 20);
 });
+
+test('maxDelay also limits the first backoff', async () => {
+  await start();
+  const queue = queueOf({ attempts: 2, backoff: { delay: '1h', maxDelay: 200 } });
+  const seen = collect(queue, () => Promise.reject(new Error('no')));
+
+  await settle(queue.add('job'));
+  await advance(2_000);
+
+  expect(seen).toEqual(['job#1', 'job#2']);
+});

@@ -17,9 +17,11 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
       await services.queues.groups.report(caller, worker, true);
       return {};
     }),
-    unary(parts, queuesService.describeQueues, async ({ services }, caller, { groupId }) => ({
-      queues: await replyOf(services.queues.groups.queues(caller, groupId)),
-    })),
+    unary(parts, queuesService.describeQueues, async ({ services }, caller, { groupId, listsLeftovers }) =>
+      listsLeftovers === true
+        ? { queues: [], leftovers: { groupIds: await replyOf(services.queues.groups.leftovers(caller)) } }
+        : { queues: await replyOf(services.queues.groups.queues(caller, groupId)) },
+    ),
     unary(parts, queuesService.redrive, async ({ services }, caller, request) => ({
       records: await replyOf(services.queues.groups.redrive(caller, request)),
     })),

@@ -60,6 +60,7 @@ import type {
   GroupResult,
 } from './groups-types.ts';
 import { ownedGroups } from './owned-groups.ts';
+import { deleteQueueConfigs, hasQueueConfigs } from './queue-configs.ts';
 import { shareRulesOf } from './share-rules.ts';
 
 /** The collaborators of the service. */
@@ -210,12 +211,19 @@ export class GroupsService implements HostedCoordinator {
       : this.#runtime.ask(partition, input, receiver);
   }
 
-  /** Deletes a group without members. */
+  /** Deletes a group without members. The configs of a queue are deleted too, also if only they are left of it. */
   delete(caller: Caller, groupId: string, answer: (result: GroupResult<ErrorCode>) => void): Cancel {
-    return this.ask(caller, 'delete', { groupId }, (result) => {
+    const { metadata } = this.#context;
+    const finish: typeof answer = (result) => {
       if (result.ok && result.reply === ErrorCode.NONE)
         this.#context.admission.audit.changed(caller, 'group.delete', { group: groupId });
       answer(result);
+    };
+    return this.ask(caller, 'delete', { groupId }, (result) => {
+      const isGone = result.ok && (result.reply === ErrorCode.NONE || result.reply === ErrorCode.GROUP_ID_NOT_FOUND);
+      if (isGone && hasQueueConfigs(metadata.image(), groupId))
+        void deleteQueueConfigs(metadata, groupId).then((reply) => finish({ ok: true, reply }));
+      else finish(result);
     });
   }
 

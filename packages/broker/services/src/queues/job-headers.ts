@@ -55,6 +55,10 @@ function optionOf(name: string, value: Uint8Array | null): RecordOptions | strin
       const periodMs = numberOf(value);
       return periodMs >= 1 && periodMs <= delayMsMax ? { periodMs } : `from 1 to ${delayMsMax}`;
     }
+    case 'ottla-copy-of': {
+      const copyOf = numberOf(value);
+      return Number.isSafeInteger(copyOf) ? { copyOf } : 'an offset';
+    }
     default:
       return undefined;
   }

@@ -1,5 +1,6 @@
 /** What the leader of a partition does for descriptions and redrives. Both load the queue if necessary. */
-import { describeError, ErrorCode, nextTurn, type Offset, releaseAll } from '@ottla/base';
+import { describeError, ErrorCode, jobIdOf, nextTurn, type Offset, releaseAll } from '@ottla/base';
+import { lifeOf } from '@ottla/metadata-core';
 import { findPartition, type Partition, topicWithId } from '@ottla/partitions';
 import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
@@ -78,7 +79,31 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
     tooManyKeys: core.jobs.hasTooManyKeys,
     oldestReadyMs: firstOffset === Infinity ? 0 : await ageOf(host, partition, firstOffset, rules.readsDelays),
     expiring: await isExpiring(host, queue),
+    pinned: await pinnedRecords(host, queue),
   };
+}
+
+/** Retention deletes only the start of a log, so one job that is delayed by a year keeps all later ones. With tiers, the bucket has them. */
+async function pinnedRecords(
+  host: SessionHost,
+  { core, partition, readEnd }: LedQueue,
+): Promise<QueuePartition['pinned']> {
+  const { log } = partition;
+  const { keepsUnfinished, retentionMs, retentionBytes, tiers } = log.settings;
+  const topic = host.metadata.image().topics.get(partition.topicId);
+  if (core === undefined || topic === undefined || keepsUnfinished !== true || tiers !== undefined) return undefined;
+  const { startOffset } = core;
+  if (core.jobs.status(startOffset).state !== 'delayed') return undefined;
+  const keptBytes = log.sizeFrom(startOffset);
+  const excessShare = retentionBytes >= 0 && keptBytes > retentionBytes ? 1 - retentionBytes / keptBytes : 0;
+  const endBySize = startOffset + Math.floor(excessShare * (readEnd - startOffset));
+  const oldestMs = Math.max(0, host.clock.wallMs() - retentionMs);
+  const endByAge = retentionMs < 0 ? 0 : ((await log.offsetForTime(oldestMs, readEnd))?.offset ?? readEnd);
+  const endOffset = Math.max(endBySize, endByAge);
+  // If most of these records are delayed themselves, moving them would free little.
+  if (endOffset - startOffset <= 2 * core.jobs.delayedBelow(endOffset)) return undefined;
+  const bytes = log.sizeFrom(startOffset) - log.sizeFrom(endOffset);
+  return { jobId: jobIdOf(lifeOf(topic), partition.index, startOffset), bytes, endOffset };
 }
 
 /** An estimate that warns early: the age of the oldest unfinished record at the end of the longest wait, and the size from it on. */

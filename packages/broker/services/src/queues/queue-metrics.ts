@@ -1,10 +1,8 @@
-import type { Counter } from '@ottla/base';
-import type { QueueTotals } from '@ottla/queue-core';
 import type { QueueDescription, QueuePartition } from '@ottla/rpc';
 import { queueMeasureMsMax } from '../limits.ts';
 import { describeQueues } from './describe-queues.ts';
+import { EventCounts } from './event-counts.ts';
 import type { QueueHost } from './led-queue.ts';
-import type { QueueNames } from './queue-report.ts';
 import { listedShares } from './queue-store.ts';
 
 const states = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
@@ -14,8 +12,8 @@ const states = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as con
  * worker; it measures them before a scrape.
  */
 export class QueueMetrics {
+  readonly events: EventCounts;
   readonly #host: QueueHost;
-  readonly #events: Counter<'group' | 'topic' | 'event'>;
   #measured: readonly QueueDescription[] = [];
   #measuring: Promise<void> | undefined;
 
@@ -24,11 +22,12 @@ export class QueueMetrics {
     const { metrics } = host;
     const labels = ['group', 'topic', 'partition'] as const;
     const of = 'of a share group that this node coordinates';
-    this.#events = metrics.counter({
+    const counter = metrics.counter({
       name: 'ottla_queue_events_total',
       help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock timed out), failed (permanently), lost (deleted before it was finished), forgotten (dead, with no memory left to keep it for a redrive), cancelled, duplicate, evicted (a limit freed its id before the end of deduplicateFor).',
       labels: ['group', 'topic', 'event'],
     });
+    this.events = new EventCounts(host, counter);
     const stateHelp = `Records ${of}, by state: ${states.join(', ')}.`;
     metrics.reading({ name: 'ottla_queue_records', help: stateHelp, labels: [...labels, 'state'] }, (report) =>
       this.#each((partition, names) => {
@@ -45,10 +44,6 @@ export class QueueMetrics {
     );
     const memoryHelp = 'Estimated memory used by the unfinished records of share groups on this node.';
     metrics.reading({ name: 'ottla_queue_memory_bytes', help: memoryHelp }, (report) => report(host.memory.usedBytes));
-  }
-
-  count({ group, topic }: QueueNames, event: keyof QueueTotals, records: number): void {
-    this.#events.add(records, { group, topic, event });
   }
 
   /** Never rejects. If leaders are slow, it resolves early, and the earlier numbers remain. */

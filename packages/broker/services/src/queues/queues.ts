@@ -49,7 +49,7 @@ export class Queues implements HostedCoordinator {
         takenIdBytes: 0,
       },
       scannedMemory: { bytes: 0 },
-      count: (names, event, records) => this.metrics.count(names, event, records),
+      count: (names, event, records) => this.metrics.events.add(names, event, records),
       queueOf: (groupId, partition) => this.#queueOf(groupId, partition),
       closed: ({ partition, address }) => {
         const ofPartition = this.#queues.get(partition);
@@ -102,6 +102,7 @@ export class Queues implements HostedCoordinator {
   follow({ acls, configs, partitions, topicsChanged, topicsDeleted }: MetadataDelta): void {
     if (partitions.length > 0 || topicsDeleted.length > 0 || acls.length > 0) this.#tellFollowers();
     if (partitions.length > 0 || configs.length > 0 || topicsChanged.length > 0) this.#busy.watch();
+    if (topicsDeleted.length > 0) this.metrics.events.topicsDeleted();
     const { metadataLevel } = this.#host.metadata.image().cluster;
     if (configs.length > 0 || metadataLevel !== this.#level) for (const queue of this.#all()) queue.configure();
     this.#level = metadataLevel;
@@ -130,6 +131,7 @@ export class Queues implements HostedCoordinator {
   close(): void {
     this.#retention.close();
     this.#busy.close();
+    this.metrics.events.close();
     for (const queue of this.#all()) queue.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 

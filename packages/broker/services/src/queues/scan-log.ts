@@ -157,9 +157,9 @@ async function runsOf(
         ? optionsOf(headers, (reason) => warn('queue.option.invalid', offset, reason))
         : undefined;
       if (options?.customId !== undefined && timestampMs >= 0) options = { ...options, addedMs: timestampMs };
-      if (lowLevel !== undefined && (options?.periodMs ?? options?.debounces) !== undefined) {
+      if (lowLevel !== undefined && (options?.periodMs ?? options?.debounces ?? options?.copyOf) !== undefined) {
         warn('queue.option.invalid', offset, lowLevel.message);
-        options = { ...options, periodMs: undefined, debounces: undefined };
+        options = { ...options, periodMs: undefined, debounces: undefined, copyOf: undefined };
       }
       let dueMs = dueMsOf(headers);
       if (dueMs !== undefined && !(dueMs <= timestampMs + delayMsMax)) {

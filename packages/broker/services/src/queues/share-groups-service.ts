@@ -6,6 +6,7 @@ import { hasCapability, levelProblem, standbyRefusal, topicByName } from '@ottla
 import type { Submitted } from '@ottla/partitions';
 import { peerSharesService, type QueueDescription, type RedriveRequest } from '@ottla/rpc';
 import { type GroupRequest, type GroupRequestKind, type GroupResult, resultOf } from '../groups/groups-types.ts';
+import { configuredGroups, hasQueueConfigs } from '../groups/queue-configs.ts';
 import { shareRulesOf } from '../groups/share-rules.ts';
 import type { QueuesContext } from './context.ts';
 import { describeQueues } from './describe-queues.ts';
@@ -199,6 +200,20 @@ export class ShareGroupsService {
       );
     });
     return { ok: true, reply: await describeQueues(this.#context, visible) };
+  }
+
+  /** The groups that have the configs of a queue and read no topic, as far as the caller may see them. */
+  async leftovers(caller: Caller): Promise<Submitted<string[]>> {
+    const { admission, metadata } = this.#context;
+    const groups = configuredGroups(metadata.image()).filter(
+      (name) =>
+        hasQueueConfigs(metadata.image(), name) && admission.permits(caller, 'describe', { kind: 'group', name }),
+    );
+    if (groups.length === 0) return { ok: true, reply: [] };
+    const shares = standbyRefusal(metadata.image()) ?? (await listShares(this.#context));
+    if (!Array.isArray(shares)) return refused(typeof shares === 'number' ? failed(shares) : shares);
+    const used = new Set(shares.map(({ groupId }) => groupId));
+    return { ok: true, reply: groups.filter((name) => !used.has(name)).sort() };
   }
 
   /** Returns the number of records. After an error some may be redriven, and a repetition does the rest. */

@@ -1002,6 +1002,8 @@ export function readCreateQueueResponse(reader: ProtoReader): CreateQueueRespons
 export interface DescribeQueuesRequest {
   /** Empty: all share groups that the user may describe. */
   readonly groupId: string;
+  /** Asks for `leftovers` in place of `queues`. */
+  readonly listsLeftovers?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link DescribeQueuesRequest}. */
@@ -1011,6 +1013,10 @@ export const DescribeQueuesRequest: MessageCodec<DescribeQueuesRequest> = {
 };
 
 export function writeDescribeQueuesRequest(writer: ProtoWriter, message: DescribeQueuesRequest): void {
+  if (message.listsLeftovers !== undefined) {
+    writer.bool(message.listsLeftovers);
+    writer.tag(16);
+  }
   if (message.groupId !== '') {
     writer.string(message.groupId);
     writer.tag(10);
@@ -1019,22 +1025,28 @@ export function writeDescribeQueuesRequest(writer: ProtoWriter, message: Describ
 
 export function readDescribeQueuesRequest(reader: ProtoReader): DescribeQueuesRequest {
   let groupId: string = '';
+  let listsLeftovers: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 10:
         groupId = reader.string();
         break;
+      case 16:
+        listsLeftovers = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId };
+  return { groupId, listsLeftovers };
 }
 
 /** The message DescribeQueuesResponse. */
 export interface DescribeQueuesResponse {
   readonly queues: readonly QueueDescription[];
+  /** Only with `lists_leftovers`. */
+  readonly leftovers?: QueueLeftovers | undefined;
 }
 
 /** Encodes and decodes {@link DescribeQueuesResponse}. */
@@ -1044,6 +1056,12 @@ export const DescribeQueuesResponse: MessageCodec<DescribeQueuesResponse> = {
 };
 
 export function writeDescribeQueuesResponse(writer: ProtoWriter, message: DescribeQueuesResponse): void {
+  if (message.leftovers !== undefined) {
+    const mark2 = writer.written;
+    writeQueueLeftovers(writer, message.leftovers);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
   for (let index = message.queues.length - 1; index >= 0; index -= 1) {
     const mark1 = writer.written;
     writeQueueDescription(writer, message.queues[index] as QueueDescription);
@@ -1054,6 +1072,7 @@ export function writeDescribeQueuesResponse(writer: ProtoWriter, message: Descri
 
 export function readDescribeQueuesResponse(reader: ProtoReader): DescribeQueuesResponse {
   const queues: QueueDescription[] = [];
+  let leftovers: QueueLeftovers | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1064,11 +1083,52 @@ export function readDescribeQueuesResponse(reader: ProtoReader): DescribeQueuesR
         reader.leave(outer);
         break;
       }
+      case 18: {
+        const outer = reader.enter();
+        leftovers = readQueueLeftovers(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { queues };
+  return { queues, leftovers };
+}
+
+/** The message QueueLeftovers. */
+export interface QueueLeftovers {
+  /** The groups that have the configs of a queue, and read no topic. */
+  readonly groupIds: readonly string[];
+}
+
+/** Encodes and decodes {@link QueueLeftovers}. */
+export const QueueLeftovers: MessageCodec<QueueLeftovers> = {
+  encode: (message) => encodeWith(message, writeQueueLeftovers, 0),
+  decode: (bytes) => readQueueLeftovers(new ProtoReader(bytes)),
+};
+
+export function writeQueueLeftovers(writer: ProtoWriter, message: QueueLeftovers): void {
+  for (let index = message.groupIds.length - 1; index >= 0; index -= 1) {
+    writer.string(message.groupIds[index] as string);
+    writer.tag(10);
+  }
+}
+
+export function readQueueLeftovers(reader: ProtoReader): QueueLeftovers {
+  const groupIds: string[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        reader.element();
+        groupIds.push(reader.string());
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { groupIds };
 }
 
 /** A share group with one of its topics. */
@@ -1214,6 +1274,8 @@ export interface QueuePartition {
   readonly completed?: number | undefined;
   /** How close the ids that stay taken for a period are to their limit. At 100, ids are freed early. Absent without such ids. */
   readonly takenIdsPercent?: number | undefined;
+  /** Set if the first unfinished record is delayed, and keeps records on disk that retention would delete otherwise. */
+  readonly pinned?: PinnedRecords | undefined;
 }
 
 /** Encodes and decodes {@link QueuePartition}. */
@@ -1223,6 +1285,12 @@ export const QueuePartition: MessageCodec<QueuePartition> = {
 };
 
 export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.pinned !== undefined) {
+    const mark19 = writer.written;
+    writePinnedRecords(writer, message.pinned);
+    writer.lengthSince(mark19);
+    writer.tag(154);
+  }
   if (message.takenIdsPercent !== undefined) {
     writer.int32(message.takenIdsPercent);
     writer.tag(144);
@@ -1318,6 +1386,7 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
   let expiring: boolean | undefined;
   let completed: number | undefined;
   let takenIdsPercent: number | undefined;
+  let pinned: PinnedRecords | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1378,11 +1447,71 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
       case 144:
         takenIdsPercent = reader.int32();
         break;
+      case 154: {
+        const outer = reader.enter();
+        pinned = readPinnedRecords(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring, completed, takenIdsPercent };
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring, completed, takenIdsPercent, pinned };
+}
+
+/** The message PinnedRecords. */
+export interface PinnedRecords {
+  /** The id of that record as a job. */
+  readonly jobId: string;
+  /** An estimate for one replica. */
+  readonly bytes: number;
+  /** The offset behind those records. */
+  readonly endOffset: number;
+}
+
+/** Encodes and decodes {@link PinnedRecords}. */
+export const PinnedRecords: MessageCodec<PinnedRecords> = {
+  encode: (message) => encodeWith(message, writePinnedRecords, 0),
+  decode: (bytes) => readPinnedRecords(new ProtoReader(bytes)),
+};
+
+export function writePinnedRecords(writer: ProtoWriter, message: PinnedRecords): void {
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(24);
+  }
+  if (message.bytes !== 0) {
+    writer.int64(message.bytes);
+    writer.tag(16);
+  }
+  if (message.jobId !== '') {
+    writer.string(message.jobId);
+    writer.tag(10);
+  }
+}
+
+export function readPinnedRecords(reader: ProtoReader): PinnedRecords {
+  let jobId: string = '';
+  let bytes: number = 0;
+  let endOffset: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        jobId = reader.string();
+        break;
+      case 16:
+        bytes = reader.int64();
+        break;
+      case 24:
+        endOffset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { jobId, bytes, endOffset };
 }
 
 /** The message RedriveRequest. */

@@ -157,7 +157,7 @@ function groupChecker(
     count ??= [...image.configs.keys()].filter((key) => resourceOfKey(key).type === ConfigResourceType.group).length;
     count += 1;
     if (count <= configuredGroupsMax) return undefined;
-    const sentence = `At most ${configuredGroupsMax} groups can have configs; delete those of unused groups.`;
+    const sentence = `At most ${configuredGroupsMax} groups can have configs; delete those of unused groups. "ottla queue delete --leftovers" finds those of deleted queues.`;
     return outcome(ErrorCode.POLICY_VIOLATION, sentence);
   };
 }

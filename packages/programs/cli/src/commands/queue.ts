@@ -8,6 +8,7 @@ import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
 import { reportFailure } from './each-name.ts';
+import { addCleanupCommands } from './queue-cleanup.ts';
 import { addJobCommands } from './queue-jobs.ts';
 
 type Columns<Item> = Readonly<Record<string, (item: Item) => string | number>>;
@@ -41,6 +42,7 @@ export function addQueueCommands(program: Command): void {
     .option('--job <partition-offset>', 'retry only this job, such as 0-42')
     .action(redrive);
   addJobCommands(queue);
+  addCleanupCommands(queue);
 }
 
 const stateOf = ({ paused, full }: QueueDescription): string => (paused ? 'paused' : full ? 'full' : 'running');

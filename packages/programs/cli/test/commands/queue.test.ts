@@ -129,3 +129,21 @@ test('a failed job shows its attempts and stack trace, an active one is cancelle
   expect(await rest('POST', '/0-3/cancel?active=true')).toEqual({ cancelled: true });
   for (const id of ['0-2', '0-3']) await expect(queue.result(id)).rejects.toMatchObject({ state: 'cancelled' });
 });
+
+test('a queue is deleted with its metrics, and so are the leftovers of another one', async () => {
+  await using queue = new Queue<string>('faxes', { bootstrapServers: node.grpcBootstrap });
+  const metrics = async () => (await fetch(`http://127.0.0.1:${node.ports.http}/metrics`)).text();
+  await queue.cancel(await queue.add('cancelled'));
+  await queue.add('waiting', { delay: '1h' });
+  await run('config', 'set', 'group', 'telexes', 'share.paused=true');
+  await expect.poll(metrics).toContain('ottla_queue_events_total{group="faxes"');
+
+  expect((await run('queue', 'requeue', 'faxes', '--execute')).out).toContain('no delayed job of faxes');
+  expect((await run('queue', 'delete', 'faxes')).out).toContain('would delete topic faxes');
+  expect((await run('queue', 'delete', '--leftovers', '--execute')).out).toContain('deleted queue telexes');
+  expect((await run('queue', 'delete', 'faxes', '--execute')).out).toBe(
+    'deleted queue faxes with 1 unfinished job\ndeleted topic faxes\n',
+  );
+
+  await expect.poll(metrics).not.toContain('group="faxes"');
+});

@@ -85,7 +85,12 @@ export function QueuePage({ name, view }: { readonly name: string; readonly view
     await send('PATCH', configs, { body: { 'share.paused': isPaused || null } });
     return isPaused ? `Paused queue ${name}. Its active jobs continue.` : `Resumed queue ${name}.`;
   };
-  const actions = first && <QuickAction label={first.paused ? 'Resume' : 'Pause'} run={setPaused(!first.paused)} />;
+  const actions = first && (
+    <>
+      <QuickAction label={first.paused ? 'Resume' : 'Pause'} run={setPaused(!first.paused)} />
+      <DeleteQueue group={name} />
+    </>
+  );
   return (
     <Page title={name} parent={['Queues', 'queues']} badge={first && <State queue={first} />} actions={actions}>
       <Loaded query={query}>
@@ -184,6 +189,26 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
         />
       </Card>
     </>
+  );
+}
+
+function DeleteQueue({ group }: { readonly group: string }): ReactNode {
+  const run = async (): Promise<string> => {
+    const { keptTopics } = await send<RestAnswer<'deleteQueue'>>('DELETE', path`api/v1/queues/${group}`);
+    go(link(['queues']));
+    const kept = keptTopics.map(({ topic, reason }) => ` Topic ${topic} is kept, because ${reason}.`);
+    return `Deleted queue ${group}.${kept.join('')}`;
+  };
+  return (
+    <Action
+      label="Delete queue"
+      look="danger"
+      title={`Delete queue ${group}`}
+      submit="Delete"
+      loss={`This deletes the queue's options and job states. It also deletes its topics named ${group} and dlq.${group}, with all their jobs and schedules, unless another group or application uses them.`}
+      confirmWith={group}
+      run={run}
+    />
   );
 }
 

@@ -41,6 +41,11 @@ const queues = members({
           ...counts,
           lostAgoMs: integer('The time since the last lost job was counted; 0 if there is none.'),
           'takenIdsPercent?': integer('How close the ids that `deduplicateFor` keeps are to their limit.'),
+          'pinned?': members({
+            jobId: text('The first unfinished job. It is delayed, and keeps expired records on disk.'),
+            bytes: integer('The estimated size of those records.'),
+            endOffset: integer('The offset after them.'),
+          }),
           'error?': text('Why the numbers of this partition are unknown. The sums leave it out.'),
         }),
       ),
@@ -68,6 +73,22 @@ const describeQueues: Operation = {
   summary: 'Describes the queues of the share group with this name. To pause them, set its config `share.paused`.',
   answer: queues,
   run: async ({ c, param }) => ({ queues: await c.var.clients.admin.queues.describe(param('queue')) }),
+};
+
+const deleteQueue: Operation = {
+  id: 'deleteQueue',
+  method: 'delete',
+  path: '/queues/{queue}',
+  rights: ['delete group'],
+  summary:
+    'Deletes a queue without workers, and the topics that belong to it alone. Those need the permission to delete them too.',
+  answer: members({
+    group: text(),
+    unfinishedJobs: integer(),
+    deletedTopics: list(text()),
+    keptTopics: list(members({ topic: text(), reason: text() })),
+  }),
+  run: ({ c, param }) => c.var.clients.admin.queues.delete(param('queue')),
 };
 
 const redrive: Operation = {
@@ -159,6 +180,7 @@ const deleteSchedule: Operation = {
 export const queueOperations: readonly Operation[] = [
   listQueues,
   describeQueues,
+  deleteQueue,
   redrive,
   listSchedules,
   putSchedule,

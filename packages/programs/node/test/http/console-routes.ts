@@ -238,7 +238,11 @@ export function describeConsoleRoutes(): void {
       );
       await ok('DELETE', '/topics/counted/schedules/leap');
       expect(await refusal('DELETE', '/topics/counted/schedules/leap')).toMatch(/^404/);
-      for (const group of ['jobs', 'both', 'other']) await ok('DELETE', `/groups/${group}`);
+      expect(await ok('DELETE', '/queues/jobs')).toMatchObject({
+        deletedTopics: [],
+        keptTopics: [{ topic: 'counted' }],
+      });
+      for (const group of ['both', 'other']) await ok('DELETE', `/groups/${group}`);
     });
 
     it('lists no links of a cluster without any', async () => {

@@ -1,6 +1,12 @@
 /** Share groups that have lost records, or cannot continue. */
 import { counted } from '@ottla/base';
-import { queueLossWarningMs, queueWaitWarningMs, takenIdsWarningPercent } from '../limits.ts';
+import {
+  leftoverQueuesWarningCount,
+  pinnedWarningBytes,
+  queueLossWarningMs,
+  queueWaitWarningMs,
+  takenIdsWarningPercent,
+} from '../limits.ts';
 import type { QueueDescription } from '../queue-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
@@ -12,6 +18,21 @@ export function checkQueues(queues: readonly QueueDescription[]): readonly Findi
   return findings.length > 0 || queues.length === 0
     ? findings
     : [fine(check, undefined, `${counted(queues.length, 'queue')}, none is stuck`)];
+}
+
+/** Each leftover counts toward the limit of groups with configs, at which the worker of a new queue cannot start. */
+export function checkLeftoverQueues(groups: readonly string[]): readonly Finding[] {
+  if (groups.length < leftoverQueuesWarningCount) return [];
+  const found = `${counted(groups.length, 'queue')} without a topic, such as ${groups[0]}, still count toward the limit of groups with configs`;
+  return [
+    {
+      level: 'warning',
+      check,
+      node: undefined,
+      found,
+      remedy: 'remove them with "ottla queue delete --leftovers --execute"',
+    },
+  ];
 }
 
 function findingsOf(queue: QueueDescription): Finding[] {
@@ -48,7 +69,7 @@ function findingsOf(queue: QueueDescription): Finding[] {
     const remedy = paused
       ? `end the pause with "ottla queue resume ${group}"`
       : workers === 0
-        ? `start a worker; if nobody uses the group, delete it with "ottla group delete ${group}"`
+        ? `start a worker; if nobody uses the group, delete it with "ottla queue delete ${group}"`
         : 'start more workers, or raise their concurrency';
     add(
       'warning',
@@ -77,6 +98,14 @@ export function queueRisks(queue: QueueDescription): Finding[] {
       'warning',
       `uses ${idsPercent}% of the room for the ids of ${topic} that deduplicateFor keeps; at 100%, ids are freed early and their duplicates can run`,
       'shorten deduplicateFor, or use more partitions and a larger heap (NODE_OPTIONS=--max-old-space-size)',
+    );
+  const pins = queue.partitions.flatMap(({ pinned }) => pinned ?? []).sort((one, other) => other.bytes - one.bytes);
+  const pinnedBytes = pins.reduce((sum, { bytes }) => sum + bytes, 0);
+  if (pinnedBytes >= pinnedWarningBytes)
+    add(
+      'warning',
+      `keeps ${Math.round(pinnedBytes / 2 ** 20)} MiB of ${topic} on disk beyond its retention, behind delayed jobs such as ${pins[0]?.jobId}`,
+      `move these jobs to the end of the topic with "ottla queue requeue ${group} --topic ${topic} --execute"; they keep their due times, and get new ids`,
     );
   if (queue.expiring === true)
     add(

@@ -28,7 +28,7 @@ import { checkMirrors } from './check-mirrors.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
 import { checkOutboxes } from './check-outboxes.ts';
 import { checkPeers } from './check-peers.ts';
-import { checkQueues } from './check-queues.ts';
+import { checkLeftoverQueues, checkQueues } from './check-queues.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import { checkStandby } from './check-standby.ts';
 import { checkStorage } from './check-storage.ts';
@@ -40,7 +40,7 @@ import type { Finding } from './finding.ts';
 /** The calls of the admin client that the checks need. */
 interface Source {
   readonly transactions: Pick<TransactionAdmin, 'listBlocking'>;
-  readonly queues: Pick<QueueAdmin, 'list'>;
+  readonly queues: Pick<QueueAdmin, 'list' | 'leftovers'>;
   readonly balancer: Pick<BalancerAdmin, 'status'>;
   readonly storage: Pick<StorageAdmin, 'describe'>;
   readonly mirrors: Pick<MirrorAdmin, 'names' | 'status'>;
@@ -75,7 +75,10 @@ export async function diagnose(
   const moves = await admin.listReassignments().catch(() => []);
   const replication = checkReplication(health.brokers, topics, await configsOf(admin, health, nodes), moves);
   const users = await admin.users.listUnpaired().then(checkUsers, () => []);
-  const queues = await admin.queues.list().then(checkQueues, () => []);
+  const queues = [
+    ...(await admin.queues.list().then(checkQueues, () => [])),
+    ...(await admin.queues.leftovers().then(checkLeftoverQueues, () => [])),
+  ];
   // A metadata leader of an earlier version has no balancer.
   const hasBalancer = health.quorum !== undefined && health.brokers.length > 1;
   const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;

@@ -296,6 +296,18 @@ export interface RestTypes {
     };
     readonly answer: undefined;
   };
+  readonly deleteQueue: {
+    readonly input: Record<string, never>;
+    readonly answer: {
+      readonly group: string;
+      readonly unfinishedJobs: number;
+      readonly deletedTopics: ReadonlyArray<string>;
+      readonly keptTopics: ReadonlyArray<{
+        readonly topic: string;
+        readonly reason: string;
+      }>;
+    };
+  };
   readonly deleteSchedule: {
     readonly input: Record<string, never>;
     readonly answer: undefined;
@@ -559,6 +571,14 @@ export interface RestTypes {
           readonly lostAgoMs: number;
           /** How close the ids that `deduplicateFor` keeps are to their limit. */
           readonly takenIdsPercent?: number | undefined;
+          readonly pinned?: {
+            /** The first unfinished job. It is delayed, and keeps expired records on disk. */
+            readonly jobId: string;
+            /** The estimated size of those records. */
+            readonly bytes: number;
+            /** The offset after them. */
+            readonly endOffset: number;
+          } | undefined;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string | undefined;
         }>;
@@ -1304,6 +1324,14 @@ export interface RestTypes {
           readonly lostAgoMs: number;
           /** How close the ids that `deduplicateFor` keeps are to their limit. */
           readonly takenIdsPercent?: number | undefined;
+          readonly pinned?: {
+            /** The first unfinished job. It is delayed, and keeps expired records on disk. */
+            readonly jobId: string;
+            /** The estimated size of those records. */
+            readonly bytes: number;
+            /** The offset after them. */
+            readonly endOffset: number;
+          } | undefined;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string | undefined;
         }>;

@@ -1,0 +1,69 @@
+import type { Counter, Timer, TopicId } from '@ottla/base';
+import type { QueuesContext } from './context.ts';
+import type { QueueNames } from './queue-report.ts';
+import { listShares } from './queue-store.ts';
+
+interface CountedQueue {
+  readonly group: string;
+  readonly topic: string;
+  readonly events: Set<string>;
+}
+
+/** The name of a topic has no space. */
+const keyOf = (group: string, topic: string | undefined): string => `${topic} ${group}`;
+
+/** Counts the events of queues, and removes the series of deleted ones. Only its coordinator learns that a group is deleted, so this asks. */
+export class EventCounts {
+  readonly #context: QueuesContext;
+  readonly #counter: Counter<'group' | 'topic' | 'event'>;
+  readonly #queues = new Map<string, CountedQueue>();
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(context: QueuesContext, counter: Counter<'group' | 'topic' | 'event'>) {
+    this.#context = context;
+    this.#counter = counter;
+  }
+
+  add({ group, topic }: QueueNames, event: string, records: number): void {
+    this.#counter.add(records, { group, topic, event });
+    const key = keyOf(group, topic);
+    const queue = this.#queues.get(key) ?? { group, topic, events: new Set() };
+    queue.events.add(event);
+    this.#queues.set(key, queue);
+    this.#watch();
+  }
+
+  topicsDeleted(): void {
+    const { topicIds } = this.#context.metadata.image();
+    for (const queue of this.#queues.values()) if (!topicIds.has(queue.topic)) this.#remove(queue);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  #watch(): void {
+    if (this.#isClosed || this.#queues.size === 0) return;
+    this.#timer ??= this.#context.timers.after(this.#context.retentionCheckIntervalMs, () => void this.#check());
+  }
+
+  async #check(): Promise<void> {
+    // A queue that is created during the call may be missing from its response.
+    const unlisted = new Map(this.#queues);
+    const shares = await listShares(this.#context);
+    if (typeof shares !== 'number') {
+      const { topics } = this.#context.metadata.image();
+      for (const { groupId, topicId } of shares) unlisted.delete(keyOf(groupId, topics.get(topicId as TopicId)?.name));
+      for (const queue of unlisted.values()) this.#remove(queue);
+    }
+    this.#timer = undefined;
+    this.#watch();
+  }
+
+  #remove({ group, topic, events }: CountedQueue): void {
+    for (const event of events) this.#counter.remove({ group, topic, event });
+    this.#queues.delete(keyOf(group, topic));
+  }
+}

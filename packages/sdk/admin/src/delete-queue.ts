@@ -1,0 +1,103 @@
+/** Deletes a queue: its group with its configs, and the topics that belong to it alone. */
+import { counted } from '@ottla/base';
+import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import type { GroupAdmin } from './group-admin.ts';
+import type { TopicAdmin } from './topic-admin.ts';
+import { titleOfUse } from './uses/consequences.ts';
+import type { UseAdmin } from './uses/use-admin.ts';
+
+/** The result of deleting a queue. */
+export interface QueueDeletion {
+  readonly group: string;
+  /** The jobs that were ready, active, delayed or blocked. */
+  readonly unfinishedJobs: number;
+  /** Deleted with all their records and schedules. */
+  readonly deletedTopics: readonly string[];
+  /** The queue's other topics. A new queue on such a topic runs all of the topic's jobs again. */
+  readonly keptTopics: readonly { readonly topic: string; readonly reason: string }[];
+}
+
+export interface DeletionParts {
+  readonly groups: GroupAdmin;
+  readonly topics: TopicAdmin;
+  readonly uses: UseAdmin;
+}
+
+interface DescribedQueue extends Readonly<Record<'ready' | 'active' | 'delayed' | 'blocked', number>> {
+  readonly topic: string;
+  readonly deadLetterTopic: string | undefined;
+}
+
+const refusal = (message: string): Error => new RequestFailedError(message, { outcome: 'definitelyFailed' });
+
+/** Resolves with whether the group exists. Rejects if it has workers, or is no queue. */
+export async function checkUnusedQueue({ groups }: DeletionParts, group: string): Promise<boolean> {
+  const [found] = await groups.describe([group], false).catch(noneIfMissing);
+  if (found === undefined) return false;
+  if (found.protocolType !== 'share')
+    throw refusal(`${group} is a consumer group, not a queue; delete it with "ottla group delete ${group}"`);
+  if (found.members.length === 0) return true;
+  throw new RequestFailedError(
+    `queue ${group} has ${counted(found.members.length, 'worker')}, so nothing was deleted; stop its workers first`,
+    { outcome: 'definitelyFailed', kafkaError: 'NON_EMPTY_GROUP' },
+  );
+}
+
+export async function planDeletion(
+  parts: DeletionParts,
+  group: string,
+  queues: readonly DescribedQueue[],
+): Promise<QueueDeletion> {
+  const existing = new Set(queues.length === 0 ? [] : (await parts.topics.list(false)).map(({ name }) => name));
+  const named = new Set(queues.flatMap(({ topic, deadLetterTopic = topic }) => [deadLetterTopic, topic]));
+  const topics = [...named].filter((topic) => existing.has(topic));
+  // A group "audit" on the topic "orders" only reads what others write, and producers leave no trace that could be checked.
+  const own = topics.filter((topic) => topic === group || topic === `dlq.${group}`);
+  const users = await otherUsers(parts, group, own);
+  const keptTopics = topics.flatMap((topic) => {
+    if (!own.includes(topic)) return { topic, reason: 'it is not named after the group' };
+    return users.has(topic) ? { topic, reason: `${users.get(topic)} uses it` } : [];
+  });
+  return {
+    group,
+    unfinishedJobs: queues.reduce((sum, one) => sum + one.ready + one.active + one.delayed + one.blocked, 0),
+    deletedTopics: own.filter((topic) => !users.has(topic)),
+    keptTopics,
+  };
+}
+
+/** The group is last. If it were gone after an interruption, the next worker would run all finished jobs again. */
+export async function performDeletion({ groups, topics }: DeletionParts, plan: QueueDeletion): Promise<void> {
+  for (const topic of plan.deletedTopics) await topics.delete([topic]);
+  await groups.delete([plan.group]);
+}
+
+/** One user for each of the topics that has any, apart from this queue and its schedules. */
+async function otherUsers(
+  parts: DeletionParts,
+  group: string,
+  topics: readonly string[],
+): Promise<Map<string, string>> {
+  const users = new Map<string, string>();
+  if (topics.length === 0) return users;
+  const [declared, listed] = await Promise.all([parts.uses.list(topics), parts.groups.list()]);
+  const unknownBecause = declared.incompleteBecause ?? listed.incompleteBecause;
+  if (unknownBecause !== undefined)
+    throw refusal(
+      `queue ${group} was not deleted, because the other users of its topics are unknown: ${unknownBecause}; try again`,
+    );
+  for (const { groupId, protocolType } of listed.groups) {
+    const [reader] = protocolType === 'share' ? [] : await parts.groups.describe([groupId], false).catch(noneIfMissing);
+    if (reader === undefined) continue;
+    for (const { topic } of [...reader.offsets, ...reader.members.flatMap(({ partitions }) => partitions)])
+      users.set(topic, `consumer group ${groupId}`);
+  }
+  for (const use of declared.uses)
+    if (use.kind !== 'schedule' && !(use.kind === 'queue' && use.name === group)) users.set(use.topic, titleOfUse(use));
+  return users;
+}
+
+function noneIfMissing(error: unknown): [] {
+  if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
+  throw error;
+}

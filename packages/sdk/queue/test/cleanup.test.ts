@@ -1,0 +1,126 @@
+/** Nothing of a deleted queue stays, and a job with a long delay need not keep finished jobs on disk. */
+import { queueRisks } from '@ottla/admin';
+import { afterEach, expect, test } from 'vitest';
+import { admin, advance, cluster, collect, queueOf, setConfig, settle, start, stop } from './virtual-queues.ts';
+
+const topicNames = async (): Promise<string[]> => (await settle(admin.listTopics())).map(({ name }) => name);
+
+afterEach(stop);
+
+test.each(['delete', 'group and topics'])(
+  'a new queue with the name of a paused one runs its jobs (%s)',
+  async (how) => {
+    await start();
+    const queue = queueOf({ attempts: 1 });
+    const worker = queue.work(() => undefined);
+    await settle(queue.schedule('hourly', { every: '1h' }, 'tick'));
+    await advance(1_000);
+    await settle(queue.pause());
+    await settle(queue.add('old'));
+    await expect(settle(queue.delete())).rejects.toThrow('stop its workers first');
+    await settle(worker.close());
+
+    if (how === 'delete') expect(await settle(queue.delete())).toMatchObject({ unfinishedJobs: 1, keptTopics: [] });
+    else await settle(admin.deleteTopics(['jobs', 'dlq.jobs']).then(() => admin.deleteGroups(['jobs'])));
+
+    const configs = await settle(admin.describeConfigs({ type: 'group', name: 'jobs' }));
+    expect(configs.filter(({ source }) => source === 'group')).toEqual([]);
+    expect([await topicNames(), await settle(admin.schedules.list())]).toEqual([[], []]);
+    const next = queueOf();
+    const seen = collect(next);
+    await settle(next.add('new'));
+    await advance(2_000);
+    expect(seen).toEqual(['new#1']);
+  },
+);
+
+test('delete keeps topics that others use, and rejects a consumer group and the id of a job', async () => {
+  await start();
+  const queue = queueOf();
+  const id = await settle(queue.add('job'));
+  await settle(admin.queues.create('audit', 'jobs'));
+  const reasonOf = async (group: string, validateOnly = false) =>
+    (await settle(admin.queues.delete(group, { validateOnly }))).keptTopics[0]?.reason;
+
+  await expect(queue.delete(id as never)).rejects.toThrow('cancel(id)');
+  await expect(queue.delete({ id } as never)).rejects.toThrow('cancel(id)');
+  expect(await reasonOf('jobs', true)).toBe('queue audit uses it');
+  expect(await reasonOf('audit')).toBe('it is not named after the group');
+  await settle(admin.setGroupOffsets('reader', [{ topic: 'jobs', partition: 0, offset: 0 }]));
+  await expect(reasonOf('reader')).rejects.toThrow('not a queue');
+  expect(await reasonOf('jobs')).toBe('consumer group reader uses it');
+
+  await expect(reasonOf('jobs')).rejects.toMatchObject({ kafkaError: 'GROUP_ID_NOT_FOUND' });
+  expect(await topicNames()).toEqual(['jobs']);
+});
+
+test('configs without a group, and a group without a topic, are leftovers', async () => {
+  await start();
+  for (const name of ['jobs', 'no-topic']) await settle(queueOf({}, name).add('job'));
+  await settle(admin.deleteTopics(['no-topic']));
+  await settle(admin.queues.pause('no-group'));
+
+  const leftovers = await settle(admin.queues.leftovers());
+  for (const group of leftovers) await settle(admin.queues.delete(group));
+
+  expect([leftovers, await settle(admin.queues.leftovers())]).toEqual([['no-group', 'no-topic'], []]);
+});
+
+test.each([
+  ['retention.ms', '5000'],
+  ['retention.bytes', '100000'],
+])('doctor names a job that is delayed by a year, and requeue lets %s free the disk', async (config, value) => {
+  await start(1, { 'log.retention.check.interval.ms': '1000' });
+  const queue = queueOf();
+  const renewal = { customId: 'renewal', deduplicateFor: '366d' } as const;
+  await settle(
+    queue.addMany(
+      [
+        { data: 'plain', key: 'ada' },
+        { data: 'with id', ...renewal },
+      ],
+      { delay: '365d' },
+    ),
+  );
+  await setConfig('jobs', 'segment.bytes', '1048576');
+  await setConfig('jobs', config, value);
+  const seen = collect(queue);
+  for (let index = 0; index < 30; index += 1) await settle(queue.add('x'.repeat(100_000)));
+  await advance(8_000);
+  const waiting = async () =>
+    (await settle(queue.listJobs('delayed'))).jobs.map(({ data, key, until }) => [data, key, until]);
+  const before = await waiting();
+  expect(queueRisks(await settle(queue.describe()))).toMatchObject([
+    { found: expect.stringMatching(/keeps 3 MiB .* 0-0$/) },
+  ]);
+
+  expect(await settle(queue.requeue({ validateOnly: true }))).toEqual([{ id: '0-0' }, { id: '0-1' }]);
+  expect(await settle(queue.requeue())).toEqual([
+    { id: '0-0', newId: '0-32' },
+    { id: '0-1', newId: '0-33' },
+  ]);
+  await advance(8_000);
+
+  const [earliest] = await settle(admin.listOffsets([{ topic: 'jobs', partition: 0 }], 'earliest'));
+  expect(earliest?.offset).toBeGreaterThan(20);
+  expect([await waiting(), queueRisks(await settle(queue.describe()))]).toEqual([before, []]);
+  await cluster.clock.jump(365 * 86_400_000);
+  await advance(10_000);
+  await settle(queue.add('duplicate', renewal));
+  await advance(1_000);
+  expect(seen.slice(30)).toEqual(['plain#1', 'with id#1']);
+});
+
+test('requeue keeps the order of a key, and gives no copies to another group', async () => {
+  await start();
+  const queue = queueOf();
+  collect(queue);
+  await settle(queue.addMany([{ data: 'first', delay: '365d' }, { data: 'second' }], { key: 'ada' }));
+  await settle(queue.addMany(['a', 'b', 'c'].map((data) => ({ data }))));
+  await setConfig('jobs', 'retention.ms', '1000');
+  await advance(2_000);
+
+  expect(await settle(queue.requeue())).toEqual([{ id: '0-0', keptBecause: expect.stringContaining('job 0-1') }]);
+  await settle(admin.queues.create('audit', 'jobs'));
+  await expect(settle(queue.requeue())).rejects.toThrow('another group');
+});
