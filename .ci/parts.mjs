@@ -77,6 +77,7 @@ const nodeLines = [24, 26];
 /** The tests that depend most on Node: files, codecs, threads, HTTP/2, TLS, and a cluster with its clients. */
 const nodeTests = [
   'packages/foundation/platform-node',
+  'packages/formats/record-batch/test/tasks/unusual-frames.',
   'packages/formats/rpc/test/grpc',
   'packages/programs/node/test/security/tls.',
   'packages/programs/node/test/cluster/start-cluster.',
@@ -211,6 +212,7 @@ const furtherParts = [
   suites('groups', 'clients/groups/ compatibility/tools/group-tool operations/mirror/mirror-maker', {
     needs: 'kcat python kafka',
   }),
+  suites('beside-kafka-codecs', 'compatibility/beside-kafka/beside-kafka-codecs', { needs: 'kafka' }),
   suites('broken-streams', 'clients/broken-streams/', { needs: 'nginx' }),
   suites('beside-kafka', 'compatibility/beside-kafka/beside-kafka', { needs: 'kafka' }),
   // Five brokers and five groups under a steady load. Beside other suites they fall behind, and starve those too.

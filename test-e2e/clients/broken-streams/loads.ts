@@ -1,7 +1,7 @@
 /** A load for each SDK. It writes rounds until `goesOn` is false, and then expects each write exactly once, and no error. */
 import { type Client, serdes } from '@ottla/client';
 import { expect } from 'vitest';
-import { until } from '../../support/wait.ts';
+import { sleep, until } from '../../support/wait.ts';
 
 type GoesOn = (rounds: number) => boolean;
 type Load = (client: Client, goesOn: GoesOn) => Promise<void>;
@@ -88,7 +88,12 @@ export const loads: Readonly<Record<string, Load>> = {
     const queue = await client.queue<string>('jobs');
     const seen: number[] = [];
     const errors: unknown[] = [];
-    const worker = queue.work(({ data }) => void seen.push(Number(data)), {
+    // Jobs end at different times, so that some outcome is always in flight.
+    const handle = async ({ data }: { readonly data: string }): Promise<void> => {
+      await sleep(Number(data) % 10);
+      seen.push(Number(data));
+    };
+    const worker = queue.work(handle, {
       concurrency: 20,
       onError: (error) => void errors.push(error),
     });

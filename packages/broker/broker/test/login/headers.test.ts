@@ -1,6 +1,13 @@
 /** Logins with an Authorization header, the slowing of failures, and the audit log. */
 import { ErrorCode, type RpcChannel, type RpcRegistration } from '@ottla/base';
-import { clusterService, coordinationService, createMemoryRpc, logService, usersService } from '@ottla/rpc';
+import {
+  clusterService,
+  coordinationService,
+  createMemoryRpc,
+  logService,
+  transactionsService,
+  usersService,
+} from '@ottla/rpc';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   auditEventsPerSecondMax,
@@ -38,7 +45,7 @@ const eventsSince = (count: number) =>
   node.logger.events.slice(count).filter(({ event }) => event.startsWith('audit.'));
 
 beforeAll(async () => {
-  rig = await startGrpcRig({ securityProtocol: 'SASL_PLAINTEXT', settings: allMechanisms, verifyToken });
+  rig = await startGrpcRig({ securityProtocol: 'SASL_PLAINTEXT', settings: allMechanisms, verifyToken, syncMs: 0 });
   node = rig.node;
   await createUser(node, 'alice', 'with:colon');
 });
@@ -172,6 +179,26 @@ test('when a token expires, a coordination stream ends without an error, so late
 
   expect(answers.flatMap(({ responses }) => responses.map(({ correlationId }) => correlationId))).toEqual([1]);
   expect(outcomes).toEqual(['ended']);
+});
+
+test('when a token expires, a stream that writes answers its begun request, begins no other, and then fails', async () => {
+  const { stream, answers, outcomes } = openStream(channelWith(bearer(1000)), transactionsService.transact);
+  const init = (correlationId: number): void => {
+    const call = { kind: 'init', value: { timeoutMs: 10_000 } } as const;
+    stream.write({ correlationId, transactionalId: 'expiring', producerId: -1, producerEpoch: -1, call });
+  };
+  const { timers } = node.time;
+  await node.time.advance(900);
+
+  // The first request still waits for the disk when the token expires.
+  node.syncMs = 5;
+  timers.after(99, () => init(1));
+  timers.after(101, () => init(2));
+  await node.time.advance(2000);
+  node.syncMs = 0;
+
+  expect(answers.map(({ correlationId }) => correlationId)).toEqual([1]);
+  expect(outcomes).toEqual(['unauthenticated']);
 });
 
 test('guessing is slowed, also in parallel, and neither open connections nor other addresses suffer', async () => {

@@ -1,10 +1,17 @@
 /** Returns the records of a batch as decompressed bytes. */
-import { CodecId, type Compression, CompressionError, type DecompressionLimits } from '@ottla/base';
+import {
+  CodecId,
+  type Compression,
+  CompressionError,
+  type DecompressionBounds,
+  type DecompressionLimits,
+  type DecompressionMode,
+} from '@ottla/base';
 import { batchHeaderBytes } from '../layout.ts';
 import { DECOMPRESSION_LIMITS } from '../limits.ts';
 import { RecordBatchError } from '../record-batch-error.ts';
-import { batchCodec, batchSizeBytes } from '../view/batch-view.ts';
-import { malformed } from './varint-reader.ts';
+import { batchCodec, batchRecordCount, batchSizeBytes } from '../view/batch-view.ts';
+import { malformed, VarintReader } from './varint-reader.ts';
 
 /** What is needed to read the records of a batch. */
 export interface RecordReading {
@@ -21,7 +28,12 @@ export interface RecordReading {
  * The bytes of the records in the batch at `at`: a view of the batch, or the decompressed data. Throws a
  * `RecordBatchError`.
  */
-export function openRecords(bytes: Uint8Array, at: number, reading: RecordReading): Uint8Array {
+export function openRecords(
+  bytes: Uint8Array,
+  at: number,
+  reading: RecordReading,
+  mode: DecompressionMode | undefined = reading.ownership,
+): Uint8Array {
   if (reading.opened !== undefined) return reading.opened;
   const size = bytes.length - at < batchHeaderBytes ? -1 : batchSizeBytes(bytes, at);
   if (size < batchHeaderBytes || at + size > bytes.length) throw malformed('the batch is not whole');
@@ -29,14 +41,34 @@ export function openRecords(bytes: Uint8Array, at: number, reading: RecordReadin
   const codec = batchCodec(bytes, at);
   if (codec === CodecId.none || records.length === 0) return records;
   try {
-    const { compression, limits = DECOMPRESSION_LIMITS, ownership } = reading;
-    const opened = compression.decompress(codec, records, limits, ownership);
+    const { compression, limits = DECOMPRESSION_LIMITS } = reading;
+    const mayHaveRest = mode === 'likeKafka' || (codec === CodecId.zstd && mode !== 'regular');
+    const bounds = mayHaveRest ? untilLastRecord(limits, batchRecordCount(bytes, at)) : limits;
+    const opened = compression.decompress(codec, records, bounds, mode);
     return plainView(opened, 0, opened.length);
   } catch (thrown) {
     if (!(thrown instanceof CompressionError)) throw thrown;
     throw new RecordBatchError(thrown.code, `The records of the batch cannot be opened: ${thrown.message}`, {
       cause: thrown,
     });
+  }
+}
+
+/** For example, a stored zstd batch may have more data after the frame with its last record, or lack the end of that frame. */
+function untilLastRecord({ outputBytesMax, ratioMax }: DecompressionLimits, recordCount: number): DecompressionBounds {
+  return { outputBytesMax, ratioMax, isComplete: (records) => hasExactly(recordCount, records) };
+}
+
+function hasExactly(recordCount: number, records: Uint8Array): boolean {
+  const reader = new VarintReader(records, 0, records.length);
+  try {
+    for (let index = 0; index < recordCount; index += 1) {
+      const length = reader.length();
+      reader.at += length;
+    }
+    return reader.at === records.length;
+  } catch {
+    return false; // a record continues in the next frame
   }
 }
 

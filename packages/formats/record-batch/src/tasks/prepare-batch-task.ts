@@ -3,10 +3,10 @@
  * codec. It is a worker task, because this takes long for large batches. For small batches the broker calls it
  * directly.
  */
-import type { CodecId, Compression, ErrorCode, TaskTools, WorkerTask } from '@ottla/base';
+import type { CodecId, ErrorCode, TaskTools, WorkerTask } from '@ottla/base';
 import { ErrorCode as Code, CodecId as Codec } from '@ottla/base';
 import { AttributeBit, BatchField, batchHeaderBytes, batchPrefixBytes } from '../layout.ts';
-import { openRecords } from '../read/open-records.ts';
+import { openRecords, type RecordReading } from '../read/open-records.ts';
 import { RecordCursor } from '../read/record-cursor.ts';
 import { timesOfRecords } from '../read/record-times.ts';
 import { RecordBatchError } from '../record-batch-error.ts';
@@ -42,20 +42,15 @@ export interface PrepareBatchOutput {
   readonly latestMs: number;
   /** The indexes of the records without a key. */
   readonly keyless: readonly number[];
-  /** The batch in the other codec; undefined if it already has the right one. */
+  /** The batch to store, if the produced one has another codec or an irregular frame. */
   readonly recompressed: Uint8Array | undefined;
 }
 
 export const prepareBatchTask: WorkerTask<PrepareBatchInput, PrepareBatchOutput> = {
   name: 'record-batch.prepare-batch',
   run(input, tools) {
-    const changesCodec = batchCodec(input.batch, 0) !== input.codec;
-    // A new checksum would hide an error in the old one, so the old one is checked here. If the batch stays unchanged,
-    // the log checks it.
-    const fault = changesCodec ? faultOf(input, tools) : undefined;
-    if (fault !== undefined) return fault;
     try {
-      return prepare(input, tools.compression, changesCodec ? tools : undefined);
+      return prepare(input, tools);
     } catch (thrown) {
       if (!(thrown instanceof RecordBatchError)) throw thrown;
       return faultOf(input, tools) ?? unreadable(thrown, input);
@@ -63,13 +58,18 @@ export const prepareBatchTask: WorkerTask<PrepareBatchInput, PrepareBatchOutput>
   },
 };
 
-function prepare(
-  input: PrepareBatchInput,
-  compression: Compression,
-  change: TaskTools | undefined,
-): PrepareBatchOutput {
+function prepare(input: PrepareBatchInput, tools: TaskTools): PrepareBatchOutput {
   const { batch, codec, keylessMax, outputBytesMax, ratioMax } = input;
-  const records = openRecords(batch, 0, { compression, limits: { outputBytesMax, ratioMax }, ownership: 'borrowed' });
+  const { compression } = tools;
+  const reading = { compression, limits: { outputBytesMax, ratioMax } };
+  const regular = openIfRegular(batch, reading);
+  // Kafka accepts some frames that other decoders reject, such as lz4 with a wrong checksum. They would stop those consumers.
+  const recompresses = regular === undefined || batchCodec(batch, 0) !== codec;
+  // A new checksum would hide an error in the old one, so the old one is checked here. If the batch stays unchanged,
+  // the log checks it.
+  const fault = recompresses ? faultOf(input, tools) : undefined;
+  if (fault !== undefined) return fault;
+  const records = regular ?? openRecords(batch, 0, reading, 'likeKafka');
   const times = timesOfRecords(records, {
     at: 0,
     endsAt: records.length,
@@ -84,8 +84,17 @@ function prepare(
     latestMs: times.latestMs,
     keyless:
       keylessMax === 0 ? [] : findKeyless(new RecordCursor(batch, 0, { compression, opened: records }), keylessMax),
-    recompressed: change === undefined ? undefined : inCodec(batch, records, codec, change),
+    recompressed: recompresses ? inCodec(batch, records, codec, tools) : undefined,
   };
+}
+
+function openIfRegular(batch: Uint8Array, reading: RecordReading): Uint8Array | undefined {
+  try {
+    return openRecords(batch, 0, reading, 'regular');
+  } catch (thrown) {
+    if (thrown instanceof RecordBatchError && thrown.code === 'corrupt') return undefined;
+    throw thrown;
+  }
 }
 
 const noFault = {

@@ -41,7 +41,7 @@ export const readTimesTask: WorkerTask<ReadTimesInput, ReadTimesOutput> = {
   },
 };
 
-/** Undefined if the batch has any fault. */
+/** Undefined if the batch has any fault, or cannot be stored as it is. */
 export function timesIfValid(
   batch: Uint8Array,
   needsKeys: boolean,
@@ -51,5 +51,6 @@ export function timesIfValid(
   const codec = batchCodec(batch, 0);
   const input = { batch, codec, batchBytesMax: batch.length, keylessMax: needsKeys ? 1 : 0, outputBytesMax, ratioMax };
   const prepared = prepareBatchTask.run(input, tools);
+  if (prepared.recompressed !== undefined) return undefined;
   return prepared.faultCode === ErrorCode.NONE && prepared.keyless.length === 0 ? prepared : undefined;
 }

@@ -10,6 +10,19 @@ export interface DecompressionLimits {
   readonly ratioMax: number;
 }
 
+/** The limits, and what the caller knows about the end of the output. */
+export interface DecompressionBounds extends DecompressionLimits {
+  /** Whether this start of the output is all that the caller needs. A codec may then ignore an irregular rest, such as a second frame. */
+  readonly isComplete?: ((output: Uint8Array) => boolean) | undefined;
+}
+
+/**
+ * - `borrowed` accepts the same data as no mode, which includes all that a broker has ever checked and stored.
+ * - `regular` accepts only a single frame that follows its format and that Java clients read. The result is borrowed.
+ * - `likeKafka` accepts what a Kafka broker accepts, such as bytes after a frame. It is slower.
+ */
+export type DecompressionMode = 'borrowed' | 'regular' | 'likeKafka';
+
 /**
  * Kafka's codecs, as synchronous functions. Formats: gzip; snappy as a raw block and as Java's stream of blocks; lz4
  * frame; zstd frame.
@@ -24,5 +37,5 @@ export interface Compression {
    * A caller that only inspects the result asks for `borrowed`, which saves an allocation. The next `decompress` in this thread, of any
    * instance, may overwrite such a result. So the caller must not keep a view of it, or use it after an `await`.
    */
-  decompress(codec: CodecId, bytes: Uint8Array, limits: DecompressionLimits, ownership?: 'borrowed'): Uint8Array;
+  decompress(codec: CodecId, bytes: Uint8Array, limits: DecompressionBounds, mode?: DecompressionMode): Uint8Array;
 }

@@ -32,6 +32,7 @@ import {
   when,
 } from '../assembler.ts';
 import { BORROWED_INPUT_BYTES, BORROWED_OUTPUT_BYTES } from './limits.ts';
+import { lastLiteralsMin, lastMatchMarginBytes } from './lz4-block.ts';
 import { lazily } from './native-module.ts';
 
 export interface BlockDecoder {
@@ -59,7 +60,7 @@ function decoderOf(program: () => Code[]): LoadDecoder {
       const { memory, run } = assemble({
         memoryBytes: inputAt + BORROWED_INPUT_BYTES + marginBytes,
         parameters: 5,
-        variables: 10,
+        variables: 11,
         body: program(),
       });
       return { memory, run, buffer: Buffer.from(memory.buffer, memory.byteOffset, memory.length) };
@@ -85,6 +86,7 @@ const count = variable(6);
 const distance = variable(7);
 const from = variable(8);
 const copyEnd = variable(9);
+const lastMatchAt = variable(10);
 
 /** A sequence has a tag with two counts, literals, and a match. The last sequence ends after its literals. */
 function lz4Program(): Code[] {
@@ -93,12 +95,15 @@ function lz4Program(): Code[] {
     [failIf(atLeast(at, endsAt)), ...read(from, load8, 1), increase(count, from)],
     equal(from, 255),
   );
+  // Kafka may reject such a block, so the slower path decides. `lastMatchAt` is 0 if there was no match.
+  const endsTooSoon = or(less(count, lastLiteralsMin), less(subtract(outputEndMax, lastMatchAt), lastMatchMarginBytes));
   const sequence = [
     ...read(tag, load8, 1),
     set(count, shiftRight(tag, 4)),
     when(equal(count, 15), [longCount]),
     ...copyLiterals(),
-    when(equal(at, endsAt), [leaveWith(outputAt)]),
+    when(equal(at, endsAt), [when(lastMatchAt, [failIf(endsTooSoon)]), leaveWith(outputAt)]),
+    set(lastMatchAt, outputAt),
     ...read(distance, load16, 2),
     set(count, add(and(tag, 15), 4)),
     when(equal(count, 19), [longCount]),

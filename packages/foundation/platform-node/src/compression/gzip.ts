@@ -1,14 +1,10 @@
 /** gzip with Node's zlib, which stops as soon as the output exceeds the limit. */
 import { constants, crc32, createGzip, createInflateRaw, gunzipSync, gzipSync } from 'node:zlib';
-import type { Codec } from './codec.ts';
+import type { BatchCodec } from './codec.ts';
+import { decodeMembers, decodeOnlyMember, headerBytes, trailerBytes } from './gzip-members.ts';
 import { GZIP_CHUNK_BYTES } from './limits.ts';
 import { lazily, requireNative } from './native-module.ts';
 import { createZlibCodec } from './zlib-codec.ts';
-
-/** A header without a name, a comment or other optional fields. */
-const headerBytes = 10;
-/** The CRC-32 and the size of the output. */
-const trailerBytes = 8;
 
 /** The CRC-32 in Node's zlib takes a fifth of the time of decoding. The module uses the processor's instructions. */
 const checksum = lazily((): ((bytes: Uint8Array) => number) => {
@@ -19,7 +15,7 @@ const checksum = lazily((): ((bytes: Uint8Array) => number) => {
   }
 });
 
-export const gzip: Codec = createZlibCodec({
+const library = createZlibCodec({
   name: 'gzip',
   compress: (bytes) => gzipSync(bytes),
   decompress: (bytes, maxOutputLength) => gunzipSync(bytes, { maxOutputLength, chunkSize: GZIP_CHUNK_BYTES }),
@@ -40,6 +36,13 @@ export const gzip: Codec = createZlibCodec({
     return stated !== undefined && stated > above ? stated : undefined;
   },
 });
+
+export const gzip: BatchCodec = {
+  ...library,
+  decodeRegular: (bytes, outputBytesMax) =>
+    library.borrow?.(bytes, outputBytesMax) ?? decodeOnlyMember(bytes, outputBytesMax),
+  decodeLikeKafka: decodeMembers,
+};
 
 /** The two magic bytes, the method deflate, and no flags. Data with any other header takes the slower path. */
 function hasPlainHeader(bytes: Uint8Array): boolean {

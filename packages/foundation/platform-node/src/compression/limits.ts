@@ -47,3 +47,6 @@ export const BORROWED_INPUT_BYTES: number = 1024 * 1024;
 
 /** Bytes that a kept encoder of gzip or zstd reads or writes. A larger batch gets an encoder of its own. */
 export const KEPT_ENCODER_BYTES: number = 1024 * 1024;
+
+/** Frames of zstd or members of gzip in a produced batch. Each needs a new decoder, so a batch with more is rejected. */
+export const FRAMES_MAX = 256;

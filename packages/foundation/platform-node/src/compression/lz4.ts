@@ -1,6 +1,6 @@
 /** lz4 in its frame format, with independent blocks and without checksums, as Kafka's Java client uses it. */
-import { asBuffer, type Codec, decoded, tooLarge } from './codec.ts';
-import { borrowLz4Frame, lz4FrameOutput } from './lz4-frame.ts';
+import { asBuffer, type BatchCodec, decoded, tooLarge } from './codec.ts';
+import { borrowLz4Frame, decodeLz4LikeKafka, hasLinkedBlocks, hasRegularBlocks, lz4FrameOutput } from './lz4-frame.ts';
 import { lazily, requireNative } from './native-module.ts';
 
 interface Lz4Module {
@@ -10,7 +10,7 @@ interface Lz4Module {
 
 const native = lazily(() => requireNative('lz4-napi') as Lz4Module);
 
-export const lz4: Codec = {
+export const lz4: BatchCodec = {
   compress: (bytes) => native().compressFrameSync(asBuffer(bytes)),
   decompress(bytes, outputBytesMax) {
     const needed = lz4FrameOutput(bytes, outputBytesMax);
@@ -18,4 +18,12 @@ export const lz4: Codec = {
     return decoded('lz4', () => native().decompressFrameSync(asBuffer(bytes)));
   },
   borrow: borrowLz4Frame,
+  decodeRegular(bytes, outputBytesMax) {
+    if (hasLinkedBlocks(bytes)) return undefined;
+    const borrowed = borrowLz4Frame(bytes, outputBytesMax);
+    if (borrowed !== undefined) return borrowed;
+    const output = lz4.decompress(bytes, outputBytesMax);
+    return hasRegularBlocks(bytes) ? output : undefined;
+  },
+  decodeLikeKafka: decodeLz4LikeKafka,
 };

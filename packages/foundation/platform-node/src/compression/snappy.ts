@@ -5,7 +5,7 @@
  */
 
 import { inputAt, loadSnappyDecoder } from './block-decoders.ts';
-import { asBuffer, type Codec, corrupt, decoded, tooLarge } from './codec.ts';
+import { asBuffer, type BatchCodec, corrupt, decoded, tooLarge } from './codec.ts';
 import { BORROWED_OUTPUT_BYTES, SNAPPY_RATIO_MAX } from './limits.ts';
 import { lazily, requireNative } from './native-module.ts';
 
@@ -32,15 +32,15 @@ const streamMagic = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00] as const;
 /** The magic and two version numbers. */
 const streamHeaderBytes = 16;
 
-export const snappy: Codec = {
+export const snappy: BatchCodec = {
   compress: (bytes) => native().compressSync(asBuffer(bytes)),
-  decompress(bytes, outputBytesMax) {
-    const blocks = blocksOf(bytes);
-    const total = blocks.reduce((sum, block) => sum + block.outputBytes, 0);
-    if (total > outputBytesMax) throw tooLarge('snappy', outputBytesMax, total);
-    const [only] = blocks;
-    return blocks.length === 1 && only !== undefined ? decodeBlock(only) : joined(blocks, total);
+  decompress: (bytes, outputBytesMax) => decodeBlocks(blocksOf(bytes), outputBytesMax),
+  decodeRegular(bytes, outputBytesMax) {
+    if (isStream(bytes) && !hasKnownVersion(bytes)) return undefined;
+    return snappy.borrow?.(bytes, outputBytesMax) ?? snappy.decompress(bytes, outputBytesMax);
   },
+  decodeLikeKafka: (bytes, outputBytesMax) =>
+    decodeBlocks(isStream(bytes) ? javaBlocks(bytes) : [measured(bytes)], outputBytesMax),
   borrow(bytes, outputBytesMax) {
     const decoder = loadSnappyDecoder(bytes);
     if (decoder === undefined) return undefined;
@@ -66,19 +66,48 @@ function isStream(bytes: Uint8Array): boolean {
   return bytes.length >= streamHeaderBytes && streamMagic.every((byte, index) => bytes[index] === byte);
 }
 
-/** The length of each block precedes it, as 32 bits in network order. */
+/** The first version is 1, as a signed number in network order. Kafka 4.4 accepts a lower one only in the first header. */
+function hasKnownVersion(header: Uint8Array): boolean {
+  let version = 0;
+  for (let at = streamMagic.length; at < streamMagic.length + 4; at += 1) version = (version << 8) | (header[at] ?? 0);
+  return version >= 1;
+}
+
 function streamBlocks(bytes: Uint8Array): Block[] {
   const view = asBuffer(bytes);
   const blocks: Block[] = [];
-  for (let at = streamHeaderBytes; at < bytes.length; ) {
-    if (bytes.length - at < 4) throw corrupt('snappy', 'a block length is cut');
-    const length = view.readInt32BE(at);
-    at += 4;
-    if (length <= 0 || length > bytes.length - at) throw corrupt('snappy', 'a block passes the end of the data');
-    blocks.push(measured(bytes.subarray(at, at + length)));
-    at += length;
+  for (let at = streamHeaderBytes; at < bytes.length; ) at = readBlock(bytes, view, at, blocks);
+  return blocks;
+}
+
+/** Java also accepts another header between two blocks, and ignores a length that is cut. */
+function javaBlocks(bytes: Uint8Array): Block[] {
+  const view = asBuffer(bytes);
+  const blocks: Block[] = [];
+  for (let at = 0; bytes.length - at >= 4; ) {
+    const rest = bytes.subarray(at);
+    if (!isStream(rest)) at = readBlock(bytes, view, at, blocks);
+    else if (at === 0 || hasKnownVersion(rest)) at += streamHeaderBytes;
+    else throw corrupt('snappy', 'the version of the stream is below 1');
   }
   return blocks;
+}
+
+/** Adds a block, and returns its end. Its length precedes it, as 32 bits in network order. */
+function readBlock(bytes: Uint8Array, view: Buffer, lengthAt: number, blocks: Block[]): number {
+  const at = lengthAt + 4;
+  if (at > bytes.length) throw corrupt('snappy', 'a block length is cut');
+  const length = view.readInt32BE(lengthAt);
+  if (length <= 0 || length > bytes.length - at) throw corrupt('snappy', 'a block passes the end of the data');
+  blocks.push(measured(bytes.subarray(at, at + length)));
+  return at + length;
+}
+
+function decodeBlocks(blocks: readonly Block[], outputBytesMax: number): Uint8Array {
+  const total = blocks.reduce((sum, block) => sum + block.outputBytes, 0);
+  if (total > outputBytesMax) throw tooLarge('snappy', outputBytesMax, total);
+  const [only] = blocks;
+  return blocks.length === 1 && only !== undefined ? decodeBlock(only) : joined(blocks, total);
 }
 
 /** Reads the decompressed length of a block: up to five bytes with seven bits each, lowest first. */

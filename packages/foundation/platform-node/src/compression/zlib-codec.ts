@@ -1,7 +1,6 @@
 /** A codec of `node:zlib`: kept streams for ordinary batches, and the public one-shot functions for all others and for errors. */
 import type { Transform } from 'node:stream';
-import { isError } from '@ottla/base';
-import { type Codec, copyOf, corrupt, tooLarge } from './codec.ts';
+import { type Codec, copyOf, corrupt, isOverBound, tooLarge } from './codec.ts';
 import { KeptResult, KeptStream } from './kept-stream.ts';
 import { BORROWED_OUTPUT_BYTES, KEPT_ENCODER_BYTES } from './limits.ts';
 import { lazily } from './native-module.ts';
@@ -77,8 +76,7 @@ export function createZlibCodec(format: ZlibFormat): Codec {
       try {
         return format.decompress(bytes, Math.max(1, outputBytesMax));
       } catch (thrown) {
-        const isOverBound = isError(thrown) && 'code' in thrown && thrown.code === 'ERR_BUFFER_TOO_LARGE';
-        if (!isOverBound) throw corrupt(name, thrown);
+        if (!isOverBound(thrown)) throw corrupt(name, thrown);
         throw tooLarge(name, outputBytesMax, format.neededBytes(bytes, outputBytesMax));
       }
     },

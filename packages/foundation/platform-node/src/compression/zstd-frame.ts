@@ -4,7 +4,7 @@
  * maximum.
  */
 import { asBuffer, corrupt } from './codec.ts';
-import { ZSTD_BLOCK_BYTES_MAX } from './limits.ts';
+import { ZSTD_BLOCK_BYTES_MAX, ZSTD_WINDOW_BYTES_MAX } from './limits.ts';
 
 const magic = 0xfd2fb528;
 /** The last four bits of a skippable frame's magic number can have any value. */
@@ -17,12 +17,18 @@ export interface ZstdBlock {
   readonly at: number;
   readonly endsAt: number;
   readonly outputBytesMax: number;
+  /** The bytes after its header. */
+  readonly contentBytes: number;
+  readonly isCompressed: boolean;
 }
 
 /** One frame with its blocks. */
 export interface ZstdFrame {
   readonly at: number;
+  /** Beyond the end of the data if the frame is cut. */
   readonly endsAt: number;
+  /** The field can only say that there is no dictionary. Readers of 0.7.0 may reject it all the same. */
+  readonly hasDictionaryField: boolean;
   readonly windowBytes: number;
   /** The decompressed size that the header states. Streaming encoders, such as Java's, state none. */
   readonly contentBytes: number | undefined;
@@ -30,25 +36,57 @@ export interface ZstdFrame {
 }
 
 /** All frames in order, without skippable ones. Throws `corrupt`. */
-export function readZstdFrames(bytes: Uint8Array): ZstdFrame[] {
+export function readZstdFrames(bytes: Uint8Array, end: 'whole' | 'mayBeCut' = 'whole'): ZstdFrame[] {
   const view = asBuffer(bytes);
   const frames: ZstdFrame[] = [];
   let at = 0;
   do {
-    if (view.length - at < 5) throw corrupt('zstd', 'a frame is cut');
-    const found = view.readUInt32LE(at);
-    if ((found & 0xfffffff0) >>> 0 === skippableMagic) {
-      if (view.length - at < 8) throw corrupt('zstd', 'a frame is cut');
-      at += 8 + view.readUInt32LE(at + 4);
-      if (at > view.length) throw corrupt('zstd', 'a frame is cut');
-      continue;
-    }
-    if (found !== magic) throw corrupt('zstd', 'there is no zstd frame');
-    const frame = readFrame(view, at);
-    frames.push(frame);
-    at = frame.endsAt;
+    if (startsLike(view, at, magic, -1)) {
+      const frame = readFrame(view, at);
+      if (frame !== undefined) frames.push(frame);
+      at = frame?.endsAt ?? Infinity;
+    } else if (startsLike(view, at, skippableMagic, ~0xf))
+      at += view.length - at < 8 ? Infinity : 8 + view.readUInt32LE(at + 4);
+    else throw corrupt('zstd', 'there is no zstd frame');
   } while (at < view.length);
+  if (at > view.length && end === 'whole') throw corrupt('zstd', 'a frame is cut');
   return frames;
+}
+
+/** The frame at the start of the data, which may be cut; undefined if there is no header. Throws `corrupt`. */
+export function firstZstdFrame(bytes: Uint8Array): ZstdFrame | undefined {
+  const view = asBuffer(bytes);
+  return startsLike(view, 0, magic, -1) ? readFrame(view, 0) : undefined;
+}
+
+/** Whether the data is exactly its first frame, with a window that consumers accept. */
+export function isOnlyFrame(first: ZstdFrame, bytes: Uint8Array): boolean {
+  return first.endsAt === bytes.length && first.windowBytes <= ZSTD_WINDOW_BYTES_MAX;
+}
+
+/** A copy of the frame that states no size, and has at least this window. A cut frame ends after the blocks that it has. */
+export function withPlainHeader(bytes: Uint8Array, frame: ZstdFrame, windowBytes: number): Uint8Array {
+  const [first] = frame.blocks;
+  const last = frame.blocks.at(-1);
+  if (first === undefined || last === undefined) throw corrupt('zstd', 'a frame is cut');
+  const isCut = frame.endsAt > bytes.length;
+  const flags = isCut ? 0 : (bytes[frame.at + 4] ?? 0) & descriptor.checksum;
+  const exponent = Math.max(10, Math.floor(Math.log2(windowBytes)));
+  const eighths = Math.max(0, Math.ceil((8 * windowBytes) / 2 ** exponent) - 8);
+  const header = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, flags, 8 * (exponent - 10) + eighths);
+  const copy = Buffer.concat([header, bytes.subarray(first.at, isCut ? last.endsAt : frame.endsAt)]);
+  // Versions of libzstd disagree about a compressed block without bytes, so it becomes a stored one.
+  for (const { at, contentBytes } of frame.blocks) if (contentBytes === 0) copy[header.length + at - first.at] = 0;
+  const lastAt = header.length + last.at - first.at;
+  const size = last.isCompressed ? last.contentBytes : last.outputBytesMax;
+  copy.writeUIntLE((size << 3) | (copy.readUInt8(lastAt) & 7) | 1, lastAt, 3);
+  return copy;
+}
+
+/** Compares the bits of `mask` with a magic number, as far as the data goes. */
+function startsLike(view: Buffer, at: number, number: number, mask: number): boolean {
+  const bytes = Math.min(4, view.length - at);
+  return bytes > 0 && ((view.readUIntLE(at, bytes) ^ number) & mask) << (32 - 8 * bytes) === 0;
 }
 
 /** The maximum decompressed size of the frames. */
@@ -56,22 +94,27 @@ export function zstdOutputMax(frames: readonly ZstdFrame[]): number {
   return frames.reduce((sum, { blocks }) => blocks.reduce((all, block) => all + block.outputBytesMax, sum), 0);
 }
 
-function readFrame(view: Buffer, at: number): ZstdFrame {
+/** Undefined if the header is cut. */
+function readFrame(view: Buffer, at: number): ZstdFrame | undefined {
   const flags = view[at + 4] ?? 0;
-  if ((flags & descriptor.dictionary) !== 0) throw corrupt('zstd', 'the frame needs a dictionary');
   if ((flags & descriptor.reserved) !== 0) throw corrupt('zstd', 'the frame has an unknown version');
   const single = (flags & descriptor.single) !== 0;
   const sizeCode = flags >> 6;
   const sizeBytes = sizeCode === 0 ? Number(single) : 2 ** sizeCode;
-  const sizeAt = at + 5 + Number(!single);
+  const dictionaryAt = at + 5 + Number(!single);
+  const dictionaryBytes = (1 << (flags & descriptor.dictionary)) >> 1;
+  const sizeAt = dictionaryAt + dictionaryBytes;
   const blocksAt = sizeAt + sizeBytes;
-  if (blocksAt > view.length) throw corrupt('zstd', 'a frame header is cut');
+  if (blocksAt > view.length) return undefined;
+  const hasDictionaryField = dictionaryBytes > 0;
+  if (hasDictionaryField && view.readUIntLE(dictionaryAt, dictionaryBytes) !== 0)
+    throw corrupt('zstd', 'the frame needs a dictionary');
   const contentBytes = sizeBytes === 0 ? undefined : readContentSize(view, sizeAt, sizeBytes);
   const windowBytes = single ? (contentBytes ?? 0) : windowSize(view[at + 5] ?? 0);
-  const blocks = readBlocks(view, blocksAt, Math.min(windowBytes, ZSTD_BLOCK_BYTES_MAX));
-  const endsAt = (blocks.at(-1)?.endsAt ?? blocksAt) + ((flags & descriptor.checksum) === 0 ? 0 : 4);
-  if (endsAt > view.length) throw corrupt('zstd', 'a frame is cut');
-  return { at, endsAt, windowBytes, contentBytes, blocks };
+  const blocks: ZstdBlock[] = [];
+  const blocksEndAt = readBlocks(view, blocksAt, Math.min(windowBytes, ZSTD_BLOCK_BYTES_MAX), blocks);
+  const endsAt = blocksEndAt + ((flags & descriptor.checksum) === 0 ? 0 : 4);
+  return { at, endsAt, hasDictionaryField, windowBytes, contentBytes, blocks };
 }
 
 function readContentSize(view: Buffer, at: number, bytes: number): number {
@@ -84,19 +127,26 @@ function windowSize(byte: number): number {
   return 2 ** (10 + (byte >> 3)) * (1 + (byte & 7) / 8);
 }
 
-function readBlocks(view: Buffer, start: number, blockBytesMax: number): ZstdBlock[] {
-  const blocks: ZstdBlock[] = [];
+/** Adds the blocks that can be decoded, including the start of a cut stored one. Returns their end, or Infinity if they are cut. */
+function readBlocks(view: Buffer, start: number, blockBytesMax: number, blocks: ZstdBlock[]): number {
   for (let at = start; at + 3 <= view.length; ) {
     const header = view.readUIntLE(at, 3);
     const kind = (header >> 1) & 3;
     const size = header >> 3;
     if (kind > blockKind.compressed) throw corrupt('zstd', 'a block has an unknown kind');
-    const endsAt = at + 3 + (kind === blockKind.repeated ? 1 : size);
-    if (endsAt > view.length) throw corrupt('zstd', 'a block passes the end of the data');
     if (size > ZSTD_BLOCK_BYTES_MAX) throw corrupt('zstd', 'a block is larger than the format allows');
-    blocks.push({ at, endsAt, outputBytesMax: kind === blockKind.compressed ? blockBytesMax : size });
-    if ((header & 1) !== 0) return blocks;
+    const contentBytes = kind === blockKind.repeated ? 1 : size;
+    const isCompressed = kind === blockKind.compressed;
+    const endsAt = at + 3 + contentBytes;
+    if (endsAt > view.length) {
+      const left = view.length - at - 3;
+      if (kind === blockKind.stored)
+        blocks.push({ at, endsAt: view.length, outputBytesMax: left, contentBytes: left, isCompressed });
+      break;
+    }
+    blocks.push({ at, endsAt, outputBytesMax: isCompressed ? blockBytesMax : size, contentBytes, isCompressed });
+    if ((header & 1) !== 0) return endsAt;
     at = endsAt;
   }
-  throw corrupt('zstd', 'the frame has no last block');
+  return Infinity;
 }

@@ -2,9 +2,8 @@
 import type { Transform } from 'node:stream';
 import * as zlib from 'node:zlib';
 import type { Codec } from './codec.ts';
-import { ZSTD_WINDOW_BYTES_MAX } from './limits.ts';
 import { createZlibCodec } from './zlib-codec.ts';
-import { readZstdFrames, zstdOutputMax } from './zstd-frame.ts';
+import { firstZstdFrame, isOnlyFrame, readZstdFrames, zstdOutputMax } from './zstd-frame.ts';
 
 /** The functions that are missing in the types of the oldest supported Node. */
 interface ZstdFunctions {
@@ -41,8 +40,8 @@ export function zstdOfNode(): Codec | undefined {
  */
 function isOneUsualFrame(bytes: Uint8Array): boolean {
   try {
-    const [frame] = readZstdFrames(bytes);
-    return frame?.at === 0 && frame.endsAt === bytes.length && frame.windowBytes <= ZSTD_WINDOW_BYTES_MAX;
+    const frame = firstZstdFrame(bytes);
+    return frame !== undefined && isOnlyFrame(frame, bytes);
   } catch {
     return false; // the public function judges these bytes
   }
