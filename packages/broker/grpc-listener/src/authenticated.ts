@@ -20,6 +20,7 @@ import {
 import { type Authentication, type Caller, type Client, type Principal, refused, type TrackedCall } from '@ottla/login';
 import {
   asRpcError,
+  changedClusterRefusal,
   coordinationService,
   keysService,
   logService,
@@ -188,7 +189,9 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     const notPrimary = this.#whyNotPrimary?.();
     if (notPrimary !== undefined) return notPrimaryRefusal(notPrimary);
     const otherCluster = this.#siteChecks?.whyOtherCluster(this.#call);
-    return otherCluster === undefined ? undefined : otherClusterRefusal(otherCluster);
+    if (otherCluster !== undefined) return otherClusterRefusal(otherCluster);
+    const changed = this.#siteChecks?.whyChanged(this.#call);
+    return changed === undefined ? undefined : changedClusterRefusal(changed);
   }
 
   /** This is no refusal, because the requests in flight may have had their effect. */

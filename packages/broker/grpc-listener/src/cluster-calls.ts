@@ -6,6 +6,7 @@ import { pairIdOf } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
 import type { NodeDescription, TopicDescription } from '@ottla/services';
+import { identityOf } from './cluster-identity.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { itemError } from './proto-values.ts';
 
@@ -24,7 +25,7 @@ export async function getMetadata(
     const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
     return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
   });
-  return { clusterId, controllerId, nodes, topics };
+  return { clusterId, controllerId, nodes, topics, identity: identityOf(parts.metadata.image()) };
 }
 
 export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {
@@ -33,6 +34,7 @@ export async function describeCluster(parts: GrpcListenerParts, caller: Caller):
   const pairId = pairIdOf(image);
   return {
     ...nodesFor(parts, caller),
+    identity: identityOf(image),
     ...(originClusterId !== undefined && { originClusterId }),
     ...(pairId !== undefined && { pairId }),
   };

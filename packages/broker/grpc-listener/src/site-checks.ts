@@ -7,13 +7,16 @@ import {
   pairIdOf,
   whyNotPrimary,
 } from '@ottla/metadata-core';
-import { expectedClusterKeys, noDrillKey, primaryOnlyKey } from '@ottla/rpc';
+import { clusterIdentityKey, expectedClusterKeys, noDrillKey, primaryOnlyKey } from '@ottla/rpc';
+import { whyClusterChanged } from './cluster-identity.ts';
 
 export interface SiteChecks {
   /** The check of this site's role that a call asks for, if it asks for one. It is repeated while the call lasts. */
   roleCheck(call: RpcCallInfo): (() => string | undefined) | undefined;
   /** Undefined if the call may begin in this cluster. */
   whyOtherCluster(call: RpcCallInfo): string | undefined;
+  /** Undefined unless the client has used another cluster so far. */
+  whyChanged(call: RpcCallInfo): string | undefined;
 }
 
 export function siteChecks(metadata: Pick<MetadataAccess, 'image'>): SiteChecks {
@@ -25,6 +28,7 @@ export function siteChecks(metadata: Pick<MetadataAccess, 'image'>): SiteChecks 
       return call.metadata.has(noDrillKey) ? noDrill : undefined;
     },
     whyOtherCluster: (call) => whyOtherCluster(metadata.image(), call.metadata),
+    whyChanged: (call) => whyClusterChanged(metadata.image(), call.metadata.get(clusterIdentityKey)),
   };
 }
 

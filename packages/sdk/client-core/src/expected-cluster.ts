@@ -6,7 +6,7 @@
  *         └──────a paired site responds──▶ its pair for good, and one primary at a time ◀───┘
  *
  * Most clients never leave the first state. Only a paired or an empty cluster refuses it, and only if it lacks one of the addresses.
- * A client whose addresses all lead to one cluster expects nothing, so that cluster may be replaced.
+ * A client whose addresses all lead to one cluster expects nothing, and only `ClusterCheck` notices its replacement.
  */
 import type { Logger } from '@ottla/base';
 import { expectedClusterKeys } from '@ottla/rpc';

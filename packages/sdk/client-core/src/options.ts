@@ -24,6 +24,12 @@ export interface ClientOptions<Time extends Duration = number> {
    * `127.0.0.1:9093`.
    */
   readonly bootstrapServers?: string | readonly string[];
+  /**
+   * What to do if the addresses lead to another cluster than before, as when a single node restarts without its volume. `'warn'` logs
+   * `client.cluster.changed` and uses the new cluster. `'refuse'` logs it too, and treats that cluster as unreachable. A switch to the
+   * standby cluster is no such change. Default: `'warn'`.
+   */
+  readonly clusterChange?: 'warn' | 'refuse' | undefined;
   /** Encrypts all connections. `true` trusts Node's default CAs. Default: plain text. */
   readonly tls?: boolean | TlsOptions | undefined;
   /** A name for the server's logs. Default: `ottla-client`. */
@@ -91,6 +97,7 @@ export interface ClientSettings {
   /** Set with the option `client`. */
   readonly shared?: SharedResources;
   readonly bootstrapServers: readonly ServerAddress[];
+  readonly clusterChange?: 'warn' | 'refuse';
   readonly tls?: TlsClient;
   readonly clientId: string;
   readonly credentials?: Credentials | undefined;
@@ -115,8 +122,12 @@ export function resolveClientOptions(given: ClientOptions<Duration>): ClientSett
   const bootstrapServers = bootstrapServersOf(options);
   objectOption('logger', options.logger, ['debug', 'info', 'warn', 'error']);
   checkOpenTelemetry(options.openTelemetry);
+  const { clusterChange } = options;
+  if (![undefined, 'warn', 'refuse'].includes(clusterChange))
+    throw new InvalidOptionError(`clusterChange is ${shown(clusterChange)}; it must be 'warn' or 'refuse'`);
   return {
     bootstrapServers,
+    ...(clusterChange && { clusterChange }),
     ...(shared && { shared }),
     ...(shared !== undefined || options.tls === undefined || options.tls === false
       ? {}
@@ -136,7 +147,7 @@ const clients = weakMapOfAllCopies<
 >('clients');
 
 /** The options that belong to the connections, so that a part cannot have other ones than its client. */
-export const connectionOptionNames = ['bootstrapServers', 'tls', 'sasl', 'platform'] as const;
+export const connectionOptionNames = ['bootstrapServers', 'clusterChange', 'tls', 'sasl', 'platform'] as const;
 
 /** Makes an object valid as the option `client`. */
 export function registerClient(

@@ -43,6 +43,7 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
     retryBackoffMaxMs: true,
     logger: true,
     openTelemetry: true,
+    clusterChange: true,
     platform: true,
   },
   renamed: {

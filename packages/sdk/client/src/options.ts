@@ -17,7 +17,10 @@ import type { TransactionPoolOptions } from '@ottla/producer';
  * The options of a producer, consumer or other object that a client creates, without those that it shares with the
  * client.
  */
-export type PartOptions<Options> = Omit<Options, 'client' | 'bootstrapServers' | 'tls' | 'sasl' | 'platform'>;
+export type PartOptions<Options> = Omit<
+  Options,
+  'client' | 'bootstrapServers' | 'clusterChange' | 'tls' | 'sasl' | 'platform'
+>;
 
 /**
  * The options of `new Client`. The common options and write limits are the defaults for everything that the client

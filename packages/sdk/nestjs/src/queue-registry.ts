@@ -87,7 +87,14 @@ export class QueueRegistry implements OnApplicationShutdown {
   /** A queue with an address or login of its own cannot share the connections. */
   #withDefaults(own: QueueOptions<Duration>): QueueOptions<Duration> {
     if (connectionOptionNames.some((name) => name in own)) return { ...withClientDefaults(this.defaults), ...own };
-    const { bootstrapServers: _servers, tls: _tls, sasl: _sasl, platform: _platform, ...defaults } = this.defaults;
+    const {
+      bootstrapServers: _servers,
+      clusterChange: _change,
+      tls: _tls,
+      sasl: _sasl,
+      platform: _platform,
+      ...defaults
+    } = this.defaults;
     return { ...defaults, client: this.client, ...own };
   }
 }

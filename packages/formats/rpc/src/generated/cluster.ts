@@ -67,6 +67,8 @@ export interface GetMetadataResponse {
   readonly nodes: readonly Node[];
   /** If the request has names: one entry for each, in the same order. */
   readonly topics: readonly TopicMetadata[];
+  /** See DescribeClusterResponse. */
+  readonly identity?: string | undefined;
 }
 
 /** Encodes and decodes {@link GetMetadataResponse}. */
@@ -76,6 +78,10 @@ export const GetMetadataResponse: MessageCodec<GetMetadataResponse> = {
 };
 
 export function writeGetMetadataResponse(writer: ProtoWriter, message: GetMetadataResponse): void {
+  if (message.identity !== undefined) {
+    writer.string(message.identity);
+    writer.tag(42);
+  }
   for (let index = message.topics.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeTopicMetadata(writer, message.topics[index] as TopicMetadata);
@@ -103,6 +109,7 @@ export function readGetMetadataResponse(reader: ProtoReader): GetMetadataRespons
   let controllerId: number = 0;
   const nodes: Node[] = [];
   const topics: TopicMetadata[] = [];
+  let identity: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -126,11 +133,14 @@ export function readGetMetadataResponse(reader: ProtoReader): GetMetadataRespons
         reader.leave(outer);
         break;
       }
+      case 42:
+        identity = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, topics };
+  return { clusterId, controllerId, nodes, topics, identity };
 }
 
 /** The message TopicMetadata. */
@@ -407,6 +417,11 @@ export interface DescribeClusterResponse {
   readonly originClusterId?: string | undefined;
   /** Set if the cluster is or was one of two sites, and the same for both. Empty until a new standby has its first point. */
   readonly pairId?: string | undefined;
+  /**
+   * An opaque text that tells this cluster from others with the same id. Empty until a new standby has its first point. If a call has it
+   * in the header ottla-cluster-identity, any cluster but this one and its standby refuses the call with ABORTED.
+   */
+  readonly identity?: string | undefined;
 }
 
 /** Encodes and decodes {@link DescribeClusterResponse}. */
@@ -416,6 +431,10 @@ export const DescribeClusterResponse: MessageCodec<DescribeClusterResponse> = {
 };
 
 export function writeDescribeClusterResponse(writer: ProtoWriter, message: DescribeClusterResponse): void {
+  if (message.identity !== undefined) {
+    writer.string(message.identity);
+    writer.tag(58);
+  }
   if (message.pairId !== undefined) {
     writer.string(message.pairId);
     writer.tag(50);
@@ -451,6 +470,7 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
   let version: string = '';
   let originClusterId: string | undefined;
   let pairId: string | undefined;
+  let identity: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -476,11 +496,14 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
       case 50:
         pairId = reader.string();
         break;
+      case 58:
+        identity = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, version, originClusterId, pairId };
+  return { clusterId, controllerId, nodes, version, originClusterId, pairId, identity };
 }
 
 /** The methods of the service ottla.v1.Cluster. */

@@ -41,3 +41,15 @@ export function otherClusterRefusal(message: string): RpcError {
 export function isOtherClusterRefusal({ code, kafkaCode }: RpcError): boolean {
   return code === 'failedPrecondition' && kafkaCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
 }
+
+/** The metadata key for `DescribeClusterResponse.identity` of the cluster that the client has used so far. Nodes of 0.7.0 ignore it. */
+export const clusterIdentityKey = 'ottla-cluster-identity';
+
+/** Another cluster has taken the address. The call has not begun. */
+export function changedClusterRefusal(message: string): RpcError {
+  return new RpcError('aborted', message, { kafkaCode: ErrorCode.INCONSISTENT_CLUSTER_ID });
+}
+
+export function isChangedClusterRefusal({ code, kafkaCode }: RpcError): boolean {
+  return code === 'aborted' && kafkaCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
+}

@@ -79,7 +79,7 @@ beforeAll(async () => {
 
 story('an idempotent producer stores each record once, and a group reads them all', async () => {
   await create('orders');
-  const producer = new Producer(bothSites());
+  const producer = new Producer({ ...bothSites(), clusterChange: 'refuse' });
   const options = { groupId: 'shop', autoOffsetReset: 'earliest', valueDeserializer: serdes.string } as const;
   const consumer = new Consumer({ ...bothSites(), ...options });
   const read = new Set<string>();

@@ -7,6 +7,7 @@ import { withContainedHandlers } from '../faults.ts';
 import { messageBytesMax } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 import type { PartChannel, SharedResources } from '../shared-resources.ts';
+import type { ClusterCheck } from './cluster-check.ts';
 import { FirstContact } from './first-contact.ts';
 import type { OpensStream } from './request-stream.ts';
 import { SiteChoice, type SiteChoiceOptions } from './site-choice.ts';
@@ -15,6 +16,7 @@ import { verifiedChannel } from './verified-channel.ts';
 interface ChannelsOptions
   extends Partial<Pick<SiteChoiceOptions, 'bootstrapServers' | 'expected' | 'usesOnlyReachableSite'>> {
   readonly silenceMsMax?: number;
+  readonly clusterCheck?: ClusterCheck;
 }
 
 export class Channels {
@@ -23,6 +25,7 @@ export class Channels {
   readonly #silenceMsMax: number | undefined;
   readonly #timers: Timers;
   readonly #firstContact: FirstContact;
+  readonly #clusterCheck: ClusterCheck | undefined;
   readonly #byAddress = new Map<string, PartChannel>();
   #isClosed = false;
 
@@ -33,12 +36,18 @@ export class Channels {
     this.sites = new SiteChoice({ platform, bootstrapServers, expected, usesOnlyReachableSite, plainChannel });
     this.#firstContact = new FirstContact(platform);
     this.#timers = platform.timers;
+    this.#clusterCheck = options.clusterCheck;
     this.#rpc = rpc;
     this.#silenceMsMax = silenceMsMax;
   }
 
   /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
   to(address: ServerAddress): RpcChannel {
+    const channel = this.#toNode(address);
+    return this.#clusterCheck?.apply(channel, addressText(address)) ?? channel;
+  }
+
+  #toNode(address: ServerAddress): RpcChannel {
     const channel = this.#channelTo(address);
     const contained = withContainedHandlers(this.#timers, channel);
     const watched = this.sites.apply(this.#firstContact.watch(contained, addressText(address)), address);
@@ -94,6 +103,7 @@ export class Channels {
   close(): void {
     this.#isClosed = true;
     this.#firstContact.end();
+    this.#clusterCheck?.close();
     for (const channel of this.#byAddress.values()) channel.close();
     this.#byAddress.clear();
   }

@@ -14,6 +14,7 @@ import { retryPauseMs } from '../retry/retry-plan.ts';
 import { type ClosablePart, type PartKind, type SharedResources, type ViewOwner } from '../shared-resources.ts';
 import { withTls } from '../tls-options.ts';
 import { Channels } from './channels.ts';
+import { ClusterCheck } from './cluster-check.ts';
 import { NotPrimaryError } from './site-choice.ts';
 import { WrongNodeError } from './verified-channel.ts';
 
@@ -56,7 +57,13 @@ export class Connection {
     const rpc = shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login);
     const { bootstrapServers } = settings;
     this.expectedCluster = settings.shared?.expectedCluster ?? new ExpectedCluster(bootstrapServers, platform.logger);
-    this.channels = new Channels(rpc, platform, { ...options, bootstrapServers, expected: this.expectedCluster });
+    const clusterCheck = new ClusterCheck(settings, platform, this.expectedCluster);
+    this.channels = new Channels(rpc, platform, {
+      ...options,
+      bootstrapServers,
+      expected: this.expectedCluster,
+      clusterCheck,
+    });
     this.#turn = platform.randomness.uint32() % bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }

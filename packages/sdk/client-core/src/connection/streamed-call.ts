@@ -2,6 +2,7 @@
 import { RpcError, type RpcMethod, type RpcStream } from '@ottla/base';
 import type { ServerAddress } from '../address.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
+import { ChangedClusterError } from './cluster-check.ts';
 import type { Connection } from './connection.ts';
 import { NotPrimaryError } from './site-choice.ts';
 
@@ -37,8 +38,9 @@ export async function* responsesOf<Request, Response>(
       }
     } catch (thrown) {
       if (!(thrown instanceof RpcError)) throw thrown;
-      // The server may accept the call when the client has compared its addresses.
-      if (thrown instanceof NotPrimaryError && servers.length === bootstrapServers.length) {
+      // The server may accept the call when the client has compared its addresses, or has accepted the new cluster.
+      const mayPass = thrown instanceof NotPrimaryError || thrown instanceof ChangedClusterError;
+      if (mayPass && servers.length === bootstrapServers.length) {
         servers.push(server);
         await connection.channels.sites.whenCompared();
       }
