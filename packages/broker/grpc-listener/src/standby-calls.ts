@@ -1,5 +1,5 @@
 /** The calls of the services `Standby` and `Sites`. */
-import { RpcError, type RpcMethod, type RpcRegistration, serve } from '@ottla/base';
+import { type RpcCallInfo, RpcError, type RpcMethod, type RpcRegistration, serve } from '@ottla/base';
 import { serveUnary, sitesService, standbyService } from '@ottla/rpc';
 import type { BrokerServices } from '@ottla/services';
 import { clientOf } from './authenticated.ts';
@@ -23,7 +23,10 @@ export function standbyRegistrations(parts: GrpcListenerParts): RpcRegistration[
  * The calls of the other site. They have the secret of the pair in place of a login, because the users of a standby are replaced by those
  * of its primary, and a changed password must not keep a replaced site open. No message is read before the secret is checked.
  */
-export function otherSiteRegistrations({ standby }: BrokerServices): RpcRegistration[] {
+export function otherSiteRegistrations(
+  { standby }: BrokerServices,
+  onRefused: (call: RpcCallInfo) => void,
+): RpcRegistration[] {
   return Object.values<RpcMethod<unknown, unknown>>(sitesService).map((method) =>
     serve(method, (stream, call) => {
       const handle = call.security && standby.admit(clientOf(call, call.security), method.path, call);
@@ -31,6 +34,7 @@ export function otherSiteRegistrations({ standby }: BrokerServices): RpcRegistra
         call.loggedIn?.();
         return serveUnary(method, (request) => handle(request, stream)).handler(stream, call);
       }
+      onRefused(call);
       stream.pause();
       stream.abort(new RpcError('unauthenticated', 'it is stopping, or is not paired with this cluster'));
       return { message: ignore, drained: ignore, ended: ignore, failed: ignore };

@@ -12,8 +12,8 @@ import {
   type TlsClient,
 } from '@ottla/base';
 import { connectionSettings, openSource, type StoredSource, sealSource } from '@ottla/kafka-source';
-import type { OtherSite } from '@ottla/metadata-core';
-import { type PairSiteRequest, type SiteReport, sitesService } from '@ottla/rpc';
+import { hasCapability, type OtherSite } from '@ottla/metadata-core';
+import { lostPrimaryKeys, type PairSiteRequest, type SiteReport, sitesService } from '@ottla/rpc';
 import { refusal, type StandbyContext } from './context.ts';
 import { exchangeMsMax, secretCharsMin, siteCallMsMax, siteMessageBytesMax, siteSilenceMsMax } from './limits.ts';
 
@@ -54,6 +54,8 @@ export class SiteClient {
   #connection: Connection | undefined;
   /** The node for calls that any node serves. It stays until a call fails, because it knows the last point. */
   #preferred: NetworkAddress | undefined;
+  /** Whether the last exchange failed at all addresses. */
+  #isUnanswered = false;
   #isClosed = false;
 
   constructor(context: StandbyContext) {
@@ -80,9 +82,11 @@ export class SiteClient {
           `${hostAndPort(address.host, address.port)} leads to this site. Give each site addresses of its own.`,
         );
       this.#preferred ??= address;
+      this.#isUnanswered = false;
       return { ...response.site, stopReason: response.stopReason };
     });
     return Promise.any(attempts).catch((error: unknown) => {
+      this.#isUnanswered = true;
       throw (error as AggregateError).errors[0];
     });
   }
@@ -168,10 +172,23 @@ export class SiteClient {
           ),
         );
       };
-      void call(channel, { deadlineMs, metadata: new Map([[secretHeader, secret]]) })
+      void call(channel, { deadlineMs, metadata: new Map([[secretHeader, secret], ...this.#lostPrimaryHeaders()]) })
         .then(resolve, failed)
         .finally(() => this.#pending.delete(reject));
     });
+  }
+
+  /** They stop a new node at the address. A promoted site sends none, because an empty cluster there is about to become its standby. */
+  #lostPrimaryHeaders(): [string, string][] {
+    const { metadata, clock } = this.#context;
+    const image = metadata.image();
+    const { phase = '', point } = image.standby ?? {};
+    const isStandby = ['following', 'drillStarting', 'drill', 'drillEnding'].includes(phase);
+    if (!this.#isUnanswered || !isStandby || point === undefined || !hasCapability(image, 'emptyPrimaries')) return [];
+    return [
+      [lostPrimaryKeys.standbyId, encodeURI(image.cluster.clusterId)],
+      [lostPrimaryKeys.pointAgeMs, String(Math.round(clock.wallMs() - point.takenAtMs))],
+    ];
   }
 
   /** Rejects the long calls in flight. A promotion must not wait for the timeout of a call to the lost site. */

@@ -181,6 +181,9 @@ export const lossNamesMax = 1000;
 /** The newest of these names that one row of `ottla doctor` shows. */
 export const lossNamesShownMax = 10;
 
+/** A standby's call can stop a new one-node cluster up to this age. An older cluster only logs the call. */
+export const claimableAgeMsMax = 900_000;
+
 /** The pause before a node reports its protections again, if the metadata had no leader. */
 export const protectionsRetryMs = 250;
 

@@ -53,3 +53,14 @@ export function changedClusterRefusal(message: string): RpcError {
 export function isChangedClusterRefusal({ code, kafkaCode }: RpcError): boolean {
   return code === 'aborted' && kafkaCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
 }
+
+/**
+ * The metadata keys of a standby that has data of its primary, and does not reach it. A primary that has restarted empty has lost the
+ * secret of the pair, and reads no message of the call.
+ */
+export const lostPrimaryKeys = {
+  /** The cluster id of the standby, encoded with `encodeURI`. */
+  standbyId: 'ottla-standby-cluster',
+  /** The age of its newest point. */
+  pointAgeMs: 'ottla-standby-point-age-ms',
+} as const;

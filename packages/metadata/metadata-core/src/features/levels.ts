@@ -67,6 +67,7 @@ const capabilities = {
   directoryMarks: { level: 12, words: 'Checks for older copies of data directories' },
   declaredGroups: { level: 13, words: 'Consumer groups in declared uses' },
   bootstrapIds: { level: 13, words: 'Ids of bootstraps and of the data directories of voters' },
+  emptyPrimaries: { level: 13, words: 'Checks for a primary that has restarted empty' },
   protections: { level: 13, words: 'Checks for nodes that have lost logins, TLS or ACLs' },
   jobIdPeriods: { level: 13, words: 'Debounced jobs and ids of jobs that stay taken for a period' },
   replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },

@@ -65,6 +65,7 @@ import { RecentLosses } from './recent-losses.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { checkRestoredSecurity } from './restored-security.ts';
 import { standbyOf } from './standby.ts';
+import { watchStandbyCalls } from './standby-claim.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
@@ -296,8 +297,9 @@ async function assemble(
   await broker.start();
   await createFirstUser(platform, { settings, broker, watch });
   await createListedUsers(platform, { settings, broker, metadata, watch });
+  const onUnknownSite = watchStandbyCalls(platform, { directory, identity, made, halt });
   const listening = { settings, broker, metadata, nodeId, behalf, tls: options.tls, version: ottlaVersion };
-  const clients = await openClientListeners(platform, listening, undo);
+  const clients = await openClientListeners(platform, { ...listening, onUnknownSite }, undo);
   kafkaListeners = clients.kafkaListeners;
   const endpoints = [...clients.endpoints, peerEndpoint(settings, made.address.current, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));

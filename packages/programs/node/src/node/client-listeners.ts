@@ -1,5 +1,12 @@
 /** Opens the listeners for clients, and describes them for the registration of the broker. */
-import { type NetworkAddress, type Platform, type RpcListener, type RpcRegistration, usesSasl } from '@ottla/base';
+import {
+  type NetworkAddress,
+  type Platform,
+  type RpcCallInfo,
+  type RpcListener,
+  type RpcRegistration,
+  usesSasl,
+} from '@ottla/base';
 import {
   authenticated,
   type Broker,
@@ -40,6 +47,8 @@ export interface ListeningNode {
   readonly behalf: BehalfServer;
   readonly version: string;
   readonly nodeId: number;
+  /** Gets each call of another site that does not have the secret of this cluster's pair. */
+  readonly onUnknownSite: (call: RpcCallInfo) => void;
 }
 
 /** Opens all listeners for clients. Only a broker has Kafka listeners. `undo` gets the step that closes the others. */
@@ -72,7 +81,7 @@ export interface OpenListener {
 /** All gRPC listeners have the same services. */
 async function openGrpcListeners(
   platform: Platform,
-  { settings, broker, metadata, behalf, version, nodeId, tls }: ListeningNode,
+  { settings, broker, metadata, behalf, version, nodeId, tls, onUnknownSite }: ListeningNode,
   undo: Undo,
 ): Promise<readonly [OpenListener, ...OpenListener[]]> {
   const { services, admission, metrics } = broker;
@@ -103,7 +112,7 @@ async function openGrpcListeners(
     const login = usesSasl(securityProtocol) ? { guardReflection: behindLogin, requiresLogin: true } : {};
     const server = await platform.rpc.listen(
       { host, port, ...options, ...login, tls: tls?.server('grpc', securityProtocol) },
-      behindListener([...registrations, ...otherSiteRegistrations(services)], name, securityProtocol),
+      behindListener([...registrations, ...otherSiteRegistrations(services, onUnknownSite)], name, securityProtocol),
     );
     servers.push(server);
     return { listener, address: server.address };
