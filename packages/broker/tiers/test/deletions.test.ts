@@ -1,5 +1,7 @@
+import type { KeptPoint } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
-import { comparedPoints, precedesDeletion, type Ranges } from '../src/bucket/deletions.ts';
+import { comparedPoints, precedesDeletion, type Ranges, withoutExcessMarks } from '../src/bucket/deletions.ts';
+import { keptPoints } from '../src/core/points.ts';
 
 /** The marked minutes of a day with a point each minute. Each topic gets a record a minute, and its function gives its start. */
 function markedMinutes(...starts: ((minute: number) => number)[]): number[] {
@@ -41,4 +43,28 @@ test.each([0, 1, 5, 20, 45, 59])('a topic that keeps %i minutes leaves room for 
 
 test('a topic that is emptied every ten minutes marks few points', () => {
   expect(markedMinutes((minute) => minute - (minute % 10)).length).toBeLessThanOrEqual(8);
+});
+
+test('topics that are emptied in turn do not displace the last point with a deleted topic', async () => {
+  const lastWithTopic = 7;
+  const emptied = markedMinutes(
+    (minute) => minute - (minute % 10),
+    (minute) => minute - ((minute + 5) % 10),
+  );
+  const rangesAt = (minute: number): Ranges =>
+    minute > lastWithTopic ? [] : [{ topicId: 'deleted', partition: 0, startOffset: 0, endOffset: minute }];
+  const points: KeptPoint[] = Array.from({ length: 1440 }, (_, id) => ({
+    id,
+    takenAtMs: id * 60_000,
+    snapshot: '',
+    isComplete: true,
+    precedesDeletion: id === lastWithTopic || emptied.includes(id),
+  }));
+  const keptIds = (all: readonly KeptPoint[]): number[] =>
+    keptPoints(all, 86_400_000, { backupEnable: true, backupRetentionMs: 86_400_000 }).map(({ id }) => id);
+  expect(keptIds(points)).not.toContain(lastWithTopic);
+
+  const limited = await withoutExcessMarks(points, [], ({ id }) => Promise.resolve(rangesAt(id)));
+
+  expect(keptIds(limited)).toEqual(expect.arrayContaining([lastWithTopic, ...emptied.slice(-20)]));
 });

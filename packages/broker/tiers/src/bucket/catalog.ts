@@ -3,7 +3,7 @@ import { ObjectStoreError } from '@ottla/base';
 import { type BucketState, hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
 import { takeOverDistance } from '../limits.ts';
 import { type Bucket, isLost } from './bucket.ts';
-import { comparedPoints, precedesDeletion, type Ranges } from './deletions.ts';
+import { comparedPoints, precedesDeletion, type Ranges, withoutExcessMarks } from './deletions.ts';
 import { numbered, numberInKey } from './layout.ts';
 
 /** `claims/<number>`. The one with the highest number names the owner of the prefix. */
@@ -234,7 +234,7 @@ export async function withDeletionsMarked(bucket: Bucket, points: readonly KeptP
     if (isMarked) earlier = [...earlier, ranges ?? []].slice(-comparedPoints);
     ranges = next;
   }
-  return marked;
+  return withoutExcessMarks(marked, ranges ?? [], (point) => rangesOfPoint(bucket, point));
 }
 
 /** Undefined if they are unknown. An old object that cannot be read, such as an archived one, must not stop new points. */

@@ -1,4 +1,6 @@
 /** Decides whether a point is the last one with a topic or with records that were then deleted. Such a point stays for the retention time. */
+import type { KeptPoint } from '@ottla/metadata-core';
+import { olderPointsMax } from '../limits.ts';
 
 /** The offsets of one partition in a point. */
 interface Range {
@@ -21,12 +23,41 @@ export const comparedPoints = 4;
  * two such intervals in a row, its marks would only displace those of real mistakes.
  */
 export function precedesDeletion(earlier: readonly Ranges[], point: Ranges, next: Ranges): boolean {
-  const topics = new Set(next.map(({ topicId }) => topicId));
-  if (point.some(({ topicId }) => !topics.has(topicId))) return true;
+  if (losesTopic(point, next)) return true;
   const [previous = [], second = [], third = [], fourth = []] = earlier.toReversed();
   const before = [churningTopics(fourth, third, second), churningTopics(third, second, previous)];
   const isRoutine = (id: string): boolean => earlier.length >= comparedPoints && before.every((ids) => ids.has(id));
   return ![...truncatedTopics(previous, point, next)].every(isRoutine);
+}
+
+/**
+ * Removes the oldest marks for deleted records while there are more marks than are kept. Two topics that are emptied in turn get a mark
+ * each time, and would otherwise displace the only point with a deleted topic within hours. `next` follows the last of `points`.
+ */
+export async function withoutExcessMarks(
+  points: readonly KeptPoint[],
+  next: Ranges,
+  rangesOf: (point: KeptPoint) => Promise<Ranges | undefined>,
+): Promise<KeptPoint[]> {
+  const complete = points.filter(({ isComplete }) => isComplete);
+  const marked = complete.filter((point) => point.precedesDeletion === true);
+  const unmarked = new Set<KeptPoint>();
+  for (const point of marked) {
+    if (marked.length - unmarked.size <= olderPointsMax) break;
+    const later = complete[complete.indexOf(point) + 1];
+    const ranges = await rangesOf(point);
+    const laterRanges = later === undefined ? next : await rangesOf(later);
+    if (ranges !== undefined && !losesTopic(ranges, laterRanges ?? [])) unmarked.add(point);
+  }
+  return points.map((point) => {
+    const { precedesDeletion: _mark, ...plain } = point;
+    return unmarked.has(point) ? plain : point;
+  });
+}
+
+function losesTopic(point: Ranges, next: Ranges): boolean {
+  const topics = new Set(next.map(({ topicId }) => topicId));
+  return point.some(({ topicId }) => !topics.has(topicId));
 }
 
 /** The topics with records that `point` has, and that are neither in `previous` nor in `next`. */

@@ -26,7 +26,7 @@ import {
 import { chooseMoment } from '@ottla/partitions';
 import { type PartitionCut, PointPurpose, peerBackupService, type SiteCut } from '@ottla/rpc';
 import { type Point, type PointContent, type PointPartition, rangesOfPoint } from '../bucket/catalog.ts';
-import { comparedPoints, precedesDeletion, type Ranges } from '../bucket/deletions.ts';
+import { comparedPoints, precedesDeletion, type Ranges, withoutExcessMarks } from '../bucket/deletions.ts';
 import { numbered } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { beginsPart, keptPoints } from '../core/points.ts';
@@ -127,7 +127,8 @@ async function withDeletionMarked(
     const earlier = await Promise.all(lasting.map(async (point) => (await rangesOfPoint(bucket, point)) ?? []));
     if (!precedesDeletion(earlier, ranges, next)) return points;
   }
-  return points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
+  const marked = points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
+  return withoutExcessMarks(marked, next, (point) => rangesOfPoint(bucket, point));
 }
 
 async function chooseBackupMoment(context: StorageContext, attempt: string): Promise<Moment> {
