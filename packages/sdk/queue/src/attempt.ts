@@ -48,14 +48,25 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
     job.key = deserialize(topic, 'key', record);
     job.data = deserialize(topic, 'value', record);
     job.progress = (value) => reportProgress(host, job, value);
-    const result = await callHandler(host, job);
-    const isKept = job.lock.group.keepsResults || host.keepsResults();
-    host.finish(job, WorkVerdict.accept, isKept ? detailsOfResult(host, job, result) : undefined);
+    accept(host, job, await callHandler(host, job));
   } catch (thrown) {
     // A handler that follows its signal throws, and that is no failure.
     if (job.lock.isCancelled === true) host.finish(job, WorkVerdict.release);
     else if (!job.lock.isOver) fail(host, job, thrown);
   }
+}
+
+/** Sends the outcome that the handler of an interrupted batch has already given the job, if any. */
+export function sendOwnOutcome(host: AttemptHost, job: HeldJob): void {
+  const { ownOutcome, isOver, isCancelled } = job.lock;
+  if (ownOutcome === undefined || isOver || isCancelled === true) return;
+  if ('error' in ownOutcome) fail(host, job, ownOutcome.error);
+  else accept(host, job, ownOutcome.result);
+}
+
+function accept(host: AttemptHost, job: HeldJob, result: unknown): void {
+  const isKept = job.lock.group.keepsResults || host.keepsResults();
+  host.finish(job, WorkVerdict.accept, isKept ? detailsOfResult(host, job, result) : undefined);
 }
 
 function callHandler(host: AttemptHost, job: HeldJob): unknown {
@@ -64,10 +75,12 @@ function callHandler(host: AttemptHost, job: HeldJob): unknown {
   const handling = Promise.resolve(host.handler(job));
   return within(host.platform.timers, timeoutMs, handling, () => {
     const error = new TimedOutError(`the attempt has taken longer than its timeout of ${timeoutMs} ms`);
+    const outcome = job.lock.ownOutcome ?? { error };
     job.abort(error);
     warnUnlessEnded(host, job, handling);
     host.timedOut(job, handling);
-    throw error;
+    if ('error' in outcome) throw outcome.error;
+    return outcome.result;
   });
 }
 

@@ -1,7 +1,7 @@
 /** Runs one handler for several jobs. Each job has an ordinary attempt, which waits for its share of that call. */
 import { InvalidStateError } from '@ottla/client-core';
 import { type AttemptHost, runAttempt } from './attempt.ts';
-import type { HeldJob } from './held-job.ts';
+import type { HandlerOutcome, HeldJob } from './held-job.ts';
 import type { BatchHandler, Job } from './job.ts';
 
 interface Share {
@@ -44,10 +44,9 @@ export class BatchRunner {
 
   /** No attempt ends before the handler, or the next job of its key could run beside it. */
   async #call(host: AttemptHost, jobs: readonly HeldJob[], shares: ReadonlyMap<HeldJob, Share>): Promise<void> {
-    const ownEnds = new Map<HeldJob, (share: Share) => void>();
-    let commonEnd: ((share: Share) => void) | undefined;
-    const decide = (job: HeldJob, method: string, end: (share: Share) => void): void => {
-      if (commonEnd === undefined) ownEnds.set(job, end);
+    let common: HandlerOutcome | undefined;
+    const decide = (job: HeldJob, method: string, outcome: HandlerOutcome): void => {
+      if (common === undefined) job.lock.ownOutcome = outcome;
       else {
         const message = `${method} has no effect on job ${job.id}, because the handler of its batch has ended; await all work in the handler`;
         host.report(new InvalidStateError(message), job);
@@ -57,16 +56,20 @@ export class BatchRunner {
       .filter((job) => shares.has(job) && !job.lock.isOver)
       .map((job) =>
         Object.assign(job, {
-          fail: (error: unknown) => decide(job, 'fail', ({ reject }) => reject(error)),
-          complete: (result: unknown) => decide(job, 'complete', ({ resolve }) => resolve(result)),
+          fail: (error: unknown) => decide(job, 'fail', { error }),
+          complete: (result: unknown) => decide(job, 'complete', { result }),
         }),
       );
     try {
       if (batch.length > 0) await this.#handler(batch);
-      commonEnd = ({ resolve }) => resolve(undefined);
+      common = { result: undefined };
     } catch (error) {
-      commonEnd = ({ reject }) => reject(error);
+      common = { error };
     }
-    for (const [job, share] of shares) (ownEnds.get(job) ?? commonEnd)(share);
+    for (const [job, share] of shares) {
+      const outcome = job.lock.ownOutcome ?? common;
+      if ('error' in outcome) share.reject(outcome.error);
+      else share.resolve(outcome.result);
+    }
   }
 }

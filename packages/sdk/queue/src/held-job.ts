@@ -111,6 +111,8 @@ export interface JobLock extends LockTimes {
   /** This is the last attempt, and no handler may start until the node has confirmed `begin`. */
   isReserved: boolean;
   hasStarted: boolean;
+  /** From `complete` or `fail` in a batch. It also applies if a timeout or `close` interrupts the batch. */
+  ownOutcome?: HandlerOutcome;
   /** Set if the outcome is `postpone`. */
   postponedMs?: number;
   /** The job has its outcome, or the lock is lost. */
@@ -200,3 +202,5 @@ export function jobsOf(
   while (next < Infinity) add(undefined, 'the batch of the job is incomplete');
   return jobs;
 }
+
+export type HandlerOutcome = { readonly result: unknown } | { readonly error: unknown };

@@ -18,7 +18,7 @@ import {
   timeoutArgument,
 } from '@ottla/client-core';
 import { type WorkCancellation, WorkVerdict } from '@ottla/rpc';
-import { type AttemptHost, runAttempt } from './attempt.ts';
+import { type AttemptHost, runAttempt, sendOwnOutcome } from './attempt.ts';
 import type { Duration } from './duration.ts';
 import type { HeldJob } from './held-job.ts';
 import type { AnyTopic } from './job-codec.ts';
@@ -229,6 +229,7 @@ export class Worker {
   }
 
   #interrupt(job: HeldJob): void {
+    sendOwnOutcome(this.#attempts, job);
     if (hasOneAttempt(job) && isLocked(job) && job.lock.isCancelled !== true) {
       const error = new ClosedError(
         'the worker was closed during the only attempt of the job; give it more time to close, or the job more attempts',

@@ -161,3 +161,24 @@ test('untilEmpty rejects wrong options, and a cluster that is down', async () =>
   await expect(settle(work().untilEmpty({ timeLimit: '3s' }))).rejects.toMatchObject({ code: expect.any(String) });
   await expect(settle(work().untilEmpty())).rejects.toMatchObject({ code: expect.any(String) });
 });
+
+test.each(['timeout', 'timeLimit'])('jobs keep their own outcomes if the %s interrupts their batch', async (limit) => {
+  await start();
+  const queue = queueOf({ attempts: 1, keepResults: '1h' });
+  await settle(queue.addMany(jobsOf(3)));
+  const handler = ([first, second]: BatchJob<string>[]): Promise<void> => {
+    first?.complete('sent');
+    second?.fail(new Error('bounced'));
+    return sleep(60_000);
+  };
+
+  const worker = queue.workInBatches(handler, { size: 3, timeout: limit === 'timeout' ? '1s' : '1h' });
+  await settle(worker.untilEmpty({ timeLimit: '5s' }));
+  await advance(1_000);
+
+  expect(await settle(Promise.all(jobsOf(3).map(({ data }) => queue.getJob(`0-${data}`))))).toMatchObject([
+    { state: 'completed', result: 'sent' },
+    { state: 'dead', error: 'bounced' },
+    { state: 'dead' },
+  ]);
+});
