@@ -183,7 +183,7 @@ export class QueueAdmin {
     });
   }
 
-  /** The groups that still have a queue's options although they read no topic, usually because it was deleted. `delete` removes them. */
+  /** The groups that still have a queue's options although they have no topic, usually because it was deleted. `delete` removes them. */
   leftovers(options?: AbortOptions): Promise<readonly string[]> {
     return this.#guard.run('leftovers', options, async () => {
       const request = { groupId: '', listsLeftovers: true };

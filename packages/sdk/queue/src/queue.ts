@@ -405,6 +405,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         admin: this.#admin,
         jobs: this.#jobs,
         producer: this.#sender.producer,
+        clock: this.#platform.clock,
         topic: this.name,
         group: this.group,
         hasUniqueIds: this.#hasUniqueIds,

@@ -3,11 +3,11 @@
  * before the original ends. An interruption can therefore leave a job without a `customId` twice, but loses none.
  */
 import type { Admin, JobAdmin, JobDescription } from '@ottla/admin';
-import { type JobPosition, jobIdOf, parseJobId } from '@ottla/base';
+import { type Clock, type JobPosition, jobIdOf, parseJobId } from '@ottla/base';
 import { RequestFailedError } from '@ottla/client-core';
 import type { Producer } from '@ottla/producer';
 import { idHeaders, jobHeaders } from './job-headers.ts';
-import { requeuedJobs } from './limits.ts';
+import { requeuedJobs, requeueMarginMs } from './limits.ts';
 
 /** A job that `requeue` has found. With `validateOnly`, a job that can be moved has neither `newId` nor `keptBecause`. */
 export interface RequeuedJob {
@@ -22,6 +22,7 @@ interface RequeueParts {
   readonly admin: Admin;
   readonly jobs: JobAdmin;
   readonly producer: Producer;
+  readonly clock: Clock;
   readonly topic: string;
   readonly group: string;
   readonly hasUniqueIds: boolean;
@@ -29,6 +30,8 @@ interface RequeueParts {
 
 const positionOf = (id: string): JobPosition => parseJobId(id) as JobPosition;
 const notDelayed = 'it is no longer delayed';
+const isDueSoon = (clock: Clock, until: Date | undefined): boolean =>
+  until !== undefined && until.getTime() - clock.wallMs() < requeueMarginMs;
 
 export async function requeue(
   parts: RequeueParts,
@@ -39,10 +42,11 @@ export async function requeue(
   const obstacle = partitions.find(({ error }) => error !== undefined)?.error ?? (await otherGroupProblem(parts));
   if (obstacle !== undefined)
     throw new RequestFailedError(`no job of ${parts.topic} was moved: ${obstacle}`, { outcome: 'definitelyFailed' });
+  if (ordersByKey === true && partitions.some(({ pinned }) => pinned !== undefined)) await whenAllRead(parts);
   const results: RequeuedJob[] = [];
   for (const { partition, pinned } of partitions) {
     if (pinned === undefined) continue;
-    const found = await oldJobs(parts.jobs, partition, pinned.endOffset, ordersByKey === true);
+    const found = await oldJobs(parts, partition, pinned.endOffset, ordersByKey === true);
     for (let from = 0; from < found.length; from += requeuedJobs.atOnce) {
       signal?.throwIfAborted();
       const moves = found
@@ -63,9 +67,24 @@ async function otherGroupProblem({ admin, topic, group }: RequeueParts): Promise
     : incompleteBecause;
 }
 
+/**
+ * Listings omit the jobs that the leader has not read, such as those behind an open transaction, and one of them could overtake a moved
+ * job with its key. The lookup of an unused `customId` succeeds only once all jobs are read.
+ */
+async function whenAllRead({ jobs, topic }: RequeueParts): Promise<void> {
+  try {
+    await jobs.get('ottla-requeue', { record: false });
+  } catch (cause) {
+    throw new RequestFailedError(
+      `no job of ${topic} was moved, because the keys of its newest jobs could not be checked; try again later, and look for an open transaction with "ottla transaction list --blocking"`,
+      { cause, outcome: 'definitelyFailed' },
+    );
+  }
+}
+
 /** The delayed jobs below `endOffset`. */
 async function oldJobs(
-  jobs: JobAdmin,
+  { jobs, clock }: RequeueParts,
   partition: number,
   endOffset: number,
   ordersByKey: boolean,
@@ -73,12 +92,13 @@ async function oldJobs(
   const found = new Map<string, RequeuedJob>();
   const lastOfKey = new Map<string, string>();
   for (const state of ['delayed', 'blocked'] as const) {
-    for await (const { id, attempts, record } of listed(jobs, state, partition)) {
+    for await (const { id, attempts, record, until } of listed(jobs, state, partition)) {
       const key = ordersByKey && record?.key ? Buffer.from(record.key).toString('latin1') : undefined;
       const earlier = key === undefined ? undefined : lastOfKey.get(key);
       if (earlier !== undefined)
         found.set(earlier, { id: earlier, keptBecause: `job ${id} with the same key would overtake it` });
       if (state === 'delayed' && positionOf(id).offset < endOffset && found.size < requeuedJobs.countMax) {
+        if (isDueSoon(clock, until)) continue;
         found.set(id, attempts === 0 ? { id } : { id, keptBecause: 'a copy would get its used attempts back' });
         if (key !== undefined) lastOfKey.set(key, id);
       } else if (lastOfKey.size === 0) break;
@@ -100,9 +120,10 @@ async function* listed(
   }
 }
 
-async function move({ jobs, producer, topic, hasUniqueIds }: RequeueParts, id: string): Promise<RequeuedJob> {
+async function move({ jobs, producer, clock, topic, hasUniqueIds }: RequeueParts, id: string): Promise<RequeuedJob> {
   const { state, record, until, customId } = (await jobs.get(id)) ?? {};
   if (state !== 'delayed') return { id, keptBecause: notDelayed };
+  if (isDueSoon(clock, until)) return { id, keptBecause: 'it is due soon' };
   if (record === undefined || until === undefined) return { id, keptBecause: 'its record cannot be read' };
   const { partition, offset } = positionOf(id);
   const headers = record.headers

@@ -1,7 +1,21 @@
 /** Nothing of a deleted queue stays, and a job with a long delay need not keep finished jobs on disk. */
 import { queueRisks } from '@ottla/admin';
+import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
-import { admin, advance, cluster, collect, queueOf, setConfig, settle, start, stop } from './virtual-queues.ts';
+import type { Queue } from '../src/index.ts';
+import {
+  admin,
+  advance,
+  cluster,
+  collect,
+  connection,
+  kept,
+  queueOf,
+  setConfig,
+  settle,
+  start,
+  stop,
+} from './virtual-queues.ts';
 
 const topicNames = async (): Promise<string[]> => (await settle(admin.listTopics())).map(({ name }) => name);
 
@@ -123,4 +137,43 @@ test('requeue keeps the order of a key, and gives no copies to another group', a
   expect(await settle(queue.requeue())).toEqual([{ id: '0-0', keptBecause: expect.stringContaining('job 0-1') }]);
   await settle(admin.queues.create('audit', 'jobs'));
   await expect(settle(queue.requeue())).rejects.toThrow('another group');
+});
+
+/** The delayed job 0-0 with the key "ada" keeps expired records on disk. */
+async function pinnedQueue(delay: '1m' | '365d'): Promise<Queue<string>> {
+  await start(1, { 'transaction.state.log.num.partitions': '1' });
+  const queue = queueOf();
+  collect(queue);
+  await settle(queue.addMany([{ data: 'first', key: 'ada', delay }, { data: 'a' }, { data: 'b' }, { data: 'c' }]));
+  await setConfig('jobs', 'retention.ms', '1000');
+  await advance(2_000);
+  expect((await settle(queue.describe())).partitions[0]?.pinned?.jobId).toBe('0-0');
+  return queue;
+}
+
+test('requeue leaves a job that could start during its move', async () => {
+  const queue = await pinnedQueue('1m');
+
+  expect(await settle(queue.requeue())).toEqual([]);
+});
+
+test('requeue keeps the order of a key whose next job is hidden by an open transaction', async () => {
+  const queue = await pinnedQueue('365d');
+  const transaction = await settle(kept(new Producer({ ...connection(), transactionalId: 'app' })).beginTransaction());
+  await settle(queue.add('unrelated', { transaction }));
+  await settle(queue.add('second', { key: 'ada' }));
+
+  await expect(settle(queue.requeue())).rejects.toThrow('no job of jobs was moved');
+  await settle(transaction.commit());
+
+  expect(await settle(queue.requeue())).toEqual([{ id: '0-0', keptBecause: expect.stringContaining('job 0-5') }]);
+});
+
+test('the options of a queue that waits for its first worker are no leftovers', async () => {
+  await start();
+  await settle(admin.createTopics([{ name: 'jobs' }]));
+  await settle(queueOf({ attempts: 1 }).add('job'));
+  await settle(admin.queues.pause('jobs'));
+
+  expect(await settle(admin.queues.leftovers())).toEqual([]);
 });

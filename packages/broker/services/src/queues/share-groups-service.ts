@@ -207,7 +207,10 @@ export class ShareGroupsService {
     const { admission, metadata } = this.#context;
     const groups = configuredGroups(metadata.image()).filter(
       (name) =>
-        hasQueueConfigs(metadata.image(), name) && admission.permits(caller, 'describe', { kind: 'group', name }),
+        hasQueueConfigs(metadata.image(), name) &&
+        // The queue of such a topic may only be waiting for its first worker.
+        topicByName(metadata.image(), name) === undefined &&
+        admission.permits(caller, 'describe', { kind: 'group', name }),
     );
     if (groups.length === 0) return { ok: true, reply: [] };
     const shares = standbyRefusal(metadata.image()) ?? (await listShares(this.#context));
