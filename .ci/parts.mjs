@@ -262,6 +262,7 @@ const furtherParts = [
     needs: 'kafka go',
   }),
   suites('queues', 'applications/queues/queue-crashes applications/queues/queue-delays'),
+  suites('single-attempts', 'applications/queues/single-attempts', { needs: 'nginx' }),
   suites('outbox', 'applications/outbox/outbox', { needs: 'databases' }),
   suites('beside-bullmq', 'applications/beside-bullmq/', { needs: 'redis', uses: waiting }),
   suites('keys', 'applications/keys/keys'),
