@@ -17,7 +17,12 @@ const jobsPerAdd = 20;
 const tokenSeconds = 4;
 const cutEveryMs = 1_500;
 
-test('10,000 jobs with one attempt run once through restarts, cuts, expiring tokens and nginx', async ({ need, folder, startCluster, onTestFinished }) => {
+test('10,000 jobs with one attempt run once through restarts, cuts, expiring tokens and nginx', async ({
+  need,
+  folder,
+  startCluster,
+  onTestFinished,
+}) => {
   const program = need(await findProgram('nginx', 'nginx'));
   const issuer = issuerIn(folder);
   // Clients reach each node through a `Cut`, and then nginx.
@@ -53,7 +58,10 @@ test('10,000 jobs with one attempt run once through restarts, cuts, expiring tok
     return 'x'.repeat(data % 2_500 < 200 ? 50_000 : 1);
   };
   const onError = (error: unknown, job: unknown): unknown => job !== undefined && jobErrors.push(String(error));
-  const workers = [queue.work(handler, { concurrency: 10, onError }), queue.work(handler, { concurrency: 100, onError })];
+  const workers = [
+    queue.work(handler, { concurrency: 10, onError }),
+    queue.work(handler, { concurrency: 100, onError }),
+  ];
   let added = 0;
   const addQuarter = async (): Promise<void> => {
     for (const end = added + jobCount / 4; added < end; added += jobsPerAdd) {
@@ -77,7 +85,10 @@ test('10,000 jobs with one attempt run once through restarts, cuts, expiring tok
       await until('jobs are flowing', () => added >= middle);
       expect(await cluster.stop(member)).toBe(0);
       await cluster.start(member);
-      await until('its replicas are in sync', async () => (await fetch(`http://127.0.0.1:${member.ports.http}/readyz/replicas`)).ok);
+      await until(
+        'its replicas are in sync',
+        async () => (await fetch(`http://127.0.0.1:${member.ports.http}/readyz/replicas`)).ok,
+      );
     };
     await Promise.all([addQuarter(), restart()]);
   }

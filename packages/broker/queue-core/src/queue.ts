@@ -274,7 +274,7 @@ export class Queue {
 
   /**
    * The records that are locked for this worker, but that it may not have: those of its other connections and of earlier leaders, and
-   * those of this holder. Each kind counts only if its lock began before the given time.
+   * those of this holder. Each kind counts only if its lock began before the given time. The worker returns those that it never got (INV-QUEUE-2).
    */
   unconfirmed(
     holder: Holder,
