@@ -215,6 +215,7 @@ export class ClusterNemesis {
     const other = chance.pick(others);
     if (fault === 'reset') {
       cluster.reset(host, other);
+      if (this.#options.swarm.resetsClients === true) for (const client of clients()) cluster.reset(host, client);
       return;
     }
     if (fault === 'slow-link') {

@@ -44,6 +44,8 @@ export const plannedChanges: Partial<ClusterSwarm> = {
 };
 
 export interface ClusterSwarm extends WorkloadSwarm {
+  /** The `reset` fault also breaks the gRPC calls of all clients to its node. */
+  readonly resetsClients?: boolean;
   readonly faults: readonly ClusterFault[];
   readonly faultEveryMs: number;
   readonly safetyMs: number;

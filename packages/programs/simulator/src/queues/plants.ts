@@ -31,7 +31,7 @@ function withVerdict(said: WorkVerdict, verdict: WorkVerdict): Pick<Plant, 'rpc'
 }
 
 /** Each with a seed that finds it. If a change shifts the events, search another one with `--plant`. */
-const planted: readonly (readonly [Plant, number])[] = [
+const planted: readonly (readonly [Plant & Partial<ClusterPlant>, number])[] = [
   [
     {
       name: 'pages-not-stored',
@@ -101,6 +101,7 @@ const planted: readonly (readonly [Plant, number])[] = [
     {
       name: 'workers-not-asked',
       mistake: 'a delivery that is lost with its connection or leader uses an attempt',
+      swarm: { faults: ['reset'], faultEveryMs: 200 },
       rpc: (rpc) =>
         rewritingRequests(rpc, queuesService.work, (request) => ({
           ...request,
@@ -167,6 +168,9 @@ const swarm: Partial<ClusterSwarm> = {
   newcomer: 'none',
 };
 
-export const queuePlants: readonly ClusterPlant[] = all.map(([plant]) => ({ ...plant, swarm }));
+export const queuePlants: readonly ClusterPlant[] = all.map(([plant]) => ({
+  ...plant,
+  swarm: { ...swarm, ...plant.swarm },
+}));
 
 export const findingSeeds: ReadonlyMap<string, number> = new Map(all.map(([{ name }, seed]) => [name, seed]));

@@ -54,6 +54,7 @@ export class QueueWorkload implements ClusterExtension {
       safetyMs: safetyMs + 4_000,
       // A clock that goes back an hour makes delayed jobs wait for that hour.
       faults: [...faults.filter((fault) => fault !== 'wall-jump'), ...(this.#workersLive ? ['reset' as const] : [])],
+      resetsClients: this.#workersLive,
       flushPolicy: 'group',
       compacts: false,
       partitions: 1,
