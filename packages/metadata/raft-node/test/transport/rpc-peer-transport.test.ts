@@ -410,7 +410,7 @@ test('a node that is not ready refuses a sender as unavailable, and reports the 
     clusterId: 'a',
     id: 2 as NodeId,
     address: () => 'n2:1',
-    admits: ({ from }) => early.push(from as NodeId) > 0,
+    admits: ({ from }) => heard.push(from as NodeId) > 0,
   });
   const listen = { host: 'n2', port: 1 };
   const listener = await openPeerListener({ rpc: platform.rpc, listen, registrations: two.registrations });
