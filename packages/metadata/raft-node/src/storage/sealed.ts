@@ -3,15 +3,20 @@
  * The checksum includes the key, so it also detects a value under a wrong key.
  */
 import type { Crc32c } from '@ottla/base';
+import type { Membership } from '@ottla/raft-core';
 import { FieldWriter } from './fields.ts';
 
 /** The version of all layouts of this package. */
 const formatVersion = 1;
+/** The version of a value with the directories of voters. Version 0.7.0 then reports a later version, and not a damaged store. */
+const directoriesVersion = 2;
 const headerBytes = 5;
 
 /** A writer that has reserved the bytes of the envelope. */
-export function sealable(bytes = 96): FieldWriter {
-  return new FieldWriter(bytes + headerBytes).uint32(0).byte(formatVersion);
+export function sealable(bytes = 96, membership?: Membership): FieldWriter {
+  return new FieldWriter(bytes + headerBytes)
+    .uint32(0)
+    .byte(membership?.directories ? directoriesVersion : formatVersion);
 }
 
 /** The finished value. */
@@ -32,6 +37,6 @@ export function open(key: Uint8Array, value: Uint8Array, crc32c: Crc32c): Opened
   const checksum = new DataView(value.buffer, value.byteOffset).getUint32(0);
   if (checksum !== crc32c(value.subarray(4), crc32c(key))) return { kind: 'damaged' };
   const version = value[4] ?? 0;
-  if (version !== formatVersion) return { kind: 'newer', version };
+  if (version !== formatVersion && version !== directoriesVersion) return { kind: 'newer', version };
   return { kind: 'sound', fields: value.subarray(headerBytes) };
 }

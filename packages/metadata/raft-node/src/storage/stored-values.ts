@@ -77,7 +77,11 @@ export function decodeState(bytes: Uint8Array): LogState | undefined {
 }
 
 export function encodeDescription({ slot, snapshot }: Description): FieldWriter {
-  const writer = sealable().number(slot).number(snapshot.index).number(snapshot.term).number(snapshot.bytes);
+  const writer = sealable(96, snapshot.membership)
+    .number(slot)
+    .number(snapshot.index)
+    .number(snapshot.term)
+    .number(snapshot.bytes);
   writeMembership(writer, snapshot.membership);
   return writer;
 }
@@ -94,7 +98,7 @@ export function decodeDescription(bytes: Uint8Array): Description | undefined {
 
 export function encodeEntry(entry: Entry): FieldWriter {
   const bytes = entry.kind === 'command' ? entry.bytes.byteLength : 64;
-  const writer = sealable(bytes + 9)
+  const writer = sealable(bytes + 9, entry.kind === 'membership' ? entry.membership : undefined)
     .byte(entryKind[entry.kind])
     .number(entry.term);
   if (entry.kind === 'command') writer.raw(entry.bytes);
