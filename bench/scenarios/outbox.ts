@@ -189,7 +189,9 @@ async function ottla(url: string, port: number, relay: boolean): Promise<Candida
   return {
     pool,
     add: (queue, db, order) => queues[queue].add(order, { db }),
-    flush: () => outbox.flush(),
+    flush: async () => {
+      await outbox.flush();
+    },
     count,
     work: (handle) => Promise.resolve(queues.delay.work(({ data }) => handle(data))),
     close: () => client.close().then(() => pool.end()),

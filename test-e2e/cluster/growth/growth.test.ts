@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ottlaVersion } from '@ottla/base';
+import type * as clientPackage from '@ottla/client';
 import { expect } from 'vitest';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { runToEnd } from '../../support/processes.ts';
@@ -13,7 +14,7 @@ import { expectExit } from '../../support/test.ts';
 import { sleep } from '../../support/wait.ts';
 import { type Site, test } from './machines.ts';
 
-type Sdk = typeof import('@ottla/client');
+type Sdk = typeof clientPackage;
 
 test('one node grows to three in three commands, and each machine is replaced in two', async ({ site, need }) => {
   need(await findKcat());

@@ -144,7 +144,10 @@ test("three chosen replicas need two copies of each write, except through Kafka'
   await using cluster = await startCluster({ metadataNodes: 1, brokers: 3 });
   const bootstrapServers = cluster.nodes[0]?.grpcBootstrap ?? '';
   await using admin = new Admin({ bootstrapServers });
-  const kafka = new kafkajs.Kafka({ brokers: cluster.kafkaBootstrap.split(','), logLevel: 0 }).admin();
+  const kafka = new kafkajs.Kafka({
+    brokers: cluster.kafkaBootstrap.split(','),
+    logLevel: kafkajs.logLevel.NOTHING,
+  }).admin();
   await kafka.createTopics({ topics: [{ topic: 'kafka', replicationFactor: 3 }], waitForLeaders: false });
   await kafka.disconnect();
   await admin.createTopics([{ name: 'two', replicationFactor: 2 }]);

@@ -115,5 +115,7 @@ export function integerArgument(name: string, value: number, least: number): num
 export function entriesOf<Value>(
   given: Readonly<Record<string, Value>> | ReadonlyMap<string, Value>,
 ): [string, Value][] {
-  return Symbol.iterator in Object(given) ? [...(given as ReadonlyMap<string, Value>)] : Object.entries(given);
+  return Symbol.iterator in Object(given)
+    ? [...(given as ReadonlyMap<string, Value>)]
+    : Object.entries(given as Readonly<Record<string, Value>>);
 }

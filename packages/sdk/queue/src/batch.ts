@@ -1,5 +1,5 @@
 /** Runs one handler for several jobs. Each job has an ordinary attempt, which waits for its share of that call. */
-import { InvalidStateError } from '@ottla/client-core';
+import { detach, InvalidStateError } from '@ottla/client-core';
 import { type AttemptHost, runAttempt } from './attempt.ts';
 import type { HandlerOutcome, HeldJob } from './held-job.ts';
 import type { BatchHandler, Job } from './job.ts';
@@ -29,7 +29,7 @@ export class BatchRunner {
     const arrived = (job: HeldJob): void => {
       if (!this.#joiners.delete(job)) return;
       missing -= 1;
-      if (missing === 0) void this.#call(host, jobs, shares);
+      if (missing === 0) detach(host.platform.timers, this.#call(host, jobs, shares));
     };
     await Promise.all(
       jobs.map((job) => {

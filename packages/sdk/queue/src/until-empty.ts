@@ -42,7 +42,7 @@ export function whenToStop(worker: WatchedWorker, endMs: number): Promise<StopRe
   let timer: Timer | undefined;
   let isAsking = false;
   let reachedMs: number | undefined;
-  let failure: unknown;
+  let failure: Error | undefined;
   const beganMs = clock.monotonicMs();
   return new Promise<StopReason>((resolve, reject) => {
     const ask = async (runsBefore: number): Promise<void> => {
@@ -54,8 +54,8 @@ export function whenToStop(worker: WatchedWorker, endMs: number): Promise<StopRe
         const { isIdle, isClosing, runs } = worker.status();
         if (reason !== undefined && isIdle && !isClosing && runs === runsBefore) resolve(reason);
       } catch (error) {
-        failure = error;
-        if (clock.monotonicMs() - (reachedMs ?? beganMs) >= emptyCheckMs.failing) reject(error);
+        failure = error as Error;
+        if (clock.monotonicMs() - (reachedMs ?? beganMs) >= emptyCheckMs.failing) reject(failure);
       }
       isAsking = false;
     };

@@ -75,7 +75,7 @@ function commonSettingsOf<Data, Key>({
   timeout,
   onError,
 }: WorkOptions<Data, Key>): Pick<WorkSettings, 'concurrency' | 'timeoutMs' | 'onError'> {
-  if (onError !== undefined && onError !== null && typeof onError !== 'function')
+  if (onError !== undefined && (onError as unknown) !== null && typeof onError !== 'function')
     throw new InvalidOptionError(`onError is ${shown(onError)}; it must be a function`);
   return {
     concurrency: integerOption('concurrency', concurrency, 1),

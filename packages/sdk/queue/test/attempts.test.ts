@@ -37,7 +37,7 @@ function cutting(isCut: (message: Message) => boolean): QueueOptions {
         };
         const stream = real.open(
           method,
-          { ...handler, message: (one) => void (passes(one) && handler.message(one)) },
+          { ...handler, message: (one) => (passes(one) ? handler.message(one) : undefined) },
           call,
         );
         const write = stream.write.bind(stream);

@@ -106,9 +106,9 @@ function* snappyFrames(): Frames {
     [1, 0],
     [2 ** 24, 2 ** 24],
   ]) {
-    yield [`with the versions ${versions}`, stream([raw(text)], versions)];
+    yield [`with the versions ${versions.join()}`, stream([raw(text)], versions)];
     yield [
-      `with the versions ${versions} in a second header`,
+      `with the versions ${versions.join()} in a second header`,
       join(stream([raw(head)]), stream([raw(rest)], versions)),
     ];
   }
@@ -116,7 +116,7 @@ function* snappyFrames(): Frames {
   yield ['with a block of no bytes', stream([raw(head), nothing, raw(rest)])];
   const [low = 0, high = 0] = varint(text.length);
   for (const padding of [[0], [128, 128, 0], [128, 128, 16], [128, 128, 128, 0]])
-    yield [`with ${padding} after its length`, join([low, high | 128], padding, raw(text).subarray(2))];
+    yield [`with ${padding.join()} after its length`, join([low, high | 128], padding, raw(text).subarray(2))];
   for (const bytes of [2, 3, 4])
     yield [
       `with a literal count of ${bytes} bytes`,
@@ -262,7 +262,7 @@ function* zstdFrames(): Frames {
       [29, 0, 0, 0, 128, 0],
       [3, 0, 0, 0],
     ])
-      yield [`${kind}, with the last block ${block}`, frame(header, stored(text, 0), block)];
+      yield [`${kind}, with the last block ${block.join()}`, frame(header, stored(text, 0), block)];
   for (const flags of [8, 16]) yield [`with the flags ${flags}`, frame([flags, 11 << 3], stored(text))];
   for (const id of [0, 1]) yield [`with the dictionary ${id}`, frame([1, 11 << 3, id], stored(text))];
   for (const record of [text, zeros(3000), zeros(20_000), zeros(200_000)]) {

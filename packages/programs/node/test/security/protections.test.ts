@@ -110,7 +110,9 @@ function virtualNodes() {
   const places = [1, 2, 3, 4].map((id) => ({ name: `node-${id}`, host: `node-${id}`, ports }));
   const options = { places, isInMemory: true, logger: silentLogger, errors: new PlannedErrors() };
   const { all, clock, clientPlatform } = createVirtualMachines(1, options);
-  onTestFinished(async () => void (await Promise.all(all.map((machine) => machine.kill()))));
+  onTestFinished(async () => {
+    await Promise.all(all.map((machine) => machine.kill()));
+  });
   const common = { 'cluster.id': 'shop', 'metadata.nodes': '1@node-1:9094,2@node-2:9094,3@node-3:9094' };
   const running = new Map<number, Node | undefined>();
   const start = async (id: number, texts: Texts = {}): Promise<void> => {

@@ -1,6 +1,6 @@
 /** The elections of version 0.5.0 as planted bugs, each with the outage in which it lost records. */
 
-import { levelOf, plan } from '@ottla/metadata-core';
+import { levelOf, type plan } from '@ottla/metadata-core';
 import { changed } from '../cluster/plants/cluster-plant.ts';
 import { plannerAtLevel } from '../world/earlier-level.ts';
 import type { Plant } from '../world/plant.ts';

@@ -161,6 +161,7 @@ export class Outbox {
 
   async #start(): Promise<void> {
     const { holder, table, settings } = this.#parts;
+    // oxlint-disable-next-line ottla/contained-callbacks -- the listener only logs
     settings.pool.on?.('error', this.#connectionLost);
     try {
       await within<unknown>(this.#platform.timers, firstContactMsMax, this.#readCluster(), () => undefined);
