@@ -253,6 +253,7 @@ async function assemble(
     : undefined;
   undo.add(async () => marker?.close());
   let kafkaListeners: readonly OpenListener[] = [];
+  const { onUnknownSite, findings: callerFindings } = watchStandbyCalls(platform, { ...options, identity, made, halt });
   const broker = createBroker({
     platform,
     rpc: platform.rpc,
@@ -284,6 +285,7 @@ async function assemble(
       ...nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
       ...protections.findings(joined),
       ...tokenFindings(resolved, metadata.image()),
+      ...callerFindings(),
       ...losses.findings(mayDescribe),
     ],
     openPorts: openPorts(settings),
@@ -297,7 +299,6 @@ async function assemble(
   await broker.start();
   await createFirstUser(platform, { settings, broker, watch });
   await createListedUsers(platform, { settings, broker, metadata, watch });
-  const onUnknownSite = watchStandbyCalls(platform, { directory, identity, made, halt });
   const listening = { settings, broker, metadata, nodeId, behalf, tls: options.tls, version: ottlaVersion };
   const clients = await openClientListeners(platform, { ...listening, onUnknownSite }, undo);
   kafkaListeners = clients.kafkaListeners;

@@ -69,3 +69,34 @@ test('an empty primary stops, an older cluster at its address does not, and the 
   await using producer = new Producer({ bootstrapServers: wanted.grpcBootstrap });
   expect(await producer.send({ topic: 'new', value: 'x' })).toMatchObject({ offset: 0 });
 }, 180_000);
+
+test.each<[string, Record<string, string>]>([
+  ['ACLs', { 'super.users': 'User:ANONYMOUS' }],
+  ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }],
+])(
+  'a new node with %s keeps running, and doctor reports the caller',
+  async (_, settings) => {
+    const ports = { grpc: await freePort() };
+    await using west = await startNode({ memory: true });
+    await using standby = new Admin({ bootstrapServers: west.grpcBootstrap });
+    {
+      await using east = await startNode({ memory: true, ports });
+      await using primary = new Admin({ bootstrapServers: east.grpcBootstrap });
+      await standby.standby.pair(primary.standby, {
+        primary: { servers: east.grpcBootstrap },
+        standby: { servers: west.grpcBootstrap },
+      });
+      await eventually(async () => expect((await standby.standby.status()).pointTakenAtMs).toBeGreaterThan(0));
+    }
+    const log = new Log();
+
+    await using node = await startNode({ memory: true, ports, settings, logger: log.logger });
+
+    await Promise.race([node.failed, eventually(() => expect(log.text).toContain('standby.unknown_caller'))]);
+    expect(log.text).toContain('standby.unknown_caller');
+    await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+    const findings = (await admin.diagnose()).filter(({ found }) => found.includes('unverified caller'));
+    expect(findings).toMatchObject([{ level: 'warning' }]);
+  },
+  180_000,
+);
