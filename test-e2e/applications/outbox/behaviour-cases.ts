@@ -190,6 +190,39 @@ export const behaviourCases: Cases = {
     deepEqual([job?.data, wasCancelled], [10, true]);
   },
 
+  'result works while the database is down, except for a customId that was reused through the outbox': async (
+    trial,
+  ) => {
+    let outage: (() => Promise<never>) | undefined;
+    const pool = trial.newPool();
+    const query = pool.query.bind(pool);
+    Object.assign(pool, { query: (text: string, values?: unknown[]) => outage?.() ?? query(text, values) });
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool, relay: false });
+    const queue = await client.queue<number>(trial.name, { partitions: 1, keepResults: '1h' });
+    queue.work(({ data }) => data);
+    for (const customId of ['direct', 'reused']) await queue.result(await queue.add(1, { customId }));
+    await trial.commit((db) => queue.add(2, { db, customId: 'reused' }));
+    const refuse = (): Promise<never> => Promise.reject(new Error('ECONNREFUSED'));
+
+    outage = refuse;
+    equal(await queue.result('direct'), 1);
+    await rejects(queue.result('reused'), /ECONNREFUSED/);
+    match(trial.logged.join(), /outbox.lookup.skipped/);
+
+    const silence = new AbortController();
+    const ended = new Promise((resolve) => silence.signal.addEventListener('abort', resolve));
+    outage = () => ended.then(refuse);
+    equal(await queue.result('direct'), 1);
+    silence.abort();
+
+    // The client remembers only so many ids.
+    const later = Array.from({ length: 10_000 }, (_, data) => ({ data, customId: `later${data}` }));
+    await trial.commit((db) => queue.addMany(later, { db }));
+    await rejects(queue.result('reused'), /ECONNREFUSED/);
+    await outbox.close(0);
+  },
+
   'a row is published only after its commit, also if later rows have passed it': async (trial) => {
     const client = await trial.connect();
     const outbox = await client.outbox({ pool: trial.pool });

@@ -63,6 +63,9 @@ export const flushMsDefault = 30_000;
 /** The latest `customId`s that a process remembers of its rows. For older ones, only `result` looks into the table. */
 export const addedIdsMax = 10_000;
 
+/** Milliseconds that `result` waits for the database, for an id that this process has not added there. Then it asks only the cluster. */
+export const lookupMsMax = 3_000;
+
 /** Bytes that a batch adds to its only record, and to each header of it, at most. */
 export const overheadBytes = { batch: 100, header: 10 };
 

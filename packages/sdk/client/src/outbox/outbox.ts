@@ -1,5 +1,5 @@
 /** The table through which `add` and `send` join a transaction of PostgreSQL, and its relay. */
-import { counted, messageOf } from '@ottla/base';
+import { counted, messageOf, ThrottledLog } from '@ottla/base';
 import {
   type AbortOptions,
   abortable,
@@ -24,7 +24,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { Coordination, textOf } from '@ottla/coordination';
-import { addedIdsMax, busyPollMs, drainMsMax, firstContactMsMax, flushMsDefault } from './limits.ts';
+import { addedIdsMax, busyPollMs, drainMsMax, firstContactMsMax, flushMsDefault, lookupMsMax } from './limits.ts';
 import { Monitor } from './monitor.ts';
 import {
   clusterName,
@@ -76,6 +76,9 @@ export class Outbox {
   readonly #leaveClient: () => void;
   /** The topics and `customId`s of the latest jobs of this process, the oldest first. */
   readonly #addedIds = new Set<string>();
+  /** The topics of the ids that no longer fit there. Any id of such a topic may be one of this process. */
+  readonly #forgottenTopics = new Set<string>();
+  readonly #skippedLookups: ThrottledLog;
   /** The polls keep an idle connection in the pool. Without a listener, its error would crash the process when the database stops. */
   readonly #connectionLost = (error: Error): void =>
     this.#platform.logger.warn('outbox.connection.lost', {
@@ -93,6 +96,7 @@ export class Outbox {
     const { settings, clientOptions, table, identity } = parts;
     this.#parts = parts;
     this.#platform = platformOf(clientOptions);
+    this.#skippedLookups = new ThrottledLog(this.#platform.logger, this.#platform.clock);
     // Handlers have finished by then, and the parts that the relay uses are still open.
     this.#leaveClient = closeWithClient(clientOptions, 'transactions', this);
     this.#coordination = new Coordination(clientOptions);
@@ -200,11 +204,14 @@ export class Outbox {
     for (const oldest of this.#addedIds) {
       if (this.#addedIds.size <= addedIdsMax) return;
       this.#addedIds.delete(oldest);
+      this.#forgottenTopics.add(oldest.slice(0, oldest.indexOf(' ')));
     }
   }
 
   async #published(job: JobName, waiting: Parameters<OutboxWriter['published']>[2]): Promise<void> {
     const { timeoutMs = flushMsDefault, signal } = waiting;
+    const mayBeOwn = this.#addedIds.has(`${job.topic} ${job.customId}`) || this.#forgottenTopics.has(job.topic);
+    if (!mayBeOwn && !(await this.#findsRow(job, Math.min(lookupMsMax, Math.ceil(timeoutMs / 2))))) return;
     const left = await this.#drain(timeoutMs, signal, job);
     const subject = `job ${job.customId} is still in outbox ${this.#parts.identity.name}`;
     if (left.waiting > 0)
@@ -213,6 +220,24 @@ export class Outbox {
       throw new RequestFailedError(`${subject}, because the cluster has rejected it: ${left.rejection}`);
     if (left.blocked > 0)
       throw new RequestFailedError(`${subject}, behind a rejected row with its key; "ottla doctor" shows what to do`);
+  }
+
+  /** False also if the database does not answer, because a job that never used the outbox must not depend on it. */
+  async #findsRow(job: JobName, timeoutMs: number): Promise<boolean> {
+    const { table, identity } = this.#parts;
+    try {
+      const rows = await within(this.#platform.timers, timeoutMs, table.backlog(this.#cluster, undefined, job), () => {
+        throw new TimedOutError(`the database has not answered within ${timeoutMs} ms`);
+      });
+      return rows.waiting + rows.rejected + rows.blocked > 0;
+    } catch (error) {
+      this.#skippedLookups.warn('lookup', 'outbox.lookup.skipped', {
+        outbox: identity.name,
+        error: messageOf(error),
+        advice: 'result uses the latest published job with its id, even if another process has committed a newer one',
+      });
+      return false;
+    }
   }
 
   /** A `Coordination` closes itself at a fault of its background work, and the relay must outlive that. */
