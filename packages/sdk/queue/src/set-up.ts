@@ -285,7 +285,14 @@ export class SetUp {
       const configs = await this.#parts.admin.describeConfigs({ type: 'topic', name });
       await this.#replaceDefaultRetention(name, configs, endlessRetention);
     } catch (error) {
-      if (!isDenied(error) && !hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+      if (isDenied(error)) return;
+      if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+      // The options of a shared group are changed with `ottla config set`, which stores the name and creates no topic.
+      const { group, topic, chosen } = this.#parts;
+      if (group === topic || chosen[deadLetterConfig] !== name) return;
+      await this.#ensureDeadLetterTopic(name).catch((failure: unknown) => {
+        if (!isDenied(failure)) throw failure;
+      });
     }
   }
 

@@ -29,7 +29,7 @@ export async function checkSharedGroup(
   const present = conflicts.map(({ name, value = '' }) => `${name}=${value}`).join(' ');
   const wanted = conflicts.map(({ name }) => `${name}=${changes.get(name)}`).join(' ');
   throw new InvalidOptionError(
-    `queue ${topic} cannot store its options, because it shares group ${group} with ${others.join(', ')}, and the group has ${present}; give each queue its own group, or the same options. A new group starts with the oldest job in its topic. To change the options of all these queues, run "ottla config set group ${group} ${wanted}"`,
+    `queue ${topic} cannot store its options, because it shares group ${group} with ${others.join(', ')}, and the group has ${present}; to change the options of all these queues, run "ottla config set group ${shellWord(group)} ${wanted}", and workers with the new options start by themselves. For different options, give each queue its own group. A new group starts with the oldest job in its topic`,
   );
 }
 
@@ -52,4 +52,8 @@ async function otherTopicsOf({ admin, group, topic }: GroupMember): Promise<stri
     if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
     throw error;
   }
+}
+
+function shellWord(text: string): string {
+  return /^[\w.:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { hostname } from 'node:os';
 import { type Node, startNode } from '@ottla/node';
-import { type Job, Queue, RejectJobError } from '@ottla/queue';
+import { type Job, Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Ended, ottla } from '../typed.ts';
 
@@ -147,3 +147,38 @@ test('a queue is deleted with its metrics, and so are the leftovers of another o
 
   await expect.poll(metrics).not.toContain('group="faxes"');
 });
+
+test.each<[string, QueueOptions]>([
+  [
+    'shop',
+    { attempts: 9, deadLetterTopic: 'dlq.failed', keyConcurrency: 3, lockDuration: 90_000, keepResults: 60_000 },
+  ],
+  ['mall', { deadLetterTopic: false, rateLimit: false, backoff: { type: 'fixed', delay: 500, jitter: 0.5 } }],
+])(
+  'the command in the error changes the options of all queues of group %s',
+  async (group, changed) => {
+    const errors: string[] = [];
+    const deploy = async (options: QueueOptions, meanwhile?: () => Promise<void>): Promise<void> => {
+      const common = { bootstrapServers: node.grpcBootstrap, group, ...options };
+      await using orders = new Queue<string>(`${group}-orders`, common);
+      await using pings = new Queue<string>(`${group}-pings`, common);
+      const done = [orders, pings].map(
+        (queue) =>
+          new Promise((resolve) => void queue.work(resolve, { onError: (error) => errors.push(String(error)) })),
+      );
+      await meanwhile?.();
+      await Promise.all([orders.add('job'), pings.add('job'), ...done]);
+    };
+    await deploy({ attempts: 7 });
+
+    await deploy(changed, async () => {
+      await expect.poll(() => errors.length, { timeout: 20_000 }).toBeGreaterThan(0);
+      const [, command = ''] = /run "ottla (.*?)"/.exec(errors[0] ?? '') ?? [];
+      expect(await run(...command.split(' '))).toMatchObject({ code: 0 });
+    });
+
+    if (typeof changed.deadLetterTopic === 'string')
+      expect((await run('topic', 'list')).out).toContain(changed.deadLetterTopic);
+  },
+  60_000,
+);
