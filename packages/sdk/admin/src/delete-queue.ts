@@ -1,5 +1,5 @@
 /** Deletes a queue: its group with its configs, and the topics that belong to it alone. */
-import { counted } from '@ottla/base';
+import { counted, messageOf } from '@ottla/base';
 import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { GroupAdmin } from './group-admin.ts';
 import type { TopicAdmin } from './topic-admin.ts';
@@ -48,13 +48,14 @@ export async function planDeletion(
   group: string,
   queues: readonly DescribedQueue[],
 ): Promise<QueueDeletion> {
-  const existing = new Set(queues.length === 0 ? [] : (await parts.topics.list(false)).map(({ name }) => name));
-  const named = new Set(queues.flatMap(({ topic, deadLetterTopic = topic }) => [deadLetterTopic, topic]));
-  const topics = [...named].filter((topic) => existing.has(topic));
+  const ownNames = [group, `dlq.${group}`];
+  const named = new Set(queues.flatMap(({ topic, deadLetterTopic = topic }) => [topic, deadLetterTopic]));
+  const { topics, hidden } = await findTopics(parts, new Set([...ownNames, ...named]));
   // A group "audit" on the topic "orders" only reads what others write, and producers leave no trace that could be checked.
-  const own = topics.filter((topic) => topic === group || topic === `dlq.${group}`);
+  const own = topics.filter((topic) => named.has(topic) && ownNames.includes(topic));
   const users = await otherUsers(parts, group, own);
   const keptTopics = topics.flatMap((topic) => {
+    if (!named.has(topic)) return { topic, reason: 'the queue does not use it now' };
     if (!own.includes(topic)) return { topic, reason: 'it is not named after the group' };
     return users.has(topic) ? { topic, reason: `${users.get(topic)} uses it` } : [];
   });
@@ -62,14 +63,46 @@ export async function planDeletion(
     group,
     unfinishedJobs: queues.reduce((sum, one) => sum + one.ready + one.active + one.delayed + one.blocked, 0),
     deletedTopics: own.filter((topic) => !users.has(topic)),
-    keptTopics,
+    keptTopics: [...keptTopics, ...hidden.map((topic) => ({ topic, reason: 'you may not see whether it exists' }))],
   };
 }
 
-/** The group is last. If it were gone after an interruption, the next worker would run all finished jobs again. */
+/**
+ * The jobs are first: with the topic and without the group, the next worker would run all finished jobs again. The dead letters are
+ * last, so that a queue whose deletion is denied still has them.
+ */
 export async function performDeletion({ groups, topics }: DeletionParts, plan: QueueDeletion): Promise<void> {
-  for (const topic of plan.deletedTopics) await topics.delete([topic]);
-  await groups.delete([plan.group]);
+  const { group, deletedTopics } = plan;
+  const letters = `dlq.${group}`;
+  if (deletedTopics.includes(group)) await topics.delete([group]);
+  await groups.delete([group]);
+  if (!deletedTopics.includes(letters)) return;
+  await topics.delete([letters]).catch((cause: unknown) => {
+    throw new RequestFailedError(
+      `queue ${group} was deleted, except for its dead letters: ${messageOf(cause)}; "ottla topic delete ${letters}" deletes them`,
+      { cause, kafkaError: cause instanceof OttlaClientError ? cause.kafkaError : undefined },
+    );
+  });
+}
+
+/** Asks by name, because the list of all topics leaves out those that the user may not describe. */
+async function findTopics(
+  parts: DeletionParts,
+  names: ReadonlySet<string>,
+): Promise<{ topics: string[]; hidden: string[] }> {
+  const topics: string[] = [];
+  const hidden: string[] = [];
+  for (const name of names) {
+    try {
+      await parts.topics.describe([name], false);
+      topics.push(name);
+    } catch (error) {
+      const code = error instanceof OttlaClientError ? error.kafkaError : undefined;
+      if (code === 'TOPIC_AUTHORIZATION_FAILED') hidden.push(name);
+      else if (code !== 'UNKNOWN_TOPIC_OR_PARTITION' && code !== 'INVALID_TOPIC_EXCEPTION') throw error;
+    }
+  }
+  return { topics, hidden };
 }
 
 /** One user for each of the topics that has any, apart from this queue and its schedules. */

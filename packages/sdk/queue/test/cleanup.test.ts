@@ -68,6 +68,52 @@ test('delete keeps topics that others use, and rejects a consumer group and the 
   expect(await topicNames()).toEqual(['jobs']);
 });
 
+async function startWithDenial(
+  operation: 'delete' | 'describe',
+  resourceType: 'topic' | 'group',
+  resourceName: string,
+): Promise<void> {
+  await start(1, { 'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': 'true' });
+  const worker = queueOf().work(() => undefined);
+  await advance(1_000);
+  await settle(worker.close());
+  const rule = { principal: 'User:ANONYMOUS', resourceType, resourceName };
+  // The right to delete on the cluster would cover all topics.
+  const onCluster = { ...rule, resourceType: 'cluster', resourceName: 'kafka-cluster' } as const;
+  await settle(
+    admin.acls.create([
+      { ...onCluster, operation: 'all' },
+      { ...onCluster, operation: 'delete', permission: 'deny' },
+      { ...rule, operation: 'all' },
+      { ...rule, operation, permission: 'deny' },
+    ]),
+  );
+}
+
+test.each([
+  ['topic', 'jobs', 'topic jobs'],
+  ['group', 'jobs', 'group jobs'],
+  ['topic', 'dlq.jobs', 'ottla topic delete dlq.jobs'],
+] as const)('the dead letters stay if the deletion of %s %s is denied', async (type, name, message) => {
+  await startWithDenial('delete', type, name);
+
+  await expect(settle(admin.queues.delete('jobs'))).rejects.toThrow(message);
+
+  expect(await topicNames()).toContain('dlq.jobs');
+});
+
+test('delete names a topic that is hidden from the user, and one that the queue no longer uses', async () => {
+  await startWithDenial('describe', 'topic', 'dlq.jobs');
+  const { keptTopics } = await settle(admin.queues.delete('jobs', { validateOnly: true }));
+  expect(keptTopics).toEqual([{ topic: 'dlq.jobs', reason: 'you may not see whether it exists' }]);
+  await settle(admin.acls.delete([{}]));
+  await settle(admin.deleteTopics(['jobs']));
+
+  const deletion = await settle(admin.queues.delete('jobs'));
+
+  expect(deletion.keptTopics).toEqual([{ topic: 'dlq.jobs', reason: 'the queue does not use it now' }]);
+});
+
 test('configs without a group, and a group without a topic, are leftovers', async () => {
   await start();
   for (const name of ['jobs', 'no-topic']) await settle(queueOf({}, name).add('job'));
