@@ -36,7 +36,9 @@ test('10,000 jobs with one attempt run once through restarts, cuts, expiring tok
     withoutProxies: true,
   });
   const proxies: Nginx[] = [];
-  onTestFinished(async () => void (await Promise.all(proxies.map((proxy) => proxy.close()))));
+  onTestFinished(async () => {
+    await Promise.all(proxies.map((proxy) => proxy.close()));
+  });
   for (const [index, port] of nginxPorts.entries())
     proxies.push(await startNginx({ program, folder, port, upstream: cluster.bootstrap(cluster.members[index]) }));
   await using queue = new Queue<number>('jobs', {

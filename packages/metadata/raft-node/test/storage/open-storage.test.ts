@@ -124,7 +124,7 @@ test('a value of a later version is refused and not changed', async () => {
   const stores = await copyOf(content);
   const [key] = content.find(([one]) => one[0] === 0x53) ?? [new Uint8Array()];
   stores.corrupt(path, key, (bytes) => {
-    bytes[4] = 2;
+    bytes[4] = 3;
     new DataView(bytes.buffer).setUint32(0, crc32c(bytes.subarray(4), crc32c(key)));
     return bytes;
   });

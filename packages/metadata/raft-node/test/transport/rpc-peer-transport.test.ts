@@ -395,7 +395,7 @@ test('nodes that have all moved, so that no label is right, find each other by t
   expect(commits(one.received)).toEqual([3]);
 });
 
-test('a node that is not ready refuses a sender as unavailable, and reports the contact', async () => {
+test('a node that is not ready refuses a sender as unavailable, and reports the calls of all clusters', async () => {
   const world = time();
   const heard: NodeId[] = [];
   const platform = {
@@ -432,7 +432,7 @@ test('a node that is not ready refuses a sender as unavailable, and reports the 
   await world.time.advance(100);
   await Promise.all([two.close(), world.time.settle(listener.close())]);
 
-  expect(new Set(early)).toEqual(new Set([1]));
+  expect(new Set(early)).toEqual(new Set([1, 3]));
   expect(one.unreachable).toContain(2);
   expect(commits(received)).toEqual([2]);
 });

@@ -81,6 +81,10 @@ test('each new leader begins where the earlier one ended the deletion', async ()
 test('the request times out while an in-sync replica still has the records, and succeeds when it has left', async () => {
   const { leaderId } = await described();
   const follower = leaderId % 3;
+  // The client must not ask the paused node.
+  await settle(admin.close());
+  const bootstrapServers = cluster.grpcBootstrap.split(',').filter((_, index) => index !== follower);
+  admin = new Admin({ bootstrapServers, platform: cluster.clientPlatform });
   cluster.pause(follower);
 
   expect(await deleteBefore(12, 200)).toEqual([ErrorCode.REQUEST_TIMED_OUT, 0]);

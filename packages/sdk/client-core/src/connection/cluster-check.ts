@@ -106,6 +106,7 @@ export class ClusterCheck {
       this.#isAsking = false;
     };
     const deadlineMs = this.#settings.requestTimeoutMs;
+    // oxlint-disable-next-line ottla/contained-callbacks -- `done` only clears a flag
     checked.unary(clusterService.describeCluster, {}, { ...options, deadlineMs }).then(done, done);
   }
 
