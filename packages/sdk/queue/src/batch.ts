@@ -1,4 +1,5 @@
 /** Runs one handler for several jobs. Each job has an ordinary attempt, which waits for its share of that call. */
+import { isError } from '@ottla/base';
 import { detach, InvalidStateError } from '@ottla/client-core';
 import { type AttemptHost, runAttempt } from './attempt.ts';
 import type { HandlerOutcome, HeldJob } from './held-job.ts';
@@ -46,8 +47,10 @@ export class BatchRunner {
   async #call(host: AttemptHost, jobs: readonly HeldJob[], shares: ReadonlyMap<HeldJob, Share>): Promise<void> {
     let common: HandlerOutcome | undefined;
     const decide = (job: HeldJob, method: string, outcome: HandlerOutcome): void => {
-      if (common === undefined) job.lock.ownOutcome = outcome;
-      else {
+      if (common === undefined) {
+        // "Fail the bad rows, insert the rest, complete all" must not lose the bad ones.
+        if (!('error' in (job.lock.ownOutcome ?? {}))) job.lock.ownOutcome = outcome;
+      } else {
         const message = `${method} has no effect on job ${job.id}, because the handler of its batch has ended; await all work in the handler`;
         host.report(new InvalidStateError(message), job);
       }
@@ -61,7 +64,9 @@ export class BatchRunner {
         }),
       );
     try {
-      if (batch.length > 0) await this.#handler(batch);
+      const returned = batch.length > 0 ? await this.#handler(batch) : undefined;
+      const rejection = rejectionIn(returned);
+      if (rejection !== undefined) throw rejection.reason;
       common = { result: undefined };
     } catch (error) {
       common = { error };
@@ -72,4 +77,10 @@ export class BatchRunner {
       else share.resolve(outcome.result);
     }
   }
+}
+
+/** A handler that returns `Promise.allSettled(…)` has not handled its failures. Their order need not be that of the jobs. */
+function rejectionIn(returned: unknown): PromiseRejectedResult | undefined {
+  const items = (Array.isArray(returned) ? returned : []) as (PromiseRejectedResult | { status: undefined } | null)[];
+  return items.find((item): item is PromiseRejectedResult => item?.status === 'rejected' && isError(item.reason));
 }

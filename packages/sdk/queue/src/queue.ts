@@ -183,7 +183,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     textArgument('customId', objectArgument('options', options, 'an object with a customId').customId);
     if (((options as AddManyOptions).transaction ?? (options as AddManyOptions).db) !== undefined)
       throw new InvalidOptionError(
-        'duplicates are found after the commit; use add in a transaction, and getJob after it',
+        'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
     // Without keepResults this rejects, before the job is stored.
     await abortable(options.signal, () => this.#withJobs((jobs) => jobs.events(0)));

@@ -28,6 +28,20 @@ test.each([1, 5])(
   },
 );
 
+test.each<[string, (job: BatchJob<string>) => unknown]>([
+  ['a later complete', (job) => [job.fail(new Error('failed')), job.complete('done')]],
+  ['Promise.allSettled', () => Promise.allSettled([Promise.reject(new Error('failed'))])],
+])('%s does not hide a failure', async (_, handle) => {
+  await start();
+  const queue = queueOf({ attempts: 1 });
+  await settle(queue.addMany(jobsOf(1)));
+
+  queue.workInBatches(([job]) => handle(job!), { size: 1, onError: () => undefined });
+  await advance(2_000);
+
+  expect(await settle(queue.getJob('0-0'))).toMatchObject({ state: 'dead', error: 'failed' });
+});
+
 test('each job of a batch has its own outcome, and an unreadable one fails alone', async () => {
   await start();
   const queue = queueOf({ attempts: 2, backoff: { delay: 0 }, keepResults: '1h' });
