@@ -80,8 +80,12 @@ describe('with --join', () => {
 
     const d = await site.machine('127.0.0.3');
     await a.kill('SIGTERM');
+    // Without the volume, the new machine becomes node 4, which then has the address.
+    await d.start('--host', d.host, '--join', b.peer);
+    await d.destroy();
     renameSync(a.directory, d.directory);
     await d.start('--host', d.host);
+    await site.ottla('cluster', 'remove', '4', '--execute');
     await site.expectVoters(b, c, d);
     await site.writeAndRead();
   });
@@ -98,6 +102,12 @@ describe('with --join', () => {
     expect((await site.attempt('doctor')).stdout).toContain('ottla cluster remove');
 
     await site.ottla('cluster', 'remove', '1', '--execute');
+    await site.expectVoters(b, c, d);
+
+    // A new id at the address of a lost node.
+    await d.destroy();
+    await d.launch('--join', b.peer, '--node-id', '9').says(/remove node 4 in the same change/);
+    await site.ottla('cluster', 'members', 'add', `9@${d.peer}`, '--remove', '4');
     await site.expectVoters(b, c, d);
     await site.writeAndRead();
   });

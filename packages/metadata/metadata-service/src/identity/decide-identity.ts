@@ -146,7 +146,12 @@ function decideNewMember(facts: IdentityFacts): IdentityDecision {
   const isUnexplained = callers.some(({ from }) => !probes.some(({ found }) => found?.nodeId === from));
   if (member === undefined || (isUnexplained && node.joinsAs === undefined))
     return { kind: 'wait', reason: reasons.noMemberFound(facts) };
-  return { kind: 'join', member, request: node.joinsAs && { isNew: true } };
+  // `members add 4@a --remove 1` can give it the address of node 1, which the leader would refuse to its own request.
+  const isAdded =
+    node.joinsAs === 'voter' &&
+    !member.members.includes(node.nodeId) &&
+    facts.calls.some(({ caller, to }) => caller === 'inviting' && to === node.nodeId);
+  return { kind: 'join', member, request: isAdded ? undefined : node.joinsAs && { isNew: true } };
 }
 
 /**

@@ -2,15 +2,15 @@
  * Finds the address at which other nodes reach this process. After a move, `metadata.nodes` and the membership still have the old
  * machine. But an address that differs from the local one may also be a proxy or another name, so it is given up only if it fails.
  */
-import { type Platform, succeeded } from '@ottla/base';
+import { type Platform, succeeded, type Timer } from '@ottla/base';
 import type { QuorumAccess } from '@ottla/metadata-core';
 import { type Membership, membersOf } from '@ottla/raft-core';
-import { voterAnswerMsMax } from '../limits.ts';
+import { identityRecheckMs, voterAnswerMsMax } from '../limits.ts';
 import type { NodeFacts } from './facts.ts';
 import { probe } from './peer-calls.ts';
 
 interface OwnAddressOptions {
-  readonly platform: Pick<Platform, 'rpc' | 'logger'>;
+  readonly platform: Pick<Platform, 'rpc' | 'logger' | 'timers'>;
   readonly node: () => NodeFacts;
   /** The address in `metadata.nodes`, or else the local one. */
   readonly configured: string;
@@ -21,6 +21,9 @@ interface OwnAddressOptions {
 export class OwnAddress {
   readonly #options: OwnAddressOptions;
   #current: string;
+  /** Set from the first failure to publish the address. */
+  #retry: Timer | undefined;
+  #isStopped = false;
 
   constructor(options: OwnAddressOptions) {
     this.#options = options;
@@ -46,12 +49,13 @@ export class OwnAddress {
   }
 
   /** For a node that has caught up: replaces the address of a moved voter in the membership. A learner does that when it asks to join. */
-  async publish(membership: Membership, quorum: QuorumAccess): Promise<void> {
+  async publish(members: () => Membership, quorum: QuorumAccess): Promise<void> {
+    const membership = members();
     const { platform, node, configured } = this.#options;
     const { nodeId: id } = node();
     const label = membership.labels.get(id);
     if (label === undefined || label === this.#current || membersOf(membership).length < 2) return;
-    await this.choose(membership);
+    if (this.#retry === undefined) await this.choose(membership);
     if (!membership.voters.includes(id) || (await this.#leadsHere(label))) return;
     // Behind some routers, a node cannot reach its own public address.
     if (await this.#isReachedByVoters(membership, label)) {
@@ -61,10 +65,17 @@ export class OwnAddress {
     const address = this.#current;
     const result = await quorum.changeMembers({ add: [{ id, address }], remove: [] });
     if (succeeded(result)) platform.logger.info('metadata.moved', { from: label, to: address });
-    else {
-      const hint = `if this node has moved, run \`ottla cluster members add ${id}@${address}\``;
-      platform.logger.warn('metadata.move_failed', { from: label, reason: result.message, hint });
+    else if (!this.#isStopped) {
+      // Another member may still have the address, until the operator removes it.
+      if (this.#retry === undefined)
+        platform.logger.warn('metadata.move_failed', { from: label, reason: result.message });
+      this.#retry = platform.timers.after(identityRecheckMs, () => void this.publish(members, quorum));
     }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#retry?.cancel();
   }
 
   async #leadsHere(address: string): Promise<boolean> {

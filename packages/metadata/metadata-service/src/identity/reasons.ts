@@ -149,7 +149,7 @@ function otherDirectoryText({ nodeId }: NodeFacts, evidence: string): string {
     `node ${nodeId} had another data directory. If that is lost, run \`ottla cluster members readmit ${nodeId}\`, and start the node again while that command waits.`,
     'Otherwise start the node with its previous directory.',
     `With this one it could vote twice: ${evidence}.`,
-    `The machine can also replace the node, under a new id with an empty directory: \`ottla cluster members add NEW@HOST:PORT --remove ${nodeId}\`.`,
+    `The machine can also replace the node, under a new id with an empty directory: start it with --node-id NEW and --join, and run \`ottla cluster members add NEW@HOST:PORT --remove ${nodeId}\`.`,
     'If the cluster never ran, empty the data directories of all initial voters and start them again.',
   ].join(' ');
 }

@@ -42,7 +42,8 @@ async function probe(newMember: NewMember, untilMs: number, options: ProbeOption
 async function ask(newMember: NewMember, deadlineMs: number, options: ProbeOptions): Promise<NewMemberVerdict> {
   try {
     const { clusterId, leaderId: from, leaderAddress: address } = options.quorum();
-    const invitation = { clusterId, from, to: newMember.id, address };
+    // A learner has asked by itself, and must not take this for the command of an operator.
+    const invitation = newMember.learns ? undefined : { clusterId, from, to: newMember.id, address };
     const found = await probePeer(options.rpc, newMember.address, deadlineMs, { invitation });
     return validateNewMember(newMember, found, options.quorum());
   } catch (error) {

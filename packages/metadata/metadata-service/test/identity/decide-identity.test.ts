@@ -120,6 +120,7 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['a wiped learner that would not ask the leader', 'refuse: otherDirectory', { probes: [peer(2, others, learnerToo)] }],
   ['a wiped broker', 'ask to join as new', { node: { joinsAs: 'broker' }, probes: [peer(2, others, learnerToo)] }],
   ['an empty machine with join', 'ask to join as new', { node: { joinsAs: 'voter' }, probes: [peer(2, [2])] }],
+  ['an empty machine with join that an operator adds', 'join', { node: { joinsAs: 'voter' }, probes: [peer(2, [2])], calls: [call(2, 'inviting')] }],
   ['an empty machine with join that reaches nobody', 'wait', { node: { joinsAs: 'voter' }, elapsedMs: 1e9 }],
   ['a voter with join that lacks its volume', 'wait', { node: { joinsAs: 'voter' }, probes: [peer(2, all)] }],
 

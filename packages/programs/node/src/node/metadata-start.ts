@@ -58,6 +58,7 @@ export async function startAndJoin(platform: Platform, context: StartContext, un
   if (hearsPeers(settings)) identityLoop.watch({ refused, removed });
   undo.add(() => {
     identityLoop.close();
+    made.address.stop();
     made.peerChecks.stop();
     made.comparison?.stop();
     return Promise.resolve();
@@ -66,7 +67,7 @@ export async function startAndJoin(platform: Platform, context: StartContext, un
   undo.add(() => service.handOver());
   await watch.waitFor(
     () => 'the cluster is being told the new address of this node',
-    made.address.publish(log.node.membership, service.quorum),
+    made.address.publish(() => log.node.membership, service.quorum),
   );
 }
 
