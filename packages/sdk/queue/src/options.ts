@@ -129,7 +129,7 @@ export interface AddOptions<Key = string> extends JobOptions {
    * Cancelling the job frees the id.
    *
    * @example
-   * await queue.add(event, { customId: event.id, deduplicateFor: '3d' });
+   * await queue.add('invoice paid', { customId: 'event-42', deduplicateFor: '3d' });
    */
   readonly deduplicateFor?: Duration | undefined;
   /**
@@ -137,7 +137,7 @@ export interface AddOptions<Key = string> extends JobOptions {
    * runs. If a job with that id is already running, the new job runs after it.
    *
    * @example
-   * await queue.add(draft, { customId: draft.id, debounce: '5s' });
+   * await queue.add('reindex', { customId: 'draft-7', debounce: '5s' });
    */
   readonly debounce?: Duration | undefined;
   /** Jobs with the same key run one at a time, in the order in which they were added. */
