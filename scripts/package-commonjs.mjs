@@ -22,6 +22,9 @@ export async function writeCommonJs(distribution, entryPoints, { outputs }) {
       format: 'cjs',
       platform: 'node',
       target: 'node20',
+      // This second copy of the code counts towards the installed size. Names stay and lines are short, for stack traces.
+      minifyWhitespace: true,
+      lineLimit: 120,
       supported: { 'dynamic-import': false },
       logOverride: { 'empty-import-meta': 'silent' },
     });
