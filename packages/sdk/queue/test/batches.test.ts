@@ -29,7 +29,13 @@ test.each([1, 5])(
 );
 
 test.each<[string, (job: BatchJob<string>) => unknown]>([
-  ['a later complete', (job) => [job.fail(new Error('failed')), job.complete('done')]],
+  [
+    'a later complete',
+    (job) => {
+      job.fail(new Error('failed'));
+      job.complete('done');
+    },
+  ],
   ['Promise.allSettled', () => Promise.allSettled([Promise.reject(new Error('failed'))])],
 ])('%s does not hide a failure', async (_, handle) => {
   await start();
