@@ -1,5 +1,4 @@
 /** Runs one handler for several jobs. Each job has an ordinary attempt, which waits for its share of that call. */
-import { isError } from '@ottla/base';
 import { detach, InvalidStateError } from '@ottla/client-core';
 import { type AttemptHost, runAttempt } from './attempt.ts';
 import type { HandlerOutcome, HeldJob } from './held-job.ts';
@@ -79,8 +78,11 @@ export class BatchRunner {
   }
 }
 
-/** A handler that returns `Promise.allSettled(…)` has not handled its failures. Their order need not be that of the jobs. */
+/**
+ * A handler that returns `Promise.allSettled(…)` has not handled its failures. Their order need not be that of the jobs. Some libraries
+ * reject with a string or a plain object.
+ */
 function rejectionIn(returned: unknown): PromiseRejectedResult | undefined {
   const items = (Array.isArray(returned) ? returned : []) as (PromiseRejectedResult | { status: undefined } | null)[];
-  return items.find((item): item is PromiseRejectedResult => item?.status === 'rejected' && isError(item.reason));
+  return items.find((item): item is PromiseRejectedResult => item?.status === 'rejected' && 'reason' in item);
 }

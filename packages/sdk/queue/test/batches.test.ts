@@ -37,6 +37,7 @@ test.each<[string, (job: BatchJob<string>) => unknown]>([
     },
   ],
   ['Promise.allSettled', () => Promise.allSettled([Promise.reject(new Error('failed'))])],
+  ['Promise.allSettled with a reason that is no Error', () => [{ status: 'rejected', reason: 'failed' }]],
 ])('%s does not hide a failure', async (_, handle) => {
   await start();
   const queue = queueOf({ attempts: 1 });
