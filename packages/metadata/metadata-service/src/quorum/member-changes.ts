@@ -80,7 +80,13 @@ export class MemberChanges {
     const change: MemberChange = { add: [learner], remove: [] };
     const problem = mistakeOf(change) ?? (await this.#probe({ change, isCancelled: false }, true));
     if (problem !== undefined) return problem;
-    while (this.#inProgress !== undefined) await this.#inProgress.ended;
+    for (let other = this.#inProgress; other !== undefined; other = this.#inProgress) {
+      const member = this.#options.leading();
+      if (member === undefined) return notLeading;
+      // `members add 9@a` waits for node 9 to start, which it cannot do while it waits for this response.
+      if (!other.isOfLearner && concernsSame(other.change, change)) return this.#refused(other, member);
+      await other.ended;
+    }
     return await this.#begin(change, true, async (own) => {
       const member = this.#options.leading();
       if (member === undefined) return notLeading;

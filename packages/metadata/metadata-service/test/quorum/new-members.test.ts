@@ -6,6 +6,7 @@ import type { MemberChange } from '@ottla/metadata-core';
 import { emptyMembership, membershipOf, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { expect, test } from 'vitest';
 import { introductionServer } from '../../src/index.ts';
+import type { ForwardedQuorum } from '../../src/quorum/forwarded-quorum.ts';
 import { ServiceCluster } from './service-cluster.ts';
 
 const three = [1, 2, 3];
@@ -143,6 +144,21 @@ test('an initial voter that waits for others is not added', async () => {
   const outcome = await cluster.time.settle(begin(cluster, leader, { add: [at(4)] }));
 
   expectRefused(outcome, /node 4 at n4:9094 is still starting, or waits for other initial voters/);
+});
+
+test('the request of a node to join does not wait for the change that waits for that node', async () => {
+  const { cluster, leader } = await begun();
+  const listener = await otherNode(cluster, { clusterId: 'cluster-a', nodeId: 4, status: () => undefined });
+  const change = begin(cluster, leader, { add: [at(4)] });
+  await cluster.time.advance(500);
+  const quorum = cluster.service(leader).quorum as ForwardedQuorum;
+  const request = await cluster.time.settle(quorum.admit({ ...at(4), isNew: true }));
+  await cluster.time.settle(listener.close(0));
+  await cluster.start(4);
+
+  expect(await cluster.time.settle(change)).toMatchObject({ code: ErrorCode.NONE, message: '' });
+  expect(request.code).toBe(ErrorCode.OPERATION_NOT_ATTEMPTED);
+  expect(membersOn(cluster, leader).voters).toEqual([1, 2, 3, 4]);
 });
 
 test('a new member that stops responding is removed again, with the reason, and can be added later', async () => {
