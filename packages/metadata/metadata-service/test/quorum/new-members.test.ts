@@ -6,7 +6,7 @@ import type { MemberChange } from '@ottla/metadata-core';
 import { emptyMembership, membershipOf, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { expect, test } from 'vitest';
 import { introductionServer } from '../../src/index.ts';
-import type { ForwardedQuorum } from '../../src/quorum/forwarded-quorum.ts';
+import { ForwardedQuorum } from '../../src/quorum/forwarded-quorum.ts';
 import { ServiceCluster } from './service-cluster.ts';
 
 const three = [1, 2, 3];
@@ -151,7 +151,8 @@ test('the request of a node to join does not wait for the change that waits for 
   const listener = await otherNode(cluster, { clusterId: 'cluster-a', nodeId: 4, status: () => undefined });
   const change = begin(cluster, leader, { add: [at(4)] });
   await cluster.time.advance(500);
-  const quorum = cluster.service(leader).quorum as ForwardedQuorum;
+  const { quorum } = cluster.service(leader);
+  if (!(quorum instanceof ForwardedQuorum)) throw new Error('the node has no peers');
   const request = await cluster.time.settle(quorum.admit({ ...at(4), isNew: true }));
   await cluster.time.settle(listener.close(0));
   await cluster.start(4);
