@@ -48,7 +48,7 @@ async function bringBack(id: number, ...flags: readonly string[]): Promise<void>
   let early: Ended | undefined;
   void command.then((ended) => (early = ended));
   await expect.poll(async () => early !== undefined || (await isGone()), { timeout: withinMs }).toBe(true);
-  expect(early).toBeUndefined();
+  expect(early, early?.err).toBeUndefined();
   await cluster.restart(id - 1);
   expect(await command).toMatchObject({ code: 0, out: `node ${id} votes again, with its new data directory\n` });
   const inSync = async (): Promise<number | undefined> =>
@@ -72,6 +72,8 @@ it(
       await bringBack(id);
     }
     await admin.createTopics([{ name: 'single', partitions: 3, replicationFactor: 1 }]);
+    // The next leader gives each broker a whole session, so the lost one is still in service when the command begins.
+    await admin.transferLeader(3);
     await wipe(3);
 
     // The others have no record of its first directory any more, and still refuse it.

@@ -12,6 +12,7 @@ import { completeOf, placesText } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, withAdmin } from './client-options.ts';
+import { unregisterWhenFenced } from './fenced-broker.ts';
 import { changeUntilDone } from './member-change.ts';
 import { quorumOf } from './query-servers.ts';
 import { furtherBrokersOf } from './whole-host.ts';
@@ -91,9 +92,8 @@ async function settleLoss(admin: Admin, id: number, isForced: boolean): Promise<
       `node ${id} had the only replica of ${placesText(lost)}; add --force to accept that these start again without records. Nothing was changed`,
     );
   // While it is registered, the cluster refuses a broker that joins by itself without the only replica of a partition.
-  const { brokers } = await admin.describeQuorum();
-  for (const { id: broker } of brokers.filter((one) => isOnHost(one.id)))
-    if (lost.some(({ replicaIds }) => replicaIds.includes(broker))) await admin.unregisterBroker(broker);
+  for (const broker of [...further, id])
+    if (lost.some(({ replicaIds }) => replicaIds.includes(broker))) await unregisterWhenFenced(admin, broker);
 }
 
 /** The leader refuses a node that does not run yet. */

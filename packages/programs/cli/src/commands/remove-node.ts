@@ -7,13 +7,13 @@
 
 import type { Admin, ClusterHealth } from '@ottla/admin';
 import { nodesText } from '@ottla/base';
-import { defaultClientPlatform, wait } from '@ottla/client-core';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
-import { removalMsMax, removalPollMs } from '../limits.ts';
+import { removalMsMax } from '../limits.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { unregisterWhenFenced } from './fenced-broker.ts';
 import { changeUntilDone } from './member-change.ts';
 import { addThrottle, type HostFlags, type MoveFlags, withProgress } from './moves.ts';
 import { queryServers, serversBut } from './query-servers.ts';
@@ -135,7 +135,7 @@ async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
       { add: [], remove: ties.memberIds },
       { timeoutMs: removalMsMax, showsProgress: false },
     );
-  for (const id of ties.nodeIds) if (await isRegisteredWhenFenced(admin, id)) await admin.unregisterBroker(id);
+  for (const id of ties.nodeIds) await unregisterWhenFenced(admin, id);
   say(flags, `${subjectOf(ties)} is removed; ${adviceOf(ties)}`, {
     nodeId,
     removed: true,
@@ -162,13 +162,4 @@ function warnOfEvenVoters({ voters: { length } }: Ties, flags: MoveFlags): void 
   notice(
     `the ${length} remaining voters of the metadata quorum tolerate ${tolerated}; a node that was started with --join gets the missing vote by itself, and any other with "ottla cluster members add"`,
   );
-}
-
-/** The metadata leader fences a broker a moment after its removal from the quorum. */
-async function isRegisteredWhenFenced(admin: Admin, nodeId: number): Promise<boolean> {
-  for (const endMs = performance.now() + removalMsMax; ; ) {
-    const broker = (await admin.describeQuorum()).brokers.find(({ id }) => id === nodeId);
-    if (broker === undefined || broker.fenced || performance.now() >= endMs) return broker !== undefined;
-    await wait(defaultClientPlatform().timers, removalPollMs);
-  }
 }
