@@ -47,3 +47,4 @@ export { type SnapshotDescription, type SnapshotWriter, snapshotWriter } from '.
 export * from './snapshot/verify-backup.ts';
 export * from './start-cluster.ts';
 export * from './start-node.ts';
+export { replaceAuthority } from './security/replace-authority.ts';

@@ -1,8 +1,8 @@
 /** `ottla security`: certificates and settings for TLS and logins. It works on files and needs no running node. */
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { initSecurity, issueCertificates, renewCertificates, type SecurityFile } from '@ottla/node';
-import { type Command, InvalidArgumentError } from 'commander';
+import { initSecurity, issueCertificates, renewCertificates, replaceAuthority, type SecurityFile } from '@ottla/node';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { homePath } from '../input/home-path.ts';
 import { printJson, printLines, printTable } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
@@ -39,6 +39,29 @@ export function addSecurityCommands(program: Command): void {
     .action(async (dir: string, flags: SecurityFlags) => {
       report(flags, await renewCertificates(homePath('the directory', dir), flags.days));
     });
+  withValidity(security.command('replace-ca <dir>'))
+    .description('switch to a new CA in three steps, without a restart; passwords stay the same')
+    .addOption(
+      new Option('--step <number>', '1 trusts a new CA, 2 issues all certificates from it, 3 removes the old CA')
+        .choices(['1', '2', '3'])
+        .default('1'),
+    )
+    .action(replaceCa);
+}
+
+async function replaceCa(dir: string, flags: SecurityFlags & { readonly step: string }): Promise<void> {
+  const step = Number(flags.step);
+  if (flags.days !== undefined && step !== 2)
+    throw new UsageError('--days belongs to --step 2, which issues the certificates');
+  report(flags, await replaceAuthority(homePath('the directory', dir), step, flags.days));
+  if (flags.json === true) return;
+  printLines(
+    '',
+    'Copy these files, except those in private/, to the nodes and clients that use them.',
+    step < 3
+      ? `When all of them use the new files, run this command with --step ${step + 1}.`
+      : 'Open connections stay open. If a key has leaked, also restart the nodes, one at a time.',
+  );
 }
 
 async function init(dir: string, flags: SecurityFlags): Promise<void> {

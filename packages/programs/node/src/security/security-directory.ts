@@ -37,7 +37,7 @@ export interface SecurityFile {
   readonly validUntil?: string;
 }
 
-interface PlannedFile extends Omit<SecurityFile, 'path'> {
+export interface PlannedFile extends Omit<SecurityFile, 'path'> {
   readonly name: string;
   readonly text: string;
   readonly isSecret: boolean;
@@ -49,7 +49,7 @@ interface Subject {
   readonly hosts: readonly string[];
 }
 
-const authorityKeyName = join('private', 'ca.key');
+export const authorityKeyName: string = join('private', 'ca.key');
 
 /** Writes a new CA with everything that nodes and the first user need. Replaces no file. Throws a `NodeError` or a `FileSystemError`. */
 export async function initSecurity(directory: string, wishes: CertificateWishes): Promise<readonly SecurityFile[]> {
@@ -102,7 +102,11 @@ function connectPassword(directory: string, { connectHosts = [] }: CertificateWi
 
 /** Replaces all certificates of nodes and clients in the directory by new ones with the same names and new keys. */
 export async function renewCertificates(directory: string, days?: number): Promise<readonly SecurityFile[]> {
-  const authority = await authorityIn(directory);
+  return written(directory, await reissued(directory, await authorityIn(directory), days));
+}
+
+/** New certificates from this CA for all nodes and clients in the directory. */
+export async function reissued(directory: string, authority: KeyedCertificate, days?: number): Promise<PlannedFile[]> {
   const names = (await readdir(directory, { recursive: true })).filter((name) =>
     /^(node-\d+|connect|clients[/\\].+)\.pem$/.test(name),
   );
@@ -116,7 +120,7 @@ export async function renewCertificates(directory: string, days?: number): Promi
       return { name, commonName, hosts: hosts.filter((host) => host !== '').map(checkedHost) };
     }),
   );
-  return written(directory, await issued(authority, subjects, days));
+  return issued(authority, subjects, days);
 }
 
 function subjectsOf({
@@ -173,7 +177,7 @@ async function issued(
   const { notBefore, notAfter: wanted } = validityOf(days);
   const notAfter = new Date(Math.min(wanted.getTime(), Date.parse(new X509Certificate(authority.certificate).validTo)));
   if (notAfter.getTime() < Date.now())
-    throw new NodeError('io', 'the CA has expired; create a new one with `ottla security init`');
+    throw new NodeError('io', 'the CA has expired; replace it with `ottla security replace-ca`');
   return Promise.all(
     subjects.map(async ({ name, commonName, hosts }) => {
       const { certificate, key } = await issueCertificate(authority, { commonName, hosts, notBefore, notAfter });
@@ -183,14 +187,14 @@ async function issued(
   );
 }
 
-function validityOf(days: number): Validity {
+export function validityOf(days: number): Validity {
   const nowMs = Math.floor(Date.now() / 1_000) * 1_000;
   return { notBefore: new Date(nowMs - clockSkewMs), notAfter: new Date(nowMs + days * 86_400_000) };
 }
 
 /** While a CA is being replaced, `ca.pem` has two certificates. */
-async function authorityIn(directory: string): Promise<KeyedCertificate> {
-  const [path, keyPath] = [join(directory, 'ca.pem'), join(directory, authorityKeyName)];
+export async function authorityIn(directory: string, keyName: string = authorityKeyName): Promise<KeyedCertificate> {
+  const [path, keyPath] = [join(directory, 'ca.pem'), join(directory, keyName)];
   if (!existsSync(keyPath))
     throw new NodeError('io', `${keyPath} does not exist; give the directory that \`ottla security init\` wrote`);
   const key = await readFile(keyPath, 'utf8').catch(explainFileError('read', keyPath));
@@ -200,7 +204,7 @@ async function authorityIn(directory: string): Promise<KeyedCertificate> {
   return { certificate: own.toString(), key };
 }
 
-async function certificatesIn(path: string): Promise<readonly X509Certificate[]> {
+export async function certificatesIn(path: string): Promise<readonly X509Certificate[]> {
   const text = await readFile(path, 'utf8').catch(explainFileError('read', path));
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
   return parsed(path, () => blocks.map((block) => new X509Certificate(block)));
@@ -214,7 +218,7 @@ function parsed<Result>(path: string, parse: () => Result): Result {
   }
 }
 
-async function written(directory: string, files: readonly PlannedFile[]): Promise<readonly SecurityFile[]> {
+export async function written(directory: string, files: readonly PlannedFile[]): Promise<readonly SecurityFile[]> {
   for (const { name, text, isSecret } of files) {
     const path = join(directory, name);
     await replace(path, text, isSecret ? 0o600 : 0o644).catch(explainFileError('write', path));

@@ -26,6 +26,15 @@ security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-512
 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";
 ssl.truststore.type=PEM
-ssl.truststore.certificates=${authority.trim().replaceAll('\n', ' \\\n  ')}
+${truststoreProperty(authority)}
 `;
+}
+
+/** Keeps all other lines, which the user may have edited. */
+export function withAuthorities(properties: string, authorities: string): string {
+  return properties.replace(/^ssl\.truststore\.certificates\s*=(?:.*\\\r?\n)*.*/m, truststoreProperty(authorities));
+}
+
+function truststoreProperty(authorities: string): string {
+  return `ssl.truststore.certificates=${authorities.trim().replaceAll('\n', ' \\\n  ')}`;
 }
