@@ -75,7 +75,8 @@ export function takenOutText({ members }: Removal, { nodeId, clusterId, address 
 
 /**
  * Why the replicas of a broker count as not in sync. Undefined if all are. Partitions without a leader do not count,
- * because a follower cannot catch up there. Neither does the new replica of a move within a host, while the old one is in sync.
+ * because a follower cannot catch up there. Neither does the new replica of a move: a throttled one can take days, and Kubernetes sends no
+ * client to a restarted pod until then. A host needs only one of its replicas in sync.
  */
 export function outOfSyncText(
   topics: Iterable<Pick<TopicState, 'partitions'>>,
@@ -85,8 +86,10 @@ export function outOfSyncText(
   const id = nodeId as BrokerId;
   let behind = 0;
   for (const { partitions } of topics)
-    for (const { leader, replicas, isr } of partitions)
-      if (leader >= 0 && replicas.includes(id) && !isr.some((other) => hostOf(other) === hostOf(id))) behind += 1;
+    for (const { leader, replicas, isr, reassignment } of partitions) {
+      if (leader < 0 || !replicas.includes(id) || reassignment?.adding.includes(id) === true) continue;
+      if (!isr.some((other) => hostOf(other) === hostOf(id))) behind += 1;
+    }
   return behind === 0 ? undefined : `${behind} replicas on this broker are not in sync with their leaders`;
 }
 

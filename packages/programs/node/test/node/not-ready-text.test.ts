@@ -20,6 +20,17 @@ test('a new member names the nodes that it queries, and the complete command to 
   expect(text).not.toMatch(/[<>]/);
 });
 
+test('a replica that a move still adds does not keep its broker from being ready', () => {
+  const topics = [
+    {
+      partitions: [{ leader: 1, isr: [1], replicas: [1, 2, 3], reassignment: { adding: [3] } }],
+    } as unknown as TopicState,
+  ];
+
+  expect(outOfSyncText(topics, 3)).toBeUndefined();
+  expect(outOfSyncText(topics, 2)).toContain('not in sync');
+});
+
 test('a member without a leader names the voters of which a majority must run', () => {
   const labels = new Map(initialVoters.map(({ id, address }) => [id, address]));
   const membership = membershipOf({ voters: initialVoters.map(({ id }) => id), learners: [], labels });
