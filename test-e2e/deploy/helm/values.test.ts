@@ -123,6 +123,7 @@ test.for([
   [{ broker: { resources: { limits: { memory: '512m' } } } }, 'limits.memory is 512m. Write a size'],
   [{ broker: { storage: { size: 20 } } }, 'broker.storage.size is 20. Write a size'],
   [{ image: { repository: 'ottla', tag: 1.1 } }, 'image.tag was read as the number 1.1'],
+  [{ settings: { 'log.retention.ms': 2 ** 60 } }, 'OTTLA_LOG_RETENTION_MS that Helm may have rounded'],
   [{ broker: { replicas: 'three' } }, 'replicas'],
   [{ broker: { perPod: '33' } }, 'perPod'],
   [{ zones: { enabled: 'maybe' } }, 'enabled'],
@@ -132,6 +133,12 @@ test.for([
   [{ serviceAccount: shared, connect: { enabled: true, serviceAccount: shared } }, 'shared twice'],
 ] as const)('%j is rejected with "%s"', async ([values, advice], { helm }) => {
   await expect(render(helm, values)).rejects.toThrow(advice);
+});
+
+test('the largest 64-bit integer reaches the nodes, although Helm rounds it', async ({ helm }) => {
+  expect(await render(helm, { settings: { 'log.retention.ms': 2 ** 63 } })).toContain(
+    'ConfigMap/shop.data.OTTLA_LOG_RETENTION_MS = "9223372036854775807"',
+  );
 });
 
 test('added voters get into metadata.nodes, and leave the volumes as they are', async ({ helm }) => {

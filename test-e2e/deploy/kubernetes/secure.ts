@@ -20,7 +20,8 @@ export async function runSecure(
 ): Promise<void> {
   const directory = join(mkdtempSync(join(folder, 'secure-')), 'security');
   const machines = cluster.machines.map(({ address }) => address);
-  const hosts = ['ottla.ottla', 'ottla', '*.ottla-nodes.ottla.svc', ...machines].join();
+  const service = ['ottla.ottla', 'ottla', 'ottla.ottla.svc', 'ottla.ottla.svc.cluster.local'];
+  const hosts = [...service, '*.ottla-nodes.ottla.svc', ...machines].join();
   const ottla = (...parameters: readonly string[]): Promise<Finished> =>
     runToEnd([process.execPath, program, ...parameters]);
   const subjects = ['--node', '10-12', '--host', hosts, '--connect', 'ottla-connect,ottla-connect.ottla'];

@@ -78,6 +78,12 @@ imagePullPolicy: {{ . }}
 {{- else if and (kindIs "bool" $value) (has $name (list "OTTLA_HTTP_API" "OTTLA_BALANCER_MODE")) }}
 {{- /* Helm reads the words on and off as true and false, which these settings refuse. */}}
 {{ quote $name }}: {{ ternary "on" "off" $value | quote }}
+{{- else if and (kindIs "float64" $value) (ge (float64 $value) 9007199254740992.0) }}
+{{- /* Helm has rounded the number. Kafka's settings often have the largest 64-bit integer, which becomes 2^63. */}}
+{{- if ne $value 9223372036854775808.0 }}
+  {{- fail (printf "settings has a number for %s that Helm may have rounded. Put it in quotes." $name) }}
+{{- end }}
+{{ quote $name }}: "9223372036854775807"
 {{- else if not (kindIs "invalid" $value) }}
 {{ quote $name }}: {{ include "ottla.text" $value | quote }}
 {{- end }}
