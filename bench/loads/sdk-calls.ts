@@ -19,6 +19,7 @@ export interface SdkCalls {
 
 const value = 'x'.repeat(200);
 const bulk = 1000;
+const adders = 50;
 let calls: ReturnType<typeof openCalls> | undefined;
 
 serve(async ({ dist, bootstrapServers, name, count }: SdkCalls): Promise<number> => {
@@ -37,6 +38,7 @@ async function openCalls(dist: string, options: { readonly bootstrapServers: str
   const { KeyedTopic } = (await entry('keys')) as typeof keys;
   const producer = new Producer(options);
   const queue = new Queue<string>('jobs', options);
+  const clients: queues.Queue<string>[] = [];
   const events = new KeyedTopic<string>('events', options);
   const record = { topic: 'records', value };
   const records = Array.from({ length: bulk }, () => record);
@@ -54,6 +56,11 @@ async function openCalls(dist: string, options: { readonly bootstrapServers: str
       await consumer.close();
     },
     'awaited add': (count: number) => repeat(count, 1, () => queue.add(value)),
+    'concurrent adds': (count: number) => repeat(count, adders, () => queue.add(value)),
+    'adds of many clients': async (count: number) => {
+      while (clients.length < adders) clients.push(new Queue<string>('jobs', options));
+      await Promise.all(clients.map((client) => repeat(count / adders, 1, () => client.add(value))));
+    },
     addMany: (count: number) => repeat(count / bulk, 1, () => queue.addMany(jobs)),
     work: (count: number) =>
       new Promise<void>((resolve, onError) => {

@@ -34,6 +34,8 @@ const setups: readonly Setup[] = [
       addMany: 30_000,
       work: 10_000,
       'concurrent appends': 2000,
+      'concurrent adds': 5000,
+      'adds of many clients': 1000,
     },
   },
   { label: 'three nodes', nodes: 3, counts: { 'awaited send': 200 } },
