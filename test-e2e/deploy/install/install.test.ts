@@ -93,6 +93,10 @@ function testInstallation(name: string, source: () => string): void {
     expect(existsSync(join(project, 'node_modules/ottla/deploy/migration/compare.sh'))).toBe(true);
   });
 
+  test('the package has the manual, to which messages refer', async () => {
+    expect(await run(project, ['npx', 'ottla', 'manual', 'a-lost-node'])).toContain('## A lost node');
+  });
+
   test('the shop passes its test', async () => {
     cpSync(`${root}examples/shop`, join(project, 'shop'), { recursive: true });
 

@@ -97,7 +97,7 @@
   {{- end }}
   {{- /* If an earlier chart has accepted the name, the upgrade goes on. NOTES.txt names it. */}}
   {{- if not (or (hasKey $declared $variable) (hasKey $installed $variable) $.Values.allowUnknownSettings) }}
-    {{- fail (printf "settings has %s, which is no setting of this version. Correct it by docs/reference/settings.md, or remove it. To pass it to the nodes anyway, set allowUnknownSettings=true." (trimPrefix "OTTLA_" $variable | lower | replace "_" ".")) }}
+    {{- fail (printf "settings has %s, which is no setting of this version. Correct it by `ottla manual settings`, or remove it. To pass it to the nodes anyway, set allowUnknownSettings=true." (trimPrefix "OTTLA_" $variable | lower | replace "_" ".")) }}
   {{- end }}
 {{- end }}
 {{- end }}

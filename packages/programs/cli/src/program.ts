@@ -42,6 +42,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['security', async () => (await import('./commands/security.ts')).addSecurityCommands],
   ['recover', async () => (await import('./commands/recover.ts')).addRecoverCommand],
   ['doctor', async () => (await import('./commands/doctor.ts')).addDoctorCommand],
+  ['manual', async () => (await import('./commands/manual.ts')).addManualCommand],
 ]);
 
 /** Runs the command line (`argv` as in `process.argv`). Returns the exit code: 0 success, 1 failure, 2 wrong usage. */

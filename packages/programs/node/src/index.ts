@@ -12,6 +12,7 @@ export * from './node-error.ts';
 export { banner } from './process-io.ts';
 export * from './run-brokers.ts';
 export * from './run-node.ts';
+export { replaceAuthority } from './security/replace-authority.ts';
 export {
   initSecurity,
   issueCertificates,
@@ -47,4 +48,3 @@ export { type SnapshotDescription, type SnapshotWriter, snapshotWriter } from '.
 export * from './snapshot/verify-backup.ts';
 export * from './start-cluster.ts';
 export * from './start-node.ts';
-export { replaceAuthority } from './security/replace-authority.ts';

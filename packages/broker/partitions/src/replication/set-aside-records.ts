@@ -193,4 +193,4 @@ export class SetAsideRecords {
 }
 
 const hint =
-  'the leader lacks these records, so clients cannot read them; see "Records that were set aside" in docs/operations/runbook.md';
+  'the leader lacks these records, so clients cannot read them; see "ottla manual records-that-were-set-aside"';

@@ -34,6 +34,6 @@ function findingOf({ topicName: topic, index }: Partition, first: FlawedBatch, c
     level: 'warning',
     check,
     found: `partition ${index} of ${topic} has ${what} at offsets ${offset} to ${endOffset - 1}${others}. ${reason}`,
-    remedy: `${effect}. Fix the producer, or let the brokers check its batches with "ottla config set topic ${topic} batch.validation=strict". See "An unreadable batch" in docs/operations/runbook.md`,
+    remedy: `${effect}. Fix the producer, or let the brokers check its batches with "ottla config set topic ${topic} batch.validation=strict". See "ottla manual an-unreadable-batch"`,
   };
 }

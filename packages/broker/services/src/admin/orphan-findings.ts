@@ -23,7 +23,7 @@ export function orphanFindings(logs: Iterable<PartitionLog>, image: MetadataImag
       level: 'warning',
       check: 'orphaned logs',
       found: `the metadata does not know ${counted(orphans.length, 'partition')} with ${counted(bytes, 'byte')} of records`,
-      remedy: `the files are in ${paths.join(', ')}${more}. "ottla record dump FILE" prints a .log file; to serve the records again, see "Restore one partition" in docs/operations/node-copies.md. Then stop the node, and delete these directories`,
+      remedy: `the files are in ${paths.join(', ')}${more}. "ottla record dump FILE" prints a .log file; to serve the records again, see "ottla manual restore-one-partition". Then stop the node, and delete these directories`,
     },
   ];
 }

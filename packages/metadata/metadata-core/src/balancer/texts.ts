@@ -37,8 +37,6 @@ function subjectOf({ cause, reason, broker, count, named }: Obstacle): string {
   return `node ${broker.id} cannot get its share of the replicas`;
 }
 
-const runbook = (section: string): string => `see "${section}" in docs/operations/runbook.md`;
-
 function causeTexts(layout: Layout, { cause, reason, broker }: Obstacle): readonly [cause: string, remedy: string] {
   // A further broker on a host brings neither room nor a place for another replica.
   const unit = layout.brokers.some(({ id, hostId }) => id !== hostId) ? 'host' : 'broker';
@@ -46,10 +44,10 @@ function causeTexts(layout: Layout, { cause, reason, broker }: Obstacle): readon
     case 'noSource':
       return [
         'no replica with all records is in service',
-        `start the nodes with the other replicas, or ${runbook('A partition without a leader')}`,
+        'start the nodes with the other replicas, or see "ottla manual a-partition-without-a-leader"',
       ];
     case 'damagedSource':
-      return ['the replica of the leader is damaged', runbook('A damaged partition')];
+      return ['the replica of the leader is damaged', 'see "ottla manual a-damaged-partition"'];
     case 'noBroker':
       return [
         `each other ${unit} has a replica already, is cordoned or is out of service`,

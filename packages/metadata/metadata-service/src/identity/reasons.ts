@@ -4,7 +4,7 @@ import { PeerStanding } from '@ottla/rpc';
 import { type ClusterIds, isSameCluster } from '../probes/same-cluster.ts';
 import type { Call, FoundMember, Handshake, IdentityFacts, MemberAhead, NodeFacts, Probe, Refusal } from './facts.ts';
 
-const runbook = 'see "A cloned or reverted directory" in the runbook';
+const runbook = 'see "ottla manual a-cloned-or-reverted-directory"';
 
 export const listening = 'the only voter listens for nodes that know it from an earlier cluster';
 

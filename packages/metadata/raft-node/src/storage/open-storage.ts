@@ -211,7 +211,7 @@ function refusal({ path, owner }: OpenStorageOptions, reason: StorageRefusal, wh
   const repair =
     reason === 'foreign' || reason === 'newer'
       ? repairOf[reason]
-      : `Node ${owner.nodeId} does not vote with it. If the other members have a leader: move its whole data directory away, run \`ottla cluster members readmit ${owner.nodeId}\`, and start the node with an empty directory while that command waits. If there is no other member: replace only its folder metadata/ from a backup, so that newer records stay, and start it with --cluster-generation; see "A damaged metadata store" in docs/operations/runbook.md.`;
+      : `Node ${owner.nodeId} does not vote with it. If the other members have a leader: move its whole data directory away, run \`ottla cluster members readmit ${owner.nodeId}\`, and start the node with an empty directory while that command waits. If there is no other member: replace only its folder metadata/ from a backup, so that newer records stay, and start it with --cluster-generation; see "ottla manual a-damaged-metadata-store".`;
   const message = `The metadata log at ${path} is not used: ${what}. Nothing was changed. ${repair}`;
   return { kind: 'refused', reason, message };
 }

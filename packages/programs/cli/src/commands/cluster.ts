@@ -95,7 +95,7 @@ function quorumLines({ asked, quorum, noQuorumBecause }: ClusterHealth): readonl
 
 const outsiderAdvice = 'It is not a member, or not yet: connect to a member.';
 const majorityAdvice =
-  'Without a majority of the members nothing can be changed: start them, and see docs/operations/runbook.md for a lost majority.';
+  'Without a majority of the members nothing can be changed: start them, or see "ottla manual a-lost-majority".';
 
 function printBrokers(
   flags: ClientFlags,

@@ -53,7 +53,7 @@ function loginAdviceFor(translation: Translation): string {
     .filter((name) => /^listener\.name\..+\.sasl\.enabled\.mechanisms$/.test(name))
     .map((name) => writtenName(translation, name));
   const removal = overriding.length === 0 ? '' : `remove ${overriding.join(', ')}, and `;
-  return `For logins, ${removal}set KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512 and OTTLA_SASL_USERS='alice="PASSWORD"'. OAUTHBEARER needs signed tokens; see docs/operations/users.md.`;
+  return `For logins, ${removal}set KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512 and OTTLA_SASL_USERS='alice="PASSWORD"'. OAUTHBEARER needs signed tokens; see "ottla manual users".`;
 }
 
 /** Unlike Kafka, Bitnami's image requires a certificate of each client unless a variable says otherwise. */

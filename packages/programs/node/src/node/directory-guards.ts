@@ -42,6 +42,6 @@ export async function mustNotBeClaimed(files: FileSystem, directory: string): Pr
 export function claimError(directory: string, reason: string): NodeError {
   return new NodeError(
     'duplicateNode',
-    `${reason}. The records in ${directory} are kept; see "Recover from a split cluster" in the manual. If you want to run this cluster after all, stop the calls of the other one, and delete ${directory}/${claimName}`,
+    `${reason}. The records in ${directory} are kept; see "ottla manual recover-from-a-split-cluster". If you want to run this cluster after all, stop the calls of the other one, and delete ${directory}/${claimName}`,
   );
 }

@@ -57,7 +57,7 @@ async function findKept(files: FileSystem, directory: string): Promise<NodeFindi
     ...olderCopies.map((path) => ({
       ...warning(
         `the node has started from an older copy of its directory, and may have lost records of the topics listed in ${path}`,
-        'see "A cloned or reverted directory" in docs/operations/runbook.md; delete that file when you have checked these topics',
+        'see "ottla manual a-cloned-or-reverted-directory"; delete that file when you have checked these topics',
       ),
       check: 'older copy',
     })),

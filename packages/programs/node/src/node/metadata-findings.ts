@@ -50,7 +50,7 @@ export async function watchMetadataCopy(
 function differingFinding({ nodeId, reason }: { readonly nodeId: number; readonly reason: string }): NodeFinding {
   const found = `the metadata of node ${nodeId} differs, so it serves no clients: ${reason}`;
   const remedy =
-    'start all voters, so that a majority decides; if they all run, see "Metadata that differs" in the runbook';
+    'start all voters, so that a majority decides; if they all run, see "ottla manual metadata-that-differs"';
   return { level: 'problem', check, found, remedy };
 }
 

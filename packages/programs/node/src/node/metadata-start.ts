@@ -90,7 +90,7 @@ async function joinWithEqualMetadata(platform: Platform, context: StartContext):
   const waitingFor = (): string =>
     comparison?.difference === undefined
       ? joiningReason(made, !identity.initialised)
-      : `${differsText(comparison.difference)}; start all voters, or see "Metadata that differs" in the runbook`;
+      : `${differsText(comparison.difference)}; start all voters, or see "ottla manual metadata-that-differs"`;
   const reason = await watch.waitFor(waitingFor, Promise.race([accepted, overruled]));
   hasJoined = reason === undefined;
   if (reason === undefined) return;

@@ -45,12 +45,12 @@ const lossesByEvent: Readonly<Record<string, Loss>> = {
   'remote.records.missing': {
     kind: 'topic',
     found: 'readers skip offsets that are neither in the bucket nor in the log of',
-    remedy: 'see "When objects are lost" in docs/operations/tiered-failures.md',
+    remedy: 'see "ottla manual when-objects-are-lost"',
   },
   'remote.archive.truncated': {
     kind: 'topic',
     found: 'after a take-over, the bucket keeps records that clients cannot read in',
-    remedy: 'see "Take the bucket over" in docs/operations/bucket-repair.md',
+    remedy: 'see "ottla manual take-the-bucket-over"',
   },
 };
 

@@ -95,7 +95,7 @@ export function kafkaVariableWarning(variable: string, known: ReadonlySet<string
 function reasonAgainst(name: string, text: string, lookup: Lookup): string | undefined {
   if (text === '') return undefined;
   if (isUnhonouredProtection(name, text))
-    return 'Ottla does not have it, and does not start as if it applied. Remove it; docs/operations/security.md has the settings for TLS, logins and ACLs.';
+    return 'Ottla does not have it, and does not start as if it applied. Remove it; "ottla manual security" has the settings for TLS, logins and ACLs.';
   if ((name === 'log.dirs' || name === 'log.dir') && lookup('data.dir') === undefined)
     return "Ottla has one data directory, and cannot read Kafka's files. Set data.dir to a directory of its own, for example with --data-dir.";
   if (name === 'controller.quorum.bootstrap.servers' && text.includes(',') && votersOf(lookup) === undefined)

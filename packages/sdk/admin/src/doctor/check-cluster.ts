@@ -31,7 +31,7 @@ function checkQuorum(
 ): Finding {
   const check = 'metadata quorum';
   if (quorum === undefined) {
-    const remedy = 'start the members that are down; for a lost majority see docs/operations/runbook.md';
+    const remedy = 'start the members that are down; if they cannot return, see "ottla manual a-lost-majority"';
     return { level: 'problem', check, node: undefined, found: `no leader: ${noQuorumBecause ?? ''}`, remedy };
   }
   const voters = quorum.members.filter(({ role }) => role === 'voter');

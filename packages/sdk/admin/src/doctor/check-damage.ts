@@ -9,8 +9,8 @@ interface Texts {
 }
 
 const check = 'damage';
-const runbook = '"A damaged partition" in docs/operations/runbook.md';
-const setAside = '"Records that were set aside" in docs/operations/runbook.md';
+const runbook = '"ottla manual a-damaged-partition"';
+const setAside = '"ottla manual records-that-were-set-aside"';
 const checkDisk = 'check the disk of the node, because damage often comes before a failure';
 
 /** For states of later versions too. */

@@ -28,7 +28,7 @@ function awaiting(comparing: readonly Leaderless[]): Finding {
   const nodes = nodesText(comparing.flatMap(({ awaitedReplicaIds = [] }) => awaitedReplicaIds));
   return problem(
     `none for ${placesText(comparing)}: the election compares the logs of the replicas, and waits for ${nodes}`,
-    `start ${nodes}, or see "partition.offline" in the log there. After unclean.recovery.timeout.ms, or with "ottla topic elect-leaders TOPIC --unclean", the most complete of the others leads, which may lose records: see "A partition that waits for replicas" in docs/operations/runbook.md`,
+    `start ${nodes}, or see "partition.offline" in the log there. After unclean.recovery.timeout.ms, or with "ottla topic elect-leaders TOPIC --unclean", the most complete of the others leads, which may lose records: see "ottla manual a-partition-that-waits-for-replicas"`,
   );
 }
 
@@ -52,7 +52,7 @@ function away(lost: readonly Leaderless[], active: ReadonlySet<number>, { quorum
       : `; for ${placesText(alone)}, "ottla cluster decommission" of ${nodesText(alone.flatMap(({ replicaIds }) => replicaIds))} must add one first`;
   return problem(
     `none for ${placesText(lost)}: all complete replicas are out of service, on ${nodesText(complete)}`,
-    `${start}restore the logs: see "A partition without a leader" in docs/operations/runbook.md. If the records are lost, "ottla topic elect-leaders TOPIC --unclean" elects a replica without them${first}`,
+    `${start}restore the logs: see "ottla manual a-partition-without-a-leader". If the records are lost, "ottla topic elect-leaders TOPIC --unclean" elects a replica without them${first}`,
   );
 }
 

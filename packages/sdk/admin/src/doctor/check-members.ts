@@ -37,7 +37,7 @@ function checkRacks(members: readonly Member[], brokers: readonly Broker[]): Fin
       check: 'racks of voters',
       node: undefined,
       found: `rack ${rack} has a majority of the voters, ${nodesText(together)}, so its loss stops all changes of the metadata`,
-      remedy: 'move a vote to a node on another rack: see docs/operations/roles.md',
+      remedy: 'move a vote to a node on another rack: see "ottla manual roles"',
     };
   });
 }

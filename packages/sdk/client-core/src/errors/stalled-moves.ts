@@ -65,7 +65,7 @@ function stalledText({ withoutSource, withoutTarget }: StalledMoves): string {
       `${placesText(withoutSource)} cannot be copied, because all complete replicas are out of service, on ${nodes}.`,
     );
     lines.push(
-      'If the records are lost, "ottla topic elect-leaders TOPIC --unclean" continues without them: see "A partition without a leader" in docs/operations/runbook.md',
+      'If the records are lost, "ottla topic elect-leaders TOPIC --unclean" continues without them: see "ottla manual a-partition-without-a-leader"',
     );
   }
   return lines.join(' ');

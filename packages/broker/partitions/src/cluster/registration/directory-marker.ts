@@ -162,4 +162,4 @@ function parseMark(bytes: Uint8Array): DirectoryMark {
 }
 
 const hint =
-  'the cluster has seen a later state of this directory, so it is an older copy, and its replicas count as incomplete. If the newer directory exists, stop this node and start that one. Otherwise let it run: it copies the missing records from other replicas, but in the listed topics it may have had the only ones. See "A cloned or reverted directory" in docs/operations/runbook.md';
+  'the cluster has seen a later state of this directory, so it is an older copy, and its replicas count as incomplete. If the newer directory exists, stop this node and start that one. Otherwise let it run: it copies the missing records from other replicas, but in the listed topics it may have had the only ones. See "ottla manual a-cloned-or-reverted-directory"';

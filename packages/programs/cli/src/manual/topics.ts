@@ -1,0 +1,55 @@
+/** The pages and sections of the manual that the package contains. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+
+export interface Topic {
+  /** `operations/runbook` for a page, and `operations/runbook#a-lost-node` for a section. */
+  readonly name: string;
+  readonly title: string;
+  /** Markdown. */
+  readonly lines: readonly string[];
+}
+
+const folders = ['guides', 'operations', 'reference'];
+
+/** Each page, followed by its sections. */
+export function readTopics(): readonly Topic[] {
+  // The first path is from the bundle, and the second one from this module.
+  const root = ['../docs/', '../../../../../docs/']
+    .map((path) => new URL(path, import.meta.url))
+    .find((url) => folders.every((folder) => existsSync(new URL(folder, url))));
+  if (root === undefined) throw new Error('this installation has no folder docs; install the package ottla again');
+  return folders
+    .flatMap((folder) => readdirSync(new URL(folder, root)).map((file) => `${folder}/${file}`))
+    .filter((path) => path.endsWith('.md'))
+    .flatMap((path) => topicsOf(path.slice(0, -'.md'.length), readFileSync(new URL(path, root), 'utf8')));
+}
+
+/** Takes the end of a name, a link as the pages have it, or a heading. A page with that name comes before headings. */
+export function topicsNamed(topics: readonly Topic[], typed: string): readonly Topic[] {
+  const name = typed.replace(/^(\.\.?\/|docs\/)+|\.md(?=#|$)/g, '').toLowerCase();
+  const named = topics.filter((topic) => `/${topic.name}`.endsWith(`/${name}`));
+  return named.length > 0 ? named : topics.filter(({ title }) => anchorOf(title) === anchorOf(typed));
+}
+
+export function anchorOf(title: string): string {
+  return title
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}
+
+function topicsOf(page: string, text: string): Topic[] {
+  const lines = text.trimEnd().split(/\r?\n/);
+  const headings: { readonly index: number; readonly level: number; readonly title: string }[] = [];
+  let isInCode = false;
+  for (const [index, line] of lines.entries()) {
+    if (line.trimStart().startsWith('```')) isInCode = !isInCode;
+    const [, marks, title = ''] = /^(#+) (.*)/.exec(line) ?? [];
+    if (marks !== undefined && !isInCode) headings.push({ index, level: marks.length, title });
+  }
+  return headings.map(({ index, level, title }) => ({
+    name: level === 1 ? page : `${page}#${anchorOf(title)}`,
+    title,
+    lines: lines.slice(index, headings.find((next) => next.index > index && next.level <= level)?.index),
+  }));
+}

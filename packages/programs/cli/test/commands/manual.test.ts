@@ -1,0 +1,55 @@
+/** `ottla manual`, and the messages that refer to it. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { readTopics, topicsNamed } from '../../src/manual/topics.ts';
+import { ottla } from '../typed.ts';
+
+const packages = fileURLToPath(new URL('../../../../', import.meta.url));
+
+const foldersIn = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [join(folder, one.name)] : []));
+
+/** The lines of all sources that are no comments. */
+function codeLines(): string[] {
+  return foldersIn(packages)
+    .flatMap(foldersIn)
+    .map((folder) => join(folder, 'src'))
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    .filter((path) => /\.tsx?$/.test(path))
+    .flatMap((path) => readFileSync(path, 'utf8').split('\n'))
+    .filter((line) => !/^\s*(\/?\*|\/\/)/.test(line));
+}
+
+test('each reference in a message leads to one topic, and none to a file of the repository', () => {
+  const [lines, topics] = [codeLines(), readTopics()];
+  const names = lines.flatMap((line) => line.match(/(?<=ottla manual )[\w/#-]+/g) ?? []);
+
+  expect(names).toContain('a-damaged-partition');
+  expect(names.filter((name) => topicsNamed(topics, name).length !== 1)).toEqual([]);
+  expect(lines.filter((line) => /docs\/\S+\.md|" in the (runbook|manual)/.test(line))).toEqual([]);
+}, 60_000);
+
+test.each([['a-lost-majority'], ['A', 'lost', 'majority'], ['docs/operations/runbook.md#a-lost-majority']])(
+  '%s prints the section with its subsections, and no more',
+  async (...words) => {
+    const { out } = await ottla('manual', ...words);
+
+    expect(out.match(/^##+ .*/gm)).toEqual([
+      '## A lost majority',
+      '### Recover from one member',
+      '### Grow from one node',
+    ]);
+  },
+);
+
+test('the list has the pages, and a wrong or ambiguous name gets the right ones', async () => {
+  expect(JSON.parse((await ottla('manual', '--json')).out)).toContainEqual({
+    name: 'operations/runbook',
+    title: 'Runbook',
+  });
+  expect(await ottla('manual', 'runbok')).toMatchObject({ code: 2, err: expect.stringContaining('mean runbook?') });
+  expect(await ottla('manual', 'queues')).toMatchObject({ code: 2, err: expect.stringContaining('guides/queues') });
+});
