@@ -2,6 +2,7 @@ export * from './assert.ts';
 export { type BackgroundPorts, backgroundStep } from './background.ts';
 export * from './backoff.ts';
 export * from './budget.ts';
+export * from './dead-letter-name.ts';
 export * from './decimal.ts';
 export * from './errors/compression-error.ts';
 export * from './errors/error-code.ts';
@@ -57,6 +58,7 @@ export * from './s3/aws-sdk.ts';
 export * from './s3/failures.ts';
 export * from './s3/listing.ts';
 export * from './serial-queue.ts';
+export * from './set-newest.ts';
 export * from './settings/declaration.ts';
 export * from './settings/nearest-name.ts';
 export {

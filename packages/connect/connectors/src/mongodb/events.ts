@@ -1,5 +1,5 @@
 /** Makes Debezium's change events from documents and from the events of a change stream. */
-import { ottlaVersion } from '@ottla/base';
+import { ottlaVersion, setNewest } from '@ottla/base';
 import type { ConnectRecord, Field, Schema } from '@ottla/connect';
 import type { Binary, Timestamp } from 'mongodb';
 import type { BsonText } from './bson-text.ts';
@@ -123,7 +123,7 @@ export class Topics {
     const name = `${db}.${coll}`;
     const topic = `${this.#prefix}.${name}`.replace(/[^\w.-]/g, '_');
     const owner = this.#owners.get(topic) ?? name;
-    if (this.#owners.size < cachedCollectionsMax) this.#owners.set(topic, owner);
+    setNewest(this.#owners, topic, owner, cachedCollectionsMax);
     if (owner !== name)
       this.#clashed(
         `${owner} and ${name} have the same topic, ${topic}. Read one with another connector and topic.prefix.`,

@@ -2,6 +2,7 @@
  * Notices that the change events of a table have lost a field. A comparison with the columns of the sink's table would also name those that
  * its users have added for themselves.
  */
+import { setNewest } from '@ottla/base';
 import type { SinkRecord } from '@ottla/connect';
 import { cachedShapesMax } from '../limits.ts';
 
@@ -16,8 +17,9 @@ export class LostFields {
     const { topic, partition, offset } = record.origin;
     const id = `${topic} ${table}`;
     const previous = this.#newest.get(id);
-    if (previous === undefined ? this.#newest.size >= cachedShapesMax : !isLater(record, previous)) return [];
-    this.#newest.set(id, { names, origin: { topic, partition, offset }, timestamp: record.timestamp ?? 0 });
+    if (previous !== undefined && !isLater(record, previous)) return [];
+    const shape = { names, origin: { topic, partition, offset }, timestamp: record.timestamp ?? 0 };
+    setNewest(this.#newest, id, shape, cachedShapesMax);
     return previous?.names.filter((name) => !names.includes(name)) ?? [];
   }
 }

@@ -1,5 +1,5 @@
 /** The work for a shape of record is done once, and kept as a plan. Making a plan brings the table into the form that the shape needs. */
-import { type Logger, messageOf, topicsText } from '@ottla/base';
+import { type Logger, messageOf, setNewest, topicsText } from '@ottla/base';
 import { ConnectConfigError, DataError, type Field, type SinkRecord, type StructSchema } from '@ottla/connect';
 import { type CatalogTable, type Encode, fullName, quoteTable, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
@@ -111,8 +111,7 @@ export class Plans {
       if (!mayChangeKey) throw new OtherKeyError(table, key);
       table = await this.#withKey(table, key, record);
     }
-    if (!this.#keyOwners.has(fullName(table)) && this.#keyOwners.size < cachedShapesMax)
-      this.#keyOwners.set(fullName(table), record.topic);
+    setNewest(this.#keyOwners, fullName(table), this.#keyOwners.get(fullName(table)) ?? record.topic, cachedShapesMax);
     this.#addWriter(table, record);
     const plan = this.#planOf(table, key, others, isEvent && !hidesTypes && record.value !== null);
     if (isEvent && !hidesTypes && shape.schema !== undefined) this.#warnOfLostFields(plan, record);
@@ -144,9 +143,9 @@ export class Plans {
   }
 
   #addWriter(table: TableName, { origin }: SinkRecord): void {
-    if (this.#task.migrations === undefined || this.#writers.size >= cachedShapesMax) return;
+    if (this.#task.migrations === undefined) return;
     const topics = this.#writers.get(fullName(table)) ?? new Set<string>();
-    this.#writers.set(fullName(table), topics.add(origin.topic));
+    setNewest(this.#writers, fullName(table), topics.add(origin.topic), cachedShapesMax);
   }
 
   /** A row does not tell its topic. So the copy of one topic deletes the old rows of all topics, and brings back only its own. */

@@ -1,4 +1,5 @@
 /** Which table a record is written to. */
+import { setNewest } from '@ottla/base';
 import { ConnectConfigError, DataError, getField, type SinkRecord, type Struct } from '@ottla/connect';
 import { fullName, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
@@ -107,7 +108,7 @@ export class TableNames {
   /** Two topics may get one table by accident, as `a.b` and `a_b` do. With `${source.table}` that may be meant, as for shards. */
   #claim(table: string, routed: Routed): void {
     const owner = this.#topics.get(table) ?? this.#earlierOwner(routed) ?? routed;
-    if (this.#topics.size < cachedShapesMax) this.#topics.set(table, owner);
+    setNewest(this.#topics, table, owner, cachedShapesMax);
     if (owner.topic === routed.topic) return;
     const clash = `The topics ${owner.topic} and ${routed.topic} have the same table, ${table}.`;
     if (this.usesSource) this.#task.warn(`${clash} If they should not, change table.name.format.`);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { cachedShapesMax } from '../../src/limits.ts';
 import { LostFields } from '../../src/sink/lost-fields.ts';
 
 test.each([
@@ -13,4 +14,14 @@ test.each([
   fields.add('items', ['id', 'old'], { origin, timestamp: 100 });
 
   expect(fields.add('items', ['id', 'added'], { origin: { ...origin, ...change }, timestamp })).toEqual(expected);
+});
+
+test('the tables of earlier days leave room for that of today', () => {
+  const fields = new LostFields();
+  const recordAt = (offset: number) => ({ origin: { topic: 'events', partition: 0, offset }, timestamp: offset });
+  for (let day = 0; day < cachedShapesMax; day += 1) fields.add(`day_${day}`, ['id'], recordAt(0));
+
+  fields.add('today', ['id', 'name'], recordAt(1));
+
+  expect(fields.add('today', ['id'], recordAt(2))).toEqual(['name']);
 });

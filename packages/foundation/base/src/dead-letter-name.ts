@@ -1,0 +1,4 @@
+/** The default topic for the dead letters of a queue. A group's name may be longer than a topic's, and have other characters. */
+export function deadLetterTopicOf(group: string): string {
+  return `dlq.${group.replace(/[^\w.-]/g, '-')}`.slice(0, 249);
+}
