@@ -58,7 +58,7 @@ export class Connection {
   readonly #inFlight: InFlight[] = [];
   #socket: ByteConnection | undefined;
   #served: ApiVersionsResponse['apiKeys'] = [{ apiKey: ApiKey.ApiVersions, minVersion: 0, maxVersion: 0 }];
-  #sentCount = 0;
+  #sentCount: number;
   /** Runs for the first request in flight, because a broker begins the next one only after it. */
   #timeout: Timer | undefined;
   /** After a response that exceeds a quota, the broker reads nothing for this time (KIP-219). */
@@ -72,7 +72,9 @@ export class Connection {
   /** Set once. From then on nothing is in flight. */
   #failure: SourceError | undefined;
 
-  constructor(ports: SourcePorts, settings: ConnectionSettings, address: NetworkAddress) {
+  /** A test sets `sentCount` to reach the last correlation id. */
+  constructor(ports: SourcePorts, settings: ConnectionSettings, address: NetworkAddress, sentCount = 0) {
+    this.#sentCount = sentCount;
     this.#ports = ports;
     this.#settings = settings;
     this.address = address;

@@ -6,6 +6,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { batchOf } from '../../broker/test/support/batches.ts';
 import { allMechanisms, createUser, listenWithSasl, saslPort, verifyToken } from '../../broker/test/support/logins.ts';
 import { startTestNode } from '../../broker/test/support/test-node.ts';
+import { Connection } from '../src/connection.ts';
 import { SourceClient, type SourceConfig, type TokenProvider } from '../src/index.ts';
 import { securityOf, type VersionsMax, withVersions } from './support.ts';
 
@@ -172,4 +173,24 @@ test('M28 each login asks for a fresh token, and each kind of failure is shown',
     await expect(listGroups(client)).rejects.toThrow(reason);
 
   expect(await listGroups(client)).toMatchObject({ errorCode: 0 });
+});
+
+test('a connection works beyond its last correlation id', async () => {
+  const { clock, timers } = node.time;
+  const ports = {
+    bytes: node.network.host('old-mirror'),
+    clock,
+    timers,
+    randomness: createSeededRandomness(1),
+    buffers: new BufferPool(),
+    security: securityOf(),
+  };
+  const settings = { bootstrap: [], tls: undefined, login: undefined, clientId: 'mirror', requestTimeoutMs: 1_000 };
+  const connection = new Connection(ports, settings, { host: 'node', port: 9092 }, 2 ** 31 - 2);
+  onTestFinished(() => connection.close());
+  await node.settle(connection.open(undefined));
+
+  const responses = await node.settle(Promise.all([1, 2, 3].map(() => connection.request('ListGroups', {}))));
+
+  expect(responses.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0]);
 });

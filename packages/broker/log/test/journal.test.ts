@@ -5,6 +5,7 @@ import { RecordBatchBuilder } from '@ottla/record-batch';
 import { allLost, createSeededRandomness, type VirtualDisk } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import { JOURNAL_AGE_MS, JOURNAL_FREE_SIZES_MIN, JOURNAL_GROUP_BYTES_MAX, JournalError } from '../src/index.ts';
+import { decodeHeader, encodeHeader } from '../src/journal/format.ts';
 import { isJournal, isSegment, Story } from './journaled.ts';
 import { batch, compression, directory, logsDirectory, topicId } from './rig.ts';
 
@@ -22,6 +23,22 @@ async function overwrite(story: Story, disk: VirtualDisk, at: { path: string; po
   const file = await story.rig.run(disk.open(at.path, 'write'));
   await story.rig.run(file.write([bytes], at.position));
 }
+
+it('the files of the journal keep their order after the last generation', async () => {
+  const story = await Story.begin();
+  // The older file stays in use until its segment is written.
+  story.disk.faults.add({ operation: 'write', effect: { kind: 'slow', delayMs: 60_000 }, on: isSegment });
+  while (!story.records().some(({ path }) => path.endsWith('journal-1'))) await story.store();
+  const disk = story.disk.crash(allLost);
+
+  for (const path of [0, 1].map((index) => `${logsDirectory}/journal-${index}`)) {
+    const header = decodeHeader(await story.rig.run(disk.readFile(path)), nodeCrc32c)!;
+    const aged = encodeHeader({ ...header, generation: header.generation + 2 ** 32 - 1 }, nodeCrc32c);
+    await overwrite(story, disk, { path, position: 0 }, aged);
+  }
+
+  expect(await story.recover(disk)).toEqual(story.contents);
+});
 
 describe('small appends', () => {
   it('of several logs share one write and one sync, and no segment is touched', async () => {

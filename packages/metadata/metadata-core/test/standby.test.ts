@@ -6,10 +6,12 @@ import {
   emptyImage,
   encodeRecord,
   joinEncodedRecords,
+  leaderEpochMax,
   levelOf,
   type MetadataImage,
   type MetadataRecord,
   metadataFeature,
+  noBroker,
   type ReportedLog,
   replayAll,
   type SitePhase,
@@ -110,4 +112,27 @@ test('a replica that has missed a cut-back wins no comparison until it has been 
 
   expect(mostComplete(withIsr(1), logs)?.brokerId).toBe(1);
   expect(mostComplete(withIsr(1, 2, 3), logs)?.brokerId).toBe(3);
+});
+
+test.each([10, 5_000])('a standby whose primary has %i leader epochs left does not pass the last one', (left) => {
+  const topicId = context().randomTopicId();
+  const topics = [{ topicId, name: 't', partitions: 1, replicationFactor: 3 }];
+  const ranges = { startOffsets: [0], endOffsets: [0] };
+  const staged = changed(paired(true), { kind: 'stage', topics, leaderEpoch: leaderEpochMax - left });
+  const promoted = changed(
+    staged,
+    point(0, { kind: 'pointRangesSet', topicId, ranges }),
+    enter('promoting'),
+    enter('primary'),
+  );
+
+  const grown = run(promoted, {
+    kind: 'createPartitions',
+    topics: [{ name: 't', count: 2, assignments: undefined }],
+    validateOnly: false,
+  }).image;
+
+  const ended = { leader: noBroker, leaderEpoch: leaderEpochMax };
+  expect(topicByName(staged, 't')!.partitions[0]!.leaderEpoch).toBeLessThanOrEqual(leaderEpochMax);
+  expect(topicByName(grown, 't')!.partitions).toMatchObject([ended, ended]);
 });

@@ -23,7 +23,7 @@ const markerAt = magic.length + 8;
 const headerCrcAt = markerAt + markerBytes;
 
 export interface JournalHeader {
-  /** The file with the higher one has the later records. */
+  /** The file with the higher one has the later records. It is stored modulo 2^32. */
   readonly generation: number;
   readonly sizeBytes: number;
   readonly marker: Uint8Array;

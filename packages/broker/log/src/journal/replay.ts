@@ -75,7 +75,8 @@ async function findFiles(ports: LinkPorts, directory: string): Promise<FoundFile
       );
     found.push({ ...(await readHeader(ports, path)), path, pathInLogs });
   }
-  return found.sort((left, right) => left.generation - right.generation);
+  // The difference is taken in 32 bits, so that generation 0 follows 2^32 - 1.
+  return found.sort((left, right) => (left.generation - right.generation) | 0);
 }
 
 async function replayFiles(

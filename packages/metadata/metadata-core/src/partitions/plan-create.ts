@@ -7,6 +7,7 @@ import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { whyReadOnly } from '../state/mirror.ts';
+import { leadership } from '../state/partition.ts';
 import type { TopicState } from '../state/topic.ts';
 import { isInternalTopic, repeatedNames } from '../state/topic-name.ts';
 import { type Assigned, assignByHand, assignByPlacement } from './assign.ts';
@@ -112,7 +113,7 @@ function recordsOf(
     kind: 'partitionSet',
     topicId: topic.id,
     index: (topic.partitions.length + index) as PartitionIndex,
-    state: { ...state, leaderEpoch },
+    state: { ...state, ...leadership(state.leader, leaderEpoch) },
   }));
 }
 

@@ -12,6 +12,7 @@ import type { PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { onePerHost } from '../state/broker-hosts.ts';
+import { leadership } from '../state/partition.ts';
 import { type StandbyState, setAsideKey, whySiteIsClosed } from '../state/standby.ts';
 import { foldTopicName, isInternalTopic } from '../state/topic-name.ts';
 import { withReplication } from '../topics/default-replication.ts';
@@ -147,7 +148,7 @@ function planStage(image: MetadataImage, site: StandbyState, change: Change<'sta
     const assigned = placed(working, topic, present, context);
     if (!assigned.ok) return refused(`Topic ${name}: ${assigned.outcome.message}`);
     for (const [index, state] of assigned.partitions.entries())
-      step.push(partitionRecord(topicId, present + index, { ...state, leaderEpoch }));
+      step.push(partitionRecord(topicId, present + index, { ...state, ...leadership(state.leader, leaderEpoch) }));
     working = replayAll(working, step);
     records.push(...step);
   }
