@@ -74,8 +74,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
   },
   'Tiered storage and backup': {
+    'metadata/metadata-core': 'deletionPointsMax namedPointsMax',
     'broker/tiers':
-      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin restoreChecksMax restoredRecordsKeptMsMin undoPointHoldMsMin undoPointProblemMsMax',
+      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax provedChunkBytesMin restoreChecksMax restoredRecordsKeptMsMin undoPointHoldMsMin undoPointProblemMsMax',
   },
   Mirroring: {
     'metadata/metadata-core': 'linksMax linkBytesMax',

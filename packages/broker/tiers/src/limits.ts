@@ -108,14 +108,8 @@ export const deletionDelayMsMax = 2000;
 /** How long a partition keeps records for a backup point about which nobody asks, or whose uploads fail. Then the point is given up. */
 export const pinMsMax = 30_000;
 
-/**
- * Recovery points that are kept across `backup.retention.ms`, in addition to the two newest. Up to the same number of extra points are kept
- * because they contain a topic that was later deleted.
- */
+/** Recovery points that are kept across `backup.retention.ms`, in addition to the two newest. */
 export const olderPointsMax = 24;
-
-/** Recovery points that are kept under a name. A request to keep another one is rejected. */
-export const namedPointsMax = 100;
 
 /** Attempts to keep or release a point while the coordinator changes the points too. Then the request fails. */
 export const namingAttemptsMax = 8;

@@ -1,7 +1,7 @@
-import type { KeptPoint } from '@ottla/metadata-core';
+import { type KeptPoint, namedPointsMax } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
 import { keptPoints, namingProblem } from '../src/core/points.ts';
-import { namedPointsMax, olderPointsMax } from '../src/limits.ts';
+import { olderPointsMax } from '../src/limits.ts';
 
 const config = { backupEnable: true, backupRetentionMs: 240 };
 /** Its id is its time. */

@@ -3,6 +3,7 @@ import { HeapBudget } from './heap-budget.ts';
 import type { MetadataImage } from './image.ts';
 import * as limits from './limits.ts';
 import type { PlanContext } from './plan-context.ts';
+import { isKeptForDeletion } from './state/archive.ts';
 import { ConfigResourceType, resourceOfKey } from './state/config-resource.ts';
 
 /** One row for `ottla_limit_used_ratio` and for `ottla doctor`. */
@@ -24,6 +25,7 @@ export function metadataLimitUsage(
   return [
     ...topicUsage(image, heapBytesMax),
     ...clientUsage(image),
+    ...backupUsage(image),
     ...coordinationUsage(image, node.keyBytesMax ?? Infinity),
     ...registryUsage(image, heapBytesMax),
   ];
@@ -97,6 +99,26 @@ function clientUsage({ acls, credentials, quotas, configs }: MetadataImage): Lim
   ];
 }
 
+function backupUsage({ bucket: { points } }: MetadataImage): LimitUsage[] {
+  return [
+    {
+      limit: 'deletion_points',
+      unit: 'recovery points that are kept for deleted topics and records',
+      used: points.filter(isKeptForDeletion).length,
+      max: limits.deletionPointsMax,
+      remedy:
+        'the oldest will be dropped before backup.retention.ms has passed; protect those that you may need with "ottla backup keep NAME --point ID"',
+    },
+    {
+      limit: 'named_points',
+      unit: 'recovery points with a name',
+      used: points.filter(({ name }) => name !== undefined).length,
+      max: limits.namedPointsMax,
+      remedy: '"ottla backup keep" will be rejected; release old points with "ottla backup release NAME"',
+    },
+  ];
+}
+
 function coordinationUsage({ coordination }: MetadataImage, nodeKeyBytesMax: number): LimitUsage[] {
   return [
     {
@@ -145,6 +167,13 @@ function registryUsage({ registry }: MetadataImage, heapBytesMax: number): Limit
       used: registry.bytes,
       max: Math.min(limits.registryBytesMax, heapBytesMax * limits.registryHeapShare),
       remedy: 'new schemas will be rejected; delete unused versions permanently',
+    },
+    {
+      limit: 'schema_ids',
+      unit: 'schema ids',
+      used: Math.min(registry.nextId - 1, limits.schemaIdMax),
+      max: limits.schemaIdMax,
+      remedy: 'new schemas will be rejected, unless you import them with an unused id',
     },
     {
       limit: 'schema_versions',

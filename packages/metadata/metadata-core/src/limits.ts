@@ -255,3 +255,12 @@ export const skippedPerEra = { leaderEpochs: 30_000, revisions: 1e10, producerId
  * that reaches it gets no leader any more. Each election uses one epoch, and each restore of the cluster a million.
  */
 export const leaderEpochMax = 0x7fff_ffff;
+
+/**
+ * Recovery points without a name that are kept because they have a topic or records that were then deleted. Beyond that, the oldest
+ * lose this protection, and the node logs `backup.point.displaced`.
+ */
+export const deletionPointsMax = 24;
+
+/** Recovery points that are kept under a name. A request to keep another one is rejected. */
+export const namedPointsMax = 100;

@@ -1,6 +1,5 @@
 /** Decides whether a point is the last one with a topic or with records that were then deleted. Such a point stays for the retention time. */
-import type { KeptPoint } from '@ottla/metadata-core';
-import { olderPointsMax } from '../limits.ts';
+import { deletionPointsMax, isKeptForDeletion, type KeptPoint } from '@ottla/metadata-core';
 
 /** The offsets of one partition in a point. */
 interface Range {
@@ -31,7 +30,7 @@ export function precedesDeletion(earlier: readonly Ranges[], point: Ranges, next
 }
 
 /**
- * Removes the oldest marks for deleted records while there are more marks than are kept. Two topics that are emptied in turn get a mark
+ * Removes the oldest marks while there are too many, those for deleted records first. Two topics that are emptied in turn get a mark
  * each time, and would otherwise displace the only point with a deleted topic within hours. `next` follows the last of `points`.
  */
 export async function withoutExcessMarks(
@@ -40,15 +39,16 @@ export async function withoutExcessMarks(
   rangesOf: (point: KeptPoint) => Promise<Ranges | undefined>,
 ): Promise<KeptPoint[]> {
   const complete = points.filter(({ isComplete }) => isComplete);
-  const marked = complete.filter((point) => point.precedesDeletion === true);
+  const marked = complete.filter(isKeptForDeletion);
   const unmarked = new Set<KeptPoint>();
   for (const point of marked) {
-    if (marked.length - unmarked.size <= olderPointsMax) break;
+    if (marked.length - unmarked.size <= deletionPointsMax) break;
     const later = complete[complete.indexOf(point) + 1];
     const ranges = await rangesOf(point);
     const laterRanges = later === undefined ? next : await rangesOf(later);
     if (ranges !== undefined && !losesTopic(ranges, laterRanges ?? [])) unmarked.add(point);
   }
+  for (const point of marked) if (marked.length - unmarked.size > deletionPointsMax) unmarked.add(point);
   return points.map((point) => {
     const { precedesDeletion: _mark, ...plain } = point;
     return unmarked.has(point) ? plain : point;

@@ -9,6 +9,7 @@ import { type BrokerId, backgroundStep, backoffMs, chanceOf, expiryMs, randomHex
 import {
   archiveOf,
   ConfigSource,
+  deletionPointsMax,
   effectiveBrokerConfig,
   effectiveConfigOf,
   encodeRecords,
@@ -128,7 +129,19 @@ async function withDeletionMarked(
     if (!precedesDeletion(earlier, ranges, next)) return points;
   }
   const marked = points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
-  return withoutExcessMarks(marked, next, (point) => rangesOfPoint(bucket, point));
+  // A mark that has expired must not displace another one.
+  const current = marked.map((point) =>
+    expiryMs(context.clock) - point.takenAtMs < context.config().backupRetentionMs
+      ? point
+      : { ...point, precedesDeletion: undefined },
+  );
+  const limited = await withoutExcessMarks(current, next, (point) => rangesOfPoint(bucket, point));
+  for (const { id } of current.filter((point) => !limited.includes(point)))
+    context.logger.warn('backup.point.displaced', {
+      id,
+      reason: `only ${deletionPointsMax} points are kept for deletions, so the topics or records that were deleted after this one may no longer be restorable`,
+    });
+  return limited;
 }
 
 async function chooseBackupMoment(context: StorageContext, attempt: string): Promise<Moment> {

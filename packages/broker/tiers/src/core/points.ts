@@ -1,7 +1,7 @@
 /** Decides which backup points stay. The next sweep deletes the others. */
 import { assert } from '@ottla/base';
-import type { KeptPoint } from '@ottla/metadata-core';
-import { namedPointsMax, olderPointsMax } from '../limits.ts';
+import { deletionPointsMax, isKeptForDeletion, type KeptPoint, namedPointsMax } from '@ottla/metadata-core';
+import { olderPointsMax } from '../limits.ts';
 
 export interface PointRetention {
   readonly backupEnable: boolean;
@@ -27,14 +27,14 @@ export function keptPoints(
   );
   // Otherwise a deletion that is noticed after ten minutes would cost up to an hour of records, or all of a new topic.
   const beforeDeletions = complete.filter(
-    ({ precedesDeletion, takenAtMs }) => precedesDeletion === true && expiryMs - takenAtMs < backupRetentionMs,
+    (point) => isKeptForDeletion(point) && expiryMs - point.takenAtMs < backupRetentionMs,
   );
   const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
   const kept = new Set([
     ...named,
     ...newest,
     ...spread.slice(-2 * olderPointsMax),
-    ...beforeDeletions.slice(-olderPointsMax),
+    ...beforeDeletions.slice(-deletionPointsMax),
     ...open.slice(-olderPointsMax),
   ]);
   assert(

@@ -103,3 +103,8 @@ export const noBucket: BucketState = Object.freeze({ version: 0, owner: '', clai
 
 /** The feature in the registration of a broker that has `remote.storage.url`. */
 export const bucketFeature = 'remote.storage';
+
+/** Whether the point counts towards `deletionPointsMax`. One with a name stays in any case. */
+export function isKeptForDeletion({ precedesDeletion, name }: KeptPoint): boolean {
+  return precedesDeletion === true && name === undefined;
+}

@@ -10,6 +10,7 @@ import {
   encodeRecords,
   imageHash,
   type MetadataImage,
+  metadataLimitUsage,
   type RegistryChange,
   RegistryCode,
   replayAll,
@@ -50,6 +51,24 @@ test('a schema after the last id is refused', () => {
 
   expect(subjectOf(registry.image.registry, 's').versions).toMatchObject([{ id: last }]);
   expect(JSON.stringify(refused)).toContain(`from 0 to ${last}`);
+  expect(metadataLimitUsage(registry.image, context())).toContainEqual(
+    expect.objectContaining({ limit: 'schema_ids', used: last, max: last }),
+  );
+});
+
+test('a version after the last one is refused', () => {
+  const registry = new Registry();
+  const last = 2 ** 31 - 1;
+  registry.change('s', { kind: 'setMode', mode: 'IMPORT', force: true });
+  registry.change('s', addition('a', { id: 1, version: last - 1 }));
+  registry.change('s', { kind: 'setMode', mode: 'READWRITE', force: true });
+
+  registry.change('s', addition('b'));
+  const refused = registry.change('s', addition('c'));
+
+  const stored = replayAll(emptyImage, decodeRecords(encodeRecords([...snapshotRecords(registry.image)])));
+  expect(subjectOf(stored.registry, 's').versions).toMatchObject([{ version: last - 1 }, { version: last }]);
+  expect(JSON.stringify(refused)).toContain(`from 1 to ${last}`);
 });
 
 interface Row {

@@ -1,7 +1,7 @@
 import { Admin, type RestoreTopicOptions, type RestoreTopicResult } from '@ottla/admin';
 import { type Offset, type ProducerId, silentLogger } from '@ottla/base';
 import { Consumer, serdes } from '@ottla/consumer';
-import { isRestoring, topicByName } from '@ottla/metadata-core';
+import { deletionPointsMax, isRestoring, topicByName } from '@ottla/metadata-core';
 import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
 import { buildEndTransactionBatch, setBatchBaseOffset, setBatchLeaderEpoch } from '@ottla/record-batch';
@@ -457,6 +457,33 @@ test('the last point before a deletion of records outlasts later points', async 
   await world.restore('t', { as: 'u', point });
 
   expect(await world.readAll('u')).toEqual(range(0, 65));
+});
+
+test('doctor warns before deletions displace a point, a name protects it, and the displaced one is logged', async () => {
+  const { world } = await withPoint();
+  const points: number[] = [];
+  const deleteTopicsUpTo = async (count: number): Promise<void> => {
+    while (points.length < count) {
+      const topic = `t${points.length}`;
+      await world.create(topic, {});
+      await world.write(topic, 1);
+      points.push(await world.point());
+      await world.settle(world.admin.deleteTopics([topic]));
+    }
+    await world.point();
+  };
+  await deleteTopicsUpTo(20);
+  expect(JSON.stringify(await world.settle(world.admin.diagnose()))).toContain('20 of 24 recovery points');
+
+  await world.settle(world.admin.storage.keepPoint(points[0]!, 'needed'));
+  await deleteTopicsUpTo(deletionPointsMax + 2);
+
+  expect(points.filter((id) => !world.image.bucket.points.some((kept) => kept.id === id))).toEqual([points[1]]);
+  expect(world.control.timeline.last(200).filter((line) => line.includes('backup.point.displaced'))).toEqual([
+    expect.stringContaining(`${points[1]}`),
+  ]);
+  await world.restore('t0');
+  expect(await world.readAll('t0')).toEqual([0]);
 });
 
 test('a restore says that retention will delete its records', async () => {
