@@ -1,37 +1,69 @@
-/** Decides whether a new record with an id is kept. Each record is decided once, so a load or a redrive drops none. */
+/** Decides whether a new record is kept, if it has an id or is a copy. Each record is decided once, so a load or a redrive drops none. */
 import { Phase, Trait } from './record-table.ts';
 import type { Records } from './records.ts';
 import type { RecordOptions } from './types.ts';
 
-/** Finishes the record and returns true, if it is a duplicate. All earlier records with an id must be read. */
-export function dropIfDuplicate(records: Records, offset: number, customId: string, options: RecordOptions): boolean {
+/** Finishes the record and returns true, if it is a duplicate. All earlier records with a key or an id must be read. */
+export function dropIfDuplicate(
+  records: Records,
+  offset: number,
+  options: RecordOptions,
+  dueMs: number | undefined,
+): boolean {
+  const { customId, copyOf } = options;
+  const { table, moves } = records;
+  if (copyOf === undefined || (copyOf < (moves.unseenBelow ?? 0) && table.phase(copyOf) === Phase.finished))
+    return customId !== undefined && dropIfIdIsTaken(records, offset, customId, options);
+  if (moves.wasMade(copyOf, offset) && table.phase(copyOf) === Phase.finished) return false;
+  if (!isMovable(records, copyOf, customId, dueMs)) {
+    drop(records, offset, copyOf, customId);
+    return true;
+  }
+  moves.list.append({ original: copyOf, copy: offset });
+  records.takenIds.move(copyOf, offset);
+  drop(records, copyOf, offset, customId);
+  return false;
+}
+
+/** Since it was copied, the record may have been cancelled, promoted or delivered, or a record with its key or id may have been added. */
+function isMovable(
+  { table, chains, ids }: Records,
+  offset: number,
+  customId: string | undefined,
+  dueMs: number | undefined,
+): boolean {
+  const phase = table.phase(offset);
+  if (table.deliveries(offset) > 0 || chains.hasSuccessor(offset)) return false;
+  if (ids.idOf(offset) !== customId || (customId !== undefined && ids.offsetsOf(customId).length > 1)) return false;
+  if (table.hasOwnTime(offset)) return phase === Phase.waiting && table.time(offset) === dueMs;
+  // After a load, a delayed record is available until its time is read again.
+  return phase === Phase.waiting || phase === Phase.available;
+}
+
+function dropIfIdIsTaken(records: Records, offset: number, customId: string, options: RecordOptions): boolean {
   const { table, ids, takenIds, now } = records;
-  const { keepsOneMore = false, debounces = false, periodMs, copyOf, addedMs = now.wallMs } = options;
+  const { keepsOneMore = false, debounces = false, periodMs, addedMs = now.wallMs } = options;
   // A cancelled record that is still held stands for no other one. The new record only waits for its handler to stop.
   const unfinished = ids.offsetsOf(customId).filter((other) => !records.cancellations.has(other));
   const isHeld = (other: number | undefined): boolean => other !== undefined && table.phase(other) === Phase.held;
-  const drop = (dropped: number, duplicateOf: number): void => {
-    records.totals.duplicate += 1;
-    records.addEvent(dropped, { kind: 'duplicate', customId, duplicateOf });
-    records.finish(dropped);
-  };
-  if (copyOf !== undefined && unfinished.length === 1 && unfinished[0] === copyOf && !isHeld(copyOf)) {
-    takenIds.move(copyOf, offset);
-    drop(copyOf, offset);
-    return false;
-  }
   const replaces = debounces || (keepsOneMore && isHeld(unfinished[0]));
   // A record that has ended meanwhile may have been held when this one was added.
   const ended = keepsOneMore ? undefined : ids.endedAfter(customId, offset);
   const original = takenIds.ownerOf(customId, offset, addedMs) ?? (replaces ? undefined : (unfinished.at(-1) ?? ended));
   if (original !== undefined) {
-    drop(offset, original);
+    drop(records, offset, original, customId);
     return true;
   }
   // Several records with one id are held if they were delivered before the group began to read options.
   for (const other of unfinished)
-    if (!isHeld(other) && (debounces || table.has(other, Trait.keepsOneMore))) drop(other, offset);
+    if (!isHeld(other) && (debounces || table.has(other, Trait.keepsOneMore))) drop(records, other, offset, customId);
   if (periodMs !== undefined)
     takenIds.take({ offset, customId, untilMs: addedMs + periodMs, expiresMs: Math.ceil(now.wallMs + periodMs) });
   return false;
+}
+
+function drop(records: Records, offset: number, duplicateOf: number, customId = ''): void {
+  records.totals.duplicate += 1;
+  records.addEvent(offset, { kind: 'duplicate', customId, duplicateOf });
+  records.finish(offset);
 }

@@ -107,9 +107,9 @@ export class Intake {
     for (const run of runs) {
       for (let offset = Math.max(run.startOffset, this.nextOffset); offset < run.endOffset; offset += 1) {
         table.setState(offset, Phase.available);
-        const hasId = run.options?.customId !== undefined;
-        if (hasId) table.setTraits(offset, Trait.undecided);
-        if (defersKeys && (run.key !== undefined || hasId)) this.markUnread(offset);
+        const mayBeDuplicate = (run.options?.customId ?? run.options?.copyOf) !== undefined;
+        if (mayBeDuplicate) table.setTraits(offset, Trait.undecided);
+        if (defersKeys && (run.key !== undefined || mayBeDuplicate)) this.markUnread(offset);
         else this.#place(offset, run, wallMs);
       }
     }
@@ -137,7 +137,7 @@ export class Intake {
   #place(offset: number, { key, dueMs, options }: RecordRun, wallMs: number): void {
     const records = this.#records;
     const { table, rules } = records;
-    if (options !== undefined && !this.#applyOptions(offset, options)) return;
+    if (options !== undefined && !this.#applyOptions(offset, options, dueMs)) return;
     if (key !== undefined && limitsKeys(rules)) {
       table.setKey(offset, key);
       if (table.phase(offset) === Phase.held) records.limiter.hold(offset, { key });
@@ -149,7 +149,7 @@ export class Intake {
   }
 
   /** False if the record has ended as a duplicate. */
-  #applyOptions(offset: number, options: RecordOptions): boolean {
+  #applyOptions(offset: number, options: RecordOptions, dueMs: number | undefined): boolean {
     const { priority = 0, deliveriesMax = 0, customId, keepsOneMore } = options;
     const records = this.#records;
     const { table } = records;
@@ -159,11 +159,11 @@ export class Intake {
       offset,
       (before & Trait.ownTime) | deliveriesMax | ((priority << 8) & Trait.priorityMask) | idTraits,
     );
-    if (customId === undefined || table.phase(offset) === Phase.dying) return true;
+    if (table.phase(offset) === Phase.dying) return true;
     // An undecided record has deliveries if the group has not read options for a while. A worker may hold it.
     const isNew = (before & Trait.undecided) !== 0 && table.deliveries(offset) === 0;
-    if (isNew && dropIfDuplicate(records, offset, customId, options)) return false;
-    records.ids.add(offset, customId);
+    if (isNew && dropIfDuplicate(records, offset, options, dueMs)) return false;
+    if (customId !== undefined) records.ids.add(offset, customId);
     return true;
   }
 }

@@ -37,6 +37,15 @@ export class KeyChains {
     if (tail !== undefined) table.setLink(tail, offset);
   }
 
+  /** Whether an unfinished record waits behind this one. */
+  hasSuccessor(offset: number): boolean {
+    const table = this.#table;
+    if ((table.state(offset) & Flag.linked) === 0) return false;
+    for (let next = table.link(offset); next >= 0; next = table.link(next))
+      if (table.phase(next) !== Phase.finished && table.phase(next) !== Phase.dead) return true;
+    return false;
+  }
+
   /**
    * The record is finished or dead. Returns the record that is the first of its key now, if any. A record that ends
    * while it is blocked, because retention has removed it, stays in the chain until its turn.

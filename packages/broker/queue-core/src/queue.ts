@@ -339,7 +339,8 @@ export class Queue {
    */
   dropBelow(logStartOffset: number): boolean {
     const records = this.#records;
-    const { table, totals } = records;
+    const { table, totals, moves } = records;
+    if (moves.unseenBelow === undefined || logStartOffset > this.nextOffset) moves.unseenBelow = logStartOffset;
     totals.lost += Math.max(0, logStartOffset - this.nextOffset);
     this.#intake.nextOffset = Math.max(this.nextOffset, logStartOffset);
     for (let left = recordsPerStepMax, offset = -1; left > 0; left -= 1) {

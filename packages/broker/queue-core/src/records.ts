@@ -5,6 +5,7 @@ import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
 import { Limiter } from './limiter.ts';
 import { estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
+import { Moves } from './moves.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ReadyRecords } from './ready-records.ts';
 import { Flag, Phase, phaseMask, RecordTable, Trait } from './record-table.ts';
@@ -45,6 +46,7 @@ export class Records {
   readonly ready: ReadyRecords = new ReadyRecords(this.table);
   readonly ids: CustomIds = new CustomIds();
   readonly takenIds: TakenIds = new TakenIds();
+  readonly moves: Moves = new Moves();
   readonly history: History = new History((offset) => this.table.phase(offset) === Phase.finished);
   readonly cancellations: Cancellations = new Cancellations();
   readonly limiter: Limiter;
@@ -87,6 +89,7 @@ export class Records {
       this.#causeBytes +
       this.ids.bytes +
       this.takenIds.bytes +
+      this.moves.list.bytes +
       this.history.bytes +
       this.limiter.bytes
     );
@@ -203,6 +206,7 @@ export class Records {
   /** The log does not have the record any more. */
   lose(offset: number): void {
     this.totals.lost += 1;
+    this.moves.unseenBelow = Math.max(this.moves.unseenBelow ?? 0, offset + 1);
     this.takenIds.release(offset);
     this.#releaseId(offset, true);
     this.finish(offset);

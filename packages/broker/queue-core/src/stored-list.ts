@@ -9,7 +9,15 @@ import type { StoredPage } from './types.ts';
 import { decoder, encoder } from './utf8.ts';
 
 /** The numbers are stored. */
-export const ListKind = { events: 1, notes: 2, queueWindows: 3, keyWindows: 4, failures: 5, takenIds: 6 } as const;
+export const ListKind = {
+  events: 1,
+  notes: 2,
+  queueWindows: 3,
+  keyWindows: 4,
+  failures: 5,
+  takenIds: 6,
+  moves: 7,
+} as const;
 
 const indexesPerList = 2 ** 45;
 

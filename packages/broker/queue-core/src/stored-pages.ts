@@ -2,8 +2,9 @@ import { assert } from '@ottla/base';
 import { type QueueParts, restorePage } from './changes.ts';
 import { pageOffsets, pagesPerWriteMax, writeBytesMax } from './limits.ts';
 import type { LockTerms } from './locks.ts';
+import type { Move } from './moves.ts';
 import { encodePage } from './page-codec.ts';
-import { Phase, phaseMask } from './record-table.ts';
+import { Phase, phaseMask, Trait } from './record-table.ts';
 import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
 import type { QueueWrite, StoredPage } from './types.ts';
 
@@ -13,11 +14,14 @@ export class StoredPages {
   readonly #lists: readonly Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>[];
   /** The pages below this offset are stored, though maybe in an earlier form. */
   #storedOffset: number;
+  /** The moves whose original and copy are in their final state in the last complete write. */
+  #coveredMoves: Move[] = [];
 
   constructor(parts: QueueParts) {
     const { history, limiter } = parts.records;
     this.#parts = parts;
     this.#lists = [
+      parts.records.moves.list,
       history.events,
       history.notes,
       history.failures.list,
@@ -53,6 +57,8 @@ export class StoredPages {
         return limiter.keyWindows.restore(page, now);
       case ListKind.takenIds:
         return this.#parts.records.takenIds.restore(page, this.#parts.intake.nextOffset);
+      case ListKind.moves:
+        return this.#restoreMoves(page);
       default:
         return false;
     }
@@ -82,13 +88,18 @@ export class StoredPages {
       add(index, encodePage(records, this.#parts.locks, index, hasRoom));
       records.table.markClean(index);
     }
+    if (records.moves.list.size > 0)
+      this.#coveredMoves = [...records.moves.list.from(0)].filter(
+        ({ copy }) => copy < intake.nextOffset && !records.table.has(copy, Trait.undecided),
+      );
     return { pages, nextOffset: intake.nextOffset, isComplete: true };
   }
 
-  written({ nextOffset }: QueueWrite): void {
+  written({ nextOffset, isComplete }: QueueWrite): void {
     assert(nextOffset >= this.#storedOffset, 'writes are stored in their order');
     assert(nextOffset <= this.#parts.intake.nextOffset, 'a write covers only known records');
     this.#storedOffset = nextOffset;
+    if (isComplete) for (const move of this.#coveredMoves.splice(0)) this.#parts.records.moves.forget(move);
   }
 
   failed({ pages }: QueueWrite): void {
@@ -97,6 +108,17 @@ export class StoredPages {
       if (list === undefined) this.#parts.records.table.markDirty(index);
       else list.dirty.add(index);
     }
+  }
+
+  /** The originals end at once. Otherwise one could be cancelled or delivered before its copy is read. */
+  #restoreMoves(page: StoredPage): boolean {
+    const { records } = this.#parts;
+    const moves = records.moves.restore(page);
+    for (const { original } of moves ?? []) {
+      const phase = records.table.phase(original);
+      if (phase === Phase.available || phase === Phase.waiting) records.finish(original);
+    }
+    return moves !== undefined;
   }
 }
 

@@ -189,7 +189,7 @@ export interface RecordOptions {
   readonly debounces?: boolean | undefined;
   /** The id stays taken for this long from `addedMs` on, also after the record has ended. */
   readonly periodMs?: number | undefined;
-  /** The record is a copy of the one at this offset, and takes its place if that one still waits with the same id. */
+  /** The record is a copy of the one at this offset, and takes its place if that one still waits. Otherwise it is dropped. */
   readonly copyOf?: number | undefined;
   /** The timestamp of a record with an id. Default: the time of the read. */
   readonly addedMs?: number | undefined;

@@ -1,3 +1,4 @@
+import { deadLetterTopicOf } from '@ottla/base';
 import type { Acl, AclOperation, AclResourceType } from './acl-types.ts';
 
 type Target = Pick<Acl, 'resourceType' | 'resourceName' | 'pattern'>;
@@ -60,7 +61,7 @@ function ofQueues(role: keyof typeof queueRoles, targets: readonly Target[]): (T
 /** The default topic for the dead letters of a group. */
 function deadLettersOf({ resourceName, pattern }: Target): Target {
   if (resourceName === '*') return { resourceType: 'topic', resourceName: 'dlq.', pattern: 'prefixed' };
-  return { resourceType: 'topic', resourceName: `dlq.${resourceName.replace(/[^\w.-]/g, '-')}`, pattern };
+  return { resourceType: 'topic', resourceName: deadLetterTopicOf(resourceName), pattern };
 }
 
 /** The tables from which tools build ACLs. */

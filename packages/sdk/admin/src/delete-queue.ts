@@ -1,5 +1,5 @@
 /** Deletes a queue: its group with its configs, and the topics that belong to it alone. */
-import { counted, messageOf } from '@ottla/base';
+import { counted, deadLetterTopicOf, messageOf } from '@ottla/base';
 import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { GroupAdmin } from './group-admin.ts';
 import type { TopicAdmin } from './topic-admin.ts';
@@ -9,6 +9,8 @@ import type { UseAdmin } from './uses/use-admin.ts';
 /** The result of deleting a queue. */
 export interface QueueDeletion {
   readonly group: string;
+  /** The workers that must stop before the queue can be deleted. Above 0 only with `validateOnly`. */
+  readonly workers: number;
   /** The jobs that were ready, active, delayed or blocked. */
   readonly unfinishedJobs: number;
   /** Deleted with all their records and schedules. */
@@ -30,25 +32,22 @@ interface DescribedQueue extends Readonly<Record<'ready' | 'active' | 'delayed' 
 
 const refusal = (message: string): Error => new RequestFailedError(message, { outcome: 'definitelyFailed' });
 
-/** Resolves with whether the group exists. Rejects if it has workers, or is no queue. */
-export async function checkUnusedQueue({ groups }: DeletionParts, group: string): Promise<boolean> {
+/** Undefined if the group does not exist. Rejects if it is no queue. */
+export async function countWorkers({ groups }: DeletionParts, group: string): Promise<number | undefined> {
   const [found] = await groups.describe([group], false).catch(noneIfMissing);
-  if (found === undefined) return false;
+  if (found === undefined) return undefined;
   if (found.protocolType !== 'share')
     throw refusal(`${group} is a consumer group, not a queue; delete it with "ottla group delete ${group}"`);
-  if (found.members.length === 0) return true;
-  throw new RequestFailedError(
-    `queue ${group} has ${counted(found.members.length, 'worker')}, so nothing was deleted; stop its workers first`,
-    { outcome: 'definitelyFailed', kafkaError: 'NON_EMPTY_GROUP' },
-  );
+  return found.members.length;
 }
 
 export async function planDeletion(
   parts: DeletionParts,
   group: string,
   queues: readonly DescribedQueue[],
+  workers: number,
 ): Promise<QueueDeletion> {
-  const ownNames = [group, `dlq.${group}`];
+  const ownNames = [group, deadLetterTopicOf(group)];
   const named = new Set(queues.flatMap(({ topic, deadLetterTopic = topic }) => [topic, deadLetterTopic]));
   const { topics, hidden } = await findTopics(parts, new Set([...ownNames, ...named]));
   // A group "audit" on the topic "orders" only reads what others write, and producers leave no trace that could be checked.
@@ -61,6 +60,7 @@ export async function planDeletion(
   });
   return {
     group,
+    workers,
     unfinishedJobs: queues.reduce((sum, one) => sum + one.ready + one.active + one.delayed + one.blocked, 0),
     deletedTopics: own.filter((topic) => !users.has(topic)),
     keptTopics: [...keptTopics, ...hidden.map((topic) => ({ topic, reason: 'you may not see whether it exists' }))],
@@ -72,8 +72,13 @@ export async function planDeletion(
  * last, so that a queue whose deletion is denied still has them.
  */
 export async function performDeletion({ groups, topics }: DeletionParts, plan: QueueDeletion): Promise<void> {
-  const { group, deletedTopics } = plan;
-  const letters = `dlq.${group}`;
+  const { group, workers, deletedTopics } = plan;
+  if (workers > 0)
+    throw new RequestFailedError(
+      `queue ${group} has ${counted(workers, 'worker')}, so nothing was deleted; stop its workers first`,
+      { outcome: 'definitelyFailed', kafkaError: 'NON_EMPTY_GROUP' },
+    );
+  const letters = deadLetterTopicOf(group);
   if (deletedTopics.includes(group)) await topics.delete([group]);
   await groups.delete([group]);
   if (!deletedTopics.includes(letters)) return;

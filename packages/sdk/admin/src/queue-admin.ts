@@ -14,13 +14,7 @@ import {
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
-import {
-  checkUnusedQueue,
-  type DeletionParts,
-  performDeletion,
-  planDeletion,
-  type QueueDeletion,
-} from './delete-queue.ts';
+import { countWorkers, type DeletionParts, performDeletion, planDeletion, type QueueDeletion } from './delete-queue.ts';
 import { JobAdmin, type JobAdminOptions, type LeaderAccess } from './job-admin.ts';
 
 /** The unfinished and dead records of a queue, or of one partition. */
@@ -169,11 +163,12 @@ export class QueueAdmin {
         'an object, for example { validateOnly: true }',
       );
       flagOption('validateOnly', validateOnly);
-      const exists = await checkUnusedQueue(this.#parts, textArgument('group', group));
+      const workers = await countWorkers(this.#parts, textArgument('group', group));
+      const exists = workers !== undefined;
       if (!exists && validateOnly && !(await this.leftovers()).includes(group))
         throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
       const queues = exists ? await this.#describe(group, `delete queue ${group}`) : [];
-      const plan = await planDeletion(this.#parts, group, queues);
+      const plan = await planDeletion(this.#parts, group, queues, workers ?? 0);
       if (validateOnly) return plan;
       options.signal?.throwIfAborted();
       await performDeletion(this.#parts, plan);

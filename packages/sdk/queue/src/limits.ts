@@ -63,7 +63,7 @@ export const abortedHandlerMsMax = 1_000;
 export const placedIdsMax = 1_000;
 /** Jobs of a partition that one call of `requeue` moves, and that it moves at once. The next call moves further ones. */
 export const requeuedJobs = { countMax: 100_000, atOnce: 16 } as const;
-/** Milliseconds before its due time from which `requeue` leaves a job alone. If it started during its move, its copy would run too. */
+/** Milliseconds before its due time from which `requeue` leaves a job alone. Such a job soon frees the disk by itself. */
 export const requeueMarginMs = 600_000;
 /** Milliseconds for which a worker postpones a job whose codec module it cannot load. That uses no attempt. */
 export const missingCodecDelayMs = 5_000;

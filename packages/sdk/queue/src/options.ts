@@ -1,5 +1,6 @@
 /** The options of queues, jobs and workers, and the configs of the group that follow from them. */
 
+import { deadLetterTopicOf } from '@ottla/base';
 import {
   type AbortOptions,
   type ClientOptions,
@@ -347,7 +348,7 @@ export function defaultConfigs(group: string): Record<string, string> {
     [orderConfig]: 'true',
     'share.retry.backoff.type': 'exponential',
     'share.retry.backoff.ms': '1000',
-    [deadLetterConfig]: `dlq.${group.replace(/[^\w.-]/g, '-')}`.slice(0, 249),
+    [deadLetterConfig]: deadLetterTopicOf(group),
   };
 }
 

@@ -1,9 +1,9 @@
 /**
- * Moves old delayed jobs to the end of their partition, so that retention can delete the finished jobs behind them. The copy is stored
- * before the original ends. An interruption can therefore leave a job without a `customId` twice, but loses none.
+ * Moves old delayed jobs to the end of their partition, so that retention can delete the finished jobs behind them. This only writes the
+ * copies. The leader replaces each original in one step, or drops the copy if the original has changed, so an interruption does no harm.
  */
 import type { Admin, JobAdmin, JobDescription } from '@ottla/admin';
-import { type Clock, type JobPosition, jobIdOf, parseJobId } from '@ottla/base';
+import { type Clock, counted, type JobPosition, jobIdOf, parseJobId, type TopicLife } from '@ottla/base';
 import { RequestFailedError } from '@ottla/client-core';
 import type { Producer } from '@ottla/producer';
 import { idHeaders, jobHeaders } from './job-headers.ts';
@@ -29,7 +29,7 @@ interface RequeueParts {
 }
 
 const positionOf = (id: string): JobPosition => parseJobId(id) as JobPosition;
-const notDelayed = 'it is no longer delayed';
+const dueSoon = 'it is due soon, and then frees the disk by itself';
 const isDueSoon = (clock: Clock, until: Date | undefined): boolean =>
   until !== undefined && until.getTime() - clock.wallMs() < requeueMarginMs;
 
@@ -42,18 +42,28 @@ export async function requeue(
   const obstacle = partitions.find(({ error }) => error !== undefined)?.error ?? (await otherGroupProblem(parts));
   if (obstacle !== undefined)
     throw new RequestFailedError(`no job of ${parts.topic} was moved: ${obstacle}`, { outcome: 'definitelyFailed' });
-  if (ordersByKey === true && partitions.some(({ pinned }) => pinned !== undefined)) await whenAllRead(parts);
+  if (partitions.every(({ pinned }) => pinned === undefined)) return [];
+  if (!validateOnly && !(await parts.jobs.hasIdPeriods()))
+    throw new RequestFailedError(
+      `no job of ${parts.topic} was moved, because that needs feature level 13; run "ottla cluster upgrade --execute"`,
+      { outcome: 'definitelyFailed' },
+    );
+  await whenAllRead(parts);
+  const life = await parts.jobs.life();
   const results: RequeuedJob[] = [];
   for (const { partition, pinned } of partitions) {
     if (pinned === undefined) continue;
-    const found = await oldJobs(parts, partition, pinned.endOffset, ordersByKey === true);
+    const found = await oldJobs(
+      parts,
+      { partition, endOffset: pinned.endOffset },
+      ordersByKey === true,
+      requeuedJobs.countMax,
+    );
     for (let from = 0; from < found.length; from += requeuedJobs.atOnce) {
       signal?.throwIfAborted();
       const moves = found
         .slice(from, from + requeuedJobs.atOnce)
-        .map(async (job) => (validateOnly || job.keptBecause !== undefined ? job : move(parts, job.id)));
-      // After one failure the caller may exit, which would interrupt the other moves.
-      await Promise.allSettled(moves);
+        .map(async (job) => (validateOnly || job.keptBecause !== undefined ? job : move(parts, life, job.id)));
       results.push(...(await Promise.all(moves)));
     }
   }
@@ -68,43 +78,51 @@ async function otherGroupProblem({ admin, topic, group }: RequeueParts): Promise
 }
 
 /**
- * Listings omit the jobs that the leader has not read, such as those behind an open transaction, and one of them could overtake a moved
- * job with its key. The lookup of an unused `customId` succeeds only once all jobs are read.
+ * A leader that cannot read the end of the log, for example behind an open transaction, would not read the copies either. The lookup
+ * of an unused `customId` succeeds only once all jobs are read.
  */
 async function whenAllRead({ jobs, topic }: RequeueParts): Promise<void> {
   try {
     await jobs.get('ottla-requeue', { record: false });
   } catch (cause) {
     throw new RequestFailedError(
-      `no job of ${topic} was moved, because the keys of its newest jobs could not be checked; try again later, and look for an open transaction with "ottla transaction list --blocking"`,
+      `no job of ${topic} was moved, because its newest jobs could not be read; try again later, and look for an open transaction with "ottla transaction list --blocking"`,
       { cause, outcome: 'definitelyFailed' },
     );
   }
 }
 
-/** The delayed jobs below `endOffset`. */
-async function oldJobs(
-  { jobs, clock }: RequeueParts,
-  partition: number,
-  endOffset: number,
+/** The delayed jobs below `endOffset`. One more entry stands for all those after the first `countMax`. */
+export async function oldJobs(
+  { jobs, clock }: Pick<RequeueParts, 'jobs' | 'clock'>,
+  { partition, endOffset }: { readonly partition: number; readonly endOffset: number },
   ordersByKey: boolean,
+  countMax: number,
 ): Promise<RequeuedJob[]> {
   const found = new Map<string, RequeuedJob>();
   const lastOfKey = new Map<string, string>();
+  let excess: { readonly id: string; count: number } | undefined;
   for (const state of ['delayed', 'blocked'] as const) {
     for await (const { id, attempts, record, until } of listed(jobs, state, partition)) {
       const key = ordersByKey && record?.key ? Buffer.from(record.key).toString('latin1') : undefined;
       const earlier = key === undefined ? undefined : lastOfKey.get(key);
       if (earlier !== undefined)
         found.set(earlier, { id: earlier, keptBecause: `job ${id} with the same key would overtake it` });
-      if (state === 'delayed' && positionOf(id).offset < endOffset && found.size < requeuedJobs.countMax) {
-        if (isDueSoon(clock, until)) continue;
+      if (state !== 'delayed' || positionOf(id).offset >= endOffset) {
+        if (lastOfKey.size === 0) break;
+      } else if (found.size >= countMax) {
+        excess ??= { id, count: 0 };
+        excess.count += 1;
+      } else if (isDueSoon(clock, until)) found.set(id, { id, keptBecause: dueSoon });
+      else {
         found.set(id, attempts === 0 ? { id } : { id, keptBecause: 'a copy would get its used attempts back' });
         if (key !== undefined) lastOfKey.set(key, id);
-      } else if (lastOfKey.size === 0) break;
+      }
     }
   }
-  return [...found.values()];
+  if (excess === undefined) return [...found.values()];
+  const keptBecause = `one call moves at most ${counted(countMax, 'job')} of a partition; repeat it for the ${counted(excess.count, 'job')} from this one on`;
+  return [...found.values(), { id: excess.id, keptBecause }];
 }
 
 async function* listed(
@@ -120,30 +138,26 @@ async function* listed(
   }
 }
 
-async function move({ jobs, producer, clock, topic, hasUniqueIds }: RequeueParts, id: string): Promise<RequeuedJob> {
-  const { state, record, until, customId } = (await jobs.get(id)) ?? {};
-  if (state !== 'delayed') return { id, keptBecause: notDelayed };
-  if (isDueSoon(clock, until)) return { id, keptBecause: 'it is due soon' };
+async function move(
+  { jobs, producer, clock, topic, hasUniqueIds }: RequeueParts,
+  life: TopicLife,
+  id: string,
+): Promise<RequeuedJob> {
+  const { state, record, until } = (await jobs.get(id)) ?? {};
+  if (state !== 'delayed') return { id, keptBecause: 'it is no longer delayed' };
+  if (isDueSoon(clock, until)) return { id, keptBecause: dueSoon };
   if (record === undefined || until === undefined) return { id, keptBecause: 'its record cannot be read' };
   const { partition, offset } = positionOf(id);
   const headers = record.headers
     .filter(({ key }) => key === jobHeaders.customId || (key !== jobHeaders.dueMs && !idHeaders.includes(key)))
     .map(({ key, value }) => [key, value] as const);
   headers.push([jobHeaders.dueMs, Buffer.from(String(until.getTime()))]);
-  // Nodes ignore the id of a dead letter.
-  const hasId = customId !== undefined && !headers.some(([name]) => name === '__dlq.errors.topic');
-  if (hasId && !(await jobs.hasIdPeriods()))
-    return { id, keptBecause: 'a job with a customId needs feature level 13; run "ottla cluster upgrade --execute"' };
-  if (hasId) headers.push([jobHeaders.copyOf, Buffer.from(String(offset))]);
-  const life = jobs.knownLife ?? (await jobs.life());
+  headers.push([jobHeaders.copyOf, Buffer.from(jobIdOf(life, partition, offset, true))]);
   const sent = await producer.send({ topic, partition, key: record.key, value: record.value, headers });
   const newId = jobIdOf(life, partition, sent.offset, hasUniqueIds);
-  // The leader exchanges two jobs with one id by itself, or drops the copy if the id has passed to another job.
-  if (hasId) {
-    const copy = await jobs.get(newId, { record: false });
-    return copy?.state === 'duplicate' || copy?.state === 'finished' ? { id, keptBecause: notDelayed } : { id, newId };
-  }
-  if (await jobs.cancel(id)) return { id, newId };
-  await jobs.cancel(newId);
-  return { id, keptBecause: notDelayed };
+  const copy = await jobs.get(newId, { record: false });
+  if (copy === undefined || copy.waitsFor === 'transaction' || copy.waitsFor === 'read')
+    return { id, keptBecause: `the leader has yet to read its copy ${newId}, which then replaces it` };
+  if (copy.state !== 'duplicate' && copy.state !== 'finished') return { id, newId };
+  return { id, keptBecause: 'it has changed or ended meanwhile, or a later job has its key or its customId' };
 }

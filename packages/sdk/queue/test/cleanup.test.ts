@@ -1,8 +1,10 @@
 /** Nothing of a deleted queue stays, and a job with a long delay need not keep finished jobs on disk. */
 import { queueRisks } from '@ottla/admin';
+import { jobIdOf } from '@ottla/base';
 import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
 import type { Queue } from '../src/index.ts';
+import { oldJobs } from '../src/requeue.ts';
 import {
   admin,
   advance,
@@ -10,6 +12,7 @@ import {
   collect,
   connection,
   kept,
+  nowMs,
   queueOf,
   setConfig,
   settle,
@@ -31,6 +34,10 @@ test.each(['delete', 'group and topics'])(
     await advance(1_000);
     await settle(queue.pause());
     await settle(queue.add('old'));
+    expect(await settle(admin.queues.delete('jobs', { validateOnly: true }))).toMatchObject({
+      workers: 1,
+      deletedTopics: ['jobs', 'dlq.jobs'],
+    });
     await expect(settle(queue.delete())).rejects.toThrow('stop its workers first');
     await settle(worker.close());
 
@@ -66,6 +73,20 @@ test('delete keeps topics that others use, and rejects a consumer group and the 
 
   await expect(reasonOf('jobs')).rejects.toMatchObject({ kafkaError: 'GROUP_ID_NOT_FOUND' });
   expect(await topicNames()).toEqual(['jobs']);
+});
+
+test('delete finds the dead letters of a group whose name is no topic name, and keeps them for a namesake', async () => {
+  await start();
+  const workers = ['mail:eu', 'mail/eu'].map((group, index) =>
+    queueOf({ group }, `jobs-${index}`).work(() => undefined),
+  );
+  await advance(1_000);
+  await settle(Promise.all(workers.map((worker) => worker.close())));
+
+  expect((await settle(admin.queues.delete('mail:eu'))).deletedTopics).toEqual([]);
+  expect((await settle(admin.queues.delete('mail/eu'))).deletedTopics).toEqual(['dlq.mail-eu']);
+
+  expect(await topicNames()).toEqual(['jobs-0', 'jobs-1']);
 });
 
 async function startWithDenial(
@@ -197,10 +218,52 @@ async function pinnedQueue(delay: '1m' | '365d'): Promise<Queue<string>> {
   return queue;
 }
 
-test('requeue leaves a job that could start during its move', async () => {
+test('requeue reports a job that is due soon, and those above its limit', async () => {
   const queue = await pinnedQueue('1m');
+  expect(await settle(queue.requeue())).toEqual([{ id: '0-0', keptBecause: expect.stringContaining('due soon') }]);
+  await settle(queue.addMany([{ data: 'd' }, { data: 'e' }, { data: 'f' }], { delay: '1d' }));
+  const parts = { jobs: admin.queues.jobs('jobs', 'jobs'), clock: cluster.clientPlatform.clock };
 
-  expect(await settle(queue.requeue())).toEqual([]);
+  const found = await settle(oldJobs(parts, { partition: 0, endOffset: 7 }, true, 2));
+
+  expect(found.slice(1)).toEqual([
+    { id: '0-4' },
+    { id: '0-5', keptBecause: expect.stringContaining('the 2 jobs from') },
+  ]);
+});
+
+test('the leader completes or drops a move whose caller has exited, and ignores the copy in another topic', async () => {
+  const queue = await pinnedQueue('365d');
+  const other = queueOf({}, 'other');
+  await settle(other.add('unrelated', { key: 'ada', delay: '365d' }));
+  const life = await settle(admin.queues.jobs('jobs', 'jobs').life());
+  const producer = kept(new Producer(connection()));
+  const delayedAfterCopy = async (target: Queue<string>, offset: number, delayMs = 1e9): Promise<string[]> => {
+    const headers = {
+      'ottla-copy-of': jobIdOf(life, 0, offset, true),
+      'ottla-deliver-at': String(Math.ceil(nowMs()) + delayMs),
+    };
+    await settle(producer.send({ topic: target.name, key: 'ada', value: '"first"', headers }));
+    return (await settle(target.listJobs('delayed'))).jobs.map(({ id }) => id);
+  };
+
+  expect(await delayedAfterCopy(other, 0)).toEqual(['0-0', '0-1']);
+  expect(await delayedAfterCopy(queue, 0)).toEqual(['0-4']);
+  expect(await settle(queue.cancel('0-4'))).toBe(true);
+  expect(await delayedAfterCopy(queue, 4)).toEqual([]);
+  // Sent again after its time, the record is a new job.
+  await settle(queue.pause());
+  await delayedAfterCopy(queue, 4, -1_000);
+  expect((await settle(queue.counts())).ready).toBe(1);
+});
+
+test('of two calls of requeue at once, one moves the job', async () => {
+  const queue = await pinnedQueue('365d');
+
+  const results = await settle(Promise.all([queue.requeue(), queue.requeue()]));
+
+  expect(results.flat().flatMap(({ newId }) => newId ?? [])).toEqual(['0-4']);
+  expect((await settle(queue.counts())).delayed).toBe(1);
 });
 
 test('requeue keeps the order of a key whose next job is hidden by an open transaction', async () => {

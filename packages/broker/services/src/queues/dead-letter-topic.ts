@@ -1,5 +1,5 @@
 /** Looks after the topic for the dead letters of a queue. The role of a worker has no right to change that topic, so the node does it. */
-import { succeeded } from '@ottla/base';
+import { deadLetterTopicOf, succeeded } from '@ottla/base';
 import {
   ConfigResourceType,
   ConfigSource,
@@ -65,7 +65,8 @@ export async function replaceDeletedLetterTopic(
   { deadLetterTopic: name, readsDelays }: ShareRules,
 ): Promise<void> {
   const { topicIds, deletedTopics } = metadata.image();
-  if (topicIds.has(name) || !readsDelays || name !== `dlq.${groupId}` || !wasNameUsed(deletedTopics, name)) return;
+  if (topicIds.has(name) || !readsDelays || name !== deadLetterTopicOf(groupId) || !wasNameUsed(deletedTopics, name))
+    return;
   const configs = new Map([
     [takesLetters, 'true'],
     ['max.message.bytes', String(messageBytesMax)],

@@ -1,4 +1,5 @@
 /** The headers of a record that its queue follows. Their values are text. */
+import { type JobPosition, parseJobId } from '@ottla/base';
 import type { RecordOptions } from '@ottla/queue-core';
 import type { BatchRecord } from '@ottla/record-batch';
 import { customIdBytesMax, delayMsMax } from '../limits.ts';
@@ -16,6 +17,12 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 export function dueMsOf(headers: Headers): number | undefined {
   const digits = headers.findLast(({ key }) => key === delayHeader)?.value;
   return digits === undefined ? undefined : numberOf(digits);
+}
+
+/** The job that `requeue` has copied into this record, if any. */
+export function originalOf(headers: Headers): JobPosition | undefined {
+  const id = headers.findLast(({ key }) => key === 'ottla-copy-of')?.value;
+  return id === undefined ? undefined : parseJobId(textOf(id));
 }
 
 /** Undefined if the record has none. An invalid header is left out, and `invalid` gets the reason. */
@@ -54,10 +61,6 @@ function optionOf(name: string, value: Uint8Array | null): RecordOptions | strin
     case 'ottla-deduplicate-ms': {
       const periodMs = numberOf(value);
       return periodMs >= 1 && periodMs <= delayMsMax ? { periodMs } : `from 1 to ${delayMsMax}`;
-    }
-    case 'ottla-copy-of': {
-      const copyOf = numberOf(value);
-      return Number.isSafeInteger(copyOf) ? { copyOf } : 'an offset';
     }
     default:
       return undefined;

@@ -77,7 +77,7 @@ export class LedQueue implements ReadWaiter {
   /** When `#timer` fires, on the monotonic clock; Infinity if none is set. */
   #timerDueMs = Infinity;
   /** The core has dropped its records below this start offset of the log; -1 while it has more to drop. */
-  #droppedBelow = 0;
+  #droppedBelow = -1;
   /** The lost records of earlier loads. */
   #lostBefore = 0;
   #loss: Loss = { lostRecords: 0, lostAtMs: 0 };

@@ -1,7 +1,7 @@
 /** Finds the records of a group in the log. It opens batches only for groups that ask for keys or delays. */
-import { CodecId, type Offset, releaseAll } from '@ottla/base';
+import { CodecId, isJobOf, type Offset, releaseAll } from '@ottla/base';
 import type { ReadDamaged } from '@ottla/log';
-import { levelProblem } from '@ottla/metadata-core';
+import { levelProblem, lifeOf } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { type FinishedRead, type RecordRun, readsKeys, type WantedRead } from '@ottla/queue-core';
 import {
@@ -27,7 +27,7 @@ import {
 import type { ShareRules } from '../groups/share-rules.ts';
 import { delayMsMax, queueScanBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
-import { delayHeader, dueMsOf, optionsOf } from './job-headers.ts';
+import { delayHeader, dueMsOf, optionsOf, originalOf } from './job-headers.ts';
 import type { ScannedBatches } from './scanned-batches.ts';
 
 /** The result of a scan, and the average size of its records. */
@@ -157,11 +157,17 @@ async function runsOf(
         ? optionsOf(headers, (reason) => warn('queue.option.invalid', offset, reason))
         : undefined;
       if (options?.customId !== undefined && timestampMs >= 0) options = { ...options, addedMs: timestampMs };
+      let dueMs = dueMsOf(headers);
+      // A job that has run, and that a tool sends again with all its headers, is a new job.
+      const copyOf =
+        hasOptions && dueMs !== undefined && dueMs > timestampMs
+          ? copiedOffset(context, partition, headers)
+          : undefined;
+      if (copyOf !== undefined && copyOf < offset) options = { ...options, copyOf };
       if (lowLevel !== undefined && (options?.periodMs ?? options?.debounces ?? options?.copyOf) !== undefined) {
         warn('queue.option.invalid', offset, lowLevel.message);
         options = { ...options, periodMs: undefined, debounces: undefined, copyOf: undefined };
       }
-      let dueMs = dueMsOf(headers);
       if (dueMs !== undefined && !(dueMs <= timestampMs + delayMsMax)) {
         const latestMs = Math.max(timestampMs, context.clock.wallMs()) + delayMsMax;
         if (!(dueMs <= latestMs)) warn('queue.delay.invalid', offset, Number.isNaN(dueMs) ? noNumber : tooLate);
@@ -184,6 +190,18 @@ async function runsOf(
     partition.log.noteUnreadable({ offset: startOffset, endOffset: batchEndOffset(batch, 0), reason: error.message });
     return [{ startOffset, endOffset: startOffset + Math.min(batchRecordCount(batch, 0), batch.length) }];
   }
+}
+
+/** A dead letter, or a record that was forwarded to another topic, still has the header. There, the offset is that of another job. */
+function copiedOffset(
+  { metadata }: QueuesContext,
+  { topicId, index }: Partition,
+  headers: BatchRecord['headers'],
+): number | undefined {
+  const original = originalOf(headers);
+  if (original?.lifeTag === undefined || original.partition !== index) return undefined;
+  const topic = metadata.image().topics.get(topicId);
+  return topic !== undefined && isJobOf(lifeOf(topic), original) ? original.offset : undefined;
 }
 
 const noNumber = `the header ${delayHeader} must have milliseconds since the epoch in decimal digits; the record is delivered at once`;

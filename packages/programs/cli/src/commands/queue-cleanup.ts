@@ -41,7 +41,7 @@ async function remove(names: readonly string[], flags: CleanupFlags & { readonly
       if (leftovers && (await admin.queues.describe(group).catch(noneIfMissing)).length > 0) return;
       const deletion =
         leftovers && !executed
-          ? { group, unfinishedJobs: 0, deletedTopics: [], keptTopics: [] }
+          ? { group, workers: 0, unfinishedJobs: 0, deletedTopics: [], keptTopics: [] }
           : await admin.queues.delete(group, { validateOnly: !executed });
       queues.push(deletion);
       if (flags.json !== true) printDeletion(deletion, executed);
@@ -56,10 +56,14 @@ function noneIfMissing(error: unknown): [] {
   throw error;
 }
 
-function printDeletion({ group, unfinishedJobs, deletedTopics, keptTopics }: QueueDeletion, executed: boolean): void {
+function printDeletion(
+  { group, workers, unfinishedJobs, deletedTopics, keptTopics }: QueueDeletion,
+  executed: boolean,
+): void {
   const verb = executed ? 'deleted' : 'would delete';
   printLines(`${verb} queue ${group} with ${counted(unfinishedJobs, 'unfinished job')}`);
   for (const topic of deletedTopics) printLines(`${verb} topic ${topic}`);
+  if (workers > 0) notice(`queue ${group} has ${counted(workers, 'worker')}; stop its workers before you delete it`);
   for (const { topic, reason } of keptTopics)
     notice(
       `topic ${topic} is kept, because ${reason}. A new queue on it runs all its jobs again; "ottla topic delete ${topic}" deletes it`,
@@ -81,10 +85,9 @@ async function requeue(group: string, flags: CleanupFlags & { readonly topic?: s
     });
     if (!executed) printLines('nothing was changed; add --execute to move the jobs');
   }
-  const kept = jobs.filter(({ keptBecause }) => keptBecause !== undefined).length;
-  if (executed && kept > 0)
+  if (executed && jobs.some(({ keptBecause }) => keptBecause !== undefined))
     reportFailure(
-      new Error(`${counted(kept, 'job')} could not be moved; tiered storage frees the disk without moving jobs`),
+      new Error('some jobs were not moved, for the listed reasons; tiered storage frees the disk without moving jobs'),
       flags,
     );
 }

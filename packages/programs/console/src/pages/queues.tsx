@@ -205,7 +205,7 @@ function DeleteQueue({ group }: { readonly group: string }): ReactNode {
       look="danger"
       title={`Delete queue ${group}`}
       submit="Delete"
-      loss={`This deletes the queue's options and job states. It also deletes its topics named ${group} and dlq.${group}, with all their jobs and schedules, unless another group or application uses them.`}
+      loss={`This deletes the queue's options and job states. It also deletes the topic named ${group} and its default dead-letter topic, with all their jobs and schedules, unless another group or application uses them.`}
       confirmWith={group}
       run={run}
     />

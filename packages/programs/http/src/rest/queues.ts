@@ -88,7 +88,10 @@ const deleteQueue: Operation = {
     deletedTopics: list(text()),
     keptTopics: list(members({ topic: text(), reason: text() })),
   }),
-  run: ({ c, param }) => c.var.clients.admin.queues.delete(param('queue')),
+  run: async ({ c, param }) => {
+    const { workers: _none, ...deletion } = await c.var.clients.admin.queues.delete(param('queue'));
+    return deletion;
+  },
 };
 
 const redrive: Operation = {
