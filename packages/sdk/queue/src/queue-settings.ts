@@ -11,7 +11,8 @@ import {
 import { type Duration, msOf } from './duration.ts';
 import type { AnyTopic, QueueTopic } from './job-codec.ts';
 import { addMsDefault } from './limits.ts';
-import { chosenConfigs, type QueueOptions } from './options.ts';
+import { chosenConfigs } from './group-configs.ts';
+import type { QueueOptions } from './options.ts';
 
 interface QueueSettings {
   readonly topic: AnyTopic;

@@ -11,7 +11,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { activeJobsMax } from './limits.ts';
-import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './options.ts';
+import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './group-configs.ts';
 import { checkSharedGroup, inheritedRisks } from './shared-group.ts';
 
 interface SetUpParts {

@@ -1,7 +1,7 @@
 /** Queues with one `group` have one set of options, because the cluster stores them as configs of the group. */
 import type { Admin, ConfigDescription } from '@ottla/admin';
 import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
-import { deadLetterConfig } from './options.ts';
+import { deadLetterConfig } from './group-configs.ts';
 
 interface GroupMember {
   readonly admin: Admin;

@@ -3,7 +3,6 @@ import { jobIdOf, randomUuid, type Timer } from '@ottla/base';
 import {
   type AbortOptions,
   awaitUnlessAborted,
-  blockedLoopAdvice,
   type ClientOptions,
   type ClientPlatform,
   ClosedError,
@@ -33,6 +32,7 @@ import {
   prefetchMs,
   unbegunMsMax,
 } from './limits.ts';
+import { LockWatch } from './lock-watch.ts';
 import { OverdueHandlers } from './overdue-handlers.ts';
 import { StartPacer } from './start-pacer.ts';
 import { tracedHandler } from './traced-handler.ts';
@@ -74,6 +74,7 @@ export class Worker {
   readonly #platform: ClientPlatform;
   readonly #connection: Connection;
   readonly #pacer: StartPacer;
+  readonly #locks: LockWatch;
   readonly #name: string;
   readonly #running = new Set<HeldJob>();
   readonly #overdue: OverdueHandlers;
@@ -94,11 +95,7 @@ export class Worker {
   /** The average time of a handler, and the number of jobs that may be held in advance. */
   #handlerMs = 0;
   #prefetch = 0;
-  #timer: Timer | undefined;
-  /** When the next check of the locks is due; Infinity if the worker holds no job. */
-  #checkDueMs = Infinity;
-  /** The longest delay of a recent check, and when that check has run. */
-  #block = { lateMs: 0, endMs: -Infinity };
+  #setUpTimer: Timer | undefined;
   /** The checks of `pause` and `close`, which run after each change. */
   readonly #checks = new Set<() => void>();
   #concurrency: number;
@@ -119,6 +116,13 @@ export class Worker {
     this.#pacer = new StartPacer(this.#platform, (hasBlocked) =>
       hasBlocked ? this.#checkLocks() : this.#startHandlers(),
     );
+    this.#locks = new LockWatch({
+      platform: this.#platform,
+      queue: parts.topic.name,
+      streams: () => this.#streams,
+      checkIsDue: () => this.#checkLocks(),
+      report: (error, job) => this.#report(error, job),
+    });
     this.#attempts = {
       platform: this.#platform,
       topic: parts.topic,
@@ -220,7 +224,8 @@ export class Worker {
     await this.#until(() => streams?.isIdle !== false, endMs - nowMs);
     streams?.end();
     await this.#until(() => streams?.isIdle !== false, endMs - clock.monotonicMs());
-    this.#timer?.cancel();
+    this.#setUpTimer?.cancel();
+    this.#locks.cancel();
     this.#batchTimer?.cancel();
     streams?.close();
     this.#connection.close();
@@ -272,7 +277,6 @@ export class Worker {
         wantsGrace: true,
         workerName: this.#name,
       };
-      this.#timer = undefined;
       this.#streams = new LeaderStreams(this.#connection, start, {
         idOf: (life, partition, offset) => jobIdOf(life, partition, offset, this.#parts.hasUniqueIds),
         credit: () =>
@@ -280,7 +284,7 @@ export class Worker {
         delivered: (jobs) => this.#take(jobs),
         cancelled: (records) => this.#cancel(records),
         locksMayBeLost: (isAffected) => this.#renewLocksOf(isAffected),
-        lost: (job, verdict) => this.#reportLost(job, verdict),
+        lost: (job, verdict) => this.#locks.reportLost(job, verdict),
         progressed: () => this.#progressed(),
         problem: (error) => this.#report(error, undefined),
       });
@@ -290,7 +294,7 @@ export class Worker {
       setUp().then(connect, (error: unknown) => {
         if (this.#closing !== undefined) return;
         this.#report(error, undefined);
-        this.#timer = this.#platform.timers.after(leaderCheckMs.usual, () => this.#start());
+        this.#setUpTimer = this.#platform.timers.after(leaderCheckMs.usual, () => this.#start());
       }),
     );
   }
@@ -319,12 +323,12 @@ export class Worker {
       else {
         // The delivery was long on its way, so the handler would not have the whole lock.
         this.#awaitingRenewal.push(job);
-        this.#renew(job);
+        this.#locks.renew(job);
       }
       if (fault !== undefined) this.#report(new InvalidStateError(fault), job);
     }
     this.#waiting.sort((one, other) => one.rank - other.rank);
-    if (this.#timer === undefined) this.#checkLocksLater();
+    this.#locks.schedule();
     this.#startHandlers();
   }
 
@@ -478,38 +482,13 @@ export class Worker {
 
   #checkLocks(): void {
     const nowMs = this.#platform.clock.monotonicMs();
-    this.#noteBlock(nowMs);
     this.#putBack(nowMs - unbegunMsMax - this.#batchWaitMs);
     const filling = this.#batchWaitMs > 0 ? this.#waiting : [];
-    for (const job of [...this.#jobsInRuns, ...this.#awaitingRenewal, ...filling]) {
-      const { untilMs, renewAtMs, renewal, isOver } = job.lock;
-      if (isOver) continue;
-      if (nowMs >= untilMs) this.#reportLost(job, WorkVerdict.renew);
-      else if (renewal === 'none' && nowMs >= renewAtMs) this.#renew(job);
-    }
+    this.#locks.check([...this.#jobsInRuns, ...this.#awaitingRenewal, ...filling], nowMs);
     this.#progressed();
-    this.#timer?.cancel();
-    this.#timer = undefined;
-    this.#checkDueMs = Infinity;
+    this.#locks.cancel();
     if ((this.#heldCount > 0 || this.#overdue.jobs.some(isLocked)) && !this.#connection.isClosed)
-      this.#checkLocksLater();
-  }
-
-  #checkLocksLater(): void {
-    this.#checkDueMs = this.#platform.clock.monotonicMs() + lockCheckMs;
-    this.#timer = this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
-  }
-
-  /** A block is replaced by a longer one, or by any other once as much time has passed as it took. */
-  #noteBlock(nowMs: number): void {
-    const lateMs = nowMs - this.#checkDueMs;
-    if (lateMs > lockCheckMs && lateMs >= this.#block.lateMs - (nowMs - this.#block.endMs))
-      this.#block = { lateMs, endMs: nowMs };
-  }
-
-  #renew(job: HeldJob): void {
-    job.lock.renewal = 'sent';
-    this.#streams?.send(job, WorkVerdict.renew);
+      this.#locks.schedule();
   }
 
   #renewLocksOf(isAffected: (partition: number) => boolean): void {
@@ -519,23 +498,7 @@ export class Worker {
     this.#next = 0;
     this.#awaitingRenewal.push(...awaitingRenewal);
     for (const job of [...this.#jobsInRuns, ...awaitingRenewal])
-      if (isAffected(job.partition) && !job.lock.isOver && job.lock.renewal === 'none') this.#renew(job);
-  }
-
-  #reportLost(job: HeldJob, verdict: WorkVerdict): void {
-    const isRenewal = verdict === WorkVerdict.renew;
-    if (verdict === WorkVerdict.putBack || verdict === WorkVerdict.gap || (isRenewal && job.lock.isOver)) return;
-    job.lock.isOver = true;
-    this.#streams?.giveUp(job);
-    if (isRenewal && !job.lock.hasStarted) return;
-    const what = isRenewal ? 'its lock is lost' : 'its outcome was not confirmed while it was locked';
-    this.#noteBlock(this.#platform.clock.monotonicMs());
-    const { lateMs, endMs } = this.#block;
-    const advice = endMs >= job.lock.renewAtMs ? blockedLoopAdvice(lateMs, job.lock.lockMs, 'lockDuration') : '';
-    const error = new InvalidStateError(`job ${job.id} of ${this.#parts.topic.name} may run again: ${what}${advice}`);
-    job.lock.outcomeSpan?.fail(error);
-    job.abort(error);
-    if (job.lock.isCancelled !== true) this.#report(error, job);
+      if (isAffected(job.partition)) this.#locks.renew(job);
   }
 
   #report(error: unknown, job: HeldJob | undefined): void {
