@@ -100,7 +100,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/coordinators': 'shareTopicsMax shareMemberCharsMax sharePagesShare',
     'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax shareWaitMsMax',
     'sdk/admin': 'listedJobBytesMax',
-    'sdk/queue': 'prefetchedJobsMax unbegunMsMax timeLimitMarginMs activeJobsMax addMsDefault',
+    'sdk/queue': 'prefetchedJobsMax unconfirmedCharsMax unbegunMsMax timeLimitMarginMs activeJobsMax addMsDefault',
   },
   Outbox: { 'sdk/client': 'batchRowsMax batchBytesMax stepMsMax retrySeconds firstContactMsMax drainMsMax' },
   'Consumer groups': {

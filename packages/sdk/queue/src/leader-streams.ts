@@ -12,8 +12,8 @@ import {
 import { type WorkCancellation, type WorkDelivery, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
 import { type HeldJob, jobsOf, type LockDuration, lockTimesOf } from './held-job.ts';
 import { JobLedger } from './job-ledger.ts';
-import { confirmationMsMax, leaderCheckMs, lockCheckMs, messageCharsMax, outcomesPerMessageMax } from './limits.ts';
-import { type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } from './work-stream.ts';
+import { confirmationMsMax, leaderCheckMs, lockCheckMs, messageCharsMax, outcomesPerMessageMax, unconfirmedCharsMax } from './limits.ts';
+import { charsOf, type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } from './work-stream.ts';
 
 /** The calls from the streams to their worker. */
 export interface WorkerEvents {
@@ -49,6 +49,9 @@ export class LeaderStreams implements WorkStreamEvents {
   #unsent: Outcome[] = [];
   /** Outcomes that are sent again after a pause. */
   #toRetry: Outcome[] = [];
+  /** The size of all these outcomes, or more: only a flush subtracts the confirmed ones. */
+  #unconfirmedChars = 0;
+  #isCongested = false;
   /** The leader of each partition by the last metadata; -1 if it has none. Each stream goes to one of them. */
   #leaders: readonly number[] = [];
   /** Of the topic, for all streams. Undefined until the first one is opened. */
@@ -82,6 +85,14 @@ export class LeaderStreams implements WorkStreamEvents {
     return !waits && !this.#isFlushScheduled && this.#unsent.length + this.#toRetry.length === 0;
   }
 
+  /**
+   * Whether the worker must start no job. The lock of a finished job is not renewed, so it would expire behind a growing backlog if
+   * handlers returned results faster than a slow link or a proxy carries them.
+   */
+  get isCongested(): boolean {
+    return this.#isCongested;
+  }
+
   /** Equal outcomes of successive jobs are sent as one range. */
   send(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void {
     const last = this.#unsent[this.#unsent.length - 1];
@@ -98,7 +109,11 @@ export class LeaderStreams implements WorkStreamEvents {
       last.isRepeated !== true
     )
       last.jobs.push(job);
-    else this.#unsent.push({ ...details, jobs: [job], verdict });
+    else {
+      this.#unsent.push({ ...details, jobs: [job], verdict });
+      if (details !== undefined) this.#unconfirmedChars += charsOf(details);
+      this.#isCongested ||= this.#unconfirmedChars > unconfirmedCharsMax;
+    }
     this.flushSoon();
   }
 
@@ -242,6 +257,11 @@ export class LeaderStreams implements WorkStreamEvents {
     }
     this.#events.locksMayBeLost((partition) => this.#leaders[partition] === stream.nodeId);
     this.#refreshSoon();
+    // nginx resets a healthy stream after 1 MiB. With a pause before each new one, only 3 MiB of results would pass in a second.
+    if (error !== undefined && stream.confirmedChars >= messageCharsMax) {
+      this.#refreshedMs = -Infinity;
+      this.#setTimer(0);
+    }
   }
 
   get #nowMs(): number {
@@ -276,11 +296,14 @@ export class LeaderStreams implements WorkStreamEvents {
     const pauseMs = this.#needsRefresh || isSilent ? leaderCheckMs.failing : leaderCheckMs.usual;
     if (nowMs - this.#refreshedMs >= pauseMs && !this.#isRefreshing)
       detach(this.#connection.platform.timers, this.#refreshLeaders());
-    if (this.#toRetry.length > 0) {
-      this.#unsent = [...this.#toRetry.splice(0), ...this.#unsent];
-      this.flushSoon();
-    }
+    this.#retryNow();
     this.#setTimer(this.#needsRefresh || !this.isIdle ? lockCheckMs : confirmationMsMax);
+  }
+
+  #retryNow(): void {
+    if (this.#toRetry.length === 0) return;
+    this.#unsent = [...this.#toRetry.splice(0), ...this.#unsent];
+    this.flushSoon();
   }
 
   async #refreshLeaders(): Promise<void> {
@@ -328,6 +351,7 @@ export class LeaderStreams implements WorkStreamEvents {
       if (leader !== undefined && !this.#streams.has(leader.nodeId))
         this.#streams.set(leader.nodeId, new WorkStream(this.#connection, leader, start, this));
     this.#events.locksMayBeLost((partition) => before[partition] !== this.#leaders[partition]);
+    this.#retryNow();
     this.flushSoon();
   }
 
@@ -335,6 +359,7 @@ export class LeaderStreams implements WorkStreamEvents {
     this.#isFlushScheduled = false;
     // An ending stream takes no outcomes. They stay here, so that `close` reports them.
     if (this.#state === 'ending' || this.#state === 'closed') return;
+    if (this.#unconfirmedChars > messageCharsMax) this.#measureBacklog();
     const byStream = new Map<WorkStream | undefined, Outcome[]>();
     const nowMs = this.#nowMs;
     for (const outcome of this.#unsent.splice(0, countInMessage(this.#unsent))) {
@@ -348,11 +373,19 @@ export class LeaderStreams implements WorkStreamEvents {
       byStream.set(stream, ofStream);
     }
     for (const outcome of byStream.get(undefined) ?? []) this.#retryLater(outcome);
-    const credit = this.#events.credit();
+    const credit = this.#isCongested ? 0 : this.#events.credit();
     for (const stream of [...this.#streams.values()])
       stream.send(byStream.get(stream) ?? [], credit, this.#state !== 'open');
-    if (this.#unsent.length > 0) this.flushSoon();
+    // If the last outcomes were given up, no response will cause the flush that ends the congestion.
+    if (this.#unsent.length > 0 || (this.#isCongested && this.isIdle)) this.flushSoon();
     this.#events.progressed();
+  }
+
+  /** Congestion lasts until the backlog is nearly gone, because the answers to inquiries wait behind it and end with their stream. */
+  #measureBacklog(): void {
+    const inFlight = [...this.#streams.values()].flatMap((stream) => stream.unconfirmedOutcomes);
+    this.#unconfirmedChars = [...inFlight, ...this.#toRetry, ...this.#unsent].reduce((sum, one) => sum + charsOf(one), 0);
+    this.#isCongested &&= this.#unconfirmedChars > messageCharsMax;
   }
 
   /** The job has come again with the same attempt, and the node would put back that delivery. */
@@ -374,10 +407,8 @@ function isRenewal(verdict: WorkVerdict): boolean {
 
 function countInMessage(outcomes: readonly Outcome[]): number {
   let count = 0;
-  for (let chars = 0; count < Math.min(outcomes.length, outcomesPerMessageMax) && chars < messageCharsMax; count += 1) {
-    const { value, reason, stack } = outcomes[count] as Outcome;
-    chars += (value?.length ?? 0) + (reason?.length ?? 0) + (stack?.length ?? 0);
-  }
+  for (let chars = 0; count < Math.min(outcomes.length, outcomesPerMessageMax) && chars < messageCharsMax; count += 1)
+    chars += charsOf(outcomes[count] as Outcome);
   return count;
 }
 

@@ -51,6 +51,8 @@ export const customIdBytesMax = 256;
 export const jobValueCharsMax = 65_536;
 /** Characters of results and errors at which a message takes no further outcome. */
 export const messageCharsMax = 200_000;
+/** Characters of unconfirmed results and errors at which a worker stops starting jobs, until nearly all are confirmed. */
+export const unconfirmedCharsMax = 4_000_000;
 /** Milliseconds of the time limit of an attempt, or of a wait for a result. Above: `InvalidOptionError`. */
 export const timeoutMsMax: number = 24 * 86_400_000;
 /** Milliseconds for which a queue relies on the number of its partitions, to place jobs by their id and to read events. */

@@ -23,6 +23,11 @@ export interface Outcome extends OutcomeDetails {
   readonly isRepeated?: boolean;
 }
 
+/** The size of the texts of an outcome. */
+export function charsOf({ value, reason, stack }: OutcomeDetails): number {
+  return (value?.length ?? 0) + (reason?.length ?? 0) + (stack?.length ?? 0);
+}
+
 export interface WorkStreamEvents {
   received(stream: WorkStream, response: WorkResponse): void;
   /** A code of undefined: the stream has ended, and the outcome may be stored or not. */
@@ -35,6 +40,8 @@ export class WorkStream {
   readonly nodeId: number;
   /** The number of jobs that the stream has delivered. */
   received = 0;
+  /** The size of the outcomes that the node has responded to. */
+  confirmedChars = 0;
   readonly #stream: RpcStream<WorkRequest>;
   readonly #events: WorkStreamEvents;
   readonly #nowMs: () => number;
@@ -74,6 +81,10 @@ export class WorkStream {
   /** When the oldest message without a confirmation was sent; Infinity if there is none. */
   get waitsSinceMs(): number {
     return this.#unconfirmed[0]?.sentMs ?? Infinity;
+  }
+
+  get unconfirmedOutcomes(): Outcome[] {
+    return this.#unconfirmed.flatMap(({ outcomes }) => outcomes);
   }
 
   /** Sends the outcomes, and allows so many more jobs. After `stops`, a confirmation proves that no further job comes. */
@@ -156,6 +167,7 @@ export class WorkStream {
     const { outcomes = [], sentMs = 0 } = (confirmation && this.#unconfirmed.shift()) ?? {};
     if (confirmation !== undefined) this.#clockOffsetMs = sentMs - nodeMs;
     else this.#clockOffsetMs ??= this.#openedMs - nodeMs;
+    for (const outcome of outcomes) this.confirmedChars += charsOf(outcome);
     for (const [index, outcome] of outcomes.entries())
       this.#events.outcomeSettled(outcome, confirmation?.codes[index], { sentMs, lockMs, lockGraceMs });
     if (outcomes === this.#repeating && this.#state !== 'ending') {

@@ -361,7 +361,7 @@ export class Worker {
     if (this.#permitted.size > 0) this.#startPermitted();
     while (this.#runCount < this.#concurrency && this.#next < this.#waiting.length) {
       const nowMs = clock.monotonicMs();
-      if (this.#waitsForBatch(nowMs) || !this.#pacer.tryStart(nowMs)) break;
+      if (this.#streams?.isCongested === true || this.#waitsForBatch(nowMs) || !this.#pacer.tryStart(nowMs)) break;
       const run = { jobs: this.#takeWaiting(nowMs), sinceMs: nowMs };
       if (run.jobs.length === 0) continue;
       this.#runCount += 1;

@@ -81,6 +81,37 @@ test.each([1, 5])('with %i attempts, jobs run once and without errors, whichever
   expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 0 });
 });
 
+test.each([
+  { attempts: 5, concurrency: 10 },
+  { attempts: 1, concurrency: 400 },
+])(
+  'with $attempts attempts, large results outlast no lock if a proxy resets each stream after 1 MiB',
+  async ({ attempts, concurrency }) => {
+    await start();
+    let bytes = 0;
+    const isCut = (message: Message): boolean => {
+      if (message.start !== undefined) bytes = 0;
+      for (const { value = '' } of message.outcomes ?? []) bytes += value.length;
+      return bytes > 2 ** 20;
+    };
+    const queue = queueOf({ attempts, lockDuration: '2s', keepResults: '1h', ...cutting(isCut) });
+    await settle(queue.addMany(jobsOf(600)));
+    const result = 'x'.repeat(60_000);
+    const seen: number[] = [];
+    const errors: unknown[] = [];
+
+    const worker = queue.work(({ attempt }) => seen.push(attempt) && result, {
+      concurrency,
+      onError: (error) => errors.push(error),
+    });
+    const reason = await settle(worker.untilEmpty({ timeLimit: '30s' }));
+
+    expect([errors.length, reason]).toEqual([0, 'empty']);
+    expect(seen).toEqual(Array(600).fill(1));
+    expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 0 });
+  },
+);
+
 test('a job that crashes its worker dies alone, although others were fetched with it', async () => {
   await start();
   let hasCrashed = false;

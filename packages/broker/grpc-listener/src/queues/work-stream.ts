@@ -208,7 +208,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     }
     if (isGood && !this.#isMember) {
       this.#isMember = true;
-      this.#write({ nodeMs: started.atMs });
+      // Behind a proxy that limits their size, no stream of a busy worker may last until its first regular inquiry.
+      this.#write({ nodeMs: started.atMs, inquiries: this.#inquiries(false) });
       this.#take();
     }
     const waitMs = isGood ? services.queues.rulesOf(started.groupId).heartbeatMs : workRetryMs;
