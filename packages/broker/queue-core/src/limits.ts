@@ -63,8 +63,9 @@ export const estimatedBytes = {
 /**
  * How often the workers of a job's last attempt can vanish before they start it. The next time, the attempt counts, because
  * merely receiving the job may be what crashes them. A leader remembers that for `records` jobs, and then forgets them all.
+ * After `together` times, a worker gets only one such job at a time, so the jobs behind a crashing one do not reach the limit.
  */
-export const lapsedReservationsMax = { perRecord: 10, records: 10_000 } as const;
+export const lapsedReservationsMax = { together: 5, perRecord: 10, records: 10_000 } as const;
 
 /** Milliseconds after a leader change in which workers can renew or finish the records that they hold. Then those records are redelivered. */
 export const reclaimMs = 5_000;

@@ -423,6 +423,8 @@ export class Queue {
     if (isReserved && lapses < lapsedReservationsMax.perRecord) {
       if (this.#lapses.size >= lapsedReservationsMax.records) this.#lapses.clear();
       this.#lapses.set(offset, lapses + 1);
+      const { table } = this.#records;
+      if (lapses + 1 >= lapsedReservationsMax.together) table.setState(offset, table.state(offset) | Flag.suspect);
       apply(this.#parts, nobody, unknownWorker, { startOffset: offset, endOffset: offset + 1, verdict: 'putBack' });
       return;
     }

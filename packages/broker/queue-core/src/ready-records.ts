@@ -8,7 +8,7 @@ export interface Level {
   readonly fresh: PairHeap;
   /** The same for further deliveries. */
   readonly retries: PairHeap;
-  /** The same for suspects that have used half of their deliveries. They are delivered apart from the others. */
+  /** The same for suspects that have used half of their deliveries, or have only one. They are delivered apart from the others. */
   readonly suspects: PairHeap;
 }
 
@@ -43,7 +43,7 @@ export class ReadyRecords {
     const table = this.#table;
     const level = this.#levelOf(table.priority(offset));
     const deliveries = table.deliveries(offset);
-    const isApart = (table.state(offset) & Flag.suspect) !== 0 && 2 * deliveries >= deliveriesMax;
+    const isApart = (table.state(offset) & Flag.suspect) !== 0 && (2 * deliveries >= deliveriesMax || deliveriesMax === 1);
     (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset, offset);
   }
 

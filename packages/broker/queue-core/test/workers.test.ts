@@ -89,6 +89,23 @@ test('a record dies if each worker crashes when it receives it', () => {
   expect([deliveries, rig.queue.totals.failed]).toEqual([lapsedReservationsMax.perRecord + 1, 1]);
 });
 
+test('records that were fetched behind many crashing ones do not die with them', () => {
+  const rig = new WorkerRig(100);
+
+  for (let holder = 1; holder <= 30; holder += 1) {
+    const worker = { ...ada, id: holder };
+    const [startOffset = 0] = [...rig.give(holder, worker, 100), ...rig.give(holder, worker, 100)];
+    rig.send(holder, worker, 'begin', { startOffset, endOffset: startOffset + 1 });
+    rig.nowMs += 30_000;
+  }
+
+  expect(rig.give(31, bob, 1)).toEqual([30]);
+  expect(rig.queue.totals.failed).toBe(30);
+  rig.store();
+  rig.failOver();
+  expect(rig.give(32, ada, 1)).toEqual([31]);
+});
+
 test('below its feature level, the id of a worker changes no stored byte', () => {
   const [withId, without] = [ada, { ...ada, id: undefined }].map((worker) => {
     const rig = new WorkerRig(3, { storesWorkers: false });
