@@ -20,6 +20,7 @@ import { NodeError } from './node-error.ts';
 import { checkRealTimers } from './real-timers.ts';
 import { withTestSecurity } from './security/test-security.ts';
 import { nodeSettings } from './settings/node-settings.ts';
+import { withPlainSettings } from './settings/plain-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 import { chosenPorts, settingIn, withSettingsAsOptions } from './start-cluster-settings.ts';
 
@@ -37,13 +38,14 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
   const size = sizeOf(options);
   return await startAndApply(
     options,
-    () => startNodes(withSettingsAsOptions(options), size),
+    () => startNodes(withSettingsAsOptions(withPlainSettings(options)), size),
     ({ nodes }) => nodes.slice(0, size.brokers),
   );
 }
 
 async function startNodes(options: StartClusterOptions, size: ClusterSize): Promise<Cluster> {
   if (options.clock === 'virtual') return await startVirtual(options, size);
+  if (options.seed !== undefined) process.emitWarning("startCluster ignores seed with a real clock; set clock: 'virtual'");
   await checkRealTimers();
   if (options.security !== true) return await startReal(options, size, []);
   return await withTestSecurity({ ...options, nodeIds: idsOf(size) }, (defaults) => startReal(options, size, defaults));

@@ -53,6 +53,7 @@ import { grantedMemory, withinGrantedMemory } from './settings/memory.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { nodeSettings } from './settings/node-settings.ts';
 import { closedBecause } from './settings/peer-port.ts';
+import { withPlainSettings } from './settings/plain-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 import { workerEntry } from './worker-entry.ts';
 
@@ -119,14 +120,15 @@ export interface Node {
  */
 export async function startNode(options: StartNodeOptions): Promise<Node> {
   checkOptions(options);
+  const plain = withPlainSettings(options);
   await checkRealTimers();
   const start = (defaults: readonly SettingSource[]): Promise<Node> =>
-    startNodeWith(resolveNodeSettings([sourceOf(options), ...defaults]), {
+    startNodeWith(resolveNodeSettings([sourceOf(plain), ...defaults]), {
       memory: options.memory === true,
       logger: options.logger ?? silentLogger,
     });
   const startSecured = (): Promise<Node> =>
-    withTestSecurity({ ...options, nodeIds: [Number(options.settings?.['node.id'] ?? 1)] }, start);
+    withTestSecurity({ ...plain, nodeIds: [Number(plain.settings?.['node.id'] ?? 1)] }, start);
   return startAndApply(options, options.security === true ? startSecured : () => start([]), (node) => [node]);
 }
 
@@ -350,6 +352,9 @@ function checkOptions(options: StartNodeOptions): void {
       `startNode has no option ${unknown}; its options are ${optionNames.join(', ')}, and every setting by its name in settings`,
     );
   }
+  const { ports = {} } = options;
+  if (typeof ports !== 'object' || Object.keys(ports).some((name) => !['kafka', 'grpc', 'peer', 'http'].includes(name)))
+    throw new NodeError('invalidSettings', `ports is ${JSON.stringify(ports)}; it must be an object with kafka, grpc, peer or http`);
   if ((options.memory === true) === (options.dataDir !== undefined)) {
     throw new NodeError('invalidSettings', 'startNode needs one place for its data: give dataDir, or memory: true');
   }

@@ -24,7 +24,7 @@ import {
 import { Coordination } from '@ottla/coordination';
 import { AdminAreas } from './admin-areas.ts';
 import { type AdminParts, adminParts } from './admin-parts.ts';
-import { newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
+import { memberChangeFields, newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
 import { describeCluster } from './call.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
@@ -326,7 +326,10 @@ export class Admin extends AdminAreas {
    * error whose `kafkaError` is REQUEST_TIMED_OUT, new members are still catching up. Repeat the same call to continue.
    */
   changeMembers(change: MemberChange, options?: AbortOptions): Promise<void> {
-    return this.#guard.run('changeMembers', options, () => this.#parts.quorum.change(change));
+    return this.#guard.run('changeMembers', options, () => {
+this.#guard.checkFields(change, memberChangeFields);
+return this.#parts.quorum.change(change);
+});
   }
 
   /** Transfers the metadata leadership to a member. Resolves when that member is the leader. */

@@ -26,3 +26,22 @@ export const quotaEntityFields: Fields = {
   renamed: { username: 'user', client: 'clientId' },
   restricting: ['user', 'clientId'],
 };
+
+export const memberChangeFields: Fields = {
+  of: 'changeMembers',
+  names: { add: true, remove: true },
+  restricting: ['add', 'remove'],
+};
+
+/** Without `tls`, the sites would send their secret in plain text. */
+export const siteAddressFields: Fields = {
+  of: 'an address of pair',
+  names: { servers: true, tls: true },
+  renamed: { bootstrapServers: 'servers', ssl: 'tls' },
+  restricting: ['servers', 'tls'],
+};
+
+export const siteTlsFields: Fields = {
+  of: 'the tls option of pair',
+  names: { ca: true, cert: true, key: true, passphrase: true, servername: true },
+};

@@ -103,6 +103,9 @@ async function startOffsetsOf(admin: Source, groupId: string): Promise<readonly 
 function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
   objectArgument('reset', reset, "an object, for example { to: 'earliest' }");
   if ('offsets' in reset) {
+    const { to, topics } = reset as { readonly to?: unknown; readonly topics?: unknown };
+    if ((to ?? topics) !== undefined)
+      throw new InvalidOptionError('offsets already has the partitions and their positions; leave out to and topics');
     for (const { offset } of placesArgument('offsets', reset.offsets)) integerArgument('offset', offset, 0);
     if (reset.offsets.length === 0) throw new InvalidOptionError('offsets is empty; give at least one');
     return reset.offsets.map(({ topic, partition }) => ({ topic, partitions: [partition] }));
@@ -117,6 +120,9 @@ function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
     throw new InvalidOptionError(
       'an entry of topics has the field partition, and would reset all partitions; write { topic, partitions: [0] }',
     );
+  // A filter that has matched no topic must not reset all of them.
+  if (reset.topics?.length === 0)
+    throw new InvalidOptionError('topics is empty; give at least one, or leave it out to reset all topics of the group');
   for (const { partitions = [] } of topics)
     for (const partition of listArgument('partitions', partitions)) integerArgument('partition', partition, 0);
   return topics;

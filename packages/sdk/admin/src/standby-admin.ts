@@ -5,11 +5,13 @@ import {
   type Connection,
   InvalidOptionError,
   OttlaClientError,
+  objectArgument,
   RequestFailedError,
   wait,
   weakMapOfAllCopies,
 } from '@ottla/client-core';
 import { type PairSiteRequest, standbyService } from '@ottla/rpc';
+import { siteAddressFields, siteTlsFields } from './argument-fields.ts';
 import { standbyWaits } from './limits.ts';
 import type {
   SiteAddress,
@@ -75,6 +77,11 @@ export class StandbyAdmin {
       const connection = connections.get(primary);
       if (connection === undefined)
         throw new InvalidOptionError('primary must be the member standby of an Admin of this version');
+      for (const site of ['primary', 'standby'] as const) {
+        const address = objectArgument(site, addresses[site], "an object, for example { servers: 'a1:9093' }");
+        this.#guard.checkFields(address, siteAddressFields);
+        this.#guard.checkFields(address.tls, siteTlsFields);
+      }
       const other = new StandbyAdmin(this.#guard, connection);
       const [first, second] = await Promise.all([primary.status(), this.status()]);
       const problem = pairProblem(first, second);

@@ -82,6 +82,16 @@ export function warnOfUnknownOptions(logger: Logger, options: object, known: Kno
   }
 }
 
+/** Logs one warning for each of these options that has a value other than false. They are known, but have nothing to act on. */
+export function warnOfIgnoredOptions(
+  logger: Logger,
+  options: object | undefined,
+  { event, names, advice }: { readonly event: string; readonly names: readonly string[]; readonly advice: string },
+): void {
+  for (const option of names)
+    if (((options as Record<string, unknown> | undefined)?.[option] ?? false) !== false) logger.warn(event, { option, advice });
+}
+
 /** A caller that passes one of these relies on it: ignoring `transaction` would store a record whose transaction is aborted. */
 const safetyOptions = [
   'transaction',

@@ -4,8 +4,11 @@ import { Consumer } from '@ottla/consumer';
 import { Coordination, present, textOf } from '@ottla/coordination';
 import { KeyedTopic } from '@ottla/keys';
 import { Producer } from '@ottla/producer';
+import { defineTopic, importSchemas } from '@ottla/schemas';
+import { TestDriver, Topology } from '@ottla/streams';
+import { serdes } from '@ottla/client-core';
 import { expect, test } from 'vitest';
-import { failureOf, kept, logged, online, settle, useCluster } from './contract-rig.ts';
+import { failureOf, kept, logged, logger, online, settle, useCluster } from './contract-rig.ts';
 
 useCluster();
 
@@ -36,6 +39,32 @@ test('a field that would silently get its default is reported', async () => {
   expect(JSON.stringify(logged)).toMatch(/numPartitions.*timezone.*enableAutoCommit.*maxPollRecords/);
 });
 
+test('an option of a client that has nothing to act on is reported', () => {
+  const typed = defineTopic('typed', { value: serdes.json });
+  const producing = { ...online(), valueSerializer: serdes.string, transactionTimeoutMs: 5_000 };
+  const consuming = { ...online(), keyDeserializer: serdes.string, sessionTimeoutMs: 5_000 };
+
+  kept(typed.producer(producing));
+  kept(typed.consumer(consuming));
+
+  expect(logged.join()).toMatch(/valueSerializer.*transactionTimeoutMs.*keyDeserializer.*sessionTimeoutMs/);
+});
+
+test('an option of a topology that has nothing to act on is reported', () => {
+  const topology = new Topology();
+  const stream = topology.stream('clicks');
+  const untyped: { globalTable(topic: string, options: object): unknown } = topology;
+  untyped.globalTable('prices', { ttlMs: 5 });
+  stream.join(topology.table('users'), (click) => click, { idleTimeoutMs: 5 });
+  stream.process({ name: 'ticker', tickMs: 5, record: () => undefined });
+  const store = { name: 'counts', merge: () => 0 };
+  stream.groupByKey().windowedBy({ sizeMs: 5 }).count(store);
+
+  void new TestDriver(topology, { logger });
+
+  expect(logged.join()).toMatch(/ttlMs.*idleTimeoutMs.*tickMs.*merge/);
+});
+
 test('a misnamed restriction changes nothing', async () => {
   const admin = kept(new Admin(online()));
   const coordination = kept(new Coordination(online()));
@@ -43,6 +72,12 @@ test('a misnamed restriction changes nothing', async () => {
   const write = { condition: [present('/stock')], operations: [{ kind: 'put', path: '/stock', value: '' }] } as const;
 
   expect(await rejectionOf(reset({ topic: 'orders' }))).toMatch(/done nothing; use the option topics/);
+  expect(await rejectionOf(reset({ topics: [] }))).toMatch(/topics is empty/);
+  expect(await rejectionOf(reset({ offsets: [{ topic: 'a', partition: 0, offset: 1 }] }))).toMatch(/leave out to/);
+  expect(await rejectionOf(admin.changeMembers({ remove: [7], dryRun: true } as object))).toMatch(/done nothing/);
+  const site = { servers: '127.0.0.1:7', ssl: {} };
+  expect(await rejectionOf(admin.standby.pair(admin.standby, { primary: site, standby: site }))).toMatch(/option tls/);
+  expect(await rejectionOf(importSchemas({} as never, {} as never, { subject: 'a' } as object))).toMatch(/mean subjects\?/);
   expect(await rejectionOf(reset({ dryRun: true }))).toMatch(/use previewOffsetReset/);
   expect(await rejectionOf(reset({ topics: [{ topic: 'orders', partition: 1 }] }))).toMatch(/all partitions/);
   expect(await rejectionOf(admin.createTopics([{ name: 'a', validateOnly: true } as never]))).toMatch(/done nothing/);

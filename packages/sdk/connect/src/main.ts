@@ -1,7 +1,7 @@
 /** The context of plug-ins on the real machine: its clock, its timers and its directories. */
 import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { type Logger, printable, silentLogger, type Timers, wait } from '@ottla/base';
+import { type Logger, nearestName, printable, silentLogger, type Timers, wait } from '@ottla/base';
 import { ConnectConfigError } from './errors.ts';
 import { surplusWarningsMax, timerMsMax, warningsMax } from './limits.ts';
 import type { PluginContext } from './plugin.ts';
@@ -21,6 +21,7 @@ export interface ContextOptions {
 
 /** A context on the real clock and file system, for a plug-in that runs outside a worker. */
 export function createPluginContext(options: ContextOptions = {}): PluginContext {
+  warnOfMisspellings(options);
   const {
     connector = 'test',
     signal = new AbortController().signal,
@@ -44,6 +45,18 @@ export function createPluginContext(options: ContextOptions = {}): PluginContext
     sleep: (delayMs) => wait(sleepTimers, delayMs, signal),
     resolvePath: (path) => allowedPath(path, directories),
   };
+}
+
+/** With those of the harnesses, which pass their options on. */
+const optionNames = ['connector', 'signal', 'logger', 'directories', 'warned', 'tolerant', 'reader', 'topicIdOf'];
+
+/** A fixture is passed as the options, so a name that resembles no option is its own member. The default logger is silent. */
+function warnOfMisspellings(options: ContextOptions): void {
+  for (const name of Object.keys(options)) {
+    const meant = optionNames.includes(name) ? undefined : nearestName(name, optionNames);
+    if (meant !== undefined && !(meant in options))
+      process.emitWarning(`The context of a plug-in ignores the option ${name}. Did you mean ${meant}?`);
+  }
 }
 
 type Warn = NonNullable<PluginContext['warn']>;

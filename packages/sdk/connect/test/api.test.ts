@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import {
   parseConfig,
   type SinkFixture,
   type SourceFixture,
+  SourceHarness,
   sinkContract,
   sourceContract,
   warn,
@@ -181,4 +183,24 @@ test('warnings beyond the list move up when others end, and the note about them 
   for (const retract of [...retractions.slice(1_501), ...retractions.slice(0, 1_500)]) retract();
 
   expect(shown).toEqual(['table 1500']);
+});
+
+test('a source harness calls warned, and reports a misspelled option', async () => {
+  const connector = defineSource({
+    name: 'slow',
+    doc: 'Only warns.',
+    settings: {},
+    start: (_config, context) => {
+      warn(context, 'no index');
+      return { poll: async () => ({ records: [] }) };
+    },
+  });
+  const shown: string[] = [];
+  const options = { tolerent: true, warned: (all: readonly string[]) => void shown.push(...all) };
+  const warning = once(process, 'warning');
+
+  await new SourceHarness(connector, {}, options).start();
+
+  expect(shown).toEqual(['no index']);
+  expect(String(await warning)).toContain('Did you mean tolerant?');
 });

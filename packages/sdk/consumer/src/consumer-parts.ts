@@ -11,7 +11,7 @@ import {
   platformOf,
   serdes,
   Tracing,
-  warnOfUnknownOptions,
+  warnOfIgnoredOptions, warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Conditions } from './conditions.ts';
 import { Fetcher } from './fetching/fetcher.ts';
@@ -52,12 +52,12 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value, D
   const connection = new Connection(settings, platformOf(options));
   const { compression, crc32c, logger } = connection.platform;
   warnOfUnknownOptions(logger, options, consumerOptionNames);
-  for (const option of ['enableAutoCommit', 'autoCommitIntervalMs', 'groupInstanceId'] as const)
-    if (settings.group === undefined && (options[option] ?? false) !== false)
-      logger.warn(consumerOptionNames.event, {
-        option,
-        advice: 'a consumer without a group ignores this option, and commits nothing; set groupId',
-      });
+  if (settings.group === undefined)
+    warnOfIgnoredOptions(logger, options, {
+      event: consumerOptionNames.event,
+      names: ['enableAutoCommit', 'autoCommitIntervalMs', 'groupInstanceId', 'assignor', 'sessionTimeoutMs', 'maxPollIntervalMs'],
+      advice: 'a consumer without a group ignores this option, and commits nothing; set groupId',
+    });
   const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: settings.metadataMaxAgeMs });
   const offsets = new OffsetFinder(connection, metadata, settings.readCommitted);
   const { checkCrcs, readCommitted, maxDecompressedBatchBytes } = settings;

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { Logger, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { ContextIdFactory, type ModuleRef, type ModulesContainer } from '@nestjs/core';
 import { platformOf } from '@ottla/client-core';
-import { type Job, Queue, type Worker } from '@ottla/queue';
+import { type Job, Queue, type Worker, type WorkOptions } from '@ottla/queue';
 import { type EventMethod, getQueueToken, type WorkerEvent } from './decorators.ts';
 import { type DecoratedProvider, discoverProviders } from './discovery.ts';
 import { handlesSigterm } from './main.ts';
@@ -94,14 +94,17 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
       emit('completed', job, result);
       return result;
     };
-    const onError = (error: unknown, job: Job | undefined): void => {
+    const options: WorkOptions = { ...provider.processor?.options };
+    const onError = (error: unknown, job: Job | undefined): unknown => {
       const hasFailed = job !== undefined && !ended.has(job);
       if (hasFailed) ended.add(job);
-      if (hasFailed ? emit('failed', job, error) : emit('error', error, job)) return;
+      const hasMethod = hasFailed ? emit('failed', job, error) : emit('error', error, job);
+      if (hasMethod || typeof options.onError === 'function') return options.onError?.(error, job);
       const subject = job === undefined ? 'The worker' : `Attempt ${job.attempt} at job ${job.id}`;
       this.#logger.warn(`${subject} of queue ${queue.name}: ${inspect(error)}`);
+      return undefined;
     };
-    const worker: Worker = queue.work(handler, { ...provider.processor?.options, onError });
+    const worker: Worker = queue.work(handler, { ...options, onError });
     workerOf.set(provider.instance, worker);
     this.#workers.push(worker);
   }

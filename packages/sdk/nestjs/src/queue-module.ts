@@ -34,13 +34,14 @@ export class QueueModule {
     imports = [],
     inject = [],
     useFactory,
+    ...fixed
   }: AsyncOptions<QueueModuleOptions<Duration>>): DynamicModule {
     checkFactory('forRootAsync', useFactory);
     return {
       module: QueueModule,
       global: true,
       imports: [QueueWorkersModule, ...imports],
-      providers: [{ provide: rootOptionsToken, inject, useFactory }],
+      providers: [{ provide: rootOptionsToken, inject, useFactory: async (...injected: unknown[]) => ({ ...fixed, ...(await useFactory(...injected)) }) }],
       exports: [rootOptionsToken],
     };
   }

@@ -254,3 +254,18 @@ test('the write limits of forRoot reach the client, and options beside a factory
   await expect(settle(producer.send({ topic: 'jobs', value: 'x'.repeat(3_000) }))).rejects.toThrow(/\(2000\)/);
   expect(queue.group).toBe('mailers');
 });
+
+test('options beside the factory of forRootAsync apply, and so does onError of a processor', async () => {
+  const onError = (error: Error, job: Job): unknown => seen.push(`${error.message}, last: ${job.isLastAttempt}`);
+  @Processor('jobs', { onError } as object)
+  class Reporting extends Plain {}
+  const root = { attempts: 1, useFactory: connection };
+  @Module({ imports: [QueueModule.forRootAsync(root), QueueModule.registerQueue({ name: 'jobs' })], providers: [Reporting] })
+  class AppModule {}
+  app = await settle(NestFactory.createApplicationContext(AppModule, { logger: false, abortOnError: false }));
+
+  await settle(app.get<Queue<string>>(getQueueToken('jobs')).add('bad'));
+  await advance(2_000);
+
+  expect(seen).toEqual(['no address, last: true']);
+});

@@ -17,7 +17,7 @@ import {
   Tracing,
   timeoutArgument,
   type UnreachablePartition,
-  warnOfUnknownOptions,
+  warnOfIgnoredOptions, warnOfUnknownOptions,
   within,
 } from '@ottla/client-core';
 import { Admission, type Obstacle } from './admission.ts';
@@ -72,6 +72,12 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     const settings = resolveProducerOptions(options);
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, producerOptionNames);
+    if (options.transactionalId === undefined)
+      warnOfIgnoredOptions(platform.logger, options, {
+        event: producerOptionNames.event,
+        names: ['transactionTimeoutMs', 'awaitVisibility'],
+        advice: 'a producer without transactions ignores this option; set transactionalId',
+      });
     this.#settings = settings;
     this.#checks = new SendChecks(platform.logger);
     this.#tracing = Tracing.of(options);

@@ -1,6 +1,6 @@
 /** The options of a job as the headers of its record. Nodes follow its time, priority, id and attempts; workers the others. */
 import { backoffMs, parseJobId } from '@ottla/base';
-import { flagOption, InvalidOptionError, shown, textArgument, wordArgument } from '@ottla/client-core';
+import { durationOption, flagOption, InvalidOptionError, shown, textArgument, wordArgument } from '@ottla/client-core';
 import { msOf } from './duration.ts';
 import { customIdBytesMax, delayMsMax, timeoutMsMax } from './limits.ts';
 import { type AddOptions, type Backoff, checkAttempts, checkBackoff, given, priorities } from './options.ts';
@@ -87,7 +87,7 @@ function duplicatesHeaderOf(options: AddOptions<unknown>): [string, string] | un
     throw new InvalidOptionError(
       `deduplicateFor drops later jobs with the id, and ${option} keeps them; leave one out`,
     );
-  return [jobHeaders.periodMs, String(Math.ceil(msOf('deduplicateFor', deduplicateFor, 1, delayMsMax)))];
+  return [jobHeaders.periodMs, String(durationOption('deduplicateFor', deduplicateFor, 1, delayMsMax))];
 }
 
 function checkCustomId(id: string): string {

@@ -4,6 +4,7 @@ import {
   type AbortOptions,
   type ClientOptions,
   clientOptionNames,
+  durationOption,
   type InDatabase,
   InvalidOptionError,
   integerOption,
@@ -313,7 +314,7 @@ export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | u
   if (debounce !== undefined) {
     if ((delay ?? at) !== undefined)
       throw new InvalidOptionError('debounce is the delay of the job; leave out delay and at');
-    return nowMs + msOf('debounce', debounce, 0, delayMsMax);
+    return nowMs + durationOption('debounce', debounce, 0, delayMsMax);
   }
   if (at === undefined) return delay === undefined ? undefined : nowMs + msOf('delay', delay, 0, delayMsMax);
   if (delay !== undefined) throw new InvalidOptionError('a job has either delay or at');

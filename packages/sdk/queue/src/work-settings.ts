@@ -1,6 +1,7 @@
 /** Checks the arguments of `work` and `workInBatches`. */
 import type { Logger } from '@ottla/base';
 import {
+  durationOption,
   InvalidOptionError,
   integerOption,
   type KnownOptions,
@@ -9,7 +10,7 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { BatchRunner } from './batch.ts';
-import { type Duration, msOf, timeLimitMsOf } from './duration.ts';
+import { type Duration, timeLimitMsOf } from './duration.ts';
 import type { BatchHandler, JobHandler } from './job.ts';
 import { activeJobsMax, batchWaitMs, timeoutMsMax } from './limits.ts';
 import { type WorkOptions, workOptionNames } from './options.ts';
@@ -65,7 +66,7 @@ export function batchSettingsOf<Data, Key>(
     ...commonSettingsOf(options),
     handler: (job) => batches.join(job),
     size: integerOption('size', size, 1, activeJobsMax),
-    waitMs: msOf('maxWait', maxWait, 0, timeoutMsMax),
+    waitMs: durationOption('maxWait', maxWait, 0, timeoutMsMax),
     batches,
   };
 }

@@ -2,7 +2,7 @@
 import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
 import { type BatchJob, type Job, RejectJobError } from '../src/index.ts';
-import { advance, cluster, connection, kept, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+import { admin, advance, cluster, connection, kept, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
 
 const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
 const textOf = (jobs: readonly Job<string>[]): string =>
@@ -112,6 +112,9 @@ test.each([1, 5])(
       await sleep(100);
       for (const { key } of batch) events.push({ key, text: 'end' });
     };
+
+    const [topic] = await settle(admin.describeTopics(['jobs']));
+    expect(topic?.partitions.map(({ leaderId }) => leaderId)).toContain(1);
 
     const working = queue.workInBatches(handler, { size: 5, maxWait: '1h', concurrency: 2 }).untilEmpty();
     await advance(600);

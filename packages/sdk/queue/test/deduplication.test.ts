@@ -86,6 +86,12 @@ test('options that contradict each other are rejected, and doctor warns before i
   await expect(queue.add('', { customId: 'a', debounce: 1, delay: 1 })).rejects.toThrow('leave out delay');
   await expect(queue.add('', { customId: 'a', debounce: 1, deduplicateFor: 1 })).rejects.toThrow('leave one out');
   await expect(queue.add('', { customId: 'a', deduplicateFor: '367d' })).rejects.toThrow('deduplicateFor');
+  // These most likely mean seconds.
+  for (const time of [0.5, 1.5, '30']) {
+    for (const option of ['debounce', 'deduplicateFor'])
+      await expect(settle(queue.add('', { customId: 'a', [option]: time }))).rejects.toThrow(`${option} is`);
+    expect(() => queue.workInBatches(() => undefined, { size: 2, maxWait: time })).toThrow('maxWait is');
+  }
   await settle(queue.add('', { customId: 'a', deduplicateFor: '366d' }));
 
   const described = await settle(queue.describe());

@@ -1,6 +1,6 @@
 /** Copies subjects from one registry to another with their ids and versions, so that existing records stay readable. */
 import { messageOf } from '@ottla/base';
-import { RequestFailedError } from '@ottla/client-core';
+import { checkCallOptions, type KnownOptions, platformOf, RequestFailedError } from '@ottla/client-core';
 import { ifMissing, type RegistryConfig, type SchemaRegistry } from './schema-registry.ts';
 
 export interface ImportedVersion {
@@ -23,6 +23,13 @@ export interface ImportOptions {
   readonly onGlobalConfig?: (config: RegistryConfig, subject: string | undefined) => unknown;
 }
 
+const optionNames: KnownOptions<ImportOptions> = {
+  event: 'serde.option.unknown',
+  of: 'importSchemas',
+  names: { subjects: true, signal: true, onGlobalConfig: true },
+  restricting: ['subjects'],
+};
+
 /**
  * Copies subjects, the subjects that they reference, and their configs. You can safely repeat it. It stops if an id or
  * version refers to a different schema at the target. If `signal` is aborted, it stops and restores the previous modes.
@@ -35,6 +42,7 @@ export async function importSchemas(
   target: SchemaRegistry,
   options: ImportOptions = {},
 ): Promise<ImportedVersion[]> {
+  checkCallOptions(platformOf({}).logger, options, optionNames);
   const subjects = new Map<string, { all: number[]; live: number[]; mode: string | undefined }>();
   const imported: ImportedVersion[] = [];
   const toDelete: ImportedVersion[] = [];

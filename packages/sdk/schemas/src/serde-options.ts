@@ -4,7 +4,7 @@ import {
   objectArgument,
   platformOf,
   type RecordPart,
-  warnOfUnknownOptions,
+  warnOfIgnoredOptions, warnOfUnknownOptions,
   wordArgument,
 } from '@ottla/client-core';
 import type { SchemaRegistry } from './schema-registry.ts';
@@ -72,6 +72,12 @@ export function checkSerdeOptions(options: SerdeOptions, of: string): void {
     names: { ...shared, ...own },
     renamed,
   });
+  if (options.subject !== undefined)
+    warnOfIgnoredOptions(platformOf({}).logger, options, {
+      event: 'serde.option.unknown',
+      names: ['subjectStrategy'],
+      advice: `${of} ignores this option, because subject is set; leave one of them out`,
+    });
   const { subjectStrategy = 'topic', schemaIdIn = 'prefix' } = options;
   if (typeof subjectStrategy !== 'function')
     wordArgument('subjectStrategy', subjectStrategy, ['topic', 'record', 'topic-record']);

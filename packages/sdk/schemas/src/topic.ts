@@ -1,6 +1,7 @@
 /** Typed topics: one definition gives the producer and the consumer their serializers and their types. */
 import {
   type AbortOptions,
+  type ClientOptions,
   type Deserializer,
   type Duration,
   InvalidOptionError,
@@ -10,7 +11,7 @@ import {
   serdes,
   shown,
   textArgument,
-  warnOfUnknownOptions,
+  warnOfIgnoredOptions, warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Consumer, type ConsumerOptions } from '@ottla/consumer';
 import {
@@ -95,13 +96,25 @@ export function defineTopic<Value extends PartDefinition, Key extends PartDefini
     name,
     key,
     value,
-    producer: (options) => new TopicProducer(name, { ...options, keySerializer: key, valueSerializer: value }),
+    producer: (options) => {
+warnOfSerdes(name, options);
+return new TopicProducer(name, { ...options, keySerializer: key, valueSerializer: value });
+},
     consumer: (options) => {
+      warnOfSerdes(name, options);
       const consumer = new Consumer({ ...options, keyDeserializer: key, valueDeserializer: value });
       if (options?.groupId !== undefined) consumer.subscribe([name]);
       return consumer;
     },
   };
+}
+
+function warnOfSerdes(topic: string, options: ClientOptions<Duration> | undefined): void {
+  warnOfIgnoredOptions(platformOf({ ...options }).logger, options, {
+    event: 'serde.option.unknown',
+    names: ['keySerializer', 'valueSerializer', 'keyDeserializer', 'valueDeserializer'],
+    advice: `the typed topic ${topic} ignores this option; set key or value in defineTopic`,
+  });
 }
 
 function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string | undefined): unknown {

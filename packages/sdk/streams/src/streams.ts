@@ -84,6 +84,7 @@ export class Streams {
     const settings = resolveStreamsOptions(options);
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
+    for (const ignored of graph.ignoredOptions) platform.logger.warn(streamsOptionNames.event, ignored);
     this.#guard = new CallGuard(platform, streamsOptionNames.event);
     const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
     this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };

@@ -106,6 +106,7 @@ export class TestDriver {
     this.counts = counts;
     this.#logger = options.logger ?? platformOf({}).logger;
     warnOfUnknownOptions(this.#logger, options, optionNames);
+    for (const ignored of graphOf(topology).ignoredOptions) this.#logger.warn(optionNames.event, ignored);
     this.#setup = {
       plan: new Plan(graphOf(topology), 'test'),
       onError: checkedPolicy(options.onError),

@@ -104,10 +104,10 @@ async function commandError(admin: Admin, groupId: string, error: OffsetResetErr
 async function resetOf(groupId: string, { to, time, by, fromFile, topic, json }: ResetFlags): Promise<OffsetReset> {
   if ([to, time, by, fromFile].filter((value) => value !== undefined).length !== 1)
     throw new UsageError('give one of --to, --time, --by and --from-file');
-  const topics = topic.map(topicFrom);
-  if (to !== undefined) return { topics, to: typeof to === 'number' ? { offset: to } : to };
-  if (by !== undefined) return { topics, to: { by } };
-  if (time !== undefined) return { topics, to: { timestampMs: timeFrom(time, Date.now()) } };
+  const scope = topic.length === 0 ? {} : { topics: topic.map(topicFrom) };
+  if (to !== undefined) return { ...scope, to: typeof to === 'number' ? { offset: to } : to };
+  if (by !== undefined) return { ...scope, to: { by } };
+  if (time !== undefined) return { ...scope, to: { timestampMs: timeFrom(time, Date.now()) } };
   if (topic.length > 0) throw new UsageError('--topic and --from-file exclude each other; the file names the topics');
   const path = resolve(homePath('--from-file', fromFile ?? ''));
   const { offsets, skipped } = await offsetsFrom(await readFile(path).catch(explainNamedFile('read', path)), groupId);

@@ -25,3 +25,13 @@ test('a directory in the settings is used, and a node id is rejected', async () 
   expect(withSettingsAsOptions({ settings })).toMatchObject({ dataDir: 'data', host: '::1' });
   await expect(startCluster({ settings: { 'node.id': 7 } })).rejects.toThrow(/sets node.id for each node/);
 });
+
+test('settings may be a Map, and a port of an unknown listener is rejected', async () => {
+  const settings = new Map([['node.id', 7]]) as never;
+
+  await using node = await startNode({ memory: true, settings });
+
+  expect(node.nodeId).toBe(7);
+  await expect(startCluster({ settings })).rejects.toThrow(/sets node.id for each node/);
+  await expect(startNode({ memory: true, ports: { rest: 0 } as object })).rejects.toThrow(/kafka, grpc, peer or http/);
+});

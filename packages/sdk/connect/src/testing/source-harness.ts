@@ -43,8 +43,9 @@ export class SourceHarness {
     const abort = new AbortController();
     const warned = (warnings: readonly string[]): void => {
       this.warnings = warnings;
+      this.#options.warned?.(warnings);
     };
-    warned([]);
+    this.warnings = [];
     const context = createPluginContext({ ...this.#options, signal: abort.signal, warned });
     const { records } = this;
     const known = new Map(this.#positions);

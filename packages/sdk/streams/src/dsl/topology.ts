@@ -53,8 +53,11 @@ export class Topology {
   /** A table that each instance reads completely before it processes records. A stream can join it by any key. */
   globalTable<Key = Text, Value = Text>(
     topic: string | InputTopic<Key, Value>,
-  ): GlobalTable<NonNullable<Key>, NonNullable<Value>> {
+  ): GlobalTable<NonNullable<Key>, NonNullable<Value>>;
+  globalTable(topic: unknown, options?: object): unknown {
     const { name, key, value } = topicOf(topic);
+    for (const option of Object.keys(options ?? {}))
+      this.#graph.ignoredOptions.push({ option, advice: `the global table ${name} takes no options; for serdes, pass { name, key, value } as its topic` });
     this.#graph.addStore({ name, shape: 'global table', key, value: anyValue, global: { topic: name, value } });
     return { kind: 'globalTable', name };
   }

@@ -141,6 +141,8 @@ export class Graph {
   readonly nodes: Node[] = [];
   readonly sources: Source[] = [];
   readonly stores: Map<string, StoreSpec> = new Map();
+  /** Options that have nothing to act on. A topology has no logger, so the application that runs it logs them. */
+  readonly ignoredOptions: { readonly option: string; readonly advice: string }[] = [];
   /** The codecs that write. */
   readonly encoders: Set<Codec> = new Set();
   /** The codec of keys without a serde. */
