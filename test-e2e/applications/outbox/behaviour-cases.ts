@@ -6,6 +6,7 @@ import * as openTelemetry from '@opentelemetry/api';
 import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
 import { partitionOfKey } from '@ottla/base';
 import { build } from 'esbuild';
+import pg from 'pg';
 import { compiled } from '../../../packages/foundation/testing/test/support/compiled.ts';
 import { root, runToEnd } from '../../support/processes.ts';
 import { type Cases, type Trial, textOf, waitMsMax } from './stage.ts';
@@ -243,29 +244,39 @@ export const behaviourCases: Cases = {
     deepEqual(await trial.values(), ['quick', 'slow']);
   },
 
-  'add runs one statement with one parameter, before its caller continues': async (trial) => {
+  'pg: only the database decides whether a transaction is open': async (trial) => {
+    const client = await trial.connect();
+    await client.outbox({ pool: trial.pool, relay: false });
+    const queue = await client.queue(trial.name);
+    const db = Object.assign(new pg.Client(trial.urlOf()), { getTransactionStatus: () => 'T' });
+    await db.connect();
+    trial.atEnd(() => db.end());
+
+    await rejects(queue.add(1, { db }), /not an open transaction/);
+    // An application's wrapper, such as one that logs statements.
+    const query = db.query.bind(db);
+    Object.assign(db, { query: (text: string, values: unknown[]) => query(text.trim(), values) });
+    await rejects(queue.add(2, { db }), /not an open transaction/);
+
+    deepEqual((await trial.pool.query('select from ottla.outbox')).rows, []);
+  },
+
+  'add takes one round trip, and precedes a commit that does not wait for it': async (trial) => {
     const client = await trial.connect();
     const outbox = await client.outbox({ pool: trial.pool });
-    const queue = await client.queue(trial.name);
-    const statements: [string, unknown[]][] = [];
+    const queue = await client.queue(trial.name, { partitions: 1 });
+    const db = new pg.Client(trial.urlOf());
+    await db.connect();
+    trial.atEnd(() => db.end());
+    await db.query('begin');
+    let responses = 0;
+    db.connection.on('readyForQuery', () => (responses += 1));
 
-    await trial.commit(async (tx) => {
-      const query = (text: string, values: unknown[]): unknown =>
-        statements.push([text, values]) && tx.query(text, values);
-      const db = { query, connect: () => undefined, readyForQuery: true, getTransactionStatus: () => 'T' };
-      const adding = queue.addMany([{ data: 1 }, { data: 2 }], { db });
-      equal(statements.length, 1);
-      await adding;
-    });
+    await Promise.all([queue.addMany([{ data: 1 }, { data: 2 }], { db }), db.query('commit')]);
     await outbox.flush();
 
-    deepEqual(
-      statements.map(([text, values]) => [
-        text.match(/\$\d|notify|returning|;/gi),
-        values.map((value) => typeof value),
-      ]),
-      [[['$1'], ['string']]],
-    );
+    equal(responses, 2);
+    deepEqual(await trial.values(), [1, 2]);
     deepEqual((await trial.pool.query('select from pg_trigger where not tgisinternal')).rows, []);
   },
 

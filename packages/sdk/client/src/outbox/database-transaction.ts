@@ -6,6 +6,7 @@
  * that rollback would commit by itself.
  */
 import { InvalidOptionError, shown } from '@ottla/client-core';
+import { insertBehindSavepoint, isPlainPgClient } from './pg-insert.ts';
 
 export interface Statement {
   /** An `insert … select` to which a `where` clause can be appended. */
@@ -115,24 +116,13 @@ export async function runInTransaction(db: unknown, statement: Statement): Promi
 
 async function insert(library: Library, db: Handle, { text, parameter }: Statement): Promise<unknown> {
   if (library.isPool?.(db) === true) return 0;
-  if (isIdleInTransaction(db as PgClient)) return library.run(db, text, [parameter]);
+  if (isPlainPgClient(db)) return insertBehindSavepoint(db, text, parameter);
   // A local setting reaches the next statement only in a transaction. Both are queued at once, so that no commit comes between them.
   const [, result] = await Promise.all([
     library.run(db, "select set_config('ottla.in_transaction', 'on', true)", []),
     library.run(db, `${text} where current_setting('ottla.in_transaction', true) = 'on' returning 1`, [parameter]),
   ]);
   return result;
-}
-
-interface PgClient {
-  /** False from the moment that a statement is sent until the server has finished it. */
-  readonly readyForQuery?: unknown;
-  getTransactionStatus?(): string | null;
-}
-
-/** The server ends each response with the state of its transaction. With no statement in flight, asking again would only cost a round trip. */
-function isIdleInTransaction(client: PgClient): boolean {
-  return client.readyForQuery === true && client.getTransactionStatus?.() === 'T';
 }
 
 /** A result is a count, the returned rows, or an object with one of them. */
