@@ -75,3 +75,22 @@ test('a request above the limit of nginx fails with advice, and following it hel
   await expect(send('')).rejects.toThrow('client_max_body_size 0');
   await expect(send('client_max_body_size 0;')).resolves.toMatchObject({ offset: 0 });
 });
+
+test('behind nginx, a worker that returns 120 MB of results as fast as it can loses no lock', async ({ behindNginx }) => {
+  const { client, nginx } = await behindNginx();
+  const queue = await client.queue<number>('jobs', { keepResults: '1h' });
+  await queue.addMany(Array.from({ length: 2_000 }, (_, data) => ({ data })));
+  const attempts: number[] = [];
+  const errors: string[] = [];
+
+  await queue
+    .work(({ attempt }) => String(attempts.push(attempt)).padEnd(60_000), {
+      concurrency: 50,
+      onError: (error, job) => job !== undefined && errors.push(String(error)),
+    })
+    .untilEmpty();
+
+  console.log(`nginx reset ${nginx.oversizedStreams()} streams`);
+  expect(errors).toEqual([]);
+  expect(attempts).toEqual(Array(2_000).fill(1));
+});

@@ -43,7 +43,8 @@ export class ReadyRecords {
     const table = this.#table;
     const level = this.#levelOf(table.priority(offset));
     const deliveries = table.deliveries(offset);
-    const isApart = (table.state(offset) & Flag.suspect) !== 0 && (2 * deliveries >= deliveriesMax || deliveriesMax === 1);
+    const isApart =
+      (table.state(offset) & Flag.suspect) !== 0 && (2 * deliveries >= deliveriesMax || deliveriesMax === 1);
     (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset, offset);
   }
 

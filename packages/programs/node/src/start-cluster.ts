@@ -45,7 +45,8 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
 
 async function startNodes(options: StartClusterOptions, size: ClusterSize): Promise<Cluster> {
   if (options.clock === 'virtual') return await startVirtual(options, size);
-  if (options.seed !== undefined) process.emitWarning("startCluster ignores seed with a real clock; set clock: 'virtual'");
+  if (options.seed !== undefined)
+    process.emitWarning("startCluster ignores seed with a real clock; set clock: 'virtual'");
   await checkRealTimers();
   if (options.security !== true) return await startReal(options, size, []);
   return await withTestSecurity({ ...options, nodeIds: idsOf(size) }, (defaults) => startReal(options, size, defaults));

@@ -354,7 +354,10 @@ function checkOptions(options: StartNodeOptions): void {
   }
   const { ports = {} } = options;
   if (typeof ports !== 'object' || Object.keys(ports).some((name) => !['kafka', 'grpc', 'peer', 'http'].includes(name)))
-    throw new NodeError('invalidSettings', `ports is ${JSON.stringify(ports)}; it must be an object with kafka, grpc, peer or http`);
+    throw new NodeError(
+      'invalidSettings',
+      `ports is ${JSON.stringify(ports)}; it must be an object with kafka, grpc, peer or http`,
+    );
   if ((options.memory === true) === (options.dataDir !== undefined)) {
     throw new NodeError('invalidSettings', 'startNode needs one place for its data: give dataDir, or memory: true');
   }

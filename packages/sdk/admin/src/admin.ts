@@ -327,9 +327,9 @@ export class Admin extends AdminAreas {
    */
   changeMembers(change: MemberChange, options?: AbortOptions): Promise<void> {
     return this.#guard.run('changeMembers', options, () => {
-this.#guard.checkFields(change, memberChangeFields);
-return this.#parts.quorum.change(change);
-});
+      this.#guard.checkFields(change, memberChangeFields);
+      return this.#parts.quorum.change(change);
+    });
   }
 
   /** Transfers the metadata leadership to a member. Resolves when that member is the leader. */

@@ -122,7 +122,9 @@ function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
     );
   // A filter that has matched no topic must not reset all of them.
   if (reset.topics?.length === 0)
-    throw new InvalidOptionError('topics is empty; give at least one, or leave it out to reset all topics of the group');
+    throw new InvalidOptionError(
+      'topics is empty; give at least one, or leave it out to reset all topics of the group',
+    );
   for (const { partitions = [] } of topics)
     for (const partition of listArgument('partitions', partitions)) integerArgument('partition', partition, 0);
   return topics;

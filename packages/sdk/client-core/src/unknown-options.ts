@@ -89,7 +89,8 @@ export function warnOfIgnoredOptions(
   { event, names, advice }: { readonly event: string; readonly names: readonly string[]; readonly advice: string },
 ): void {
   for (const option of names)
-    if (((options as Record<string, unknown> | undefined)?.[option] ?? false) !== false) logger.warn(event, { option, advice });
+    if (((options as Record<string, unknown> | undefined)?.[option] ?? false) !== false)
+      logger.warn(event, { option, advice });
 }
 
 /** A caller that passes one of these relies on it: ignoring `transaction` would store a record whose transaction is aborted. */

@@ -1,12 +1,12 @@
 /** An accepted option has its effect. One that cannot have any is reported, or rejected if the call would change too much. */
 import { Admin } from '@ottla/admin';
+import { serdes } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination, present, textOf } from '@ottla/coordination';
 import { KeyedTopic } from '@ottla/keys';
 import { Producer } from '@ottla/producer';
 import { defineTopic, importSchemas } from '@ottla/schemas';
 import { TestDriver, Topology } from '@ottla/streams';
-import { serdes } from '@ottla/client-core';
 import { expect, test } from 'vitest';
 import { failureOf, kept, logged, logger, online, settle, useCluster } from './contract-rig.ts';
 
@@ -77,7 +77,9 @@ test('a misnamed restriction changes nothing', async () => {
   expect(await rejectionOf(admin.changeMembers({ remove: [7], dryRun: true } as object))).toMatch(/done nothing/);
   const site = { servers: '127.0.0.1:7', ssl: {} };
   expect(await rejectionOf(admin.standby.pair(admin.standby, { primary: site, standby: site }))).toMatch(/option tls/);
-  expect(await rejectionOf(importSchemas({} as never, {} as never, { subject: 'a' } as object))).toMatch(/mean subjects\?/);
+  expect(await rejectionOf(importSchemas({} as never, {} as never, { subject: 'a' } as object))).toMatch(
+    /mean subjects\?/,
+  );
   expect(await rejectionOf(reset({ dryRun: true }))).toMatch(/use previewOffsetReset/);
   expect(await rejectionOf(reset({ topics: [{ topic: 'orders', partition: 1 }] }))).toMatch(/all partitions/);
   expect(await rejectionOf(admin.createTopics([{ name: 'a', validateOnly: true } as never]))).toMatch(/done nothing/);

@@ -11,7 +11,8 @@ import {
   platformOf,
   serdes,
   Tracing,
-  warnOfIgnoredOptions, warnOfUnknownOptions,
+  warnOfIgnoredOptions,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Conditions } from './conditions.ts';
 import { Fetcher } from './fetching/fetcher.ts';
@@ -55,7 +56,14 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value, D
   if (settings.group === undefined)
     warnOfIgnoredOptions(logger, options, {
       event: consumerOptionNames.event,
-      names: ['enableAutoCommit', 'autoCommitIntervalMs', 'groupInstanceId', 'assignor', 'sessionTimeoutMs', 'maxPollIntervalMs'],
+      names: [
+        'enableAutoCommit',
+        'autoCommitIntervalMs',
+        'groupInstanceId',
+        'assignor',
+        'sessionTimeoutMs',
+        'maxPollIntervalMs',
+      ],
       advice: 'a consumer without a group ignores this option, and commits nothing; set groupId',
     });
   const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: settings.metadataMaxAgeMs });

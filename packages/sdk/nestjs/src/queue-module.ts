@@ -41,7 +41,13 @@ export class QueueModule {
       module: QueueModule,
       global: true,
       imports: [QueueWorkersModule, ...imports],
-      providers: [{ provide: rootOptionsToken, inject, useFactory: async (...injected: unknown[]) => ({ ...fixed, ...(await useFactory(...injected)) }) }],
+      providers: [
+        {
+          provide: rootOptionsToken,
+          inject,
+          useFactory: async (...injected: unknown[]) => ({ ...fixed, ...(await useFactory(...injected)) }),
+        },
+      ],
       exports: [rootOptionsToken],
     };
   }

@@ -260,7 +260,10 @@ test('options beside the factory of forRootAsync apply, and so does onError of a
   @Processor('jobs', { onError } as object)
   class Reporting extends Plain {}
   const root = { attempts: 1, useFactory: connection };
-  @Module({ imports: [QueueModule.forRootAsync(root), QueueModule.registerQueue({ name: 'jobs' })], providers: [Reporting] })
+  @Module({
+    imports: [QueueModule.forRootAsync(root), QueueModule.registerQueue({ name: 'jobs' })],
+    providers: [Reporting],
+  })
   class AppModule {}
   app = await settle(NestFactory.createApplicationContext(AppModule, { logger: false, abortOnError: false }));
 

@@ -17,7 +17,8 @@ import {
   Tracing,
   timeoutArgument,
   type UnreachablePartition,
-  warnOfIgnoredOptions, warnOfUnknownOptions,
+  warnOfIgnoredOptions,
+  warnOfUnknownOptions,
   within,
 } from '@ottla/client-core';
 import { Admission, type Obstacle } from './admission.ts';

@@ -12,7 +12,14 @@ import {
 import { type WorkCancellation, type WorkDelivery, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
 import { type HeldJob, jobsOf, type LockDuration, lockTimesOf } from './held-job.ts';
 import { JobLedger } from './job-ledger.ts';
-import { confirmationMsMax, leaderCheckMs, lockCheckMs, messageCharsMax, outcomesPerMessageMax, unconfirmedCharsMax } from './limits.ts';
+import {
+  confirmationMsMax,
+  leaderCheckMs,
+  lockCheckMs,
+  messageCharsMax,
+  outcomesPerMessageMax,
+  unconfirmedCharsMax,
+} from './limits.ts';
 import { charsOf, type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } from './work-stream.ts';
 
 /** The calls from the streams to their worker. */
@@ -384,7 +391,10 @@ export class LeaderStreams implements WorkStreamEvents {
   /** Congestion lasts until the backlog is nearly gone, because the answers to inquiries wait behind it and end with their stream. */
   #measureBacklog(): void {
     const inFlight = [...this.#streams.values()].flatMap((stream) => stream.unconfirmedOutcomes);
-    this.#unconfirmedChars = [...inFlight, ...this.#toRetry, ...this.#unsent].reduce((sum, one) => sum + charsOf(one), 0);
+    this.#unconfirmedChars = [...inFlight, ...this.#toRetry, ...this.#unsent].reduce(
+      (sum, one) => sum + charsOf(one),
+      0,
+    );
     this.#isCongested &&= this.#unconfirmedChars > messageCharsMax;
   }
 

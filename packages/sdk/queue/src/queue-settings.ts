@@ -9,9 +9,9 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
+import { chosenConfigs } from './group-configs.ts';
 import type { AnyTopic, QueueTopic } from './job-codec.ts';
 import { addMsDefault } from './limits.ts';
-import { chosenConfigs } from './group-configs.ts';
 import type { QueueOptions } from './options.ts';
 
 interface QueueSettings {

@@ -10,8 +10,8 @@ import {
   wait,
   within,
 } from '@ottla/client-core';
-import { activeJobsMax } from './limits.ts';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './group-configs.ts';
+import { activeJobsMax } from './limits.ts';
 import { checkSharedGroup, inheritedRisks } from './shared-group.ts';
 
 interface SetUpParts {

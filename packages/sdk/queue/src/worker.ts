@@ -497,8 +497,7 @@ export class Worker {
     this.#waiting = waiting.filter(({ partition }) => !isAffected(partition));
     this.#next = 0;
     this.#awaitingRenewal.push(...awaitingRenewal);
-    for (const job of [...this.#jobsInRuns, ...awaitingRenewal])
-      if (isAffected(job.partition)) this.#locks.renew(job);
+    for (const job of [...this.#jobsInRuns, ...awaitingRenewal]) if (isAffected(job.partition)) this.#locks.renew(job);
   }
 
   #report(error: unknown, job: HeldJob | undefined): void {

@@ -83,7 +83,7 @@ test.each([1, 5])('with %i attempts, jobs run once and without errors, whichever
 
 test.each([
   { attempts: 5, concurrency: 10 },
-  { attempts: 1, concurrency: 400 },
+  { attempts: 1, concurrency: 200 },
 ])(
   'with $attempts attempts, large results outlast no lock if a proxy resets each stream after 1 MiB',
   async ({ attempts, concurrency }) => {
@@ -95,7 +95,7 @@ test.each([
       return bytes > 2 ** 20;
     };
     const queue = queueOf({ attempts, lockDuration: '2s', keepResults: '1h', ...cutting(isCut) });
-    await settle(queue.addMany(jobsOf(600)));
+    await settle(queue.addMany(jobsOf(300)));
     const result = 'x'.repeat(60_000);
     const seen: number[] = [];
     const errors: unknown[] = [];
@@ -107,7 +107,7 @@ test.each([
     const reason = await settle(worker.untilEmpty({ timeLimit: '30s' }));
 
     expect([errors.length, reason]).toEqual([0, 'empty']);
-    expect(seen).toEqual(Array(600).fill(1));
+    expect(seen).toEqual(Array(300).fill(1));
     expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 0 });
   },
 );

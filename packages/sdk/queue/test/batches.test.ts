@@ -2,7 +2,19 @@
 import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
 import { type BatchJob, type Job, RejectJobError } from '../src/index.ts';
-import { admin, advance, cluster, connection, kept, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+import {
+  admin,
+  advance,
+  cluster,
+  connection,
+  kept,
+  nowMs,
+  queueOf,
+  settle,
+  sleep,
+  start,
+  stop,
+} from './virtual-queues.ts';
 
 const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
 const textOf = (jobs: readonly Job<string>[]): string =>

@@ -4,7 +4,8 @@ import {
   objectArgument,
   platformOf,
   type RecordPart,
-  warnOfIgnoredOptions, warnOfUnknownOptions,
+  warnOfIgnoredOptions,
+  warnOfUnknownOptions,
   wordArgument,
 } from '@ottla/client-core';
 import type { SchemaRegistry } from './schema-registry.ts';

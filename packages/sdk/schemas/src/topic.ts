@@ -11,7 +11,8 @@ import {
   serdes,
   shown,
   textArgument,
-  warnOfIgnoredOptions, warnOfUnknownOptions,
+  warnOfIgnoredOptions,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Consumer, type ConsumerOptions } from '@ottla/consumer';
 import {
@@ -97,9 +98,9 @@ export function defineTopic<Value extends PartDefinition, Key extends PartDefini
     key,
     value,
     producer: (options) => {
-warnOfSerdes(name, options);
-return new TopicProducer(name, { ...options, keySerializer: key, valueSerializer: value });
-},
+      warnOfSerdes(name, options);
+      return new TopicProducer(name, { ...options, keySerializer: key, valueSerializer: value });
+    },
     consumer: (options) => {
       warnOfSerdes(name, options);
       const consumer = new Consumer({ ...options, keyDeserializer: key, valueDeserializer: value });

@@ -88,7 +88,10 @@ function tableOf(table: Changes): Untyped<Table<unknown, unknown>> {
     if (kind === 'outer' && 'foreignKey' in Object(store))
       throw invalidTopology('outerJoin cannot join by a foreignKey; use join or leftJoin');
     if (kind === 'outer' && store !== undefined)
-      table.graph.ignoredOptions.push({ option: 'store', advice: 'an outerJoin of tables has no store; call toStream and toTable on its result' });
+      table.graph.ignoredOptions.push({
+        option: 'store',
+        advice: 'an outerJoin of tables has no store; call toStream and toTable on its result',
+      });
     if (store === undefined || kind === 'outer') return tableOf(joinTables(table, right, kind, join));
     const storing = storingOf('a join by a foreign key', store, ['foreignKey']);
     const foreignKey = functionOf('the option foreignKey', storing.options['foreignKey']);
@@ -139,7 +142,10 @@ function windowedStreamOf(flow: Flow, windows: Windowing): Untyped<WindowedStrea
   const table = (store: unknown, aggregation: Aggregation): Changes => {
     const storing = storingOf(aggregation.kind, store, ['merge']);
     if (storing.options['merge'] !== undefined && (windows.kind !== 'session' || aggregation.kind !== 'aggregate'))
-      flow.graph.ignoredOptions.push({ option: 'merge', advice: `${storing.name} ignores this option; only aggregate in session windows uses it` });
+      flow.graph.ignoredOptions.push({
+        option: 'merge',
+        advice: `${storing.name} ignores this option; only aggregate in session windows uses it`,
+      });
     return windowed(flow, { windows, kind }, storing, aggregation);
   };
   const sum: Adder = (_key, count, total = 0) => (total as number) + (count as number);

@@ -57,7 +57,10 @@ export class Topology {
   globalTable(topic: unknown, options?: object): unknown {
     const { name, key, value } = topicOf(topic);
     for (const option of Object.keys(options ?? {}))
-      this.#graph.ignoredOptions.push({ option, advice: `the global table ${name} takes no options; for serdes, pass { name, key, value } as its topic` });
+      this.#graph.ignoredOptions.push({
+        option,
+        advice: `the global table ${name} takes no options; for serdes, pass { name, key, value } as its topic`,
+      });
     this.#graph.addStore({ name, shape: 'global table', key, value: anyValue, global: { topic: name, value } });
     return { kind: 'globalTable', name };
   }

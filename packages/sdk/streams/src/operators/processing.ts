@@ -15,7 +15,10 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
   const name = checkedName('a processor', processor.name);
   const tickMs = processor.tick && checkedNumber('tickMs', processor.tickMs, 1);
   if (tickMs === undefined && processor.tickMs !== undefined)
- graph.ignoredOptions.push({ option: 'tickMs', advice: `processor ${name} ignores this option; give it a tick function` });
+    graph.ignoredOptions.push({
+      option: 'tickMs',
+      advice: `processor ${name} ignores this option; give it a tick function`,
+    });
   const specs = (processor.stores ?? []).map((definition) => {
     const spec = graph.stores.get(definition.name);
     if (spec?.shape.startsWith('store') === true) return spec;

@@ -194,7 +194,10 @@ export function joinTable(stream: Flow, table: Changes, joining: Joining): Flow 
   const input = keyedBy(stream, table.key, joining.name);
   if (joining.graceMs > 0) return joinTableHistory(input, table, joining);
   if (joining.idleTimeoutMs !== undefined)
- stream.graph.ignoredOptions.push({ option: 'idleTimeoutMs', advice: `${joining.name} ignores this option, because its records do not wait; set graceMs` });
+    stream.graph.ignoredOptions.push({
+      option: 'idleTimeoutMs',
+      advice: `${joining.name} ignores this option, because its records do not wait; set graceMs`,
+    });
   const create: Node['create'] = (task, forward) => {
     const read = table.readerIn(task);
     return lookUp(task, forward, joining, (key) => (key === null ? undefined : (read(key)?.value ?? null)));
