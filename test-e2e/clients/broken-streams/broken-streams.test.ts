@@ -76,7 +76,9 @@ test('a request above the limit of nginx fails with advice, and following it hel
   await expect(send('client_max_body_size 0;')).resolves.toMatchObject({ offset: 0 });
 });
 
-test('behind nginx, a worker that returns 120 MB of results as fast as it can loses no lock', async ({ behindNginx }) => {
+test('behind nginx, a worker that returns 120 MB of results as fast as it can loses no lock', async ({
+  behindNginx,
+}) => {
   const { client, nginx } = await behindNginx();
   const queue = await client.queue<number>('jobs', { keepResults: '1h' });
   await queue.addMany(Array.from({ length: 2_000 }, (_, data) => ({ data })));
