@@ -13,7 +13,7 @@ import { until } from '../../support/wait.ts';
 
 const MiB = 2 ** 20;
 /** The node has room for about 7,500 transactional ids. */
-const clients = sized(100_000, 9_000);
+const clients = sized(100_000, 12_000);
 /** They share one connection, because opening a connection takes most of a client's time. */
 const clientsPerProcess = 25;
 const topic = 'orders';

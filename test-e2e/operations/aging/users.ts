@@ -11,6 +11,7 @@ const clientsPerDay = 4;
 
 export class Users {
   readonly admin: Admin;
+  deletedTopics = 0;
   readonly #site: Site;
   readonly #pool: TransactionPool;
   readonly #mails: Queue<number>;
@@ -42,6 +43,18 @@ export class Users {
     await this.admin.storage.backUp();
   }
 
+  /**
+   * A new coordinator gives the consumers that have exited a whole session timeout. A suspension does not count towards it, so the
+   * cluster must run for that long.
+   */
+  async awaitSessionEnds(): Promise<void> {
+    const hasConsumers = async (): Promise<boolean> =>
+      (await this.admin.listGroups()).groups.some(
+        ({ protocolType, state }) => protocolType === 'consumer' && state !== 'Empty',
+      );
+    while (await hasConsumers()) await this.#site.world.pass(5_000);
+  }
+
   async finish(): Promise<void> {
     while (this.#handled.length < this.#added.length) await this.#site.world.pass(100);
     expect(this.#handled.toSorted((one, other) => one - other)).toEqual(this.#added);
@@ -64,6 +77,7 @@ export class Users {
     await using idempotent = new Producer(this.#connection(topic));
     await idempotent.send({ topic: 'orders', value: 'imported' });
     await this.admin.deleteTopics([topic]);
+    this.deletedTopics += 1;
   }
 
   async #useNewQueue(name: string): Promise<void> {
@@ -75,8 +89,8 @@ export class Users {
     await queue.pause();
     await worker.close();
     await queue.close();
-    await this.admin.deleteGroups([queue.group]);
-    await this.admin.deleteTopics([name, `dlq.${name}`]);
+    const { deletedTopics } = await this.admin.queues.delete(queue.group);
+    this.deletedTopics += deletedTopics.length;
   }
 
   async #readOrders(groupId: string, closes: boolean): Promise<void> {

@@ -7,13 +7,15 @@ import { expect, onTestFailed, test } from 'vitest';
 import { type Machine, Site } from '../../applications/combinations/world/site.ts';
 import { dayMs, World } from '../../applications/combinations/world/world.ts';
 import { firstSeed, sized } from '../../support/settings.ts';
-import { type Census, takeCensus } from './census.ts';
+import { type Census, deletionCounts, takeCensus } from './census.ts';
 import { Users } from './users.ts';
 
 const months = sized(12, 4);
 const daysPerMonth = 30;
 const daysPerStep = 3;
 const growthMax = 1.2;
+/** An id, a short name and their tags. */
+const deletionBytesMax = 64;
 
 /** All retentions and expiries have their defaults. */
 const settings = {
@@ -37,19 +39,32 @@ test(`a cluster stores about as much in month ${months} as in month 2 (seed ${fi
   for (const [month, peak] of peaks.entries())
     for (let day = month * daysPerMonth; day < (month + 1) * daysPerMonth; day += daysPerStep) {
       await settle(world, users.work(day));
-      if (day % 15 === 6) await settle(world, restartOne(site));
       // Logs grow until they are compacted or deleted, so a month counts with its highest values.
       for (const [name, count] of await settle(world, takeCensus(site, users.admin, metrics.values())))
         peak.set(name, Math.max(count, peak.get(name) ?? 0));
+      if (day % 15 === 6) {
+        await settle(world, restartOne(site));
+        await settle(world, users.awaitSessionEnds());
+      }
       world.time.standStill((day + daysPerStep) * dayMs - world.time.elapsedMs);
       await world.time.advance(3_000);
     }
 
   await settle(world, users.finish());
   const last = peaks.at(-1)!;
-  for (const [name, count] of last)
-    if (count > 0) console.log(`  ${name}: ${peaks.map((peak) => peak.get(name) ?? 0).join(' ')}`);
-  expect([...last].filter(([name, count]) => count > growthMax * (peaks[1]?.get(name) ?? 0))).toEqual([]);
+  const inMonth2 = (name: string): number => peaks[1]?.get(name) ?? 0;
+  for (const [name, count] of last) {
+    const all = peaks.map((peak) => peak.get(name) ?? 0).join(' ');
+    if (count > 0) console.log(`  ${name}: ${inMonth2(name)} in month 2, ${count} in month ${months} (${all})`);
+  }
+  const grown = [...last].filter(([name, count]) => count > growthMax * inMonth2(name));
+  // Only the bounded list of deleted topics grows, by one small entry for each deletion.
+  expect(grown.map(([name]) => name).sort()).toEqual(Object.values(deletionCounts).sort());
+  expect([last.get(deletionCounts.ids), last.get(deletionCounts.names)]).toEqual([
+    users.deletedTopics,
+    users.deletedTopics,
+  ]);
+  expect(last.get(deletionCounts.bytes)).toBeLessThanOrEqual(deletionBytesMax * users.deletedTopics);
 });
 
 /** The first node runs for the whole year, so no restart hides what it keeps in memory. */
