@@ -12,9 +12,12 @@ export function dropIfDuplicate(
 ): boolean {
   const { customId, copyOf } = options;
   const { table, moves } = records;
-  if (copyOf === undefined || (copyOf < (moves.unseenBelow ?? 0) && table.phase(copyOf) === Phase.finished))
+  if (copyOf !== undefined && moves.originalOf(offset) === copyOf && table.phase(copyOf) === Phase.finished) {
+    records.takenIds.move(copyOf, offset);
+    return false;
+  }
+  if (copyOf === undefined || (copyOf < moves.unseenBelow && table.phase(copyOf) === Phase.finished))
     return customId !== undefined && dropIfIdIsTaken(records, offset, customId, options);
-  if (moves.wasMade(copyOf, offset) && table.phase(copyOf) === Phase.finished) return false;
   if (!isMovable(records, copyOf, customId, dueMs)) {
     drop(records, offset, copyOf, customId);
     return true;

@@ -96,6 +96,7 @@ export class Queue {
   /** A queue without unfinished records. `restore` adds the stored ones. */
   constructor(nextOffset: number, { rules, memory, random, partitionCount = () => 1 }: QueueOptions) {
     this.#records = new Records(rules, random, partitionCount);
+    this.#records.moves.markUnseenBelow(nextOffset);
     this.rate = this.#records.limiter.rate;
     this.#intake = new Intake(this.#records, nextOffset);
     this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
@@ -122,6 +123,11 @@ export class Queue {
     const isRead = pages.every((page) => this.#pages.restore(page, terms));
     this.#measure();
     return isRead;
+  }
+
+  /** The restored pages end before `nextOffset`, so the group has not seen the records in between. */
+  markSkipped(): void {
+    this.#records.moves.markUnseenBelow(this.nextOffset);
   }
 
   get rules(): QueueRules {
@@ -340,7 +346,7 @@ export class Queue {
   dropBelow(logStartOffset: number): boolean {
     const records = this.#records;
     const { table, totals, moves } = records;
-    if (moves.unseenBelow === undefined || logStartOffset > this.nextOffset) moves.unseenBelow = logStartOffset;
+    if (logStartOffset > this.nextOffset) moves.markUnseenBelow(logStartOffset);
     totals.lost += Math.max(0, logStartOffset - this.nextOffset);
     this.#intake.nextOffset = Math.max(this.nextOffset, logStartOffset);
     for (let left = recordsPerStepMax, offset = -1; left > 0; left -= 1) {

@@ -206,7 +206,7 @@ export class Records {
   /** The log does not have the record any more. */
   lose(offset: number): void {
     this.totals.lost += 1;
-    this.moves.unseenBelow = Math.max(this.moves.unseenBelow ?? 0, offset + 1);
+    this.moves.markUnseenBelow(offset + 1);
     this.takenIds.release(offset);
     this.#releaseId(offset, true);
     this.finish(offset);

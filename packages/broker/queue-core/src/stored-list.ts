@@ -8,15 +8,16 @@ import { estimatedBytes, listPageBytesMax, listPageEntries } from './limits.ts';
 import type { StoredPage } from './types.ts';
 import { decoder, encoder } from './utf8.ts';
 
-/** The numbers are stored. */
+/** The numbers are stored, and are the order of a load: the taken ids need the moves. */
 export const ListKind = {
   events: 1,
   notes: 2,
   queueWindows: 3,
   keyWindows: 4,
   failures: 5,
-  takenIds: 6,
-  moves: 7,
+  moves: 6,
+  takenIds: 7,
+  unseen: 8,
 } as const;
 
 const indexesPerList = 2 ** 45;

@@ -21,6 +21,7 @@ export class StoredPages {
     const { history, limiter } = parts.records;
     this.#parts = parts;
     this.#lists = [
+      parts.records.moves.unseen,
       parts.records.moves.list,
       history.events,
       history.notes,
@@ -41,7 +42,7 @@ export class StoredPages {
 
   /** Held records get locks with these terms. False if the page cannot be read. */
   restore(page: StoredPage, terms: LockTerms): boolean {
-    const { history, limiter, now } = this.#parts.records;
+    const { history, limiter, moves, now } = this.#parts.records;
     switch (listKindOf(page.index)) {
       case 0:
         return restorePage(this.#parts, page, terms);
@@ -56,7 +57,9 @@ export class StoredPages {
       case ListKind.keyWindows:
         return limiter.keyWindows.restore(page, now);
       case ListKind.takenIds:
-        return this.#parts.records.takenIds.restore(page, this.#parts.intake.nextOffset);
+        return this.#parts.records.takenIds.restore(page, this.#parts.intake.nextOffset, moves);
+      case ListKind.unseen:
+        return moves.restoreUnseen(page, this.#parts.intake.nextOffset);
       case ListKind.moves:
         return this.#restoreMoves(page);
       default:
@@ -68,6 +71,7 @@ export class StoredPages {
   take(hasRoom: boolean): QueueWrite {
     const { records, intake } = this.#parts;
     assertCounts(this.#parts);
+    records.moves.storeUnseen(records.rules.storesMoves);
     const pages: StoredPage[] = [];
     let size = 0;
     const isFull = (): boolean => pages.length === pagesPerWriteMax || size >= writeBytesMax;

@@ -1,4 +1,5 @@
 import { estimatedBytes, recordsPerStepMax, takenIdsMax, takenIdsMin } from './limits.ts';
+import type { Moves } from './moves.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ListKind, StoredList } from './stored-list.ts';
 import type { StoredPage } from './types.ts';
@@ -50,7 +51,12 @@ export class TakenIds {
 
   move(fromOffset: number, offset: number): void {
     const entry = this.#entryOf.get(fromOffset);
-    if (entry !== undefined) this.take({ ...entry, offset });
+    if (entry === undefined) return;
+    this.#entryOf.delete(fromOffset);
+    this.#entryOf.delete(entry.customId);
+    // The entry stays in its page. With two pages, an interrupted write could store only its deletion.
+    this.list.update(entry, { offset });
+    this.#index(entry);
   }
 
   release(offsetOrId: number | string): void {
@@ -79,9 +85,12 @@ export class TakenIds {
   }
 
   /** The records from `nextOffset` on are read again. After an unclean election or a restore, they are other records. */
-  restore(page: StoredPage, nextOffset: number): boolean {
+  restore(page: StoredPage, nextOffset: number, moves: Moves): boolean {
     const entries = this.list.restore(page);
     for (const entry of entries ?? []) {
+      // The id returns to the original until its copy is read again, so it also covers the records between them.
+      const original = entry.offset < nextOffset ? undefined : moves.originalOf(entry.offset);
+      if (original !== undefined) this.list.update(entry, { offset: original });
       if (entry.offset < nextOffset) this.#index(entry);
       else this.list.delete(entry);
     }

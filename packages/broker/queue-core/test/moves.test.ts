@@ -1,11 +1,18 @@
 /** A copy at the end of the log replaces a delayed record. Whatever happens meanwhile, the job runs once, unless it is cancelled. */
 import { describe, expect, it } from 'vitest';
 import { pageOffsets } from '../src/limits.ts';
+import { ListKind, listKindOf } from '../src/stored-list.ts';
 import { Rig } from './rig.ts';
 
 const dueMs = 1_000;
 /** The original is at offset 0, in another page. */
 const copy = pageOffsets;
+
+function failOver(rig: Rig, logStartOffset: number): void {
+  rig.store();
+  rig.failOver();
+  rig.queue.dropBelow(logStartOffset);
+}
 
 function runWhenDue(rig: Rig): number[] {
   rig.read();
@@ -23,7 +30,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
   const addCopy = (rig: Rig): void => rig.append(1, { key, dueMs, options: { customId, copyOf: 0 } });
 
   function withOriginal(logStartOffset = 0): Rig {
-    const rig = new Rig({ readsOptions: true, ordersByKey: true });
+    const rig = new Rig({ readsOptions: true, ordersByKey: true, storesMoves: true });
     rig.append(1, { key, dueMs, options: { customId } });
     rig.log.length = copy;
     rig.queue.dropBelow(logStartOffset);
@@ -45,6 +52,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     ['nothing', () => undefined],
     ['a failover', (rig) => rig.failOver()],
     ['retention', (rig) => rig.queue.dropBelow(copy)],
+    ['retention and a failover', (rig) => failOver(rig, copy)],
   ])('stays cancelled, with %s before its copy', (_, happen) => {
     const rig = withOriginal();
     rig.queue.jobs.cancel(0);
@@ -66,7 +74,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect(runWhenDue(rig)).toEqual(verdict === 'accept' ? [] : [0]);
   });
 
-  it.each([0, 1, 2, 3])('runs once if the leader dies after %i pages of its move, and leaves no state', (count) => {
+  it.each([0, 1, 2, 3])('runs once if the leader dies after %i pages of its move, and forgets the move', (count) => {
     const rig = withOriginal();
     addCopy(rig);
     rig.read();
@@ -80,17 +88,65 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect(runWhenDue(rig)).toEqual([copy]);
     rig.store();
     rig.store();
-    expect(rig.pages.size).toBe(0);
+    expect([...rig.pages.keys()].map(listKindOf)).toEqual([ListKind.unseen]);
+  });
+
+  it.each([false, true])('runs as its copy after a reset past the original (failover: %s)', (failsOver) => {
+    const rig = withOriginal();
+    addCopy(rig);
+
+    rig.pages.clear();
+    rig.storedOffset = 1;
+    rig.failOver();
+    rig.queue.dropBelow(0);
+    if (failsOver) failOver(rig, 0);
+
+    expect(runWhenDue(rig)).toEqual([copy]);
   });
 
   it.each([0, copy])('runs as its copy if the log, which began at %i for the group, loses the original', (start) => {
     const rig = withOriginal(start);
 
     rig.queue.dropBelow(copy);
+    failOver(rig, copy);
     addCopy(rig);
 
     expect(runWhenDue(rig)).toEqual([copy]);
   });
+});
+
+it('a job from before feature level 13 stays cancelled', () => {
+  const rig = new Rig({ readsOptions: true });
+  rig.append(1, { dueMs });
+  rig.read();
+  failOver(rig, 0);
+  expect([...rig.pages.keys()]).toEqual([0]);
+  rig.queue.configure({ ...rig.queue.rules, storesMoves: true });
+  rig.read();
+
+  rig.queue.jobs.cancel(0);
+  failOver(rig, 1);
+  rig.append(1, { dueMs, options: { copyOf: 0 } });
+
+  expect(runWhenDue(rig)).toEqual([]);
+});
+
+it.each([1, 2, 3])('an id stays taken if the leader dies after %i pages of a move', (count) => {
+  const rig = new Rig({ readsOptions: true, storesMoves: true });
+  const options = { customId: 'a', periodMs: 10 * dueMs };
+  rig.append(1, { dueMs, options });
+  rig.read();
+  rig.store();
+  rig.append(1, { options });
+  rig.append(1, { dueMs, options: { customId: 'a', copyOf: 0 } });
+  rig.read();
+
+  rig.storePages(rig.queue.takeWrite().pages.slice(0, count));
+  rig.failOver();
+
+  expect(runWhenDue(rig)).toEqual([2]);
+  rig.append(1, { options });
+  expect(runWhenDue(rig)).toEqual([]);
 });
 
 it.each([false, true])('a job that is added during a move overtakes none of its key (cancelled: %s)', (isCancelled) => {

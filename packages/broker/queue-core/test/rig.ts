@@ -24,6 +24,7 @@ export const plainRules: QueueRules = {
   readsOptions: false,
   keepsFailures: false,
   storesWorkers: false,
+  storesMoves: false,
   rate: { max: 0, windowMs: 1_000 },
   keyRate: { max: 0, windowMs: 1_000 },
   keyConcurrency: 0,

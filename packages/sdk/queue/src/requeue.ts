@@ -152,7 +152,7 @@ async function move(
     .filter(({ key }) => key === jobHeaders.customId || (key !== jobHeaders.dueMs && !idHeaders.includes(key)))
     .map(({ key, value }) => [key, value] as const);
   headers.push([jobHeaders.dueMs, Buffer.from(String(until.getTime()))]);
-  headers.push([jobHeaders.copyOf, Buffer.from(jobIdOf(life, partition, offset, true))]);
+  headers.push([jobHeaders.copyOf, Buffer.from(`${jobIdOf(life, partition, offset, true)} ${until.getTime()}`)]);
   const sent = await producer.send({ topic, partition, key: record.key, value: record.value, headers });
   const newId = jobIdOf(life, partition, sent.offset, hasUniqueIds);
   const copy = await jobs.get(newId, { record: false });

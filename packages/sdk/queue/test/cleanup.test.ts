@@ -239,9 +239,10 @@ test('the leader completes or drops a move whose caller has exited, and ignores 
   const life = await settle(admin.queues.jobs('jobs', 'jobs').life());
   const producer = kept(new Producer(connection()));
   const delayedAfterCopy = async (target: Queue<string>, offset: number, delayMs = 1e9): Promise<string[]> => {
+    const dueMs = Math.ceil(nowMs()) + delayMs;
     const headers = {
-      'ottla-copy-of': jobIdOf(life, 0, offset, true),
-      'ottla-deliver-at': String(Math.ceil(nowMs()) + delayMs),
+      'ottla-copy-of': `${jobIdOf(life, 0, offset, true)} ${dueMs}`,
+      'ottla-deliver-at': String(dueMs),
     };
     await settle(producer.send({ topic: target.name, key: 'ada', value: '"first"', headers }));
     return (await settle(target.listJobs('delayed'))).jobs.map(({ id }) => id);
@@ -255,6 +256,19 @@ test('the leader completes or drops a move whose caller has exited, and ignores 
   await settle(queue.pause());
   await delayedAfterCopy(queue, 4, -1_000);
   expect((await settle(queue.counts())).ready).toBe(1);
+});
+
+test('a job that inherits the headers of a moved one, as with SDK 0.7.0, is a new job', async () => {
+  const queue = await pinnedQueue('365d');
+  await settle(queue.requeue());
+  const moved = await settle(admin.queues.jobs('jobs', 'jobs').get('0-4'));
+  const headers = (moved?.record?.headers ?? []).map(
+    ({ key, value }) => [key, key === 'ottla-deliver-at' ? String(Math.ceil(nowMs()) + 1e9) : value] as const,
+  );
+
+  await settle(kept(new Producer(connection())).send({ topic: 'jobs', value: '"next"', headers }));
+
+  expect((await settle(queue.listJobs('delayed'))).jobs.map(({ data }) => data)).toEqual(['first', 'next']);
 });
 
 test('of two calls of requeue at once, one moves the job', async () => {

@@ -44,6 +44,8 @@ export function shareRulesOf(
     rules = { ...rules, readsOptions, lockGraceMs, keepsFailures: readsOptions && hasAttempts };
   const storesWorkers = keepsLocks(rules) && hasCapability(metadata.image(), 'jobWorkers');
   if (storesWorkers !== rules.storesWorkers) rules = { ...rules, storesWorkers };
+  const storesMoves = rules.readsOptions && hasCapability(metadata.image(), 'jobIdPeriods');
+  if (storesMoves !== rules.storesMoves) rules = { ...rules, storesMoves };
   resolved.set(defaults, known.set(own, rules));
   return rules;
 }
@@ -68,6 +70,7 @@ function resolve(
     readsOptions: false,
     keepsFailures: false,
     storesWorkers: false,
+    storesMoves: false,
     lockGraceMs: 0,
     rate: { max: value(configs.rateMax), windowMs: value(configs.rateWindowMs) },
     keyRate: { max: value(configs.keyRateMax), windowMs: value(configs.keyRateWindowMs) },

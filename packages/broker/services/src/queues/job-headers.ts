@@ -19,10 +19,15 @@ export function dueMsOf(headers: Headers): number | undefined {
   return digits === undefined ? undefined : numberOf(digits);
 }
 
-/** The job that `requeue` has copied into this record, if any. */
+/**
+ * The job that `requeue` has copied into this record, if any. The header also names the due time, because a worker with SDK 0.7.0
+ * can pass it on to another job.
+ */
 export function originalOf(headers: Headers): JobPosition | undefined {
-  const id = headers.findLast(({ key }) => key === 'ottla-copy-of')?.value;
-  return id === undefined ? undefined : parseJobId(textOf(id));
+  const value = headers.findLast(({ key }) => key === 'ottla-copy-of')?.value;
+  if (value === undefined) return undefined;
+  const [id = '', dueMs] = textOf(value).split(' ');
+  return Number(dueMs) === dueMsOf(headers) ? parseJobId(id) : undefined;
 }
 
 /** Undefined if the record has none. An invalid header is left out, and `invalid` gets the reason. */
