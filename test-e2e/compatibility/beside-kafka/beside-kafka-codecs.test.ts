@@ -2,7 +2,7 @@
 import { CodecId, ErrorCode } from '@ottla/base';
 import { ApiKey, type FetchResponse, type ProduceResponse } from '@ottla/kafka-protocol';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
-import { DECOMPRESSION_LIMITS, RecordBatchBuilder } from '@ottla/record-batch';
+import { AttributeBit, BatchField, DECOMPRESSION_LIMITS, RecordBatchBuilder, setBatchCrc } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect } from 'vitest';
 import {
@@ -18,12 +18,15 @@ import { Peer } from './peer.ts';
 const test = testBesideKafka({ hasAcls: false });
 const compression = createNodeCompression();
 const frames = unusualFrames();
-const topic = 'frames';
 const timeoutMs = 60_000;
 
-test('unusual frames get the verdict of Kafka', async ({ withBoth }) => {
-  expect(await withBoth((stage) => differences(stage, frames))).toEqual([]);
-});
+/** Each of the two topics is named after its `message.timestamp.type`. */
+type Topic = 'CreateTime' | 'LogAppendTime';
+
+for (const topic of ['CreateTime', 'LogAppendTime'] as const)
+  test(`unusual frames get the verdict of Kafka with ${topic}`, async ({ withBoth }) => {
+    expect(await withBoth((stage) => differences(stage, topic, frames))).toEqual([]);
+  });
 
 test('frames with a flipped bit get the verdict of Kafka', async ({ withBoth }) => {
   const chance = createSeededRandomness(firstSeed);
@@ -39,7 +42,7 @@ test('frames with a flipped bit get the verdict of Kafka', async ({ withBoth }) 
     return { ...frame, name: `${frame.name}, bit ${bit} of byte ${at}`, bytes };
   });
 
-  expect(await withBoth((stage) => differences(stage, damaged.filter(keepsRecordFields)))).toEqual([]);
+  expect(await withBoth((stage) => differences(stage, 'CreateTime', damaged.filter(keepsRecordFields)))).toEqual([]);
 });
 
 /** Kafka also checks the fields inside each record, which is not a question of the codec. */
@@ -52,18 +55,22 @@ function keepsRecordFields({ codec, bytes, record }: UnusualFrame): boolean {
   }
 }
 
-async function differences({ kafkaPort, ottlaPort }: Stage, compared: readonly UnusualFrame[]): Promise<string[]> {
-  const kafka = await withTopic(new Peer('Kafka', kafkaPort));
-  const ottla = await withTopic(new Peer('Ottla', ottlaPort));
+async function differences(
+  { kafkaPort, ottlaPort }: Stage,
+  topic: Topic,
+  compared: readonly UnusualFrame[],
+): Promise<string[]> {
+  const kafka = await withTopic(new Peer('Kafka', kafkaPort), topic);
+  const ottla = await withTopic(new Peer('Ottla', ottlaPort), topic);
   const found: string[] = [];
   let accepted = 0;
   for (const frame of compared) {
     const batch = batchOf(frame);
-    const [theirs, ours] = await Promise.all([produce(kafka, batch), produce(ottla, batch)]);
+    const [theirs, ours] = await Promise.all([produce(kafka, topic, batch), produce(ottla, topic, batch)]);
     if (ours !== undefined) accepted += 1;
     if ((theirs === undefined) !== (ours === undefined))
       found.push(`only ${ours === undefined ? 'Kafka' : 'Ottla'} accepts ${frame.name}`);
-    else if (ours !== undefined && (await produce(kafka, await storedBatch(ottla, ours))) === undefined)
+    else if (ours !== undefined && (await produce(kafka, topic, await storedBatch(ottla, topic, ours))) === undefined)
       found.push(`Kafka cannot read what Ottla has stored for ${frame.name}`);
   }
   console.log(`compared ${compared.length} frames, of which Ottla accepts ${accepted}`);
@@ -72,10 +79,11 @@ async function differences({ kafkaPort, ottlaPort }: Stage, compared: readonly U
   return found;
 }
 
-async function withTopic(peer: Peer): Promise<Peer> {
-  const topics = [{ name: topic, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
+async function withTopic(peer: Peer, topic: Topic): Promise<Peer> {
+  const configs = [{ name: 'message.timestamp.type', value: topic }];
+  const topics = [{ name: topic, numPartitions: 1, replicationFactor: 1, assignments: [], configs }];
   await peer.need(ApiKey.CreateTopics, 5, { topics, timeoutMs, validateOnly: false });
-  await until(`${peer.name} leads the topic`, () => produce(peer, batchOf(frames[0] as UnusualFrame)));
+  await until(`${peer.name} leads the topic`, () => produce(peer, topic, batchOf(frames[0] as UnusualFrame)));
   return peer;
 }
 
@@ -86,7 +94,7 @@ function batchOf({ codec, bytes }: UnusualFrame): Uint8Array {
 }
 
 /** The offset; undefined if the batch is rejected. */
-async function produce(peer: Peer, records: Uint8Array): Promise<number | undefined> {
+async function produce(peer: Peer, topic: Topic, records: Uint8Array): Promise<number | undefined> {
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
   const { responses } = await peer.need<ProduceResponse>(ApiKey.Produce, 9, {
     transactionalId: null,
@@ -98,10 +106,13 @@ async function produce(peer: Peer, records: Uint8Array): Promise<number | undefi
   return result?.errorCode === ErrorCode.NONE ? result.baseOffset : undefined;
 }
 
-/** The last batch of the topic, with the base offset 0 of a produced one. */
-async function storedBatch(peer: Peer, fetchOffset: number): Promise<Uint8Array> {
+/** The last batch of the topic, with the base offset and the timestamp type that Kafka demands of a producer. */
+async function storedBatch(peer: Peer, topic: Topic, fetchOffset: number): Promise<Uint8Array> {
   const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
   const request = { maxWaitMs: timeoutMs, minBytes: 1, maxBytes: 1 << 20, isolationLevel: 0, topics };
   const { responses } = await peer.need<FetchResponse>(ApiKey.Fetch, 12, request);
-  return Buffer.concat([responses[0]?.partitions[0]?.records ?? []].flat()).fill(0, 0, 8);
+  const batch = Buffer.concat([responses[0]?.partitions[0]?.records ?? []].flat()).fill(0, 0, 8);
+  batch.writeInt16BE(batch.readInt16BE(BatchField.attributes) & ~AttributeBit.logAppendTime, BatchField.attributes);
+  setBatchCrc(batch, 0, nodeCrc32c);
+  return batch;
 }

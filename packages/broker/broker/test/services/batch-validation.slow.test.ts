@@ -2,7 +2,13 @@
 import { CodecId, ErrorCode } from '@ottla/base';
 import { topicNamed } from '@ottla/partitions';
 import { nodeCrc32c } from '@ottla/platform-node';
-import { BatchField, batchMaxTimestamp, setBatchCrc, setBatchMaxTimestamp } from '@ottla/record-batch';
+import {
+  BatchField,
+  batchHeaderBytes,
+  batchMaxTimestamp,
+  setBatchCrc,
+  setBatchMaxTimestamp,
+} from '@ottla/record-batch';
 import type { ProduceResult } from '@ottla/services';
 import { afterEach, expect, it } from 'vitest';
 import { batchOf } from '../support/batches.ts';
@@ -48,6 +54,21 @@ it.each(flaws)('a batch with %s is rejected by default', async (flaw) => {
   const result = await produce(unreadableBatch(flaw, { values, timestampMs }));
 
   expect(result?.error).toBe(flaw === 'a bomb' ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD);
+});
+
+it.each([
+  ['strict', ErrorCode.INVALID_RECORD],
+  ['relaxed', ErrorCode.NONE],
+])('a %s topic with LogAppendTime checks records like any other, but not their times', async (mode, error) => {
+  const nowMs = await start({ 'batch.validation': mode, 'message.timestamp.type': 'LogAppendTime' });
+  const options = { values, timestampMs: nowMs + 2 * hourMs };
+  const uncompressed = batchOf(options);
+  uncompressed[batchHeaderBytes] = 1; // the first record has the length -1
+  setBatchCrc(uncompressed, 0, nodeCrc32c);
+
+  expect(await produce(unreadableBatch('damaged data', options))).toMatchObject({ error });
+  expect(await produce(uncompressed)).toMatchObject({ error: ErrorCode.INVALID_RECORD });
+  expect(await produce(batchOf({ ...options, codec: CodecId.gzip }))).toMatchObject({ error: ErrorCode.NONE });
 });
 
 it('a relaxed topic stores batches without opening them, but checks their CRC', async () => {

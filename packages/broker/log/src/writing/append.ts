@@ -117,7 +117,7 @@ function rulesFor(core: LogCore, options: AppendOptions): BatchRules {
 
 /**
  * Checks that a client's timestamps are within the limits of the topic. Records without a timestamp are accepted. With
- * `LogAppendTime` the timestamps are replaced and not checked.
+ * `LogAppendTime` the timestamps are replaced, but they are still read, which finds malformed records.
  */
 function checkTimes(
   core: LogCore,
@@ -127,9 +127,10 @@ function checkTimes(
   latest: number[],
 ): RefusedAppend | undefined {
   const { messageTimestampType, messageTimestampBeforeMaxMs, messageTimestampAfterMaxMs } = core.settings;
-  if (options.origin !== 'client' || messageTimestampType === 'LogAppendTime') return undefined;
+  if (options.origin !== 'client') return undefined;
   const times = options.recordTimes ?? timesIn(core, bytes, at);
   if ('kind' in times) return times;
+  if (messageTimestampType === 'LogAppendTime') return undefined;
   const { earliestMs, latestMs } = times;
   latest.push(latestMs);
   const early = earliestMs >= 0 && options.nowMs - earliestMs > messageTimestampBeforeMaxMs;

@@ -32,11 +32,11 @@ export function prepareBatch(
   if (!isPreparable(batch, settings)) return undefined;
   const ownCodec = batchCodec(batch, 0);
   const codec = settings.compressionCodec ?? ownCodec;
-  const isTimed = ownCodec !== CodecId.none && settings.messageTimestampType === 'CreateTime';
-  // The index would skip a batch that it cannot open, so conditions would miss its writes. The log itself reads uncompressed ones with CreateTime.
-  const isIndexed = settings.indexesKeys === true && (isTimed || settings.messageTimestampType !== 'CreateTime');
+  const isCompressed = ownCodec !== CodecId.none;
+  // The index would skip a batch that it cannot open, so conditions would miss its writes. The log itself reads uncompressed ones.
+  const isIndexed = settings.indexesKeys === true && isCompressed;
   if (codec === ownCodec && !isIndexed && !settings.compacted) {
-    if (!isTimed) return undefined;
+    if (!isCompressed) return undefined;
     // A trusted batch is not opened. The log still checks its CRC and its header.
     if (settings.trustsProducers === true && hasPlausibleHeader(batch, settings, context.clock.wallMs()))
       return withTimes(batchBaseTimestamp(batch, 0), batchMaxTimestamp(batch, 0));

@@ -13,6 +13,7 @@ import { trustedTimeAheadMsMax } from '../limits.ts';
 export function hasPlausibleHeader(batch: Uint8Array, settings: LogSettings, nowMs: number): boolean {
   // A queue would try to deliver each of two billion records that 100 bytes claim to have.
   if (batchRecordCount(batch, 0) > batch.length) return false;
+  if (settings.messageTimestampType === 'LogAppendTime') return true;
   const baseMs = batchBaseTimestamp(batch, 0);
   const maxMs = batchMaxTimestamp(batch, 0);
   if (baseMs <= 0 || maxMs < baseMs) return false;
