@@ -24,6 +24,9 @@ export const uncopiedBytesMin = 4_096;
 /** Bytes of the shortest part of a request that a client writes separately. Shorter parts are joined, which saves writes. */
 export const sentPieceBytesMin = 32_768;
 
+/** Bytes of the shortest socket read that a client frees itself. Shorter ones are left to the garbage collector. */
+export const freedReadBytesMin = 4_096;
+
 /** Bytes of the longest ASCII text that is decoded byte by byte. Longer text uses the platform's decoder. */
 export const shortTextBytesMax = 64;
 

@@ -15,9 +15,10 @@ import {
 import { decode } from '../stream/decode.ts';
 import { MessageParts } from '../stream/message-parts.ts';
 import { SendWindow } from '../stream/send-window.ts';
-import type { MessageBufferRefs } from './pooled-requests.ts';
-import { poolResponses } from './pooled-responses.ts';
+import { type MessageBufferRefs, PooledDecoder } from './pooled-requests.ts';
+import { replaceDecoder } from './pooled-responses.ts';
 import { type FramedCall, framedCallOf, piecesOf } from './request-parts.ts';
+import { ResponseDecoder } from './response-decoder.ts';
 import { errorOf } from './status.ts';
 
 type GrpcCall = ReturnType<ChannelInterface['createCall']>;
@@ -28,7 +29,7 @@ export interface GrpcClientStreamSetting {
   readonly requestBytesMax: number;
   /** Called once, when the call is over. `isReset` tells whether this side aborted it. */
   readonly released: (isReset: boolean) => void;
-  /** The pool for large responses. Without it, the library allocates their memory. */
+  /** The pool for large responses. Without it, each response gets its own memory. */
   readonly buffers: BufferPool | undefined;
 }
 
@@ -67,7 +68,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
 
   start(metadata: Metadata): void {
     this.#call.start(metadata, {
-      onReceiveMetadata: () => this.#pool(),
+      onReceiveMetadata: () => this.#chooseDecoder(),
       onReceiveMessage: (bytes: Buffer) => this.#received(bytes),
       onReceiveStatus: (outcome) => this.#ended(outcome),
     });
@@ -170,12 +171,14 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
     this.#read();
   }
 
-  /** Reads the responses into pooled memory. */
-  #pool(): void {
+  #chooseDecoder(): void {
+    if (this.#over) return;
     const { buffers } = this.#setting;
-    if (buffers === undefined) return;
-    const bufferRefs: MessageBufferRefs = new WeakMap();
-    if (!this.#over && poolResponses(this.#call, buffers, bufferRefs)) this.#bufferRefs = bufferRefs;
+    replaceDecoder(this.#call, (messageBytesMax) => {
+      if (buffers === undefined) return new ResponseDecoder(messageBytesMax);
+      this.#bufferRefs = new WeakMap();
+      return new PooledDecoder(buffers, this.#bufferRefs, messageBytesMax);
+    });
   }
 
   #ended(outcome: StatusObject): void {

@@ -35,7 +35,15 @@ function looksAsTested(call: Partial<LibraryCall>): boolean {
 }
 
 /** One byte for the compression flag, and four for the length. */
-const headerBytes = 5;
+export const headerBytes = 5;
+
+/** The size of a message with its header. Throws if it is too large; -1 means no limit. */
+export function messageBytesOf(header: Buffer, messageBytesMax: number): number {
+  const length = header.readUInt32BE(1);
+  if (messageBytesMax !== -1 && length > messageBytesMax)
+    throw new Error(`Received message larger than max (${length} vs ${messageBytesMax})`);
+  return headerBytes + length;
+}
 
 /**
  * Splits the received bytes into messages, each with its header. The memory of a message is taken when all of its bytes
@@ -71,11 +79,7 @@ export class PooledDecoder {
   }
 
   #readHeader(): number {
-    const header = Buffer.concat(this.#pieces, headerBytes);
-    const length = header.readUInt32BE(1);
-    if (this.#messageBytesMax !== -1 && length > this.#messageBytesMax)
-      throw new Error(`Received message larger than max (${length} vs ${this.#messageBytesMax})`);
-    return headerBytes + length;
+    return messageBytesOf(Buffer.concat(this.#pieces, headerBytes), this.#messageBytesMax);
   }
 
   #join(): Buffer {

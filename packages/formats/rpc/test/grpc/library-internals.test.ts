@@ -5,11 +5,11 @@
 import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { Channel, credentials, Metadata, Server, ServerCredentials, type ServerInterceptor } from '@grpc/grpc-js';
-import { BufferPool } from '@ottla/base';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { http2ServersOf } from '../../src/grpc/open-sessions.ts';
-import { poolResponses } from '../../src/grpc/pooled-responses.ts';
+import { replaceDecoder } from '../../src/grpc/pooled-responses.ts';
 import { framedCallOf } from '../../src/grpc/request-parts.ts';
+import { ResponseDecoder } from '../../src/grpc/response-decoder.ts';
 
 const path = '/internals.v1.Internals/Open';
 const aFunction = expect.any(Function);
@@ -104,5 +104,5 @@ it('request-parts.ts finds the inner call of a client', () => {
 });
 
 it('pooled-responses.ts finds the decoder of a client', () => {
-  expect(poolResponses(clientCall, new BufferPool(), new WeakMap())).toBe(true);
+  expect(replaceDecoder(clientCall, (bytesMax) => new ResponseDecoder(bytesMax))).toBe(true);
 });
