@@ -293,6 +293,7 @@ const furtherParts = [
   suites('share-python', 'applications/queues/share-python', { needs: 'python' }),
   suites('flink', 'compatibility/engines/flink', { needs: 'java' }),
   suites('console', 'web/console/ web/foreign-pages', { needs: 'browser' }),
+  suites('proxy', 'web/proxy/nginx', { needs: 'browser nginx' }),
   suites('live-pages', 'web/live/', { needs: 'browser' }),
   suites('kill', 'durability/kill/ operations/footprint/start', { needs: 'python' }),
   suites('hostile', 'security/hostile/ security/hostile-bytes/'),

@@ -1,8 +1,10 @@
-/** nginx in front of a gRPC port, with its default limits. */
+/** nginx in front of nodes, with its default limits. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Ports } from '../node-process.ts';
+import { root } from '../processes.ts';
 import { until } from '../wait.ts';
 
 interface NginxOptions {
@@ -21,7 +23,29 @@ export interface Nginx {
   close(): Promise<void>;
 }
 
-export async function startNginx({ program, folder, port, upstream, directives = '' }: NginxOptions): Promise<Nginx> {
+/** For one gRPC port. */
+export function startNginx({ upstream, directives = '', ...options }: NginxOptions): Promise<Nginx> {
+  const location = `location / { grpc_pass grpc://${upstream}; ${directives} }`;
+  return startNginxWith(options, `server { listen 127.0.0.1:${options.port} http2; ${location} }`);
+}
+
+/** The manual's configuration for two nodes, on loopback. `ports` are those of the proxy: HTTP, and then gRPC for each node. */
+export function serversOfManual(nodes: readonly Ports[], ports: readonly number[]): string {
+  const page = readFileSync(`${root}docs/operations/proxy.md`, 'utf8');
+  const unused = [...ports];
+  return (/```nginx\n([^`]+)/.exec(page)?.[1] ?? '')
+    .replace(/listen \d+/g, () => `listen 127.0.0.1:${unused.shift()}`)
+    .replace(
+      /node-(\d):(\d+)/g,
+      (_, id: string, port: string) => `127.0.0.1:${nodes[Number(id) - 1]?.[port === '9095' ? 'http' : 'grpc']}`,
+    );
+}
+
+/** `servers` is the content of the `http` block. */
+export async function startNginxWith(
+  { program, folder, port }: Pick<NginxOptions, 'program' | 'folder' | 'port'>,
+  servers: string,
+): Promise<Nginx> {
   const file = (ending: string): string => join(folder, `nginx-${port}.${ending}`);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((use) => `${use}_temp_path ${file(use)};`);
   writeFileSync(
@@ -34,10 +58,7 @@ export async function startNginx({ program, folder, port, upstream, directives =
     http {
       access_log off;
       ${temporary.join(' ')}
-      server {
-        listen 127.0.0.1:${port} http2;
-        location / { grpc_pass grpc://${upstream}; ${directives} }
-      }
+      ${servers}
     }`,
   );
   const child = spawn(program, ['-c', file('conf'), '-e', file('log')], { stdio: 'inherit' });

@@ -3,9 +3,9 @@ import { isError, messageOf } from '@ottla/base';
 import {
   Bodies,
   Budget,
+  checkConsoleOrigin,
   checkContentType,
   checkHost,
-  checkOrigin,
   guardHeaders,
   HttpError,
   hasBody,
@@ -55,8 +55,9 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     c.set('tokens', tokens);
     if (isTokenRequest(c)) return withToken(c, next);
     checkHost(header, node);
-    checkOrigin(header, c.req.method);
+    // A script tag cannot prove its origin behind a proxy. The files are public, and their headers keep other origins from using them.
     if (isForConsole(c)) return consolePage(c, node);
+    checkConsoleOrigin(header, c.req.method, node);
     const { caller, authorization } = await sessions.identify(c.env.incoming);
     if (hasBody(c.env.incoming)) checkContentType(header);
     c.set('caller', caller);

@@ -37,6 +37,19 @@ export function checkOrigin(header: HeaderOf, method: string): void {
   if (isForeign) throw new HttpError(403, 'a web page of another origin may not use this API; call it from a server');
 }
 
+/**
+ * `checkOrigin` for a port with the console. Over plain HTTP, browsers send no `Sec-Fetch-Site`, and nginx replaces `Host` by default, so
+ * the origin cannot be compared. The console's header proves it instead: another origin could send that only after a preflight, which
+ * fails. The value matters, because Android's WebView adds this header to all requests.
+ */
+export function checkConsoleOrigin(header: HeaderOf, method: string, node: Parameters<typeof checkHost>[1]): void {
+  const origin = header('origin');
+  const isProven = header('sec-fetch-site') === undefined && header('x-requested-with') === 'ottla-console';
+  // A page can point its own name at the proxy. Only the origin still has that name.
+  if (isProven && origin !== undefined) checkHost(() => /^https?:\/\/(.+)/.exec(origin)?.[1], node);
+  else checkOrigin(header, method);
+}
+
 /** Forms and other requests that browsers send to any origin without asking cannot have these types. */
 export function checkContentType(header: HeaderOf): void {
   const type = (header('content-type') ?? '').toLowerCase().split(';')[0]?.trim() ?? '';

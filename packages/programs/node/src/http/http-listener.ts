@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ConnectionSecurity, hostAndPort, listenOn, messageOf, NetworkError } from '@ottla/base';
 import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../limits.ts';
 import type { HttpSecurity } from './http-security.ts';
+import { httpAcceptBacklog, httpIdleCrowdedMsMax, httpIdleMsMax } from './limits.ts';
 import { LiveConnections, PortRequest } from './live-connections.ts';
 
 type Reason = string | undefined | Promise<string | undefined>;
@@ -76,10 +77,12 @@ export async function openHttpListener(host: string, port: number, source: HttpL
   const limits = {
     requestTimeout: httpRequestMsMax,
     headersTimeout: httpRequestMsMax,
+    keepAliveTimeout: httpIdleMsMax,
     maxHeaderSize: httpHeaderBytesMax,
   };
   const routes = routesOf(source);
   const server = createServer({ ...limits, IncomingMessage: PortRequest }, (request, response) => {
+    adaptIdleTimeout(server);
     void answer(source, routes, request, response);
   });
   server.maxConnections = httpConnectionsMax;
@@ -101,6 +104,13 @@ export async function openHttpListener(host: string, port: number, source: HttpL
       return close(server);
     },
   };
+}
+
+function adaptIdleTimeout(server: Server): void {
+  server.getConnections((_error, count) => {
+    const isCrowded = server.maxConnections - count < httpConnectionsMax / 2;
+    server.keepAliveTimeout = isCrowded ? httpIdleCrowdedMsMax : httpIdleMsMax;
+  });
 }
 
 async function answer(
@@ -178,7 +188,7 @@ function listen(server: Server, host: string, port: number): Promise<void> {
     server.once('error', (error: NodeJS.ErrnoException) => {
       reject(listenError(error, host, port));
     });
-    server.listen({ host, port }, resolve);
+    server.listen({ host, port, backlog: httpAcceptBacklog }, resolve);
   });
 }
 

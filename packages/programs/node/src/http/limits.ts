@@ -7,6 +7,15 @@ export const httpRequestsMax = 2_000;
  * towards the limits on other requests and connections. Exceeding it returns status 503.
  */
 export const liveReadersMax = 20_000;
+/** Connections that wait for `accept`. All live readers of a lost node may come at once. The kernel may lower this. */
+export const httpAcceptBacklog: number = liveReadersMax;
+/**
+ * Milliseconds after which an idle HTTP connection is closed. AWS's Application Load Balancer reuses one for 60 seconds, and responds
+ * with 502 if the node closes it at that moment.
+ */
+export const httpIdleMsMax = 75_000;
+/** The same while half of the allowed connections are open, so that idle ones leave room for probes. */
+export const httpIdleCrowdedMsMax = 5_000;
 /** New live readers that a node works on at the same time. Additional ones wait. */
 export const liveStartsAtOnceMax = 32;
 /** Milliseconds after which such a reader does not count any more, so that one that waits for a dead node holds up no others. */

@@ -1,3 +1,6 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { silentLogger } from '@ottla/base';
 import { nodeClock } from '@ottla/platform-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -75,6 +78,27 @@ describe('the HTTP listener', () => {
       }),
     ]);
     expect([network.status, network.headers.get('allow')]).toEqual([405, 'GET, HEAD']);
+  });
+
+  it('keeps idle connections longer than a load balancer, unless they crowd the port', async () => {
+    const keepAlive = async (): Promise<string | null> => (await get('/livez')).headers.get('keep-alive');
+    expect(await keepAlive()).toBe('timeout=75');
+
+    for (let count = 0; count < 501; count += 1)
+      await once(
+        connect(listener.port, '127.0.0.1').on('error', () => undefined),
+        'connect',
+      );
+
+    await expect.poll(keepAlive, { timeout: 20_000 }).toBe('timeout=5');
+  });
+
+  it.runIf(process.platform === 'linux')('lets 700 connections wait while the node is busy', () => {
+    const script = `let left = 700;
+      for (let count = left; count > 0; count--) net.connect(${listener.port}, '127.0.0.1', () => --left || process.exit(0));`;
+
+    // This process accepts nothing during the synchronous call.
+    expect(spawnSync(process.execPath, ['-e', script], { timeout: 20_000 }).status).toBe(0);
   });
 
   it('names the port that is in use', async () => {

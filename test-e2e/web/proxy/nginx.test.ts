@@ -1,0 +1,90 @@
+/** The HTTP and gRPC ports behind nginx: with its defaults, and with the configuration of the manual. */
+import { randomBytes } from 'node:crypto';
+import { Admin } from '@ottla/admin';
+import { Producer } from '@ottla/producer';
+import { expect, onTestFinished } from 'vitest';
+import { freePort } from '../../support/ports.ts';
+import { serversOfManual, startNginxWith } from '../../support/programs/nginx.ts';
+import { findProgram } from '../../support/requirements.ts';
+import { test } from '../../support/test.ts';
+import { openPage, statusIn } from './browser.ts';
+
+test('with the defaults and plain HTTP, the console works and foreign pages change nothing', async ({
+  need,
+  folder,
+  startNode,
+}) => {
+  const program = need(await findProgram('nginx', 'nginx'));
+  const page = await openPage(need(await findProgram('chromium', 'chromium')));
+  const node = await startNode({ flags: ['--http-allowed-hosts', 'ottla.test'] });
+  const port = await freePort();
+  const nginx = await startNginxWith(
+    { program, folder, port },
+    `server {
+      listen 127.0.0.1:${port};
+      location /ottla/ { proxy_pass http://${node.at('http')}/; }
+      location /shop { default_type text/html; return 200 shop; }
+    }`,
+  );
+  onTestFinished(() => nginx.close());
+  await using admin = new Admin({ bootstrapServers: node.bootstrap() });
+  await admin.createTopics([{ name: 'orders' }]);
+  const topic = '/ottla/api/v1/topics/orders';
+
+  for (const host of ['127.0.0.1', 'shop.test']) {
+    await page.goto(`http://${host}:${port}/shop`);
+    expect(await statusIn(page, 'DELETE', `http://ottla.test:${port}${topic}`)).toBe(0);
+  }
+  expect(await statusIn(page, 'DELETE', topic), 'a foreign name that points at the proxy').toBe(403);
+
+  await page.goto(`http://ottla.test:${port}/ottla/#/topics`);
+  await page.getByRole('link', { name: 'orders' }).waitFor();
+  expect(await statusIn(page, 'DELETE', topic)).toBe(204);
+});
+
+test("the manual's configuration carries large requests, events and gRPC streams", async ({
+  need,
+  folder,
+  startCluster,
+}) => {
+  const program = need(await findProgram('nginx', 'nginx'));
+  const port = await freePort();
+  const ports = [port, await freePort(), await freePort()];
+  const cluster = await startCluster({
+    nodes: 1,
+    brokers: 1,
+    envOf: (id) => ({ OTTLA_GRPC_ADVERTISED_LISTENERS: `PLAINTEXT://127.0.0.1:${ports[id]}` }),
+  });
+  const nginx = await startNginxWith(
+    { program, folder, port },
+    serversOfManual(
+      cluster.members.map((member) => member.ports),
+      ports,
+    ),
+  );
+  onTestFinished(() => nginx.close());
+  const options = { bootstrapServers: `127.0.0.1:${ports[1]}` };
+  await using admin = new Admin(options);
+  await using producer = new Producer(options);
+  await admin.createTopics([{ name: 'orders', partitions: 2 }]);
+  const url = `http://127.0.0.1:${port}/api/v1/topics/orders`;
+  const value = randomBytes(300_000).toString('hex');
+
+  for (let count = 0; count < 10; count += 1) await producer.send({ topic: 'orders', partition: count % 2, value });
+  const written = await fetch(`${url}/records`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', authorization: `Bearer ${'t'.repeat(12_000)}` },
+    body: JSON.stringify([{ value }, { value }, { value }]),
+  });
+  const events = await fetch(`${url}/events`);
+  await producer.send({ topic: 'orders', value: 'newest' });
+  let text = '';
+  for await (const part of events.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    text += part;
+    if (text.includes('newest')) break;
+  }
+
+  expect(text).toContain('newest');
+  expect([written.status, nginx.oversizedStreams()]).toEqual([200, 0]);
+  expect((await fetch(`http://127.0.0.1:${port}/metrics`)).status).toBe(404);
+});
