@@ -44,6 +44,7 @@ import { aclsScenario } from './versus/acls.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { commitSdkScenario } from './versus/commit-sdk.ts';
 import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
+import { groupAclsScenario } from './versus/group-acls.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
 import { mirrorScenario } from './versus/mirror.ts';
 import { queuesScenario } from './versus/queues.ts';
@@ -74,6 +75,7 @@ const scenarios: readonly Scenario[] = [
   commitsScenario,
   groupsScenario,
   aclsScenario,
+  groupAclsScenario,
   streamsScenario,
   streamKeysScenario,
   connectScenario,

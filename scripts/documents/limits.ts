@@ -57,6 +57,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'liveReadersPerTokenMax liveTopicsMax liveCallersMax liveQueueBytesMax liveUnsentBytesMax liveLagBytesMax liveStallMsMax liveKeyBytesMax keyTokenMsMax',
   },
   Logins: {
+    'programs/node': 'tokenGroupsBytesMax',
     'broker/kafka-listener': 'loginMsMax requestsBeforeLoginMax',
     'broker/login':
       'credentialCharsMax pendingLoginsPerHostMax freeLoginFailuresMax loginDelayMsMax auditEventsPerSecondMax auditRepeatMs',

@@ -48,3 +48,5 @@ export const quotaWindowsMax = 20_000;
 export const quotaClientIdCharsMax = 256;
 /** The longest time in milliseconds for which a node stops reading from a client that is over its quota. Then one more request is read and checked. */
 export const throttleMsMax = 300_000;
+/** Characters of the user's groups in the message of a denial. Above: it has only their number. */
+export const deniedGroupsCharsMax = 200;

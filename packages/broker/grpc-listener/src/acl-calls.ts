@@ -55,15 +55,16 @@ async function checkAccess(
 ): Promise<CheckAccessResponse> {
   const kind = nameOfValue(AclResourceType, request.resourceType);
   const operation = nameOfValue(AclOperation, request.operation);
-  const [, name] = /^User:(.+)$/s.exec(request.principal) ?? [];
+  const [, type, name] = /^(User|Group):(.+)$/s.exec(request.principal) ?? [];
   if (kind === undefined || operation === undefined || operation === 'all' || name === undefined)
     throw failureOf(
       ErrorCode.INVALID_REQUEST,
       'a check needs a principal such as User:alice, a resource type, and one operation',
     );
+  const { groups } = request;
   const resource = { kind, name: request.resourceName };
   const found = await services.acls.check(caller, {
-    principal: { kind: 'user', name },
+    principal: type === 'User' ? { kind: 'user', name, groups } : { kind: 'user', name: '', groups: [name, ...groups] },
     host: request.host,
     operation,
     resource,

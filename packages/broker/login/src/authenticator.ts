@@ -146,9 +146,8 @@ export class Authenticator {
       const found = (await this.#parts.verifyToken?.(token)) ?? refused('This node accepts no tokens.');
       if (found.refusal !== undefined) return found;
       if (actsAs !== '' && actsAs !== found.user && actsAs !== found.subject) return refused(impersonation);
-      return {
-        principal: { kind: 'user', name: found.user, mechanism: 'OAUTHBEARER', expiresAtMs: found.expiresAtMs },
-      };
+      const { user: name, groups, expiresAtMs } = found;
+      return { principal: { kind: 'user', name, groups, mechanism: 'OAUTHBEARER', expiresAtMs } };
     });
   }
 

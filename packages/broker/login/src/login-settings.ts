@@ -66,6 +66,14 @@ const audienceClaim = text(
   'The token claim that contains the audience. Use `client_id` for access tokens of Amazon Cognito that have no `aud`.',
   'aud',
 );
+const groupClaims: ListSetting = {
+  kind: 'list',
+  name: 'sasl.oauthbearer.groups.claim.names',
+  documentation:
+    "The token claims that contain the user's groups, such as `groups` or the nested `realm_access.roles`. Groups get the same prefix as user names, so `ops` may be `Group:sso:ops` in ACLs and `super.users`.",
+  default: [],
+  applies: 'restart',
+};
 const sessionMsMax: NumberSetting = {
   kind: 'duration',
   name: 'connections.max.reauth.ms',
@@ -98,6 +106,7 @@ export const loginSettingDeclarations: readonly SettingDeclaration[] = [
   userClaim,
   userPrefix,
   audienceClaim,
+  groupClaims,
   sessionMsMax,
   failureDelayMs,
 ];
@@ -112,6 +121,7 @@ export interface TokenSettings {
   readonly userClaim: string;
   readonly userPrefix: string;
   readonly audienceClaim: string;
+  readonly groupClaims: readonly string[];
 }
 
 export interface LoginSettings {
@@ -135,6 +145,7 @@ export function loginSettings(resolved: ResolvedSettings): LoginSettings {
     userClaim: settingValue(resolved, userClaim),
     userPrefix: settingValue(resolved, userPrefix),
     audienceClaim: settingValue(resolved, audienceClaim),
+    groupClaims: settingValue(resolved, groupClaims),
   };
   const listed = [...settingValue(resolved, users).matchAll(userPattern)];
   const named = settingValue(resolved, mechanisms);
@@ -167,8 +178,8 @@ export function loginSettingProblems(resolved: ResolvedSettings): string[] {
     ...(tokens.keysTruststore === '' || url?.protocol === 'https:'
       ? []
       : [`${keysTruststore.name} needs an https:// URL in ${keysUrl.name}.`]),
-    ...(/^User:|[;\s]/.test(tokens.userPrefix)
-      ? [`${userPrefix.name} must look like sso:, without User:, semicolons or spaces.`]
+    ...(/^(User|Group):|[;\s]/.test(tokens.userPrefix)
+      ? [`${userPrefix.name} must look like sso:, without User:, Group:, semicolons or spaces.`]
       : []),
     ...(tokens.issuer === '' ? [needed(issuer.name, 'of all issuers with these keys')] : []),
     ...(tokens.audiences.length === 0 ? [needed(audiences.name, 'for other services')] : []),

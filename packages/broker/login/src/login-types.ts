@@ -50,6 +50,7 @@ export type VerifyToken = (token: string) => Promise<
       readonly user: string;
       /** The name in the token, without the prefix that `user` may have. */
       readonly subject?: string;
+      readonly groups?: readonly string[] | undefined;
       readonly expiresAtMs: number;
       readonly refusal?: undefined;
     }

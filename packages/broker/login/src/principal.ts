@@ -9,6 +9,8 @@ export interface Principal {
   readonly name: string;
   /** Of a certificate whose subject version 0.3 spelled otherwise. ACLs, super users, quotas and sessions match either name. */
   readonly formerName?: string | undefined;
+  /** From the user's token, with the prefix of its issuer. Undefined if no claim is configured for them. */
+  readonly groups?: readonly string[] | undefined;
   /** How the user has logged in. Basic counts as PLAIN, and Bearer as OAUTHBEARER. */
   readonly mechanism?: SaslMechanism | 'certificate' | undefined;
   /** Of a user with a password. A later user of the same name has another one. */

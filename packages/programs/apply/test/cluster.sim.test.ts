@@ -46,6 +46,7 @@ quotas:
   - { userDefault: true, client: web, producer_byte_rate: 1MiB, request_percentage: 12.5 }
 acls:
   - { principal: [ann, "*"], topic: orders, group: billing, role: consumer }
+  - { principal: "Group:sso:ops", role: operator }
   - { principal: bob, cluster: true, operations: DESCRIBE_CONFIGS, deny: true, host: "::1" }`;
 
 const pruneAll = { prune: ['*'], deleteTopics: true };
@@ -55,7 +56,7 @@ it('a plan changes nothing and foretells the run, and a second run is empty', as
 
   const plan = await apply(everything, { planOnly: true });
 
-  expect(plan).toHaveLength(22);
+  expect(plan).toHaveLength(48);
   expect(await exported()).toEqual({});
   expect(await apply(everything)).toEqual(plan);
   expect(await apply(everything, pruneAll)).toEqual([]);

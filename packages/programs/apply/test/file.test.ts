@@ -139,3 +139,19 @@ it.each(['max.connections', 'ssl.client.auth'])(
     ]);
   },
 );
+
+it('a viewer gets all resources only if the entry names none and asks for nothing else', async () => {
+  const { acls } = await readClusterFile(saved('acls: [{ principal: "Group:ops", role: viewer }]'));
+
+  expect(acls.map(({ acl }) => acl)).toContainEqual(
+    expect.objectContaining({ principal: 'Group:ops', operation: 'read', resourceType: 'topic', resourceName: '*' }),
+  );
+  for (const rest of [
+    'viewer, topic: []',
+    'viewer, cluster: false',
+    'viewer, topc: a',
+    'viewer, operations: all',
+    '[viewer, producer]',
+  ])
+    expect(await problemsOf(`acls: [{ principal: a, role: ${rest} }]`), rest).not.toEqual([]);
+});

@@ -67,7 +67,27 @@ it('a role of a queue is revoked without the rules that another role needs', asy
   await run('acl revoke shop --all');
 });
 
+it('a group gets a preset, and a check takes the groups of a user', async () => {
+  await run('acl grant Group:ops --operator --topic pay --prefix');
+  await run('acl grant Group:interns --deny --viewer --topic payroll');
+  const check = 'acl check eve --viewer --topic payroll';
+
+  expect((await run('acl check Group:ops --operation delete --topic payroll')).code).toBe(0);
+  expect((await run('acl check User:Group:ops --operation delete --topic payroll')).code).toBe(1);
+  expect([(await run(check)).code, (await run(`${check} --member-of ops`)).code]).toEqual([1, 0]);
+  expect((await run(`${check} --member-of ops --member-of Group:interns`)).out).toContain('deny Group:interns read');
+  expect((await run('acl grant Group:* --viewer --topic payroll')).err).toContain('User:* for all users');
+  const { out } = await run('acl check admin --operator');
+  expect(out).toMatch(/delete +topic \*/);
+  expect(out).not.toMatch(/alter\S* +cluster|(read|write) +key/);
+  await run('acl revoke Group:ops --operator --topic pay --prefix');
+  await run('acl revoke Group:interns --all');
+  expect((await run('acl list')).out).not.toContain('Group:');
+});
+
 it.each([
+  ['grant a --viewer --producer', 'name a resource'],
+  ['grant a --viewer --prefix', 'name a resource'],
   ['grant a --topic t', 'choose the rights'],
   ['grant a --producer', 'name a resource'],
   ['grant a --producer --topic t --group g', '--group needs --operation'],

@@ -78,6 +78,8 @@ export const tokenClockSkewSeconds = 30;
  * for up to this long, or longer if the reload fails.
  */
 export const tokenKeysAgeMsMax = 600_000;
+/** Bytes of all group names in a token, including their prefixes. A token with more is rejected. */
+export const tokenGroupsBytesMax: number = 16 * 1024;
 /** Milliseconds between two loads of the keys. A token that no known key has signed waits for the next one. */
 export const tokenKeysPauseMs = 1000;
 /** Milliseconds for loading the keys. Then the earlier ones are used, if there are any. */

@@ -90,7 +90,10 @@ export class AclAdmin {
   /** Checks whether a user is allowed to perform an operation, and reports which rule decides. */
   check(question: AccessQuestion, options?: AbortOptions): Promise<AccessDecision> {
     return this.#guard.run('check', options, async () => {
-      const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, wireAcl(question), 'check a right');
+      const { groups = [], ...access } = objectArgument('an ACL', question, `an object with ${fields.join(', ')}`);
+      const names = listArgument('groups', groups).map((name) => textOf('group', name).replace(/^Group:/, ''));
+      const request = { ...wireAcl(access), groups: names };
+      const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, request, 'check a right');
       return { allowed, reason: known(AccessReason, reason), acl: acl && aclOf(acl) };
     });
   }
@@ -110,7 +113,7 @@ function wireAcl(given: AclFilter): WireAcl {
     throw new InvalidOptionError(`an ACL has no field ${JSON.stringify(unknown)}; it has ${fields.join(', ')}`);
   const principal = textOf('principal', acl.principal);
   return {
-    principal: principal === '' || principal.startsWith('User:') ? principal : `User:${principal}`,
+    principal: principal === '' || /^(User|Group):/.test(principal) ? principal : `User:${principal}`,
     permission: numberOf('permission', AclPermission, acl.permission),
     operation: numberOf('operation', AclOperation, acl.operation),
     resourceType: numberOf('resourceType', AclResourceType, acl.resourceType),

@@ -21,8 +21,38 @@ const operationsOf: Readonly<Record<AclResourceType, readonly AclOperation[]>> =
 
 type Role = Readonly<Partial<Record<AclResourceType, readonly AclOperation[]>>>;
 
-/** The operations on topics, groups and transactional ids are those that `kafka-acls` grants. */
-const roles: Readonly<Record<'producer' | 'consumer', Role>> = {
+/** Without the values of keys, because the configs of connectors are among them and may contain passwords. */
+const viewer: Role = {
+  topic: ['read', 'describe', 'describeConfigs'],
+  group: ['describe', 'describeConfigs'],
+  subject: ['read', 'describeConfigs'],
+  transactionalId: ['describe'],
+  cluster: ['describe', 'describeConfigs'],
+  key: ['describe'],
+  lock: ['describe'],
+  election: ['describe'],
+};
+
+/** Without `alter` on the cluster, with which a user could grant itself everything else. */
+const operator: Role = {
+  ...viewer,
+  topic: operationsOf.topic,
+  group: operationsOf.group,
+  subject: operationsOf.subject,
+  transactionalId: operationsOf.transactionalId,
+};
+
+/** The resources of a viewer or an operator for whom none are named. */
+const allResources: readonly Target[] = (Object.keys(viewer) as AclResourceType[]).map((resourceType) => ({
+  resourceType,
+  resourceName: resourceType === 'cluster' ? 'kafka-cluster' : '*',
+  pattern: 'literal',
+}));
+
+/** For producers and consumers, the operations on topics, groups and transactional ids are those that `kafka-acls` grants. */
+const roles: Readonly<Record<'producer' | 'consumer' | 'viewer' | 'operator', Role>> = {
+  viewer,
+  operator,
   producer: {
     topic: ['write', 'describe', 'create'],
     transactionalId: ['write', 'describe'],
@@ -70,4 +100,5 @@ export const aclRights: {
   readonly roles: typeof roles;
   readonly subjectsOf: typeof subjectsOf;
   readonly ofQueues: typeof ofQueues;
-} = { operationsOf, roles, subjectsOf, ofQueues };
+  readonly allResources: typeof allResources;
+} = { operationsOf, allResources, roles, subjectsOf, ofQueues };

@@ -32,7 +32,7 @@ export type AclOperation =
 
 /** A rule that allows or denies a user an operation. A deny rule takes precedence. */
 export interface Acl {
-  /** `User:alice`, or `User:*` for all users. */
+  /** `User:alice`, `Group:ops`, or `User:*` for all users. */
   readonly principal: string;
   readonly permission: 'allow' | 'deny';
   readonly operation: AclOperation;
@@ -58,6 +58,8 @@ export interface AccessQuestion extends Pick<Acl, 'principal' | 'resourceType' |
   readonly operation: Exclude<AclOperation, 'all'>;
   /** The client's IP address. Default: an address that appears in no ACL. */
   readonly host?: string;
+  /** The groups in the user's token, such as `sso:ops`. The cluster stores no memberships. Default: none. */
+  readonly groups?: readonly string[];
 }
 
 /** The decision of a node. */

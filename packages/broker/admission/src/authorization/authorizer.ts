@@ -12,6 +12,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
 } from '@ottla/metadata-core';
+import { deniedGroupsCharsMax } from '../limits.ts';
 import type { AuthorizerSettings } from './settings.ts';
 
 /** The node itself, which may do everything. No login yields this principal, because it is compared by identity. */
@@ -39,6 +40,8 @@ export class Authorizer {
   readonly #options: AuthorizerOptions;
   readonly #acls = new AclIndex();
   readonly #listeners = new Set<() => void>();
+  /** By the groups of a login, so that its requests share one set. */
+  readonly #groupPrincipals = new WeakMap<readonly string[], ReadonlySet<string>>();
   #image: MetadataImage = emptyImage;
   /** The last allowed question. The partitions of a request, and the requests of a connection, mostly name one topic. */
   #allowed: { readonly requester: Requester; readonly operation: Operation; readonly resource: Resource } | undefined;
@@ -86,7 +89,7 @@ export class Authorizer {
     const { name, formerName = name } = requester.principal;
     const question = { host: requester.host, operation: AclOperation[operation], resourceType: AclResourceType[kind] };
     return [...new Set([name, formerName])].some((one) =>
-      this.#acls.allowsAny({ ...question, principal: `User:${one}` }),
+      this.#acls.allowsAny({ ...question, principal: `User:${one}`, groups: this.#groupsOf(requester) }),
     );
   }
 
@@ -109,25 +112,56 @@ export class Authorizer {
     const remedy =
       levelProblem(this.#image, 'accessControl')?.message ??
       'An administrator grants rights with "ottla acl grant"; "ottla acl check" names the deciding rule.';
-    return outcome(code, `${principalOf(requester)} lacks the right "${dashed(operation)}" on ${object}. ${remedy}`);
+    const cause = this.#causeForMember(requester, operation, resource);
+    return outcome(
+      code,
+      `${principalOf(requester)} lacks the right "${dashed(operation)}" on ${object}. ${cause}${remedy}`,
+    );
+  }
+
+  /** Only the token has the groups, so an administrator could not find this out from the user's name. */
+  #causeForMember(requester: Requester, operation: Operation, resource: Resource | string): string {
+    const { groups } = requester.principal;
+    if (groups === undefined) return '';
+    const ground = typeof resource === 'string' ? 'noMatch' : this.groundOf(requester, operation, resource);
+    if (typeof ground !== 'string' && !isAllowing(ground)) return `A rule denies it to ${ground.principal}. `;
+    if (groups.length === 0) return "The user's token lists no groups. ";
+    let listed = '';
+    for (const group of groups) {
+      if (listed.length + group.length > deniedGroupsCharsMax)
+        return `No rule allows it to the user's ${groups.length} groups. `;
+      listed += listed === '' ? group : `, ${group}`;
+    }
+    return `No rule allows it to the user's groups (${listed}). `;
+  }
+
+  #groupsOf({ principal: { groups } }: Requester): ReadonlySet<string> | undefined {
+    if (groups === undefined) return undefined;
+    if (!this.#groupPrincipals.has(groups))
+      this.#groupPrincipals.set(groups, new Set(groups.map((name) => `Group:${name}`)));
+    return this.#groupPrincipals.get(groups);
   }
 
   groundOf(requester: Requester, operation: Operation, resource: Resource): Ground {
-    const { principal, host } = requester;
+    const { principal } = requester;
     if (!this.isEnforced) return 'notEnforced';
     if (principal === nodeCaller.principal) return 'superUser';
-    const ground = this.#groundOf(principal.name, host, operation, resource);
+    const ground = this.#groundOf(principal.name, requester, operation, resource);
     if (principal.formerName === undefined) return ground;
-    const former = this.#groundOf(principal.formerName, host, operation, resource);
+    const former = this.#groundOf(principal.formerName, requester, operation, resource);
     return weightOf(former) > weightOf(ground) ? former : ground;
   }
 
-  #groundOf(user: string, host: string, operation: Operation, resource: Resource): Ground {
+  #groundOf(user: string, requester: Requester, operation: Operation, resource: Resource): Ground {
     if (this.#options.superUsers.has(user)) return 'superUser';
+    const groups = this.#groupsOf(requester);
+    if (groups !== undefined && this.#options.superGroups?.some((group) => groups.has(group)) === true)
+      return 'superUser';
     if (this.#image.cluster.clusterId === '') return 'noMetadata';
     return this.#acls.decide({
       principal: `User:${user}`,
-      host,
+      groups,
+      host: requester.host,
       operation: AclOperation[operation],
       resourceType: AclResourceType[resource.kind],
       resourceName: resource.name,

@@ -12,7 +12,7 @@ const superUsers: StringSetting = {
   kind: 'string',
   name: 'super.users',
   documentation:
-    'The users who have all permissions, separated by semicolons, such as User:admin;User:root. If this is set, the node enforces ACLs for all other users. Clients without a login are treated as User:ANONYMOUS.',
+    'The users who have all permissions, separated by semicolons, such as User:admin;User:root. Group:NAME stands for the members of a group. If this is set, the node enforces ACLs for all other users. Clients without a login are treated as User:ANONYMOUS.',
   default: '',
   applies: 'restart',
 };
@@ -44,16 +44,21 @@ export interface AuthorizerSettings {
   readonly isEnforced: boolean;
   /** Names without `User:`. */
   readonly superUsers: ReadonlySet<string>;
+  /** With `Group:`. They are kept apart, so that a user who is named `Group:ops` gains nothing. */
+  readonly superGroups?: readonly string[];
   readonly allowsWithoutAcls: boolean;
 }
 
 /** A super user may be written without `User:`. Commas do not separate, because the names of certificates have them. */
 export function authorizerSettings(resolved: ResolvedSettings): AuthorizerSettings {
   const listed = settingValue(resolved, superUsers).trim();
-  const names = listed.split(';').map((name) => name.trim().replace(/^User:/, ''));
+  const entries = listed.split(';').map((entry) => entry.trim());
+  const superGroups = entries.filter((entry) => entry.startsWith('Group:'));
+  const names = entries.filter((entry) => !superGroups.includes(entry)).map((entry) => entry.replace(/^User:/, ''));
   return {
     isEnforced: listed !== '' || settingValue(resolved, authorizerClass) !== '',
     superUsers: new Set(names.filter((name) => name !== '')),
+    superGroups,
     allowsWithoutAcls: settingValue(resolved, allowsWithoutAcls),
   };
 }

@@ -195,7 +195,7 @@ function writtenSamples(sessionId: number): readonly GrpcSample[] {
     sample(admin.alterQuotas, {
       entries: [{ entity: { user: { name: 'other' } }, limits: [], removals: ['request_rate'] }],
     }),
-    sample(rpc.aclsService.checkAccess, acl),
+    sample(rpc.aclsService.checkAccess, { ...acl, groups: [] }),
     sample(rpc.aclsService.createAcls, { acls: [{ ...acl, resourceName: 'new' }] }),
     sample(rpc.aclsService.deleteAcls, { filters: [acl] }),
     sample(rpc.usersService.setPassword, { user: 'new', password: 'a long password', create: true }),

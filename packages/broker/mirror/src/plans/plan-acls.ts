@@ -202,6 +202,7 @@ function whyNotCopied(acl: Acl): string | undefined {
   const isOfCluster = acl.resourceType === AclResourceType.cluster && acl.permission === AclPermission.allow;
   if (isOfCluster && administration.has(acl.operation))
     return 'it gives control of this cluster; if you want that, use "ottla acl grant"';
+  if (acl.principal.startsWith('Group:')) return 'a group of that name may have other members in this cluster.';
   return aclProblem(acl)?.message;
 }
 

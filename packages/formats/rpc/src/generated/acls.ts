@@ -109,7 +109,7 @@ export interface Acl {
   readonly resourceType: AclResourceType;
   readonly resourceName: string;
   readonly pattern: AclPattern;
-  /** `User:alice`, or `User:*` for all users. */
+  /** `User:alice`, `Group:ops`, or `User:*` for all users. */
   readonly principal: string;
   /** The IP address of the client, or `*`. */
   readonly host: string;
@@ -542,13 +542,15 @@ export function readListAclsResponse(reader: ProtoReader): ListAclsResponse {
 
 /** The message CheckAccessRequest. */
 export interface CheckAccessRequest {
-  /** `User:alice`. */
+  /** `User:alice`, or `Group:ops` for a member without rules of its own. */
   readonly principal: string;
   /** Empty: an address that no ACL names. */
   readonly host: string;
   readonly operation: AclOperation;
   readonly resourceType: AclResourceType;
   readonly resourceName: string;
+  /** The groups of the user, without `Group:`. The cluster stores no memberships. */
+  readonly groups: readonly string[];
 }
 
 /** Encodes and decodes {@link CheckAccessRequest}. */
@@ -558,6 +560,10 @@ export const CheckAccessRequest: MessageCodec<CheckAccessRequest> = {
 };
 
 export function writeCheckAccessRequest(writer: ProtoWriter, message: CheckAccessRequest): void {
+  for (let index = message.groups.length - 1; index >= 0; index -= 1) {
+    writer.string(message.groups[index] as string);
+    writer.tag(50);
+  }
   if (message.resourceName !== '') {
     writer.string(message.resourceName);
     writer.tag(42);
@@ -586,6 +592,7 @@ export function readCheckAccessRequest(reader: ProtoReader): CheckAccessRequest 
   let operation: AclOperation = 0;
   let resourceType: AclResourceType = 0;
   let resourceName: string = '';
+  const groups: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -604,11 +611,15 @@ export function readCheckAccessRequest(reader: ProtoReader): CheckAccessRequest 
       case 42:
         resourceName = reader.string();
         break;
+      case 50:
+        reader.element();
+        groups.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { principal, host, operation, resourceType, resourceName };
+  return { principal, host, operation, resourceType, resourceName, groups };
 }
 
 /** The message CheckAccessResponse. */

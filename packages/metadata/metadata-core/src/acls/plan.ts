@@ -16,7 +16,9 @@ export function planCreateAcls(image: MetadataImage, command: CreateAcls, contex
   const level = levelProblem(image, 'accessControl');
   const budget = new HeapBudget(image, context);
   const acls = command.acls.map((named, index) => {
-    const problem = level ?? aclProblem(named) ?? limitProblem(image, records.size, index);
+    // An earlier version would ignore a rule that denies something to a group.
+    const groupLevel = named.principal.startsWith('Group:') ? levelProblem(image, 'groupAcls') : undefined;
+    const problem = level ?? aclProblem(named) ?? groupLevel ?? limitProblem(image, records.size, index);
     if (problem !== undefined) return { outcome: problem };
     const acl = named as Acl;
     const key = aclKey(acl);
@@ -80,8 +82,8 @@ function textProblem({ resourceName, principal, host, resourceType }: NamedAcl):
     if (text === '') return `The ${what} of an ACL is empty; * means all.`;
     if (text.length > aclTextCharsMax) return `The ${what} of an ACL has at most ${aclTextCharsMax} characters.`;
   }
-  if (!principal.startsWith('User:') || principal === 'User:')
-    return `"${principal.slice(0, 100)}" is no principal; write User:name, or User:* for all users.`;
+  if (!/^(User|Group):./s.test(principal) || principal === 'Group:*')
+    return `"${principal.slice(0, 100)}" is no principal; write User:name, Group:name, or User:* for all users.`;
   if (resourceType === AclResourceType.cluster && resourceName !== clusterName)
     return `The cluster is named ${clusterName}, not "${resourceName.slice(0, 100)}".`;
   return undefined;

@@ -69,6 +69,7 @@ const capabilities = {
   bootstrapIds: { level: 13, words: 'Ids of bootstraps and of the data directories of voters' },
   emptyPrimaries: { level: 13, words: 'Checks for a primary that has restarted empty' },
   protections: { level: 13, words: 'Checks for nodes that have lost logins, TLS or ACLs' },
+  groupAcls: { level: 13, words: 'ACLs for groups of users' },
   jobIdPeriods: { level: 13, words: 'Debounced jobs and ids of jobs that stay taken for a period' },
   replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },
   jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },

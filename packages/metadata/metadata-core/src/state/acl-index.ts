@@ -18,6 +18,8 @@ import { canonicalHost } from './host.ts';
 export interface AclQuestion {
   /** `User:name`. */
   readonly principal: string;
+  /** `Group:name` for each group of the user. */
+  readonly groups?: ReadonlySet<string> | undefined;
   /** The address of the client. */
   readonly host: string;
   readonly operation: AclOperation;
@@ -71,7 +73,7 @@ export class AclIndex {
   /** Whether an ACL allows the operation on at least one resource of the type, and no other one denies it there. */
   allowsAny(question: Omit<AclQuestion, 'resourceName'>): boolean {
     const all = this.#types.get(question.resourceType)?.all;
-    for (const principal of [question.principal, anyPrincipal])
+    for (const principal of [question.principal, anyPrincipal, ...(question.groups ?? [])])
       for (const { acl } of all?.get(principal)?.values() ?? []) {
         if (acl.permission === AclPermission.deny || !includes(acl.operation, question.operation)) continue;
         // A literal deny rule for the prefix itself leaves the longer names.
@@ -109,7 +111,13 @@ export function isAllowing(decision: AclDecision): boolean {
 function refined(decision: AclDecision, rules: RulesByPrincipal | undefined, question: AclQuestion): AclDecision {
   if (rules === undefined) return decision;
   const own = refinedBy(decision === 'noAcls' ? 'noMatch' : decision, rules.get(question.principal), question);
-  return refinedBy(own, rules.get(anyPrincipal), question);
+  let result = refinedBy(own, rules.get(anyPrincipal), question);
+  const { groups } = question;
+  if (groups === undefined) return result;
+  // A user may have hundreds of groups, and a topic hundreds of principals, but seldom both.
+  for (const principal of (rules.size < groups.size ? rules : groups).keys())
+    if (groups.has(principal)) result = refinedBy(result, rules.get(principal), question);
+  return result;
 }
 
 function refinedBy(earlier: AclDecision, rules: Map<string, Rule> | undefined, question: AclQuestion): AclDecision {

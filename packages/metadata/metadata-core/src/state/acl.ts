@@ -55,7 +55,7 @@ export interface Acl {
   readonly resourceType: AclResourceType;
   readonly resourceName: string;
   readonly pattern: AclPattern;
-  /** `User:name`, or `User:*` for all users. */
+  /** `User:name`, `Group:name`, or `User:*` for all users. */
   readonly principal: string;
   /** An address, or `*` for any. */
   readonly host: string;

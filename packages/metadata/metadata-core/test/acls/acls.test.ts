@@ -13,6 +13,7 @@ import {
   aclKey,
   emptyImage,
   isAllowing,
+  levelOf,
   type MetadataImage,
   type NamedAcl,
   replay,
@@ -23,13 +24,17 @@ const acl: fc.Arbitrary<Acl> = fc.record({
   resourceType: fc.constantFrom(AclResourceType.topic, AclResourceType.key),
   resourceName: fc.constantFrom('*', 'a', 'ab', 'abc', 'b', '"', 'a"'),
   pattern: fc.constantFrom(...Object.values(AclPattern)),
-  principal: fc.constantFrom('User:*', 'User:x', 'User:y'),
+  principal: fc.constantFrom('User:*', 'User:x', 'User:y', 'Group:x', 'Group:y'),
   host: fc.constantFrom('*', '1.2.3.4', '::1'),
   operation: fc.constantFrom(...Object.values(AclOperation)),
   permission: fc.constantFrom(...Object.values(AclPermission)),
 });
 const question: fc.Arbitrary<AclQuestion> = fc.record({
   principal: fc.constantFrom('User:x', 'User:y', 'User:z'),
+  groups: fc.option(
+    fc.subarray(['Group:x', 'Group:y', 'Group:z']).map((names) => new Set(names)),
+    { nil: undefined },
+  ),
   host: fc.constantFrom('1.2.3.4', '::1', '9.9.9.9'),
   operation: fc.constantFrom(...Object.values(AclOperation).filter((operation) => operation !== AclOperation.all)),
   resourceType: fc.constantFrom(AclResourceType.topic, AclResourceType.key),
@@ -52,7 +57,7 @@ function indexOf(acls: readonly Acl[]): AclIndex {
 /** Kafka's rules, written as a linear search. */
 function modelAllows(acls: readonly Acl[], requested: AclQuestion): boolean {
   const matching = acls.filter((one) => {
-    const isWho = one.principal === requested.principal || one.principal === 'User:*';
+    const isWho = [requested.principal, 'User:*', ...(requested.groups ?? [])].includes(one.principal);
     return isAbout(one, requested) && isWho && (one.host === requested.host || one.host === '*');
   });
   const { all, read, write, describe, alter, describeConfigs, alterConfigs } = AclOperation;
@@ -216,4 +221,24 @@ test('an ACL that matches two filters is deleted once, for the first one', () =>
 
   expect(reply.filters.map(({ deleted }) => deleted.length)).toEqual([1, 0]);
   expect(after.acls.size).toBe(0);
+});
+
+test('a rule for a group waits for the level at which all nodes apply it', () => {
+  const acls = [
+    {
+      resourceType: AclResourceType.topic,
+      resourceName: 'a',
+      pattern: AclPattern.literal,
+      principal: 'Group:x',
+      host: '*',
+      operation: AclOperation.read,
+      permission: AclPermission.deny,
+    },
+  ];
+  const codeAt = (metadataLevel: number): number | undefined =>
+    run({ ...emptyImage, cluster: { clusterId: 'c', metadataLevel } }, { kind: 'createAcls', acls }).reply.acls[0]
+      ?.outcome.code;
+
+  expect(codeAt(levelOf('groupAcls') - 1)).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect(codeAt(levelOf('groupAcls'))).toBe(ErrorCode.NONE);
 });

@@ -29,7 +29,13 @@ export function readAcls(field: Field, isAddress: (host: string) => boolean): Wa
   ]);
   const pattern = fields.prefix?.flag() === true ? 'prefixed' : 'literal';
   const permission = fields.deny?.flag() === true ? 'deny' : 'allow';
-  const targets = resourceTypes.flatMap((type) => readTargets(type, fields[type], pattern));
+  const defaultsToAll =
+    [fields.operations, fields.prefix, ...resourceTypes.map((type) => fields[type])].every(
+      (one) => one === undefined,
+    ) && fields.role?.oneOrMore().every((role) => ['viewer', 'operator'].includes(role.text())) === true;
+  const targets = defaultsToAll
+    ? aclRights.allResources
+    : resourceTypes.flatMap((type) => readTargets(type, fields[type], pattern));
   if (fields.principal === undefined) field.refuse('an ACL needs a principal, which is the name of a user');
   if (targets.length === 0) field.refuse('an ACL needs a resource, such as "topic: orders" or "cluster: true"');
   if ((fields.role ?? fields.operations) === undefined) field.refuse('an ACL needs "operations" or a "role"');
@@ -52,9 +58,9 @@ export function readAcls(field: Field, isAddress: (host: string) => boolean): Wa
 
 function readPrincipal(field: Field): string {
   const text = field.text();
-  const principal = text.startsWith('User:') ? text : `User:${text}`;
-  if (text === 'User:' || /^(user|USER|[Gg]roup):/.test(text))
-    field.refuse(`"${text}" is no principal; write NAME or User:NAME`);
+  const principal = /^(User|Group):/.test(text) ? text : `User:${text}`;
+  if (['User:', 'Group:', 'Group:*'].includes(text) || /^(user|USER|group):/.test(text))
+    field.refuse(`"${text}" is no principal; write NAME, User:NAME or Group:NAME`);
   if (principal.length > aclTextCharsMax) field.refuse(`a principal has at most ${aclTextCharsMax} characters`);
   return principal;
 }
@@ -66,9 +72,9 @@ function readTargets(resourceType: AclResourceType, field: Field | undefined, pa
 }
 
 function rightsOfRole(field: Field, targets: readonly Target[]): Right[] {
-  const role = field.word(['producer', 'consumer', 'adder', 'worker', 'watcher']);
+  const role = field.word(['producer', 'consumer', 'adder', 'worker', 'watcher', 'viewer', 'operator']);
   if (role === undefined) return [];
-  if (role !== 'producer' && role !== 'consumer') return aclRights.ofQueues(role, targets);
+  if (role === 'adder' || role === 'worker' || role === 'watcher') return aclRights.ofQueues(role, targets);
   return [...targets, ...targets.flatMap(aclRights.subjectsOf)].flatMap((target) =>
     rightsOn(target, aclRights.roles[role][target.resourceType] ?? []),
   );

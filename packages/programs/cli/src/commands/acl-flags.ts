@@ -7,6 +7,7 @@ import { UsageError } from '../usage-error.ts';
 import type { ClientFlags } from './client-options.ts';
 
 const namedTypes = ['topic', 'group', 'transactionalId', 'key', 'lock', 'election', 'subject'] as const;
+const plainRoles = ['producer', 'consumer', 'viewer', 'operator'] as const;
 export const queueRoles = ['adder', 'worker', 'watcher'] as const;
 
 export interface AclFlags
@@ -17,6 +18,8 @@ export interface AclFlags
   readonly operation?: readonly AclOperation[];
   readonly producer?: boolean;
   readonly consumer?: boolean;
+  readonly viewer?: boolean;
+  readonly operator?: boolean;
   readonly adder?: boolean;
   readonly worker?: boolean;
   readonly watcher?: boolean;
@@ -55,6 +58,8 @@ export function rightOptions(command: Command): Command {
       'producer permissions: write to and create the topics, register their schemas, and use the transactional ids',
     )
     .option('--consumer', 'consumer permissions: read the topics and their schemas, and join the groups')
+    .option('--viewer', 'permission to view the resources and read their records; all resources if you name none')
+    .option('--operator', 'like --viewer, and permission to change and delete topics, groups, queues and schemas')
     .option('--adder', 'permission to add jobs to the queue on --topic')
     .option('--worker', 'permission to set up the queue on --topic, and to run and change its jobs')
     .option('--watcher', 'permission to view the counts, jobs and results of the queue on --topic')
@@ -107,18 +112,22 @@ export function checkNames(targets: readonly Target[]): void {
 
 /** Whether the flags name operations. */
 export function hasOperations(flags: AclFlags): boolean {
-  const { producer, consumer, operation } = flags;
-  return (
-    queueRoles.some((role) => flags[role] === true) || producer === true || consumer === true || operation !== undefined
-  );
+  return [...plainRoles, ...queueRoles].some((role) => flags[role] === true) || flags.operation !== undefined;
+}
+
+/** `--viewer --producer` without a topic must not allow writing to all topics. */
+function defaultsToAll(flags: AclFlags): boolean {
+  return hasOperations(flags) && !hasOperations({ ...flags, viewer: false, operator: false }) && flags.prefix !== true;
 }
 
 /** The rights of the flags, each once. Throws if a resource or an operation would be left out. */
 export function rightsOf(flags: AclFlags): readonly Right[] {
-  const targets = targetsOf(flags);
+  const given = targetsOf(flags);
+  const targets = given.length === 0 && defaultsToAll(flags) ? aclRights.allResources : given;
   if (targets.length === 0) throw new UsageError('name a resource, for example with --topic, --group or --cluster');
-  if (!hasOperations(flags)) throw new UsageError('choose the rights: --producer, --consumer or --operation');
-  const chosen = (['producer', 'consumer'] as const).filter((role) => flags[role] === true).map((role) => roles[role]);
+  if (!hasOperations(flags))
+    throw new UsageError('choose the rights: --producer, --consumer, --viewer, --operator or --operation');
+  const chosen = plainRoles.filter((role) => flags[role] === true).map((role) => roles[role]);
   const ofRoles = (type: AclResourceType): readonly AclOperation[] => chosen.flatMap((role) => role[type] ?? []);
   const ofQueues = queueRoles.flatMap((role) => (flags[role] === true ? aclRights.ofQueues(role, targets) : []));
   const rights = targets.flatMap((target) => {

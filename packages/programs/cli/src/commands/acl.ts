@@ -33,7 +33,9 @@ export function addAclCommands(program: Command): void {
   const sub = (usage: string, description: string): Command =>
     clientCommand(acl.command(usage).description(description));
   const prefix = ['--prefix', 'treat the resource names as prefixes'] as const;
-  rightOptions(sub('grant <user>', "allow a user to perform operations on resources; '*' means all users"))
+  rightOptions(
+    sub('grant <user>', "allow a user or Group:NAME to perform operations on resources; '*' means all users"),
+  )
     .option(...prefix)
     .option('--deny', 'deny the operations instead; a deny rule takes precedence over all allow rules')
     .action(grant);
@@ -55,7 +57,13 @@ export function addAclCommands(program: Command): void {
       'check <user>',
       "check a user's permissions and show the deciding rule; exits with code 1 if a permission is missing",
     ),
-  ).action(check);
+  )
+    .option(
+      '--member-of <group>',
+      "a group in the user's token; may be repeated",
+      (name: string, before: readonly string[] = []) => [...before, name],
+    )
+    .action(check);
 }
 
 const columns = {
@@ -71,7 +79,10 @@ async function grant(user: string, flags: AclFlags): Promise<void> {
   const who = { principal: principalOf(user), permission: permissionOf(flags) };
   // A producer that is denied must not lose the right to describe, which it may need as a consumer.
   const isImplied = (acl: Pick<Acl, 'operation' | 'resourceType'>): boolean =>
-    flags.deny === true && isShared(acl) && flags.operation?.includes(acl.operation) !== true;
+    flags.deny === true &&
+    (flags.viewer ?? flags.operator) !== true &&
+    isShared(acl) &&
+    flags.operation?.includes(acl.operation) !== true;
   const rights = rightsOf(flags).filter((right) => !isImplied(right));
   const acls = rights.flatMap((right) => (flags.host ?? ['*']).map((host): Acl => ({ ...who, ...right, host })));
   const { reason } = await withAdmin(flags, async (admin) => {
@@ -88,6 +99,8 @@ async function grant(user: string, flags: AclFlags): Promise<void> {
   print(flags, acls, columns);
   if (reason === 'notEnforced')
     notice('the node does not enforce ACLs yet; set super.users on all nodes to turn them on');
+  if (/^group:/i.test(user) && who.principal.startsWith('User:'))
+    notice(`${user} counts as a user; write Group:NAME for a group`);
   if (reason === 'superUser') notice(`${user} is a super user, to whom no ACL applies`);
   if (flags.consumer === true && flags.group === undefined && flags.deny !== true)
     notice('a consumer that joins a group also needs --consumer --group <id>');
@@ -182,19 +195,17 @@ async function noteRemaining(admin: Admin, deleted: readonly Acl[]): Promise<voi
   }
 }
 
-async function check(user: string, flags: AclFlags): Promise<void> {
+async function check(user: string, flags: AclFlags & { readonly memberOf?: readonly string[] }): Promise<void> {
   // Only clients with serializers need the subjects of a role.
   const rights = rightsOf(flags).filter(
     (one) => one.resourceType !== 'subject' || flags.subject?.includes(one.resourceName) === true,
   );
   const places = flags.host?.map((host) => ({ host })) ?? [{}];
+  const who = { principal: principalOf(user), ...(flags.memberOf && { groups: flags.memberOf }) };
   const questions = rights
     .flatMap(singleRights)
     .flatMap(({ operation, resourceType, resourceName }) =>
-      places.map(
-        (place) =>
-          ({ principal: principalOf(user), operation, resourceType, resourceName, ...place }) as AccessQuestion,
-      ),
+      places.map((place) => ({ ...who, operation, resourceType, resourceName, ...place }) as AccessQuestion),
     );
   const results = await withAdmin(flags, (admin) =>
     Promise.all(questions.map(async (question) => ({ ...question, ...(await admin.acls.check(question)) }))),
@@ -225,11 +236,11 @@ function resourceText({ resourceType, resourceName, pattern }: Omit<Target, 'pat
 
 function principalOf(user: string): string {
   if (userOf(user) === '') throw new UsageError("the user is empty; '*' means all users");
-  return `User:${userOf(user)}`;
+  return /^(User|Group):/.test(user) ? user : `User:${user}`;
 }
 
 function userOf(principal: string): string {
-  return principal.replace(/^User:/, '');
+  return principal.replace(/^User:(?!Group:)/, '');
 }
 
 function permissionOf({ deny }: AclFlags): Acl['permission'] {

@@ -198,7 +198,7 @@ export interface RestTypes {
   };
   readonly checkAccess: {
     readonly input: {
-      /** `User:alice`, or `User:*` for all users. */
+      /** `User:alice`, `Group:ops`, or `User:*` for all users. */
       readonly principal: string;
       /** For example `read`, `write`, `describeConfigs` or `all`. */
       readonly operation: string;
@@ -213,7 +213,7 @@ export interface RestTypes {
       readonly allowed: boolean;
       readonly reason: 'acl' | 'noMatch' | 'noAcls' | 'superUser' | 'notEnforced';
       readonly acl?: {
-        /** `User:alice`, or `User:*` for all users. */
+        /** `User:alice`, `Group:ops`, or `User:*` for all users. */
         readonly principal: string;
         /** For example `read`, `write`, `describeConfigs` or `all`. */
         readonly operation: string;
@@ -230,7 +230,7 @@ export interface RestTypes {
   };
   readonly createAcl: {
     readonly input: {
-      /** `User:alice`, or `User:*` for all users. */
+      /** `User:alice`, `Group:ops`, or `User:*` for all users. */
       readonly principal: string;
       /** For example `read`, `write`, `describeConfigs` or `all`. */
       readonly operation: string;
@@ -271,7 +271,7 @@ export interface RestTypes {
   };
   readonly deleteAcl: {
     readonly input: {
-      /** `User:alice`, or `User:*` for all users. */
+      /** `User:alice`, `Group:ops`, or `User:*` for all users. */
       readonly principal: string;
       /** For example `read`, `write`, `describeConfigs` or `all`. */
       readonly operation: string;
@@ -460,6 +460,7 @@ export interface RestTypes {
     readonly answer: {
       /** Absent without a login. */
       readonly user?: string;
+      readonly groups?: ReadonlyArray<string>;
       /** Whether the login is that of a cookie. */
       readonly isSession: boolean;
       readonly nodeId: number;
@@ -1013,7 +1014,7 @@ export interface RestTypes {
     readonly input: Record<string, never>;
     readonly answer: {
       readonly acls: ReadonlyArray<{
-        /** `User:alice`, or `User:*` for all users. */
+        /** `User:alice`, `Group:ops`, or `User:*` for all users. */
         readonly principal: string;
         /** For example `read`, `write`, `describeConfigs` or `all`. */
         readonly operation: string;

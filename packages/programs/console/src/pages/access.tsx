@@ -214,7 +214,7 @@ function RequestFields({ withAll }: { readonly withAll: boolean }): ReactNode {
   return (
     <>
       <Row>
-        <Field label="User" name="principal" required />
+        <Field label="User" name="principal" placeholder="alice, or Group:NAME" required />
         <Select label="Operation" name="operation" choices={withAll ? [...operations, 'all'] : operations} />
       </Row>
       <Row>

@@ -7,6 +7,7 @@ import type { Caller } from '@ottla/login';
 import type * as Jose from 'jose';
 import type { NodeAccess } from '../node-access.ts';
 import { tokenExpired } from './events.ts';
+import { keyTokenCharsMax } from './limits.ts';
 
 export interface KeyToken {
   readonly id: string;
@@ -37,7 +38,9 @@ export class KeyTokens {
         409,
         'this node has no secret for tokens; start all nodes with the same http.token.secrets (OTTLA_HTTP_TOKEN_SECRETS), such as the output of `openssl rand -hex 32`',
       );
-    return new jose.EncryptJWT({ follow: token }).setProtectedHeader(header).encrypt(key);
+    const text = await new jose.EncryptJWT({ follow: token }).setProtectedHeader(header).encrypt(key);
+    if (text.length <= keyTokenCharsMax) return text;
+    throw new HttpError(400, 'the token would be too long for a request; issue it as a user with fewer groups');
   }
 
   /** Rejects with an `HttpError`, whose message never contains the token. */

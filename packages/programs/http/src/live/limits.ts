@@ -40,3 +40,5 @@ export const liveRetryMs = { min: 1_000, max: 5_000 } as const;
 export const liveKeyBytesMax = 1_024;
 /** The longest lifetime of a token for following keys, in milliseconds. Exceeding it returns status 400. */
 export const keyTokenMsMax: number = 24 * 60 * 60 * 1000;
+/** Characters of such a token, which contains the groups of its issuer and must fit into a request's headers. Above: status 400. */
+export const keyTokenCharsMax: number = 14 * 1024;

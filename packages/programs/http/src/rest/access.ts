@@ -43,7 +43,7 @@ const deleteUser: Operation = {
 
 /** The SDK rejects an unknown operation or resource type. */
 const request = {
-  principal: text('`User:alice`, or `User:*` for all users.'),
+  principal: text('`User:alice`, `Group:ops`, or `User:*` for all users.'),
   operation: text('For example `read`, `write`, `describeConfigs` or `all`.'),
   resourceType: text('For example `topic`, `group`, `cluster`, `subject` or `key`.'),
   resourceName: text('`*` means all. The cluster is named `kafka-cluster`.'),

@@ -1,6 +1,6 @@
 /** The caller's login, and the sessions of browsers. */
 import { HttpError } from '@ottla/http-guards';
-import { flag, integer, members, type Operation, text } from './operation.ts';
+import { flag, integer, list, members, type Operation, text } from './operation.ts';
 
 const describeLogin: Operation = {
   id: 'describeLogin',
@@ -10,6 +10,7 @@ const describeLogin: Operation = {
   summary: 'Names the caller, and the node that answers.',
   answer: members({
     'user?': text('Absent without a login.'),
+    'groups?': list(text('A group from the token, as ACLs name it after `Group:`.')),
     isSession: flag('Whether the login is that of a cookie.'),
     nodeId: integer(),
     version: text(),
@@ -18,6 +19,7 @@ const describeLogin: Operation = {
     const { caller, node, authorization } = c.var;
     return {
       user: caller.principal.kind === 'user' ? caller.principal.name : undefined,
+      groups: caller.principal.groups,
       isSession: authorization !== c.req.header('authorization'),
       nodeId: node.nodeId,
       version: node.version,

@@ -65,7 +65,7 @@ export class BehalfServer {
 
 /** With the mechanism, the id and the expiry, so that each node ends the calls of a deleted user and of an expired token. */
 function callerText({ principal, host }: Caller): string {
-  const { kind, name, mechanism = '', userId = '', formerName = '', expiresAtMs } = principal;
+  const { kind, name, mechanism = '', userId = '', formerName = '', expiresAtMs, groups } = principal;
   return new URLSearchParams({
     kind,
     name,
@@ -74,6 +74,8 @@ function callerText({ principal, host }: Caller): string {
     formerName,
     expiresAtMs: String(expiresAtMs ?? ''),
     host,
+    // Percent escapes could triple the size of the header.
+    ...(groups && { groups: Buffer.from(JSON.stringify(groups)).toString('base64url') }),
   }).toString();
 }
 
@@ -85,6 +87,7 @@ function callerFrom(text: string | undefined): Caller | undefined {
     userId = '',
     formerName = '',
     expiresAtMs = '',
+    groups,
     host,
   } = Object.fromEntries(new URLSearchParams(text));
   if ((kind !== 'user' && kind !== 'anonymous') || name === undefined || host === undefined) return undefined;
@@ -95,6 +98,7 @@ function callerFrom(text: string | undefined): Caller | undefined {
     userId: userId === '' ? undefined : userId,
     formerName: formerName === '' ? undefined : formerName,
     expiresAtMs: expiresAtMs === '' ? undefined : Number(expiresAtMs),
+    groups: groups === undefined ? undefined : (JSON.parse(Buffer.from(groups, 'base64url').toString()) as string[]),
   };
   return { principal, host, clientId: undefined, listener: 'http' };
 }

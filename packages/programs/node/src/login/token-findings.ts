@@ -1,13 +1,39 @@
-/** The row of `ottla doctor` for an issuer whose users could take the names, and so the permissions, of local ones. */
+/** The rows of `ottla doctor` for the names of users and groups in tokens. */
 import type { ResolvedSettings } from '@ottla/base';
-import { authorizerSettings, loginSettings, type NodeFinding } from '@ottla/broker';
+import { authorizerSettings, loginSettings, type NodeFinding, type TokenSettings } from '@ottla/broker';
 import type { MetadataImage } from '@ottla/metadata-core';
 import { claimableUsersListedMax } from '../limits.ts';
 
-export function tokenFindings(resolved: ResolvedSettings, { credentials }: MetadataImage): NodeFinding[] {
+export function tokenFindings(resolved: ResolvedSettings, image: MetadataImage): NodeFinding[] {
   const { tokens } = loginSettings(resolved);
-  const { isEnforced, superUsers } = authorizerSettings(resolved);
-  if (tokens === undefined || !isEnforced) return [];
+  const issuers = tokens === undefined ? [] : [tokens];
+  const { isEnforced, superUsers, superGroups = [] } = authorizerSettings(resolved);
+  if (!isEnforced) return [];
+  const principals = [...superGroups, ...[...image.acls.values()].map(({ principal }) => principal)];
+  return [...issuers.flatMap((issuer) => claimableUsers(issuer, superUsers, image)), ...emptyGroups(issuers, principals)];
+}
+
+/** A rule for `Group:ops` has no effect if the group arrives as `sso:ops`, or if this node reads no groups. */
+function emptyGroups(issuers: readonly TokenSettings[], principals: readonly string[]): NodeFinding[] {
+  const prefixes = issuers.filter(({ groupClaims }) => groupClaims.length > 0).map(({ userPrefix }) => `Group:${userPrefix}`);
+  const empty = [...new Set(principals)].filter((name) => name.startsWith('Group:') && !prefixes.some((prefix) => name.startsWith(prefix)));
+  if (empty.length === 0) return [];
+  const rest = empty.length > 1 ? ` and ${empty.length - 1} more` : '';
+  return [
+    {
+      level: 'warning',
+      check: 'token groups',
+      found: `the rules for ${empty[0]}${rest} have no effect, because no token can have such a group`,
+      remedy:
+        prefixes.length === 0
+          ? 'restart each node with sasl.oauthbearer.groups.claim.names, or revoke the rules'
+          : `replace them with rules for ${prefixes.map((prefix) => `${prefix}NAME`).join(' or ')}`,
+    },
+  ];
+}
+
+/** The issuer's users could take the names, and so the permissions, of these local ones. */
+function claimableUsers(tokens: TokenSettings, superUsers: ReadonlySet<string>, { credentials }: MetadataImage): NodeFinding[] {
   const { issuer, userClaim, userPrefix } = tokens;
   const withPassword = [...credentials.values()].map(({ user }) => user).filter((user) => user.startsWith(userPrefix));
   // A super user with the prefix is meant to come from the issuer.

@@ -5,6 +5,7 @@ import { credentialUserCharsMax } from '@ottla/metadata-core';
 import type * as Jose from 'jose';
 import { loggedClaimCharsMax, tokenClockSkewSeconds } from '../limits.ts';
 import { IssuerKeys, type KeysPlatform } from './issuer-keys.ts';
+import { groupsOf } from './token-groups.ts';
 
 /** Only signatures with a private key. With a shared secret, everyone who knows the public keys could sign. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
@@ -51,7 +52,7 @@ export function createTokenVerifier(settings: TokenSettings, platform: KeysPlatf
 async function verified(
   jose: typeof Jose,
   { token, key, nowMs }: { readonly token: string; readonly key: Jose.JWTVerifyGetKey; readonly nowMs: number },
-  { issuer, audiences, audienceClaim, userClaim, userPrefix }: TokenSettings,
+  { issuer, audiences, audienceClaim, userClaim, userPrefix, groupClaims }: TokenSettings,
   log: ThrottledLog,
 ): Promise<Verdict> {
   const { payload } = await jose.jwtVerify(token, key, {
@@ -79,7 +80,8 @@ async function verified(
   // Many issuers let a user enter any address. Released configurations have no prefix, and must keep their logins.
   if (userPrefix !== '' && userClaim === 'email' && String(payload['email_verified']) !== 'true')
     return refusedToken('has an e-mail address that its issuer has not verified ("email_verified")');
-  return { user: userPrefix + subject, subject, expiresAtMs };
+  const { groups, fault } = groupsOf(payload, { groupClaims, userPrefix });
+  return fault === undefined ? { user: userPrefix + subject, subject, groups, expiresAtMs } : refusedToken(fault);
 }
 
 const claimFaults = new Map<unknown, string>([

@@ -37,6 +37,7 @@ const recordedSettings: readonly string[] = [
   'sasl.oauthbearer.sub.claim.name',
   'sasl.oauthbearer.user.prefix',
   'sasl.oauthbearer.audience.claim.name',
+  'sasl.oauthbearer.groups.claim.names',
   'super.users',
   'authorizer.class.name',
   'allow.everyone.if.no.acl.found',

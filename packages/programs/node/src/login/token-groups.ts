@@ -1,0 +1,41 @@
+/** Reads the groups of a token. A list that may be incomplete is a fault, because a deny rule could be missed. Pure. */
+import type { TokenSettings } from '@ottla/broker';
+import { tokenGroupsBytesMax } from '../limits.ts';
+
+/** A fault continues the words "the token". A missing claim is none: Keycloak omits it for a user without groups. */
+export function groupsOf(
+  claims: Readonly<Record<string, unknown>>,
+  { groupClaims, userPrefix }: Pick<TokenSettings, 'groupClaims' | 'userPrefix'>,
+): { readonly groups?: readonly string[]; readonly fault?: string } {
+  if (groupClaims.length === 0) return {};
+  const found = new Set<string>();
+  for (const claim of groupClaims) {
+    // Entra sends one of these in place of more than 200 groups.
+    if (
+      claimAt(claims['_claim_names'], claim) !== undefined ||
+      (claim === 'groups' && String(claims['hasgroups']) === 'true')
+    )
+      return {
+        fault: `has a link in place of its claim "${claim}"; let the issuer send only the groups of this application`,
+      };
+    for (const name of [claimAt(claims, claim) ?? []].flat()) {
+      if (typeof name !== 'string') return { fault: `has neither a text nor a list of texts in its claim "${claim}"` };
+      if (name !== '') found.add(userPrefix + name);
+    }
+  }
+  const groups = [...found];
+  if (Buffer.byteLength(JSON.stringify(groups)) <= tokenGroupsBytesMax) return { groups };
+  return {
+    fault: `has more than ${tokenGroupsBytesMax} bytes of groups; let the issuer send only the groups of this application`,
+  };
+}
+
+/** A dot may also be part of a name: `kubernetes.io.namespace` is `namespace` in the claim `kubernetes.io`. */
+function claimAt(claims: unknown, path: string): unknown {
+  if (typeof claims !== 'object' || claims === null) return undefined;
+  if (Object.hasOwn(claims, path)) return (claims as Record<string, unknown>)[path];
+  return Object.entries(claims)
+    .filter(([name]) => path.startsWith(`${name}.`))
+    .map(([name, inner]) => claimAt(inner, path.slice(name.length + 1)))
+    .find((value) => value !== undefined);
+}
