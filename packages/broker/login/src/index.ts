@@ -1,6 +1,6 @@
 export { type AuditFields, AuditLog } from './audit-log.ts';
 export { Authenticator } from './authenticator.ts';
-export { loginSettingDeclarations, loginSettingProblems, loginSettings, type TokenSettings } from './login-settings.ts';
+export { loginSettingDeclarations, loginSettingProblems, loginSettings } from './login-settings.ts';
 export {
   type Authentication,
   type Client,
@@ -22,3 +22,4 @@ export {
   type RightCheck,
 } from './principal.ts';
 export { SaslExchange } from './sasl-exchange.ts';
+export type { TokenSettings } from './token-settings.ts';

@@ -20,7 +20,7 @@ export function noLogins({
       mechanisms: [],
       adminPasswordFile: undefined,
       users: new Map(),
-      tokens: undefined,
+      issuers: [],
       sessionMsMax: Infinity,
       failureDelayMs: 0,
     },

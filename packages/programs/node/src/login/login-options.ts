@@ -9,10 +9,10 @@ export function loginOptions(
   settings: NodeSettings,
   platform: Pick<Platform, 'clock' | 'timers' | 'logger'>,
 ): LoginOptions {
-  const { tokens } = loginSettings(settings.resolved);
+  const { issuers } = loginSettings(settings.resolved);
   return {
     hashing: nodeHashing,
-    verifyToken: tokens === undefined ? undefined : createTokenVerifier(tokens, platform),
+    verifyToken: issuers.length === 0 ? undefined : createTokenVerifier(issuers, platform),
     isSecured: settings.security.isSecured,
   };
 }

@@ -5,18 +5,27 @@ import type { MetadataImage } from '@ottla/metadata-core';
 import { claimableUsersListedMax } from '../limits.ts';
 
 export function tokenFindings(resolved: ResolvedSettings, image: MetadataImage): NodeFinding[] {
-  const { tokens } = loginSettings(resolved);
-  const issuers = tokens === undefined ? [] : [tokens];
+  const { issuers } = loginSettings(resolved);
   const { isEnforced, superUsers, superGroups = [] } = authorizerSettings(resolved);
   if (!isEnforced) return [];
   const principals = [...superGroups, ...[...image.acls.values()].map(({ principal }) => principal)];
-  return [...issuers.flatMap((issuer) => claimableUsers(issuer, superUsers, image)), ...emptyGroups(issuers, principals)];
+  // An issuer without a prefix cannot use the prefix of another one.
+  const local = new Set(
+    [...superUsers].filter(
+      (user) => !issuers.some(({ userPrefix }) => userPrefix !== '' && user.startsWith(userPrefix)),
+    ),
+  );
+  return [...issuers.flatMap((issuer) => claimableUsers(issuer, local, image)), ...emptyGroups(issuers, principals)];
 }
 
 /** A rule for `Group:ops` has no effect if the group arrives as `sso:ops`, or if this node reads no groups. */
 function emptyGroups(issuers: readonly TokenSettings[], principals: readonly string[]): NodeFinding[] {
-  const prefixes = issuers.filter(({ groupClaims }) => groupClaims.length > 0).map(({ userPrefix }) => `Group:${userPrefix}`);
-  const empty = [...new Set(principals)].filter((name) => name.startsWith('Group:') && !prefixes.some((prefix) => name.startsWith(prefix)));
+  const prefixes = issuers
+    .filter(({ groupClaims }) => groupClaims.length > 0)
+    .map(({ userPrefix }) => `Group:${userPrefix}`);
+  const empty = [...new Set(principals)].filter(
+    (name) => name.startsWith('Group:') && !prefixes.some((prefix) => name.startsWith(prefix)),
+  );
   if (empty.length === 0) return [];
   const rest = empty.length > 1 ? ` and ${empty.length - 1} more` : '';
   return [
@@ -33,7 +42,11 @@ function emptyGroups(issuers: readonly TokenSettings[], principals: readonly str
 }
 
 /** The issuer's users could take the names, and so the permissions, of these local ones. */
-function claimableUsers(tokens: TokenSettings, superUsers: ReadonlySet<string>, { credentials }: MetadataImage): NodeFinding[] {
+function claimableUsers(
+  tokens: TokenSettings,
+  superUsers: ReadonlySet<string>,
+  { credentials }: MetadataImage,
+): NodeFinding[] {
   const { issuer, userClaim, userPrefix } = tokens;
   const withPassword = [...credentials.values()].map(({ user }) => user).filter((user) => user.startsWith(userPrefix));
   // A super user with the prefix is meant to come from the issuer.

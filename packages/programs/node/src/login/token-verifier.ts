@@ -23,8 +23,52 @@ const faultsOfKeys: ReadonlySet<unknown> = new Set([
   'ERR_JWS_SIGNATURE_VERIFICATION_FAILED',
 ]);
 
-/** A token is refused for its key only after the keys were loaded for it. Throws a `NodeError` for a wrong trust store. */
-export function createTokenVerifier(settings: TokenSettings, platform: KeysPlatform): VerifyToken {
+/** Throws a `NodeError` for a wrong trust store. */
+export function createTokenVerifier(issuers: readonly TokenSettings[], platform: KeysPlatform): VerifyToken {
+  const log = new ThrottledLog(platform.logger, platform.clock);
+  const all = issuers.map((settings) => ({ settings, verify: verifierOf(settings, platform) }));
+  if (all.length === 1 && all[0] !== undefined) return all[0].verify;
+  return async (token) => {
+    const { decodeJwt } = await import('jose');
+    // These claims are not verified yet, and only select the keys.
+    let claims: Jose.JWTPayload;
+    try {
+      claims = decodeJwt(token);
+    } catch (error) {
+      return refusedToken(faultOf(error));
+    }
+    // One Cognito pool needs two entries: its people have `aud`, and its machines `client_id`.
+    const named = all.filter(({ settings }) => settings.issuer === claims.iss);
+    const chosen = named.find(({ settings }) => hasAudience(claims, settings)) ?? named[0];
+    if (chosen !== undefined) return withOwnNames(await chosen.verify(token), chosen.settings, issuers);
+    const received = JSON.stringify(typeof claims.iss === 'string' ? claims.iss : null).slice(0, loggedClaimCharsMax);
+    log.warn('iss', 'login.token_mismatch', {
+      claim: 'iss',
+      expected: issuers.map(({ issuer }) => issuer).join(),
+      received,
+    });
+    return refusedToken('is from an issuer that this node does not accept');
+  };
+}
+
+/** An issuer without a prefix could call a user or a group `k8s:shop`. */
+function withOwnNames(verdict: Verdict, own: TokenSettings, issuers: readonly TokenSettings[]): Verdict {
+  if (verdict.refusal !== undefined || own.userPrefix !== '') return verdict;
+  const names = [verdict.user, ...(verdict.groups ?? [])];
+  const isForeign = issuers.some((other) => other !== own && names.some((name) => name.startsWith(other.userPrefix)));
+  return isForeign ? refusedToken('has a user or group whose name starts with the prefix of another issuer') : verdict;
+}
+
+function hasAudience(
+  claims: Jose.JWTPayload,
+  { audiences, audienceClaim }: Pick<TokenSettings, 'audiences' | 'audienceClaim'>,
+): boolean {
+  const received: unknown[] = [claims[audienceClaim]].flat();
+  return audiences.some((audience) => received.includes(audience));
+}
+
+/** A token is refused for its key only after the keys were loaded for it. */
+function verifierOf(settings: TokenSettings, platform: KeysPlatform): VerifyToken {
   const keys = new IssuerKeys(settings, platform);
   const log = new ThrottledLog(platform.logger, platform.clock);
   return async (token) => {
@@ -69,8 +113,7 @@ async function verified(
   };
   if (payload.iss !== issuer)
     return mismatch('iss', issuer, 'is from another issuer than sasl.oauthbearer.expected.issuer');
-  const received: unknown[] = [payload[audienceClaim]].flat();
-  if (!audiences.some((audience) => received.includes(audience)))
+  if (!hasAudience(payload, { audiences, audienceClaim }))
     return mismatch(audienceClaim, audiences.join(), 'is for another audience than sasl.oauthbearer.expected.audience');
   const expiresAtMs = Math.min((payload.exp ?? 0) * 1000, Number.MAX_SAFE_INTEGER);
   if (expiresAtMs <= nowMs) return refusedToken('has expired');

@@ -154,7 +154,8 @@ function flattened(value: unknown): ReadonlyMap<string, string> {
 function flatten(prefix: string, value: Readonly<Record<string, unknown>>, texts: Map<string, string>): void {
   for (const [key, inner] of Object.entries(value)) {
     const name = prefix === '' ? key : `${prefix}.${key}`;
-    if (Array.isArray(inner)) texts.set(name, inner.map(String).join(','));
+    if (name === 'sasl.oauthbearer.issuers' && Array.isArray(inner)) texts.set(name, JSON.stringify(inner));
+    else if (Array.isArray(inner)) texts.set(name, inner.map(String).join(','));
     else if (typeof inner === 'object' && inner !== null) flatten(name, inner as Record<string, unknown>, texts);
     else if (typeof inner === 'string' || typeof inner === 'number' || typeof inner === 'boolean') {
       texts.set(name, String(inner));

@@ -494,7 +494,7 @@ function tokenVariables(prefix: string): Texts {
 test("listeners with Kafka's validator of signed tokens keep their keys, issuer and audience", () => {
   expect(loginSettings(start(withTokens).resolved)).toMatchObject({
     mechanisms: ['OAUTHBEARER'],
-    tokens: { keysUrl: 'file:///keys.json', issuer: 'login', audiences: ['shop'] },
+    issuers: [{ keysUrl: 'file:///keys.json', issuer: 'login', audiences: ['shop'] }],
   });
 });
 
