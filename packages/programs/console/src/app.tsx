@@ -92,10 +92,10 @@ function pageAt([section = '', name = '', view = '']: readonly string[]): ReactN
   }
 }
 
-export function App(): ReactNode {
+export function App({ signInFailure }: { readonly signInFailure: string | undefined }): ReactNode {
   const { data, error, refetch } = useApi<Login>(loginPath);
   if (error instanceof ApiError && error.status === 401)
-    return <LoginPage challenge={error.challenge} hasEnded={data !== undefined} />;
+    return <LoginPage challenge={error.challenge} signInFailure={signInFailure} hasEnded={data !== undefined} />;
   if (data !== undefined) return <Frame login={data} isDisconnected={statusOf(error) === 0} />;
   return (
     <main className="alone">
@@ -158,6 +158,15 @@ function Account({ login }: { readonly login: Login }): ReactNode {
     <div className="account">
       <div>
         <strong>{login.user ?? 'No login'}</strong>
+        {login.groups?.length === 0 && <small>No groups</small>}
+        {login.groups !== undefined && login.groups.length > 0 && (
+          <details>
+            <summary>Your groups ({login.groups.length})</summary>
+            {login.groups.map((group) => (
+              <div key={group}>{group}</div>
+            ))}
+          </details>
+        )}
         <small>
           Node {login.nodeId} · {login.version}
         </small>

@@ -27,6 +27,7 @@ import { registryRoutes } from './registry/routes.ts';
 import type { RegistryErrorBody, RestErrorBody } from './response-types.ts';
 import { recordJson } from './rest/record-shape.ts';
 import { restPrefix, restRoutes } from './rest/routes.ts';
+import { isSignInRequest, signInStep } from './sign-in-requests.ts';
 import { isTokenRequest, withToken } from './token-requests.ts';
 
 export interface HttpRoutes {
@@ -58,6 +59,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     // A script tag cannot prove its origin behind a proxy. The files are public, and their headers keep other origins from using them.
     if (isForConsole(c)) return consolePage(c, node);
     checkConsoleOrigin(header, c.req.method, node);
+    if (isSignInRequest(c)) return signInStep(c, sessions, bodies);
     const { caller, authorization } = await sessions.identify(c.env.incoming);
     if (hasBody(c.env.incoming)) checkContentType(header);
     c.set('caller', caller);

@@ -8,6 +8,8 @@ export type {
   PulledBody,
   ReadRefusal,
   RegistryAccess,
+  SignIn,
+  SignInProvider,
   TopicAccess,
 } from './node-access.ts';
 export { restOperations, routeNameOf } from './rest/routes.ts';

@@ -44,6 +44,10 @@ export const loginSessionMsMax: number = 12 * 60 * 60 * 1000;
 export const loginSessionsMax = 2_000;
 /** Sessions per user on one node. Above this limit, that user's oldest session is closed. */
 export const loginSessionsPerUserMax = 20;
+/** Milliseconds before its expiry from which a request renews the token of a session, so that it does not expire during that request. */
+export const signInRenewalLeadMs = 30_000;
+/** Bytes of the request that finishes a sign-in, which needs no login. Exceeding it returns status 400. */
+export const signInBodyBytesMax: number = 16 * 1024;
 /** Records on one page when browsing a topic. Exceeding it returns status 400. */
 export const browseRecordsMax = 1_000;
 /** Milliseconds after which a search answers with what it has found. Its cursor leads to the rest. */

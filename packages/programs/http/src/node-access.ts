@@ -13,6 +13,7 @@ import type {
   SchemaJobs,
   SchemasService,
 } from '@ottla/registry';
+import type { SignInResponse, SignInStart } from './response-types.ts';
 
 /** A request whose connection the node has. */
 export interface Incoming {
@@ -75,10 +76,28 @@ export interface NodeFacts {
   readonly propagatesTraces: boolean;
 }
 
+/** A login from the identity provider. */
+export interface SignIn {
+  /** The ID token as a header. Nodes and Connect workers check it like any other token. */
+  readonly authorization: string;
+  readonly subject: string;
+  readonly expiresAtMs: number;
+  readonly refreshToken: string | undefined;
+}
+
+/** The provider of single sign-on. Its functions reject with an `HttpError`: 401 if it refuses the user, and otherwise 503. */
+export interface SignInProvider {
+  start(): Promise<SignInStart>;
+  finish(response: SignInResponse): Promise<SignIn>;
+  renew(refreshToken: string, subject: string): Promise<SignIn>;
+}
+
 /** The node behind the routes. */
 export interface NodeAccess extends NodeFacts {
   readonly platform: Omit<ClientPlatform, 'rpc'>;
   readonly registry: RegistryAccess;
+  /** Absent without single sign-on. */
+  readonly signInProvider?: () => Promise<SignInProvider>;
   /** Who sends this request with this login. Throws an `HttpError` if it must log in, or if its login has failed. */
   identify(request: Incoming, authorization: string | undefined): Promise<Caller>;
   /** A network for the SDKs whose calls reach the nodes as this caller. */

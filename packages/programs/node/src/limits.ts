@@ -80,6 +80,8 @@ export const tokenClockSkewSeconds = 30;
 export const tokenKeysAgeMsMax = 600_000;
 /** Bytes of all group names in a token, including their prefixes. A token with more is rejected. */
 export const tokenGroupsBytesMax: number = 16 * 1024;
+/** Sign-ins to the console that wait for the identity provider at the same time. Additional ones wait for their turn. */
+export const signInsAtOnceMax = 8;
 /** Milliseconds between two loads of the keys. A token that no known key has signed waits for the next one. */
 export const tokenKeysPauseMs = 1000;
 /** Milliseconds for loading the keys. Then the earlier ones are used, if there are any. */

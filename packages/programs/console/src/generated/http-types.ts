@@ -38,3 +38,20 @@ export interface RegistryErrorBody {
   readonly error_code: number;
   readonly message: string;
 }
+
+/** The first step of single sign-on. */
+export interface SignInStart {
+  /** The provider's page for this attempt. */
+  readonly url: string;
+  /** Where the provider sends the browser afterwards. */
+  readonly consoleUrl: string;
+  /** The secret of the attempt. Only the browser's tab keeps it. */
+  readonly verifier: string;
+}
+
+/** What the console sends after its return from the provider. */
+export interface SignInResponse {
+  readonly verifier: string;
+  /** The query that the provider has added to the console's address. */
+  readonly query: string;
+}

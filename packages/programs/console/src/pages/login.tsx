@@ -2,6 +2,7 @@
 import { type ReactNode, useState } from 'react';
 import { messageOf, send } from '../api.ts';
 import { loginPath } from '../request.ts';
+import { confirmSession, startSignIn } from '../sign-in.ts';
 import { base64Of } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
 import { Field, type Values, valuesOf } from '../ui/fields.tsx';
@@ -11,13 +12,17 @@ import { Notice } from '../ui/states.tsx';
 export function LoginPage({
   challenge,
   hasEnded,
+  signInFailure,
 }: {
   readonly challenge: string;
   readonly hasEnded: boolean;
+  readonly signInFailure: string | undefined;
 }): ReactNode {
   const [takesPasswords, takesTokens] = [challenge.includes('Basic'), challenge.includes('Bearer')];
   const [usesToken, setUsesToken] = useState(takesTokens && !takesPasswords);
-  const [error, setError] = useState<string>();
+  const [error, setError] = useState(signInFailure && sentence(signInFailure));
+  const hasProvider = challenge.includes('OpenID');
+  const signIn = (): void => void startSignIn().catch((thrown: unknown) => setError(sentence(messageOf(thrown))));
   const logIn = async (values: Values): Promise<void> => {
     const pair = new TextEncoder().encode(`${values('user').trim()}:${values('password')}`);
     const token = values('token')
@@ -25,11 +30,7 @@ export function LoginPage({
       .replace(/^Bearer +/i, '');
     try {
       await send('POST', loginPath, { authorization: usesToken ? `Bearer ${token}` : `Basic ${base64Of(pair)}` });
-      await send('GET', loginPath).catch(() => {
-        throw new Error(
-          'The login is correct, but its session is lost. Allow cookies; a load balancer must keep a browser on one node.',
-        );
-      });
+      await confirmSession();
       // Nothing that an earlier user has seen stays in the page.
       location.reload();
     } catch (thrown) {
@@ -48,6 +49,11 @@ export function LoginPage({
         <Brand />
         <h1>Log in</h1>
         {hasEnded && error === undefined && <Notice>Your session has ended.</Notice>}
+        {hasProvider && (
+          <button type="button" className="primary" onClick={signIn}>
+            Log in with single sign-on
+          </button>
+        )}
         {usesToken ? (
           <Field label="Token" name="token" type="password" required autoFocus />
         ) : (
@@ -57,7 +63,7 @@ export function LoginPage({
           </>
         )}
         {error !== undefined && <Notice tone="bad">{error}</Notice>}
-        <button type="submit" className="primary">
+        <button type="submit" className={hasProvider ? undefined : 'primary'}>
           Log in
         </button>
         {takesPasswords && takesTokens && (

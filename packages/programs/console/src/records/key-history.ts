@@ -97,7 +97,11 @@ async function nextEvent(lookup: Lookup, after: number | undefined, signal: Abor
         const data = /^data: ([^\n]*)/m.exec(event)?.[1];
         if (data === undefined) continue;
         if (name === undefined) return;
-        if (name === 'failure') throw new ApiError(503, (JSON.parse(data) as RestErrorBody).error);
+        if (name !== 'failure') continue;
+        const { error, code } = JSON.parse(data) as RestErrorBody;
+        // A stream ends with its token. The next request renews the session, or reports its end.
+        if (code === 'LOGIN_FAILED') return;
+        throw new ApiError(503, error);
       }
     }
   } finally {

@@ -1,21 +1,40 @@
 /**
  * The sessions of browsers. A session stands for the login that opened it, which is checked again with each request: a changed password,
  * a deleted user and an expired token end it. The node keeps that login encrypted, and only the cookie has the key.
+ * A token from single sign-on is renewed instead, for as long as the provider agrees.
  */
-import { randomHex } from '@ottla/base';
+import { assert, randomHex } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
-import { loginSessionMsMax, loginSessionsMax, loginSessionsPerUserMax } from '../limits.ts';
-import type { Incoming, NodeAccess } from '../node-access.ts';
+import { loginSessionMsMax, loginSessionsMax, loginSessionsPerUserMax, signInRenewalLeadMs } from '../limits.ts';
+import type { Incoming, NodeAccess, SignIn } from '../node-access.ts';
+
+type Login = Pick<SignIn, 'authorization'> | SignIn;
+
+interface SealedLogin {
+  readonly iv: Uint8Array;
+  readonly bytes: ArrayBuffer;
+  /** On the wall clock, like the expiry of a token. Infinity without a refresh token. */
+  readonly renewAtMs: number;
+}
 
 interface Session {
   readonly user: string;
-  readonly sealed: ArrayBuffer;
   readonly untilMs: number;
+  sealed: SealedLogin;
+  /** Parallel requests share one renewal, because a provider may accept each refresh token only once. */
+  renewal?: Promise<string> | undefined;
 }
 
-/** Each key encrypts one text, so the vector can be constant. */
-const cipher = { name: 'AES-GCM', iv: new Uint8Array(12) };
+/** A session whose secret a request has, with its login at that moment. */
+interface OpenedSession {
+  readonly session: Session;
+  readonly secret: string;
+  readonly sealed: SealedLogin;
+  readonly login: Login;
+}
+
+const cipherName = 'AES-GCM';
 
 export class LoginSessions {
   readonly #node: NodeAccess;
@@ -28,22 +47,23 @@ export class LoginSessions {
 
   /** The caller by its header, or else by its cookie. Throws an `HttpError`. */
   async identify(request: Incoming): Promise<{ readonly caller: Caller; readonly authorization: string | undefined }> {
-    const ofSession = request.headers.authorization === undefined ? await this.#loginOf(request) : undefined;
-    const authorization = request.headers.authorization ?? ofSession;
+    const given = request.headers.authorization;
+    const found = given === undefined ? await this.#find(request) : undefined;
     try {
+      const authorization = found === undefined ? given : await this.#authorizationOf(found);
       return { caller: await this.#node.identify(request, authorization), authorization };
     } catch (error) {
       if (!(error instanceof HttpError) || error.status !== 401) throw error;
-      if (ofSession !== undefined) this.end(request);
-      throw request.headers['x-requested-with'] === undefined ? error : withoutDialog(error);
+      if (found !== undefined) this.end(request);
+      throw request.headers['x-requested-with'] === undefined ? error : withoutDialog(error, this.#node);
     }
   }
 
   /** Returns the header `Set-Cookie`. */
-  async open(request: Incoming, user: string, authorization: string): Promise<string> {
+  async open(request: Incoming, user: string, login: Login): Promise<string> {
     const { randomness, clock } = this.#node.platform;
     const [id, secret] = [randomHex(randomness), randomHex(randomness)];
-    const sealed = await crypto.subtle.encrypt(cipher, await keyOf(secret), Buffer.from(authorization));
+    const sealed = await this.#seal(login, secret);
     this.end(request);
     const own = [...this.#sessions].filter(([, session]) => session.user === user).map(([other]) => other);
     const [oldest] =
@@ -63,12 +83,54 @@ export class LoginSessions {
     return `${this.#cookie(request, '')}; Max-Age=0`;
   }
 
-  async #loginOf(request: Incoming): Promise<string | undefined> {
+  async #find(request: Incoming): Promise<OpenedSession | undefined> {
     const { id, secret } = this.#tokenOf(request);
     const session = this.#sessions.get(id);
     if (session === undefined || this.#node.platform.clock.monotonicMs() >= session.untilMs) return undefined;
-    const login = await crypto.subtle.decrypt(cipher, await keyOf(secret), session.sealed).catch(() => undefined);
-    return login && Buffer.from(login).toString();
+    const { sealed } = session;
+    const login = await unseal(sealed, secret).catch(() => undefined);
+    return login && { session, secret, sealed, login };
+  }
+
+  async #authorizationOf({ session, secret, sealed, login }: OpenedSession): Promise<string> {
+    // A renewal has ended during the decryption, so the refresh token in `login` is used up.
+    if (session.sealed !== sealed) return (await unseal(session.sealed, secret)).authorization;
+    if (!('subject' in login) || this.#node.platform.clock.wallMs() < sealed.renewAtMs) return login.authorization;
+    session.renewal ??= this.#renew(session, secret, login).finally(() => {
+      session.renewal = undefined;
+    });
+    return session.renewal;
+  }
+
+  /** The new token has the user's current groups. While the provider is down, the old one serves until it expires. */
+  async #renew(session: Session, secret: string, login: SignIn): Promise<string> {
+    const provider = await this.#node.signInProvider?.();
+    assert(
+      provider !== undefined && login.refreshToken !== undefined,
+      'only a sign-in with a refresh token is renewed',
+    );
+    try {
+      const renewed = await provider.renew(login.refreshToken, login.subject);
+      session.sealed = await this.#seal(renewed, secret);
+      return renewed.authorization;
+    } catch (error) {
+      if (error instanceof HttpError && error.status === 503) return login.authorization;
+      throw error;
+    }
+  }
+
+  async #seal(login: Login, secret: string): Promise<SealedLogin> {
+    const { randomness, clock } = this.#node.platform;
+    const iv = new Uint8Array(12);
+    randomness.fill(iv);
+    const bytes = await crypto.subtle.encrypt(
+      { name: cipherName, iv },
+      await keyOf(secret),
+      Buffer.from(JSON.stringify(login)),
+    );
+    if (!('subject' in login) || login.refreshToken === undefined) return { iv, bytes, renewAtMs: Infinity };
+    const leadMs = Math.min(signInRenewalLeadMs, (login.expiresAtMs - clock.wallMs()) / 2);
+    return { iv, bytes, renewAtMs: login.expiresAtMs - leadMs };
   }
 
   #tokenOf(request: Incoming): { readonly id: string; readonly secret: string } {
@@ -89,12 +151,18 @@ export class LoginSessions {
   }
 }
 
+async function unseal({ iv, bytes }: SealedLogin, secret: string): Promise<Login> {
+  const json = await crypto.subtle.decrypt({ name: cipherName, iv }, await keyOf(secret), bytes);
+  return JSON.parse(Buffer.from(json).toString()) as Login;
+}
+
 function keyOf(secret: string): ReturnType<typeof crypto.subtle.importKey> {
-  return crypto.subtle.importKey('raw', Buffer.from(secret, 'hex'), cipher.name, false, ['encrypt', 'decrypt']);
+  return crypto.subtle.importKey('raw', Buffer.from(secret, 'hex'), cipherName, false, ['encrypt', 'decrypt']);
 }
 
 /** A browser opens its own dialog for the challenge `Basic`. A page that has a form gets the accepted schemes in another one. */
-function withoutDialog({ message, details }: HttpError): HttpError {
-  const schemes = details.headers?.['www-authenticate']?.match(/Basic|Bearer/g) ?? [];
+function withoutDialog({ message, details }: HttpError, { signInProvider }: NodeAccess): HttpError {
+  const schemes: string[] = details.headers?.['www-authenticate']?.match(/Basic|Bearer/g) ?? [];
+  if (signInProvider !== undefined) schemes.push('OpenID');
   return new HttpError(401, message, { headers: { 'www-authenticate': `Form schemes="${schemes.join(' ')}"` } });
 }

@@ -38,7 +38,7 @@ const logIn: Operation = {
     if (!node.requiresLogin) return;
     const authorization = c.req.header('authorization');
     if (authorization === undefined) throw new HttpError(400, 'a session needs a login in the header Authorization');
-    c.header('set-cookie', await sessions.open(c.env.incoming, caller.principal.name, authorization));
+    c.header('set-cookie', await sessions.open(c.env.incoming, caller.principal.name, { authorization }));
   },
 };
 

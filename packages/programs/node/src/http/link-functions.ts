@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { ConnectionSecurity, LogFields, RpcStatusName } from '@ottla/base';
 import type { Caller, SchemasService } from '@ottla/broker';
 import type { Listing, NodeAccess, NodeFacts, Page, RegistryAccess } from '@ottla/http';
+import type { SignInSettings } from '../settings/sign-in-settings.ts';
 
 /** A request without its body. `id` names it in further calls. */
 export interface RequestHead {
@@ -64,7 +65,7 @@ export interface ResponseFunctions {
 /** The functions of the process. */
 export interface RoutesFunctions extends ResponseFunctions {
   /** The first call. */
-  start(facts: NodeFacts): void;
+  start(facts: NodeFacts, signIn: SignInSettings | undefined): void;
   /** Does nothing. Its reply shows that the event loop of the process runs. */
   probe(): undefined;
   /** Resolves when the SDK has taken the message. */

@@ -1,9 +1,17 @@
 /** The routes of `@ottla/http` behind a link to their node. This is the work of the process of the routes. */
 import { type Logger, silentLogger } from '@ottla/base';
-import { createHttpRoutes, type HttpRoutes, type NodeAccess, type NodeFacts, type RegistryAccess } from '@ottla/http';
+import {
+  createHttpRoutes,
+  type HttpRoutes,
+  type NodeAccess,
+  type NodeFacts,
+  type RegistryAccess,
+  type SignInProvider,
+} from '@ottla/http';
 import { Budget, HttpError } from '@ottla/http-guards';
 import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { createSchemaThreads, type SchemaThreads } from '../schemas/schema-workers.ts';
+import type { SignInSettings } from '../settings/sign-in-settings.ts';
 import { typedConfig } from '../settings/typed-configs.ts';
 import { consoleFile } from './console-files.ts';
 import { registryChecksAtOnceMax, registryReadsAtOnceMax } from './limits.ts';
@@ -21,8 +29,12 @@ export function serveRoutes(send: Send, unsentBytesMax: number, heap?: RoutesHea
   const requests = new ServedRequests(link, unsentBytesMax);
   const threads = createSchemaThreads();
   const probe = (): undefined => undefined;
-  const start = (facts: NodeFacts): void => {
-    const routes: HttpRoutes = createHttpRoutes(accessOf(facts, link, network, threads));
+  const start = (facts: NodeFacts, signIn: SignInSettings | undefined): void => {
+    const access = accessOf(facts, link, network, threads);
+    const routes: HttpRoutes = createHttpRoutes({
+      ...access,
+      ...(signIn && { signInProvider: providerOf(signIn, access) }),
+    });
     link.serve<Omit<RoutesFunctions, 'start'>>({
       ...network.functions,
       probe,
@@ -42,6 +54,13 @@ export function serveRoutes(send: Send, unsentBytesMax: number, heap?: RoutesHea
   };
   link.serve<Pick<RoutesFunctions, 'start' | 'probe'>>({ start, probe });
   return link;
+}
+
+/** The first sign-in loads the library. */
+function providerOf(settings: SignInSettings, { platform }: NodeAccess): () => Promise<SignInProvider> {
+  let loaded: Promise<SignInProvider> | undefined;
+  return () =>
+    (loaded ??= import('../login/openid-provider.ts').then((module) => module.openIdProvider(settings, platform)));
 }
 
 function accessOf(

@@ -28,6 +28,7 @@ import { type RoutesProcess, startRoutes } from '../http/routes-process.ts';
 import { httpSettings, originOf } from '../settings/http-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
+import { signInSettings } from '../settings/sign-in-settings.ts';
 import type { AssembledNode } from './assemble.ts';
 
 /** Why the node does not serve the routes, or undefined if it does. */
@@ -131,7 +132,7 @@ export class HttpApi {
     const calls = new CallsOnBehalf({ platform, nodeId: identity.nodeId, metadata, server: behalf });
     const relay = new CallRelay(calls, link);
     link.serve<NodeFunctions>({ ...relay.functions, ...this.#functions() });
-    link.tell('start', this.#facts());
+    link.tell('start', this.#facts(), signInSettings(this.#settings.resolved));
     void routes.ended.then((reason) => {
       this.#routes = undefined;
       if (!this.#stopping.signal.aborted) platform.logger.error('http.process.ended', { reason });

@@ -4,6 +4,7 @@ import {
   type EnumSetting,
   type ListSetting,
   type ResolvedSettings,
+  type StringSetting,
   settingValue,
 } from '@ottla/base';
 
@@ -16,6 +17,11 @@ export interface HttpSettingDeclarations {
   readonly httpTokenSecrets: ListSetting;
   readonly httpConnectUrls: ListSetting;
   readonly httpTracePropagation: BooleanSetting;
+  readonly httpPublicUrl: StringSetting;
+  readonly httpOidcClientId: StringSetting;
+  readonly httpOidcClientSecret: StringSetting;
+  readonly httpOidcIssuer: StringSetting;
+  readonly httpOidcScopes: ListSetting;
 }
 
 export const httpSettings: HttpSettingDeclarations = {
@@ -67,6 +73,47 @@ export const httpSettings: HttpSettingDeclarations = {
       "Whether the REST API copies a request's `traceparent`, `tracestate` and `baggage` headers to the records that it writes, so that consumers can continue the request's trace.",
     kind: 'boolean',
     default: false,
+    applies: 'restart',
+  },
+  httpPublicUrl: {
+    name: 'http.public.url',
+    documentation:
+      'The address at which users open the web console, such as `https://ottla.example.com/`. Single sign-on uses it as the redirect URI.',
+    kind: 'string',
+    default: '',
+    applies: 'restart',
+  },
+  httpOidcClientId: {
+    name: 'http.oidc.client.id',
+    documentation:
+      "The web console's client id at your OpenID Connect provider. It must be an expected audience of a token issuer. If empty, the console has no single sign-on.",
+    kind: 'string',
+    default: '',
+    applies: 'restart',
+  },
+  httpOidcClientSecret: {
+    name: 'http.oidc.client.secret',
+    documentation:
+      'The secret of that client. Set it in an environment variable or a file. Leave it empty for a public client.',
+    kind: 'string',
+    default: '',
+    sensitive: true,
+    applies: 'restart',
+  },
+  httpOidcIssuer: {
+    name: 'http.oidc.issuer',
+    documentation:
+      'The issuer for single sign-on. You need it only if several token issuers have the client id as their audience.',
+    kind: 'string',
+    default: '',
+    applies: 'restart',
+  },
+  httpOidcScopes: {
+    name: 'http.oidc.scopes',
+    documentation:
+      'The scopes that single sign-on requests in addition to `openid`. Some providers need `groups` for the groups, and `offline_access` for a refresh token.',
+    kind: 'list',
+    default: ['profile', 'email'],
     applies: 'restart',
   },
 };

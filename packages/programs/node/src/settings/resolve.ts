@@ -27,6 +27,7 @@ import { translateKafkaSettings } from './kafka-settings.ts';
 import { mirrorSettingProblems, mirrorSettings } from './mirror-settings.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 import { portSecurity, securityProblems } from './security.ts';
+import { signInProblems } from './sign-in-settings.ts';
 import { storageSettings } from './storage-settings.ts';
 import { tlsSettingDeclarations } from './tls-settings.ts';
 
@@ -65,6 +66,7 @@ export function resolveNodeSettings(
   sentences.push(...kafka.problems);
   const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
   if (sentences.length === 0) sentences.push(...clusterProblems(settings), ...securityProblems(settings));
+  if (sentences.length === 0) sentences.push(...signInProblems(settings));
   sentences.push(...brokerCountProblems(resolved, settings.roles));
   if (sentences.length > 0) {
     const head = sentences.length === 1 ? 'A setting is wrong' : `${sentences.length} settings are wrong`;

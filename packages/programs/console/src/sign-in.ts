@@ -1,0 +1,43 @@
+/** Single sign-on. The attempt is in the storage of this tab, so it needs no cookie that must survive the way back from the provider. */
+import { send, statusOf } from './api.ts';
+import type { SignInResponse, SignInStart } from './generated/http-types.ts';
+import { loginPath } from './request.ts';
+
+const attemptKey = 'ottla-sign-in';
+
+interface Attempt {
+  readonly verifier: string;
+  /** The page of the console that the user had opened. */
+  readonly hash: string;
+}
+
+/** Leaves the page. */
+export async function startSignIn(): Promise<void> {
+  const { url, consoleUrl, verifier } = await send<SignInStart>('POST', 'console/sign-in/start');
+  if (new URL(consoleUrl).origin !== location.origin)
+    throw new Error(`Single sign-on works only at ${consoleUrl} (http.public.url). Open the console there.`);
+  sessionStorage.setItem(attemptKey, JSON.stringify({ verifier, hash: location.hash } satisfies Attempt));
+  location.assign(url);
+}
+
+/** Does nothing unless the provider has just sent the browser back. */
+export async function finishSignIn(): Promise<void> {
+  const query = location.search;
+  if (!new URLSearchParams(query).has('state')) return;
+  const { verifier = '', hash = '' } = JSON.parse(sessionStorage.getItem(attemptKey) ?? '{}') as Partial<Attempt>;
+  sessionStorage.removeItem(attemptKey);
+  history.replaceState(null, '', location.origin + location.pathname + hash);
+  // These were requested without the session.
+  window.earlyResponses?.clear();
+  await send('POST', 'console/sign-in/finish', { body: { verifier, query } satisfies SignInResponse });
+  await confirmSession();
+}
+
+export async function confirmSession(): Promise<void> {
+  await send('GET', loginPath).catch((error: unknown) => {
+    if (statusOf(error) !== 401) throw error;
+    throw new Error(
+      'The login is correct, but its session is lost. Allow cookies; a load balancer must keep a browser on one node (sticky sessions).',
+    );
+  });
+}

@@ -1,0 +1,164 @@
+/**
+ * OpenID Connect's code flow with PKCE. A node stores nothing about an attempt: its state and nonce are digests of the verifier, which the
+ * browser's tab keeps. So any node can finish it, tabs do not disturb each other, and a code is useless without that tab.
+ */
+import { createHash } from 'node:crypto';
+import { isError, ThrottledLog } from '@ottla/base';
+import type { SignIn, SignInProvider } from '@ottla/http';
+import { Budget, HttpError } from '@ottla/http-guards';
+import type * as OpenId from 'openid-client';
+import { loggedClaimCharsMax, signInsAtOnceMax } from '../limits.ts';
+import type { SignInSettings } from '../settings/sign-in-settings.ts';
+import type { KeysPlatform } from './issuer-keys.ts';
+import { reasonOf, requestIssuer } from './issuer-request.ts';
+import { groupsOf } from './token-groups.ts';
+
+type Tokens = OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers;
+
+export async function openIdProvider(settings: SignInSettings, platform: KeysPlatform): Promise<SignInProvider> {
+  return new OpenIdProvider(await import('openid-client'), settings, platform);
+}
+
+class OpenIdProvider implements SignInProvider {
+  readonly #library: typeof OpenId;
+  readonly #settings: SignInSettings;
+  readonly #log: ThrottledLog;
+  readonly #turns: Budget;
+  /** Undefined again after a failure. */
+  #discovered: Promise<OpenId.Configuration> | undefined;
+
+  constructor(library: typeof OpenId, settings: SignInSettings, { logger, clock, timers }: KeysPlatform) {
+    this.#library = library;
+    this.#settings = settings;
+    // This process passes only errors to the node's log.
+    this.#log = new ThrottledLog({ ...logger, warn: (event, fields) => logger.error(event, fields) }, clock);
+    this.#turns = new Budget(signInsAtOnceMax, timers);
+  }
+
+  start(): ReturnType<SignInProvider['start']> {
+    return this.#call(async (config) => {
+      const { consoleUrl, scope } = this.#settings;
+      const verifier = this.#library.randomPKCECodeVerifier();
+      const { href } = this.#library.buildAuthorizationUrl(config, {
+        redirect_uri: consoleUrl,
+        scope,
+        state: digestOf('state', verifier),
+        nonce: digestOf('nonce', verifier),
+        code_challenge: await this.#library.calculatePKCECodeChallenge(verifier),
+        code_challenge_method: 'S256',
+      });
+      return { url: href, consoleUrl, verifier };
+    });
+  }
+
+  async finish({ verifier, query }: Parameters<SignInProvider['finish']>[0]): Promise<SignIn> {
+    const url = Object.assign(new URL(this.#settings.consoleUrl), { search: query });
+    const checks = {
+      pkceCodeVerifier: verifier,
+      expectedState: digestOf('state', verifier),
+      expectedNonce: digestOf('nonce', verifier),
+    };
+    if (url.searchParams.get('state') !== checks.expectedState)
+      throw new HttpError(401, 'this sign-in was not started in this tab; sign in again');
+    return this.#turns.with(1, () =>
+      this.#call(async (config) =>
+        this.#signInOf(config, await this.#library.authorizationCodeGrant(config, url, checks)),
+      ),
+    );
+  }
+
+  renew(refreshToken: string, subject: string): Promise<SignIn> {
+    return this.#call(async (config) => {
+      const renewed = await this.#signInOf(config, await this.#library.refreshTokenGrant(config, refreshToken));
+      if (renewed.subject !== subject)
+        throw new HttpError(401, 'the identity provider has sent the token of another user; sign in again');
+      return { ...renewed, refreshToken: renewed.refreshToken ?? refreshToken };
+    });
+  }
+
+  async #signInOf(config: OpenId.Configuration, tokens: Tokens): Promise<SignIn> {
+    const claims = tokens.claims();
+    if (claims === undefined) throw new HttpError(401, 'the identity provider has sent no ID token; sign in again');
+    const hasNoGroups = (source: Record<string, unknown>): boolean =>
+      groupsOf(source, this.#settings.tokens).groups?.length === 0;
+    // Okta can leave the groups out of an ID token. Nodes and workers see only that token, and would miss a deny rule.
+    if (hasNoGroups(claims) && config.serverMetadata().userinfo_endpoint !== undefined) {
+      const user = await this.#library.fetchUserInfo(config, tokens.access_token, claims.sub);
+      if (!hasNoGroups(user))
+        throw new HttpError(
+          401,
+          'your groups are missing from the ID token; an administrator must add their claim to it at the identity provider',
+        );
+    }
+    return {
+      authorization: `Bearer ${tokens.id_token}`,
+      subject: claims.sub,
+      expiresAtMs: claims.exp * 1000,
+      refreshToken: tokens.refresh_token,
+    };
+  }
+
+  async #call<Result>(work: (config: OpenId.Configuration) => Promise<Result>): Promise<Result> {
+    this.#discovered ??= this.#discover().catch((error: unknown) => {
+      this.#discovered = undefined;
+      throw error;
+    });
+    try {
+      return await work(await this.#discovered);
+    } catch (error) {
+      throw error instanceof HttpError ? error : this.#failureOf(error);
+    }
+  }
+
+  /** An outage or a wrong client secret is no refusal of the user, whose token stays in use. */
+  #failureOf(error: unknown): HttpError {
+    const isOfBrowser = error instanceof this.#library.AuthorizationResponseError;
+    let reason = reasonOf(isError(error) && isError(error.cause) ? error.cause : error);
+    if (isOfBrowser || error instanceof this.#library.ResponseBodyError) {
+      reason = `${error.error} (${error.error_description ?? 'no description'})`.slice(0, loggedClaimCharsMax);
+      if (isOfBrowser || error.error === 'invalid_grant')
+        return new HttpError(401, `the identity provider has refused the login: ${reason}`);
+      if (error.error.endsWith('_client')) reason += '; check http.oidc.client.id and http.oidc.client.secret';
+    }
+    this.#log.warn(reason, 'login.provider_failed', { issuer: this.#settings.tokens.issuer, reason });
+    return new HttpError(
+      503,
+      "the request to the identity provider has failed; the node's log has the cause, as login.provider_failed",
+    );
+  }
+
+  async #discover(): Promise<OpenId.Configuration> {
+    const { tokens, clientId } = this.#settings;
+    const url = new URL(`${tokens.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
+    const config = await this.#library.discovery(url, clientId, undefined, this.#clientLogin(), {
+      // oxlint-disable-next-line typescript/no-deprecated -- marked only to stand out; the operator has chosen an http: issuer
+      execute: url.protocol === 'http:' ? [this.#library.allowInsecureRequests] : [],
+      [this.#library.customFetch]: async (target, { method, headers, body }) => {
+        const form = (body as URLSearchParams | undefined)?.toString();
+        const response = await requestIssuer(tokens, new URL(target), { method, headers, body: form });
+        if (response.status !== 200 && !(method === 'POST' && response.type.includes('json')))
+          throw new Error(`${target} has responded with the status ${response.status}`);
+        return new Response(response.body, { status: response.status, headers: { 'content-type': response.type } });
+      },
+    });
+    const { issuer } = config.serverMetadata();
+    if (issuer !== tokens.issuer)
+      throw new Error(`the provider's issuer is ${issuer}, and the expected one is ${tokens.issuer}`);
+    return config;
+  }
+
+  /** Providers disagree about escapes in a Basic header, so the secret goes into the body where that is allowed. */
+  #clientLogin(): OpenId.ClientAuth {
+    const { None, ClientSecretPost, ClientSecretBasic } = this.#library;
+    const { clientSecret } = this.#settings;
+    if (clientSecret === '') return None();
+    return (server, ...request) => {
+      const takesBody = server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
+      (takesBody ? ClientSecretPost : ClientSecretBasic)(clientSecret)(server, ...request);
+    };
+  }
+}
+
+function digestOf(purpose: 'state' | 'nonce', verifier: string): string {
+  return createHash('sha256').update(`${purpose} ${verifier}`).digest('base64url');
+}

@@ -1,0 +1,197 @@
+/** Single sign-on against a small provider with a private CA, which can make the mistakes of real ones. */
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { nodeClock, nodeTimers } from '@ottla/platform-node';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { type Node, startNode } from '../../src/index.ts';
+import { openIdProvider } from '../../src/login/openid-provider.ts';
+import { resolveNodeSettings } from '../../src/settings/resolve.ts';
+import { signInSettings } from '../../src/settings/sign-in-settings.ts';
+import { Authority, Files, Log } from './tls-rig.ts';
+import { tokenSigner } from './token-signer.ts';
+
+const files = new Files();
+const log = new Log();
+const authority = await Authority.create();
+const pem = await authority.issue('issuer', ['127.0.0.1']);
+const server = createServer({ cert: pem, key: pem }, (request, response) => {
+  void text(request).then((form) => {
+    const body = responseTo(request.url ?? '', new URLSearchParams(form), request.headers.authorization);
+    response.writeHead('error' in body ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  });
+});
+await once(server.listen(0, '127.0.0.1'), 'listening');
+const issuer = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+const signer = tokenSigner(issuer);
+const settings = {
+  'security.protocol': 'SASL_PLAINTEXT',
+  'super.users': 'admin',
+  'http.public.url': 'https://tools.test/ottla',
+  'http.oidc.client.id': 'ottla',
+  'http.oidc.client.secret': 'hunter2',
+  'sasl.oauthbearer.jwks.endpoint.url': `${issuer}/keys`,
+  'sasl.oauthbearer.jwks.truststore.location': files.write('ca.pem', authority.pem),
+  'sasl.oauthbearer.expected.issuer': issuer,
+  'sasl.oauthbearer.expected.audience': 'ottla',
+  'sasl.oauthbearer.groups.claim.names': 'groups',
+  'sasl.oauthbearer.user.prefix': 'sso:',
+};
+let node: Node;
+let quirks: { claims?: object; userInfo?: object; tokens?: object };
+
+/** A code is the query of the authorization request. */
+function responseTo(path: string, form: URLSearchParams, authorization: string | undefined): object {
+  if (path === '/keys') return JSON.parse(signer.jwks) as object;
+  if (path === '/user') return { sub: 'alice', ...quirks.userInfo };
+  if (path !== '/token')
+    return {
+      issuer,
+      id_token_signing_alg_values_supported: ['ES256'],
+      authorization_endpoint: `${issuer}/auth`,
+      token_endpoint: `${issuer}/token`,
+      userinfo_endpoint: `${issuer}/user`,
+    };
+  if (authorization !== `Basic ${btoa('ottla:hunter2')}`) return { error: 'invalid_client' };
+  const asked = new URLSearchParams(form.get('code') ?? '');
+  const challenge = createHash('sha256')
+    .update(form.get('code_verifier') ?? '')
+    .digest('base64url');
+  const isOwnCode =
+    asked.get('code_challenge') === challenge && form.get('redirect_uri') === 'https://tools.test/ottla/';
+  if (!isOwnCode && form.get('refresh_token') !== 'valid') return { error: 'invalid_grant' };
+  const token = signer.token({ nonce: asked.get('nonce') ?? undefined, groups: ['ops'], ...quirks.claims });
+  return { token_type: 'Bearer', access_token: 'opaque', id_token: token, ...quirks.tokens };
+}
+
+beforeAll(async () => {
+  node = await startNode({ memory: true, settings });
+  await call('api/v1/login');
+}, 60_000);
+beforeEach(() => {
+  quirks = {};
+});
+afterAll(async () => {
+  await node.stop();
+  server.close();
+  files.remove();
+});
+
+function call(path: string, body?: object, more: object = {}): Promise<Response> {
+  const headers = {
+    'content-type': 'application/json',
+    'x-requested-with': 'ottla-console',
+    origin: 'https://tools.test',
+    ...more,
+  };
+  return fetch(`http://127.0.0.1:${node.ports.http}/${path}`, {
+    headers,
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  });
+}
+
+async function attempt(changes: object = {}): Promise<{ verifier: string; query: string }> {
+  const { url, verifier } = (await (await call('console/sign-in/start', {})).json()) as {
+    url: string;
+    verifier: string;
+  };
+  const { search, searchParams } = new URL(url);
+  return {
+    verifier,
+    query: new URLSearchParams({ code: search, state: searchParams.get('state')!, ...changes }).toString(),
+  };
+}
+
+const finish = (body: object, headers?: object): Promise<Response> => call('console/sign-in/finish', body, headers);
+const resolve = (changes: object) =>
+  resolveNodeSettings([{ name: 'test', texts: new Map(Object.entries({ ...settings, ...changes })) }]).resolved;
+const providerWith = (changes: object) =>
+  openIdProvider(signInSettings(resolve(changes))!, {
+    clock: nodeClock,
+    timers: nodeTimers,
+    logger: { ...log.logger, error: (event, fields) => log.logger.warn(event, fields) },
+  });
+
+test('two tabs sign in at once, and a user without rights is told so', async () => {
+  expect((await call('api/v1/login')).headers.get('www-authenticate')).toBe('Form schemes="Basic Bearer OpenID"');
+
+  for (const tab of [await attempt(), await attempt()]) {
+    const cookie = (await finish(tab)).headers.get('set-cookie');
+
+    expect(cookie).toMatch(/=\w{64}; Path=\/; HttpOnly; SameSite=Strict; Secure$/);
+    expect(await (await call('api/v1/login', undefined, { cookie })).json()).toMatchObject({
+      user: 'sso:alice',
+      groups: ['sso:ops'],
+      isSession: true,
+    });
+    expect(await (await call('api/v1/acls', undefined, { cookie })).text()).toContain('groups (sso:ops)');
+  }
+});
+
+test("another tab's response, a foreign page and a malformed request get no session", async () => {
+  const own = await attempt();
+
+  expect(await (await finish({ ...(await attempt()), query: own.query })).text()).toContain('not started in this tab');
+  expect(await (await finish(await attempt({ code: new URLSearchParams(own.query).get('code') }))).text()).toContain(
+    'invalid_grant',
+  );
+  expect(await (await finish(await attempt({ error: 'access_denied' }))).text()).toContain('access_denied');
+  expect((await finish(own, { 'sec-fetch-site': 'cross-site' })).status).toBe(403);
+  for (const body of [{}, { ...own, rest: 'x'.repeat(20_000) }]) expect((await finish(body)).status).toBe(400);
+});
+
+test.each<[string, typeof quirks]>([
+  ['login.provider_failed', { claims: { nonce: 'other' } }],
+  ['login.provider_failed', { claims: { aud: 'other' } }],
+  ['missing from the ID token', { claims: { groups: undefined }, userInfo: { groups: ['interns'] } }],
+  ['has a link', { claims: { groups: undefined, _claim_names: { groups: 'src1' } } }],
+])('a flawed ID token is rejected with "%s"', async (reason, given) => {
+  quirks = given;
+
+  const response = await finish(await attempt());
+
+  expect(await response.text()).toContain(reason);
+  expect(['set-cookie', 'www-authenticate'].filter((name) => response.headers.has(name))).toEqual([]);
+});
+
+test('a renewal keeps or replaces the refresh token, and needs an ID token of the same user', async () => {
+  const provider = await providerWith({});
+
+  expect(await provider.renew('valid', 'alice')).toMatchObject({ refreshToken: 'valid' });
+  quirks = { claims: { groups: undefined }, tokens: { refresh_token: 'next' } };
+  expect(await provider.renew('valid', 'alice')).toMatchObject({ refreshToken: 'next' });
+  await expect(provider.renew('revoked', 'alice')).rejects.toMatchObject({ status: 401 });
+  await expect(provider.renew('valid', 'bob')).rejects.toThrow('another user');
+  quirks = { tokens: { id_token: undefined } };
+  await expect(provider.renew('valid', 'alice')).rejects.toThrow('no ID token');
+});
+
+test.each([
+  ['http.oidc.client.secret', 'hunter3', 'http.oidc.client.secret'],
+  ['sasl.oauthbearer.jwks.truststore.location', '', 'put the CA'],
+  ['sasl.oauthbearer.expected.issuer', `${issuer}/`, `is ${issuer}, and the expected one is ${issuer}/`],
+])('the log explains a wrong %s', async (name, value, reason) => {
+  await expect((await providerWith({ [name]: value })).renew('valid', 'alice')).rejects.toMatchObject({ status: 503 });
+
+  expect(log.text).toContain(reason);
+  expect(log.text).not.toContain('hunter');
+});
+
+test('settings that cannot work are refused at the start', () => {
+  const other = {
+    'jwks.endpoint.url': issuer,
+    'expected.issuer': 'pods',
+    'expected.audience': 'ottla',
+    'user.prefix': 'k8s:',
+  };
+  const twoIssuers = { 'sasl.oauthbearer.issuers': JSON.stringify([other]) };
+
+  expect(() => resolve({ 'http.public.url': 'tools.test' })).toThrow('http.public.url');
+  expect(() => resolve({ 'http.oidc.client.id': 'console' })).toThrow('expected.audience');
+  expect(() => resolve({ 'http.oidc.client.id': '' })).toThrow('needs http.oidc.client.id');
+  expect(() => resolve({ 'http.security.protocol': 'PLAINTEXT' })).toThrow('needs logins');
+  expect(() => resolve(twoIssuers)).toThrow('http.oidc.issuer');
+  expect(signInSettings(resolve({ ...twoIssuers, 'http.oidc.issuer': issuer }))?.tokens.userPrefix).toBe('sso:');
+});
