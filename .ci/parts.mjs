@@ -294,6 +294,7 @@ const furtherParts = [
   suites('flink', 'compatibility/engines/flink', { needs: 'java' }),
   suites('console', 'web/console/ web/foreign-pages', { needs: 'browser' }),
   suites('proxy', 'web/proxy/nginx', { needs: 'browser nginx' }),
+  suites('single-sign-on', 'web/proxy/single-sign-on', { needs: 'browser nginx java' }),
   suites('live-pages', 'web/live/', { needs: 'browser' }),
   suites('kill', 'durability/kill/ operations/footprint/start', { needs: 'python' }),
   suites('hostile', 'security/hostile/ security/hostile-bytes/'),
