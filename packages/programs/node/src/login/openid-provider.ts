@@ -58,7 +58,8 @@ class OpenIdProvider implements SignInProvider {
       expectedState: digestOf('state', verifier),
       expectedNonce: digestOf('nonce', verifier),
     };
-    if (url.searchParams.get('state') !== checks.expectedState)
+    // A tab without an attempt has the empty verifier. Anyone can compute its digests, and the library would omit PKCE.
+    if (verifier === '' || url.searchParams.get('state') !== checks.expectedState)
       throw new HttpError(401, 'this sign-in was not started in this tab; sign in again');
     return this.#turns.with(1, () =>
       this.#call(async (config) =>

@@ -142,6 +142,14 @@ test("another tab's response, a foreign page and a malformed request get no sess
   for (const body of [{}, { ...own, rest: 'x'.repeat(20_000) }]) expect((await finish(body)).status).toBe(400);
 });
 
+test('a link cannot sign in a tab that has started no attempt', async () => {
+  const state = createHash('sha256').update('state ').digest('base64url');
+
+  const response = await finish({ verifier: '', query: `code=other&state=${state}` });
+
+  expect(await response.text()).toContain('not started in this tab');
+});
+
 test.each<[string, typeof quirks]>([
   ['login.provider_failed', { claims: { nonce: 'other' } }],
   ['login.provider_failed', { claims: { aud: 'other' } }],
