@@ -30,7 +30,7 @@ test('each reference in a message leads to one topic, and none to a file of the 
   expect(names).toContain('a-damaged-partition');
   expect(names.filter((name) => topicsNamed(topics, name).length !== 1)).toEqual([]);
   expect(lines.filter((line) => /docs\/\S+\.md|" in the (runbook|manual)/.test(line))).toEqual([]);
-}, 60_000);
+});
 
 test.each([['a-lost-majority'], ['A', 'lost', 'majority'], ['docs/operations/runbook.md#a-lost-majority']])(
   '%s prints the section with its subsections, and no more',

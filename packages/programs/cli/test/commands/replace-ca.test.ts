@@ -44,7 +44,7 @@ test('a client and a node that are one step apart trust each other, and at the e
     [true, true, true, false],
     [false, true, true, true],
   ]);
-}, 60_000);
+});
 
 test('steps are not skipped or repeated, and a CA that was added by hand stays', async () => {
   const [own, other] = [join(folder, 'own'), join(folder, 'other')];

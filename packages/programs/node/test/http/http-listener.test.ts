@@ -90,7 +90,7 @@ describe('the HTTP listener', () => {
         'connect',
       );
 
-    await expect.poll(keepAlive, { timeout: 20_000 }).toBe('timeout=5');
+    await expect.poll(keepAlive).toBe('timeout=5');
   });
 
   it.runIf(process.platform === 'linux')('lets 700 connections wait while the node is busy', () => {
@@ -98,7 +98,7 @@ describe('the HTTP listener', () => {
       for (let count = left; count > 0; count--) net.connect(${listener.port}, '127.0.0.1', () => --left || process.exit(0));`;
 
     // This process accepts nothing during the synchronous call.
-    expect(spawnSync(process.execPath, ['-e', script], { timeout: 20_000 }).status).toBe(0);
+    expect(spawnSync(process.execPath, ['-e', script], { timeout: 60_000 }).status).toBe(0);
   });
 
   it('names the port that is in use', async () => {

@@ -44,7 +44,7 @@ beforeAll(async () => {
   // A node that has stored a record knows the topic, and so the earlier ACLs.
   await using producer = new Producer(optionsOf(token({ groups: ['root'] })));
   for (const partition of [0, 1]) await producer.send({ topic: 'orders', partition, value: 'first' });
-}, 60_000);
+});
 
 afterAll(async () => {
   await admin.close();
@@ -89,4 +89,4 @@ test('over HTTP, a member with 200 groups reads from both brokers until the rule
   await admin.acls.delete([{ principal: 'Group:shop' }]);
 
   expect(await events.text()).toMatch(/event: failure\ndata: .*AUTHORIZATION_FAILED/);
-}, 60_000);
+});

@@ -71,7 +71,7 @@ test('each entry gives its users its own prefix', async () => {
   expect(await loginOf(pool.token({ aud: undefined, client_id: '007', sub: '007' }))).toMatchObject({
     user: 'm2m:007',
   });
-}, 60_000);
+});
 
 test('a service account logs in once the node has a valid token for the keys', async () => {
   const token = pods.token({
@@ -110,4 +110,4 @@ test('doctor reports a group without its prefix, until its advice is followed', 
   await admin.acls.create([{ ...rule, principal: 'Group:k8s:shop' }]);
 
   expect(await findings()).toEqual([]);
-}, 60_000);
+});
