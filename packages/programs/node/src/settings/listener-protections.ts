@@ -4,9 +4,10 @@
  *     kafka.tls, grpc.login     on all listeners of `kafka`, `grpc`, `http` or `peer`
  *     kafka.EXTERNAL.login      on this listener, while another one of its protocol is without
  *     acls, acls.default-deny   ACLs are enforced; a resource without an ACL is closed
+ *     acls.groups               groups are read from tokens; without that, a rule that denies a group would have no effect
  */
 import { type SecurityProtocol, settingValue, usesSasl, usesTls } from '@ottla/base';
-import { authorizerSettings } from '@ottla/broker';
+import { authorizerSettings, loginSettings } from '@ottla/broker';
 import type { NodeSettings } from './node-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 
@@ -28,6 +29,8 @@ export function configuredProtections({ resolved, listeners, security }: NodeSet
   const { isEnforced, allowsWithoutAcls } = authorizerSettings(resolved);
   if (isEnforced) names.push('acls');
   if (isEnforced && !allowsWithoutAcls) names.push('acls.default-deny');
+  if (isEnforced && loginSettings(resolved).issuers.some(({ groupClaims }) => groupClaims.length > 0))
+    names.push('acls.groups');
   return names.sort();
 }
 
@@ -43,6 +46,7 @@ export function missingProtections(wanted: readonly string[], present: readonly 
 /** The settings that an operator should compare if these protections are missing. */
 export function settingsBehind(names: readonly string[]): string {
   const settingOf = (name: string): string => {
+    if (name === 'acls.groups') return 'sasl.oauthbearer.groups.claim.names';
     if (name.startsWith('acls')) return names.includes('acls') ? 'super.users' : 'allow.everyone.if.no.acl.found';
     if (name.startsWith('http.')) return tlsSettings.httpProtocol.name;
     return name === 'peer.tls' ? tlsSettings.peerProtocol.name : 'security.protocol, the listeners';

@@ -27,6 +27,13 @@ const secure = {
   'ssl.keystore.location': 'n.pem',
   'ssl.truststore.location': 'ca.pem',
 };
+const withTokens = {
+  ...secure,
+  ...acls,
+  'sasl.oauthbearer.jwks.endpoint.url': 'file:///keys.json',
+  'sasl.oauthbearer.expected.issuer': 'issuer',
+  'sasl.oauthbearer.expected.audience': 'ottla',
+};
 const onlyTls = { ...secure, 'security.protocol': 'SSL' };
 
 test.each<[string, Texts, Texts]>([
@@ -37,6 +44,7 @@ test.each<[string, Texts, Texts]>([
   ['kafka.C.login', listeners('B:SASL_PLAINTEXT,C:SASL_PLAINTEXT'), listeners('B:SASL_PLAINTEXT')],
   ['kafka.B.login', listeners('B:SASL_PLAINTEXT'), {}],
   ['', listeners('B:SASL_PLAINTEXT'), secure],
+  ['acls.groups', { ...withTokens, 'sasl.oauthbearer.groups.claim.names': 'groups' }, withTokens],
   ['acls.default-deny', acls, { ...acls, 'allow.everyone.if.no.acl.found': 'true' }],
 ])('a change of settings loses "%s"', (lost, before, after) => {
   const namesOf = (texts: Texts): string[] => configuredProtections(settingsOf(texts));
