@@ -57,13 +57,12 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'liveReadersPerTokenMax liveTopicsMax liveCallersMax liveQueueBytesMax liveUnsentBytesMax liveLagBytesMax liveStallMsMax liveKeyBytesMax keyTokenMsMax',
   },
   Logins: {
-    'programs/node': 'tokenGroupsBytesMax',
     'broker/kafka-listener': 'loginMsMax requestsBeforeLoginMax',
     'broker/login':
       'credentialCharsMax pendingLoginsPerHostMax freeLoginFailuresMax loginDelayMsMax auditEventsPerSecondMax auditRepeatMs',
     'broker/services': 'passwordCharsMax',
     'metadata/metadata-core': 'credentialsMax credentialUserCharsMax scramSaltBytesMin scramSaltBytesMax',
-    'programs/node': 'tokenKeysAgeMsMax',
+    'programs/node': 'tokenKeysAgeMsMax tokenGroupsBytesMax',
   },
   ACLs: { 'metadata/metadata-core': 'aclsMax aclTextCharsMax aclFiltersPerCommandMax' },
   Memory: {

@@ -51,7 +51,7 @@ beforeEach(() => {
       mechanisms: ['PLAIN', 'SCRAM-SHA-256', 'OAUTHBEARER'],
       adminPasswordFile: undefined,
       users: new Map(),
-      tokens: undefined,
+      issuers: [],
       sessionMsMax: Infinity,
       failureDelayMs: 100,
     },

@@ -60,7 +60,7 @@ test('an option of a topology that has nothing to act on is reported', () => {
   const store = { name: 'counts', merge: () => 0 };
   stream.groupByKey().windowedBy({ sizeMs: 5 }).count(store);
 
-  void new TestDriver(topology, { logger });
+  expect(() => new TestDriver(topology, { logger })).not.toThrow();
 
   expect(logged.join()).toMatch(/ttlMs.*idleTimeoutMs.*tickMs.*merge/);
 });

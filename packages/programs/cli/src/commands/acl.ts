@@ -61,7 +61,7 @@ export function addAclCommands(program: Command): void {
     .option(
       '--member-of <group>',
       "a group in the user's token; may be repeated",
-      (name: string, before: readonly string[] = []) => [...before, name],
+      (name: string, before: readonly string[] | undefined) => [...(before ?? []), name],
     )
     .action(check);
 }
