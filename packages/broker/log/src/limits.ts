@@ -346,6 +346,9 @@ export const COMPACTION_INDEX_BYTES: number = 64 * 1024 * 1024;
  */
 export const REPLAYED_SEGMENT_BYTES: number = 128 * 1024;
 
+/** Bytes from which the first segment of a queue ends early if it exceeds the retention. The second one needs twice as many, and so on. */
+export const EXPIRED_SEGMENT_BYTES: number = 1024 * 1024;
+
 /** Milliseconds between two such compactions of one log, because each one costs several syncs. */
 export const REPLAYED_ROLL_MS_MIN = 10_000;
 

@@ -148,9 +148,10 @@ test('configs without a group, and a group without a topic, are leftovers', asyn
 });
 
 test.each([
-  ['retention.ms', '5000'],
-  ['retention.bytes', '100000'],
-])('doctor names a job that is delayed by a year, and requeue lets %s free the disk', async (config, value) => {
+  ['retention.ms', '1048576', '5000'],
+  ['retention.ms', '1073741824', '5000'],
+  ['retention.bytes', '1048576', '100000'],
+])('doctor names a long delay, and requeue lets %s free segments of %s bytes', async (config, bytes, value) => {
   await start(1, { 'log.retention.check.interval.ms': '1000' });
   const queue = queueOf();
   const renewal = { customId: 'renewal', deduplicateFor: '366d' } as const;
@@ -163,7 +164,7 @@ test.each([
       { delay: '365d' },
     ),
   );
-  await setConfig('jobs', 'segment.bytes', '1048576');
+  await setConfig('jobs', 'segment.bytes', bytes);
   await setConfig('jobs', config, value);
   const seen = collect(queue);
   for (let index = 0; index < 30; index += 1) await settle(queue.add('x'.repeat(100_000)));

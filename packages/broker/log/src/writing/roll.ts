@@ -1,6 +1,6 @@
 /** Decides when a new segment begins. The writer creates its file, while appends continue. */
 
-import { RELATIVE_OFFSET_MAX } from '../limits.ts';
+import { EXPIRED_SEGMENT_BYTES, RELATIVE_OFFSET_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import type { GroupWriter } from './group-writer.ts';
 
@@ -23,7 +23,20 @@ export function mustRoll(core: LogCore, append: NextAppend): boolean {
   if (active.sizeBytes + append.bytes > settings.segmentBytes) return true;
   // A first append in the future is from a clock that was ahead. Retention cannot delete a segment that never ends.
   if (active.firstAppendMs >= 0 && Math.abs(append.nowMs - active.firstAppendMs) >= settings.segmentMs) return true;
+  if (settings.keepsUnfinished === true && outlastsRetention(core, append.nowMs)) return true;
   return ((active.index?.offsets.count ?? 0) + 1) * indexEntryBytes > settings.segmentIndexBytes;
+}
+
+/**
+ * An unfinished job keeps its whole segment, so a job that `requeue` moves must not land beside the expired ones that it is to free. Each
+ * further segment must be larger, or a short retention would leave a file for each megabyte behind a job that nobody moves.
+ */
+function outlastsRetention({ settings, segments }: LogCore, nowMs: number): boolean {
+  const { retentionMs, retentionBytes } = settings;
+  const { sizeBytes, firstAppendMs } = segments.active;
+  if (sizeBytes < EXPIRED_SEGMENT_BYTES * segments.all.length) return false;
+  if (retentionBytes >= 0 && sizeBytes > retentionBytes) return true;
+  return retentionMs >= 0 && firstAppendMs >= 0 && nowMs - firstAppendMs > retentionMs;
 }
 
 /**
