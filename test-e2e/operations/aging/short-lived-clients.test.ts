@@ -4,12 +4,12 @@ import { forEachParallel, type RpcChannel } from '@ottla/base';
 import { type ClientPlatform, defaultClientPlatform } from '@ottla/client-core';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer, TransactionPool } from '@ottla/producer';
-import { expect } from 'vitest';
+import { afterAll, expect } from 'vitest';
 import { peakBytesOf } from '../../support/process-stat.ts';
-import { findProcessFiles } from '../../support/requirements.ts';
 import { sized } from '../../support/settings.ts';
 import { test } from '../../support/test.ts';
 import { until } from '../../support/wait.ts';
+import { createMemoryLimit, type MemoryLimit } from './memory-limit.ts';
 
 const MiB = 2 ** 20;
 /** The node has room for about 7,500 transactional ids. */
@@ -18,16 +18,15 @@ const clients = sized(100_000, 12_000);
 const clientsPerProcess = 25;
 const topic = 'orders';
 
+let limit: MemoryLimit | undefined;
+afterAll(() => limit?.remove());
+
 test(`${clients} short-lived clients each commit a transaction, and fencing holds`, { timeout: 3_600_000 }, async ({
   need,
   startNode,
 }) => {
-  need(findProcessFiles());
-  // The heap and the budget that Node and Ottla would choose in such a container.
-  const node = await startNode({
-    nodeFlags: ['--max-old-space-size=128', '--max-semi-space-size=4'],
-    env: { OTTLA_MEMORY_MAX_BYTES: String(192 * MiB) },
-  });
+  limit = need(createMemoryLimit(256 * MiB));
+  const node = await startNode({ wrapper: limit.wrapper });
   const connection = { bootstrapServers: node.bootstrap() };
   await using admin = new Admin(connection);
   await admin.createTopics([{ name: topic, partitions: 1 }]);
