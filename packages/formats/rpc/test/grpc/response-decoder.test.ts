@@ -146,7 +146,8 @@ it.each(['plain text', 'TLS'])('interleaved calls stay intact in %s, also paused
   expect(await Promise.all([...eager, ...others])).toEqual([true, true, true, true, true]);
 });
 
-it.runIf(canFree).each(['plain text', 'TLS'])(
+// Node 20 cannot free a buffer. CI also runs this file on newer lines.
+it.each(canFree ? ['plain text', 'TLS'] : [])(
   'the reads of two interleaved calls are freed in %s',
   async (protocol) => {
     const channel = await openChannel(protocol);
