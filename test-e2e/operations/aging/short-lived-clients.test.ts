@@ -1,6 +1,6 @@
 /** Clients that connect, commit one transaction and go away, like serverless functions, on a node with the memory of a 256 MiB container. */
 import { Admin } from '@ottla/admin';
-import { forEachParallel, type RpcChannel } from '@ottla/base';
+import { forEachParallel, type RpcChannel, RpcError } from '@ottla/base';
 import { type ClientPlatform, defaultClientPlatform } from '@ottla/client-core';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer, TransactionPool } from '@ottla/producer';
@@ -86,7 +86,13 @@ function clientProcess(): { platform: ClientPlatform; exit: () => void } {
   let shared: RpcChannel | undefined;
   const channel: ClientPlatform['rpc']['channel'] = (options) => {
     const opened = (shared ??= real.rpc.channel(options));
-    return { unary: opened.unary.bind(opened), open: opened.open.bind(opened), close: () => undefined };
+    // A closed channel keeps its connection for its open calls, which the end of a process does not.
+    const open: RpcChannel['open'] = (...parameters) => {
+      const stream = opened.open(...parameters);
+      releases.push(() => stream.abort(new RpcError('cancelled', 'the process has ended')));
+      return stream;
+    };
+    return { unary: opened.unary.bind(opened), open, close: () => undefined };
   };
   return {
     platform: { ...real, timers: { ...real.timers, after }, rpc: { ...real.rpc, channel } },
