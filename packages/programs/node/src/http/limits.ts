@@ -8,7 +8,7 @@ export const httpRequestsMax = 2_000;
  */
 export const liveReadersMax = 20_000;
 /** Connections that wait for `accept`. All live readers of a lost node may come at once. The kernel may lower this. */
-export const httpAcceptBacklog: number = liveReadersMax;
+export const httpAcceptBacklog = 20_000;
 /**
  * Milliseconds after which an idle HTTP connection is closed. AWS's Application Load Balancer reuses one for 60 seconds, and responds
  * with 502 if the node closes it at that moment.
