@@ -41,7 +41,8 @@ afterAll(async () => {
 });
 
 function run(line: string): Promise<Ended> {
-  return ottla(...line.split(' '), '--bootstrap-server', bootstrapServers);
+  const flags = line.startsWith('manual ') ? [] : ['--bootstrap-server', bootstrapServers];
+  return ottla(...line.split(' '), ...flags);
 }
 
 /** Sends one record with a compressor whose output has lost its last bytes. */
