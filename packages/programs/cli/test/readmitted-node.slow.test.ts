@@ -72,8 +72,6 @@ it(
       await bringBack(id);
     }
     await admin.createTopics([{ name: 'single', partitions: 3, replicationFactor: 1 }]);
-    // The next leader gives each broker a whole session, so the lost one is still in service when the command begins.
-    await admin.transferLeader(3);
     await wipe(3);
 
     // The others have no record of its first directory any more, and still refuse it.
