@@ -92,7 +92,7 @@ export function parkLimited({ ready, limiter }: Records): boolean {
   let left = recordsPerStepMax;
   for (const { fresh, retries, suspects } of ready.levels)
     for (const heap of [fresh, retries, suspects])
-      for (; left > 0 && ready.first(heap) < Infinity && limiter.tryPark(heap.firstRank); left -= 1) {
+      for (; left > 0 && ready.first(heap) < Infinity && limiter.tryPark(heap.first); left -= 1) {
         heap.pop();
         limiter.unparkWindowless();
       }

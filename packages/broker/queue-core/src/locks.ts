@@ -1,4 +1,4 @@
-import { assert } from '@ottla/base';
+import { assert, OffsetMap } from '@ottla/base';
 import type { Holder, QueueRules, WorkerProfile } from './types.ts';
 
 /** The holder of records whose connection or leader is gone. Only the number of their delivery can acknowledge them. */
@@ -32,7 +32,7 @@ export interface Lock extends LockTerms {
 
 /** Who holds which record, and until when. */
 export class Locks {
-  readonly #byOffset = new Map<number, Lock>();
+  readonly #byOffset = new OffsetMap<Lock>();
   readonly #locks = new Set<Lock>();
   /** The number of records of each holder that has some. Their sum is `size`. */
   readonly #counts = new Map<Holder, number>();

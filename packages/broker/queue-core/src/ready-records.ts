@@ -1,15 +1,15 @@
-import { PairHeap } from './pair-heap.ts';
+import { OffsetHeap } from './offset-heap.ts';
 import { Flag, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
 
 /** The ready records of one priority, each heap by offset. */
 export interface Level {
   readonly priority: number;
   /** Records that may have their first delivery. */
-  readonly fresh: PairHeap;
+  readonly fresh: OffsetHeap;
   /** The same for further deliveries. */
-  readonly retries: PairHeap;
+  readonly retries: OffsetHeap;
   /** The same for suspects that have used half of their deliveries, or have only one. They are delivered apart from the others. */
-  readonly suspects: PairHeap;
+  readonly suspects: OffsetHeap;
 }
 
 /** The records that wait only for a worker. An entry is outdated if its record has ended meanwhile, so it is checked when it is taken. */
@@ -45,17 +45,17 @@ export class ReadyRecords {
     const deliveries = table.deliveries(offset);
     const isApart =
       (table.state(offset) & Flag.suspect) !== 0 && (2 * deliveries >= deliveriesMax || deliveriesMax === 1);
-    (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset, offset);
+    (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset);
   }
 
   /** Drops the outdated entries at the top of a heap, and returns its first offset. */
-  first(heap: PairHeap): number {
-    while (heap.size > 0 && !this.isReady(heap.firstRank)) heap.pop();
-    return heap.firstRank;
+  first(heap: OffsetHeap): number {
+    while (heap.size > 0 && !this.isReady(heap.first)) heap.pop();
+    return heap.first;
   }
 
   /** The heap with the lowest record that is no suspect. Without `mayBegin`, records get no first delivery. */
-  lowest({ fresh, retries }: Level, mayBegin: boolean): PairHeap {
+  lowest({ fresh, retries }: Level, mayBegin: boolean): OffsetHeap {
     return mayBegin && this.first(fresh) < this.first(retries) ? fresh : retries;
   }
 
@@ -66,7 +66,7 @@ export class ReadyRecords {
 
   #levelOf(priority: number): Level {
     for (const level of this.levels) if (level.priority === priority) return level;
-    const level = { priority, fresh: new PairHeap(), retries: new PairHeap(), suspects: new PairHeap() };
+    const level = { priority, fresh: new OffsetHeap(), retries: new OffsetHeap(), suspects: new OffsetHeap() };
     this.levels.push(level);
     this.levels.sort((one, other) => other.priority - one.priority);
     return level;

@@ -29,6 +29,7 @@ export * from './memory/joined.ts';
 export * from './message-text.ts';
 export * from './murmur2.ts';
 export * from './name-of-value.ts';
+export * from './offset-map.ts';
 export * from './pace.ts';
 export * from './parse-time.ts';
 export * from './partition-numbers.ts';

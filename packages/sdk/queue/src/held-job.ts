@@ -44,6 +44,7 @@ export class HeldJob implements Job<unknown, unknown> {
   declare readonly signal: AbortSignal;
   #controller: AbortController | undefined;
   readonly #lock: JobLock;
+  readonly #rank: number;
 
   constructor(place: { id: string; partition: number; offset: number; attempt: number }, lock: JobLock) {
     this.partition = place.partition;
@@ -58,6 +59,7 @@ export class HeldJob implements Job<unknown, unknown> {
       place.attempt >=
       (numberIn(lock.group.readsOptions ? this.options : {}, jobHeaders.attempts, 255) ?? lock.group.attemptsMax);
     this.#lock = lock;
+    this.#rank = priorityRankOf(this.options);
     Object.defineProperty(this, 'signal', HeldJob.#signalProperty);
   }
 
@@ -73,7 +75,7 @@ export class HeldJob implements Job<unknown, unknown> {
 
   /** Jobs with a lower one begin first. */
   get rank(): number {
-    return priorityRankOf(this.options);
+    return this.#rank;
   }
 
   abort(reason: Error): void {

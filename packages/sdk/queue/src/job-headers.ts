@@ -125,8 +125,10 @@ export function numberIn(headers: Headers, header: string, most: number): number
     : undefined;
 }
 
+const priorityRanks = new Map<unknown, number>(priorities.map((priority, rank) => [priority, rank]));
+const normalRank = priorities.indexOf('normal');
+
 /** 0 for 'urgent'. */
 export function priorityRankOf(headers: Headers): number {
-  const rank = (priorities as readonly unknown[]).indexOf(headers[jobHeaders.priority]);
-  return rank < 0 ? priorities.indexOf('normal') : rank;
+  return priorityRanks.get(headers[jobHeaders.priority]) ?? normalRank;
 }

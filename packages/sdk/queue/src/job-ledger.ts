@@ -1,3 +1,4 @@
+import { OffsetMap } from '@ottla/base';
 import { type WorkInquiry, type WorkOutcome, WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
 import { outcomesPerMessageMax, unsettledJobsMax } from './limits.ts';
@@ -15,7 +16,7 @@ interface Unsettled {
  */
 export class JobLedger {
   /** By offset, from the delivery until the worker has nothing more to send about the job. */
-  readonly #held = new Map<number, HeldJob>();
+  readonly #held = new OffsetMap<HeldJob>();
   /** No time ends these entries: after an outage of any length, the next leader locks the jobs again. */
   readonly #unsettled = new Map<number, Unsettled>();
   /** Entries up to this offset were dropped from `#unsettled`. */
@@ -58,7 +59,7 @@ export class JobLedger {
     const outcomes: WorkOutcome[] = [];
     for (const { startOffset, endOffset, attempt } of ranges)
       for (let offset = startOffset; offset < endOffset && outcomes.length < outcomesPerMessageMax; offset += 1) {
-        if (offset <= this.#forgottenOffset || this.#held.has(offset)) continue;
+        if (offset <= this.#forgottenOffset || this.#held.get(offset) !== undefined) continue;
         const unsettled = this.#unsettled.get(offset);
         const range = { partition, startOffset: offset, endOffset: offset + 1, attempt, lockedBeforeMs, reason: '' };
         if (unsettled?.attempt !== attempt) outcomes.push({ ...range, verdict: WorkVerdict.putBack });

@@ -368,7 +368,7 @@ export class Worker {
       if (run.jobs.some(isReserved)) this.#announce(run);
       else detach(this.#platform.timers, this.#run(run, run.jobs));
     }
-    for (const check of this.#checks) check();
+    if (this.#checks.size > 0) for (const check of this.#checks) check();
   }
 
   get #isStopped(): boolean {
@@ -387,7 +387,9 @@ export class Worker {
 
   /** The jobs for one handler. */
   #takeWaiting(nowMs: number): HeldJob[] {
-    const jobs = this.#waiting.slice(this.#next, this.#next + this.#parts.size);
+    const { size } = this.#parts;
+    const jobs =
+      size === 1 ? [this.#waiting[this.#next] as HeldJob] : this.#waiting.slice(this.#next, this.#next + size);
     this.#next += jobs.length;
     // A handler that blocks the event loop also stops the checks of the locks.
     for (const job of jobs)
