@@ -22,7 +22,7 @@ export function dropIfDuplicate(
     drop(records, offset, copyOf, customId);
     return true;
   }
-  moves.list.append({ original: copyOf, copy: offset });
+  moves.add(copyOf, offset);
   records.takenIds.move(copyOf, offset);
   drop(records, copyOf, offset, customId);
   return false;

@@ -101,9 +101,11 @@ export class Intake {
 
   #admitNew({ startOffset, endOffset, runs, removed = 0 }: FinishedRead, wallMs: number): void {
     if (startOffset > this.nextOffset) return;
-    const { table, totals } = this.#records;
+    const { table, totals, moves } = this.#records;
     const defersKeys = !this.knowsKeys;
     if (startOffset === this.nextOffset) totals.lost += removed;
+    // Compaction may have removed an original in favour of its copy, which has the same key.
+    if (removed > 0) moves.markUnseenBelow(endOffset);
     for (const run of runs) {
       for (let offset = Math.max(run.startOffset, this.nextOffset); offset < run.endOffset; offset += 1) {
         table.setState(offset, Phase.available);

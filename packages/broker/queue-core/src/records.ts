@@ -276,6 +276,7 @@ export class Records {
 
   #end(offset: number, phase: number): void {
     assert(this.table.phase(offset) !== Phase.finished, 'a record is finished once');
+    this.moves.ended(offset);
     this.table.setTrait(offset, Trait.parked, false);
     this.limiter.release(offset);
     this.#releaseId(offset, false);

@@ -14,12 +14,14 @@ export class StoredPages {
   readonly #lists: readonly Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>[];
   /** The pages below this offset are stored, though maybe in an earlier form. */
   #storedOffset: number;
-  /** The moves whose original and copy are in their final state in the last complete write. */
+  readonly #cutOffset: number;
+  /** The obsolete moves whose original and copy are in their final state in the last complete write. */
   #coveredMoves: Move[] = [];
 
-  constructor(parts: QueueParts) {
+  constructor(parts: QueueParts, cutOffset: number) {
     const { history, limiter } = parts.records;
     this.#parts = parts;
+    this.#cutOffset = cutOffset;
     this.#lists = [
       parts.records.moves.unseen,
       parts.records.moves.list,
@@ -92,8 +94,8 @@ export class StoredPages {
       add(index, encodePage(records, this.#parts.locks, index, hasRoom));
       records.table.markClean(index);
     }
-    if (records.moves.list.size > 0)
-      this.#coveredMoves = [...records.moves.list.from(0)].filter(
+    if (records.moves.obsolete.size > 0)
+      this.#coveredMoves = [...records.moves.obsolete].filter(
         ({ copy }) => copy < intake.nextOffset && !records.table.has(copy, Trait.undecided),
       );
     return { pages, nextOffset: intake.nextOffset, isComplete: true };
@@ -114,13 +116,21 @@ export class StoredPages {
     }
   }
 
-  /** The originals end at once. Otherwise one could be cancelled or delivered before its copy is read. */
+  /**
+   * The originals end at once. Otherwise one could be cancelled or delivered before its copy is read. If the log has lost the copy, the
+   * original returns instead.
+   */
   #restoreMoves(page: StoredPage): boolean {
-    const { records } = this.#parts;
-    const moves = records.moves.restore(page);
-    for (const { original } of moves ?? []) {
+    const { records, intake } = this.#parts;
+    const moves = records.moves.restore(page, this.#cutOffset);
+    for (const { original, copy } of moves ?? []) {
       const phase = records.table.phase(original);
-      if (phase === Phase.available || phase === Phase.waiting) records.finish(original);
+      if (copy < this.#cutOffset) {
+        if (phase === Phase.available || phase === Phase.waiting) records.finish(original);
+      } else if (phase === Phase.finished && original < intake.nextOffset) {
+        records.table.setState(original, Phase.available);
+        intake.markUnread(original);
+      }
     }
     return moves !== undefined;
   }

@@ -91,6 +91,67 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect([...rig.pages.keys()].map(listKindOf)).toEqual([ListKind.unseen]);
   });
 
+  it.each([
+    { moves: 1, cutOffset: copy, runs: 0 },
+    { moves: 2, cutOffset: copy, runs: 0 },
+    { moves: 2, cutOffset: copy + 1, runs: copy },
+  ])(
+    'runs as $runs if it has $moves copies, and a restore cuts the log at $cutOffset',
+    ({ moves, cutOffset, runs }) => {
+      const rig = withOriginal();
+      addCopy(rig);
+      if (moves === 2) rig.append(1, { key, dueMs, options: { customId, copyOf: copy } });
+      rig.read();
+      failOver(rig, 0);
+      failOver(rig, 0);
+
+      rig.failOver(cutOffset);
+      rig.append(2);
+
+      expect(rig.take(1)).toEqual([cutOffset, cutOffset + 1]);
+      rig.say(1, 'accept', [cutOffset, cutOffset + 1]);
+      failOver(rig, 0);
+      expect(runWhenDue(rig)).toEqual([runs]);
+    },
+  );
+
+  it('stays cancelled if a restore removes its cancelled copy', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    rig.read();
+    rig.queue.jobs.cancel(copy);
+    failOver(rig, 0);
+    rig.store();
+    rig.store();
+
+    rig.failOver(copy);
+
+    expect(runWhenDue(rig)).toEqual([]);
+  });
+
+  it('needs no entry once retention has deleted its original', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    rig.read();
+
+    rig.queue.dropBelow(copy);
+    rig.store();
+    rig.store();
+
+    expect([...rig.pages.keys()].map(listKindOf)).not.toContain(ListKind.moves);
+    expect(runWhenDue(rig)).toEqual([copy]);
+  });
+
+  it('runs as its copy if compaction has removed the original before the group has read it', () => {
+    const rig = new Rig({ readsOptions: true, ordersByKey: true, storesMoves: true });
+    rig.log.length = copy;
+    rig.queue.admit({ pass: 'new', startOffset: 0, length: copy, endOffset: copy, runs: [], removed: copy }, rig.now);
+
+    addCopy(rig);
+
+    expect(runWhenDue(rig)).toEqual([copy]);
+  });
+
   it.each([false, true])('runs as its copy after a reset past the original (failover: %s)', (failsOver) => {
     const rig = withOriginal();
     addCopy(rig);

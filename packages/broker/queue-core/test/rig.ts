@@ -113,17 +113,20 @@ export class Rig {
     }
   }
 
-  /** Another leader continues with what is stored. */
-  failOver(): void {
+  /** Another leader continues with what is stored. With `cutOffset`, its log ends there. */
+  failOver(cutOffset?: number): void {
+    this.log.splice(cutOffset ?? Infinity);
+    this.storedOffset = Math.min(this.storedOffset, cutOffset ?? Infinity);
     this.queue.close();
-    this.queue = this.#create(this.queue.rules);
+    this.queue = this.#create(this.queue.rules, cutOffset);
     const pages = [...this.pages].sort(([one], [other]) => one - other).map(([index, bytes]) => ({ index, bytes }));
     if (!this.queue.restore(pages, this.now)) throw new Error('a stored page cannot be read');
   }
 
-  #create(rules: QueueRules): Queue {
+  #create(rules: QueueRules, cutOffset?: number): Queue {
     return new Queue(this.storedOffset, {
       rules,
+      cutOffset,
       memory: this.memory,
       random: () => this.random(),
       partitionCount: () => this.partitionCount,

@@ -277,6 +277,31 @@ test.each([
   },
 );
 
+test('a job that was moved after the point returns to its place', async () => {
+  const world = await World.started({ 'auto.create.topics.enable': 'false' });
+  const queue = new Queue<string>('jobs', { ...world.client(), partitions: 1 });
+  const ran: string[] = [];
+  queue.work(({ data }) => void ran.push(data));
+  await world.settle(queue.addMany([{ data: 'waits', delay: '365d' }, { data: 'a' }, { data: 'b' }, { data: 'c' }]));
+  await world.until(() => ran.length === 3);
+  const point = await world.point();
+  const keep = (ms: string) =>
+    world.settle(
+      world.admin.alterConfigs({ type: 'topic', name: 'jobs' }, [
+        { name: 'retention.ms', operation: 'set', value: ms },
+      ]),
+    );
+  await keep('1');
+  expect(await world.settle(queue.requeue())).toEqual([{ id: '0-0', newId: '0-4' }]);
+  await keep('-1');
+
+  await world.restore('jobs', { point, replace: true });
+
+  expect(await world.settle(queue.promote('0-0'))).toBe(true);
+  await world.until(() => ran.length === 4);
+  expect(ran).toEqual(['a', 'b', 'c', 'waits']);
+});
+
 test('an undo removes the schedule that the restore has added, and keeps the others', async () => {
   const world = await World.started({});
   const put = (name: string) => world.settle(world.admin.schedules.put({ topic: 't', name, cron: '0 0 1 1 *' }));
