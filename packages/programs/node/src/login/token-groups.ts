@@ -1,4 +1,5 @@
 /** Reads the groups of a token. A list that may be incomplete is a fault, because a deny rule could be missed. Pure. */
+import { nearestName } from '@ottla/base';
 import type { TokenSettings } from '@ottla/broker';
 import { tokenGroupsBytesMax } from '../limits.ts';
 
@@ -18,7 +19,11 @@ export function groupsOf(
       return {
         fault: `has a link in place of its claim "${claim}"; let the issuer send only the groups of this application`,
       };
-    for (const name of [claimAt(claims, claim) ?? []].flat()) {
+    const value = claimAt(claims, claim);
+    const similar = value === undefined ? similarClaim(claims, claim, groupClaims) : undefined;
+    if (similar !== undefined)
+      return { fault: `has the claim "${similar}", but not "${claim}"; correct the name in the settings of the nodes` };
+    for (const name of [value ?? []].flat()) {
       if (typeof name !== 'string') return { fault: `has neither a text nor a list of texts in its claim "${claim}"` };
       if (name !== '') found.add(userPrefix + name);
     }
@@ -28,6 +33,25 @@ export function groupsOf(
   return {
     fault: `has more than ${tokenGroupsBytesMax} bytes of groups; let the issuer send only the groups of this application`,
   };
+}
+
+/** Only the last word is compared: `resource_access.account.roles` is no misspelling of `resource_access.ottla.roles`. */
+function similarClaim(claims: object, claim: string, configured: readonly string[]): string | undefined {
+  const start = claim.replace(/[\w-]*$/, '');
+  const others = listClaimsOf(claims).filter((path) => path.startsWith(start) && !configured.includes(path));
+  const word = nearestName(
+    claim.slice(start.length),
+    others.map((path) => path.slice(start.length)),
+  );
+  return word === undefined ? undefined : start + word;
+}
+
+/** The paths of the claims that are lists, and so could hold groups. */
+export function listClaimsOf(claims: object): string[] {
+  return Object.entries(claims).flatMap(([name, value]: [string, unknown]) => {
+    if (Array.isArray(value)) return [name];
+    return typeof value === 'object' && value !== null ? listClaimsOf(value).map((path) => `${name}.${path}`) : [];
+  });
 }
 
 /** A dot may also be part of a name: `kubernetes.io.namespace` is `namespace` in the claim `kubernetes.io`. */

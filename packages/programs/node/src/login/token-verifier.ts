@@ -5,7 +5,7 @@ import { credentialUserCharsMax } from '@ottla/metadata-core';
 import type * as Jose from 'jose';
 import { loggedClaimCharsMax, tokenClockSkewSeconds } from '../limits.ts';
 import { IssuerKeys, type KeysPlatform } from './issuer-keys.ts';
-import { groupsOf } from './token-groups.ts';
+import { groupsOf, listClaimsOf } from './token-groups.ts';
 
 /** Only signatures with a private key. With a shared secret, everyone who knows the public keys could sign. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
@@ -71,10 +71,23 @@ function hasAudience(
 function verifierOf(settings: TokenSettings, platform: KeysPlatform): VerifyToken {
   const keys = new IssuerKeys(settings, platform);
   const log = new ThrottledLog(platform.logger, platform.clock);
+  let hasSeenGroups = false;
   return async (token) => {
     const jose = await import('jose');
-    const verify = (key: Jose.JWTVerifyGetKey): Promise<Verdict> =>
-      verified(jose, { token, key, nowMs: platform.clock.wallMs() }, settings, log);
+    const verify = async (key: Jose.JWTVerifyGetKey): Promise<Verdict> => {
+      const verdict = await verified(jose, { token, key, nowMs: platform.clock.wallMs() }, settings, log);
+      if (verdict.refusal !== undefined || verdict.groups === undefined) return verdict;
+      hasSeenGroups ||= verdict.groups.length > 0;
+      // One such token may be that of a user without groups. If all are, the setting names the wrong claim.
+      if (!hasSeenGroups)
+        log.warn('groups', 'login.groups_missing', {
+          issuer: settings.issuer,
+          expected: settings.groupClaims.join(),
+          received: listClaimsOf(jose.decodeJwt(token)).join().slice(0, loggedClaimCharsMax),
+          advice: 'no token has had a group so far, so no rule for a group applies; check the name of the claim',
+        });
+      return verdict;
+    };
     const loaded = keys.isOutdated ? keys.load() : undefined;
     await loaded;
     const tried = keys.known;

@@ -13,7 +13,15 @@ test.each([
   expect(groupsOf(claims, settings)).toEqual({ groups });
 });
 
+test('the roles of another client are not taken for a misspelling', () => {
+  const claims = { resource_access: { account: { roles: ['view-profile'] } } };
+
+  expect(groupsOf(claims, { ...settings, groupClaims: ['resource_access.ottla.roles'] })).toEqual({ groups: [] });
+});
+
 test.each([
+  ['"group", but not "groups"', { group: ['a'] }],
+  ['"realm_access.Roles", but not "realm_access.roles"', { realm_access: { Roles: ['a'] } }],
   ['neither a text', { groups: ['a', { name: 'b' }] }],
   ['neither a text', { groups: 7 }],
   ['a link', { _claim_names: { groups: 'src1' } }],
