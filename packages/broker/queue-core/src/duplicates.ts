@@ -22,7 +22,7 @@ export function dropIfDuplicate(
     drop(records, offset, copyOf, customId);
     return true;
   }
-  moves.add(copyOf, offset);
+  moves.add(copyOf, offset, table.hasOwnTime(copyOf) ? table.time(copyOf) : 0);
   records.takenIds.move(copyOf, offset);
   drop(records, copyOf, offset, customId);
   return false;

@@ -126,3 +126,5 @@ export const permitRetryMs = { usedUp: 1_000, othersFirst: 25 } as const;
 
 /** Milliseconds for which permits are kept for a partition whose turn has come. Then the next one gets them. */
 export const permitTurnMs = 500;
+/** Moves of one delayed job that a restore can undo. After a restore to a point before these, the job runs only with `--groups`. */
+export const movesPerJobMax = 8;

@@ -62,8 +62,6 @@ export interface QueueOptions {
   readonly random: () => number;
   /** The current number of the topic's partitions. Default: 1. */
   readonly partitionCount?: () => number;
-  /** From this offset on, the log may lack records that the last leader had, or have other ones. Default: it has them all. */
-  readonly cutOffset?: number | undefined;
 }
 
 const unanswered = causeOf('unanswered');
@@ -96,17 +94,14 @@ export class Queue {
   #mustPark = false;
 
   /** A queue without unfinished records. `restore` adds the stored ones. */
-  constructor(
-    nextOffset: number,
-    { rules, memory, random, partitionCount = () => 1, cutOffset = Infinity }: QueueOptions,
-  ) {
+  constructor(nextOffset: number, { rules, memory, random, partitionCount = () => 1 }: QueueOptions) {
     this.#records = new Records(rules, random, partitionCount);
     this.#records.moves.markUnseenBelow(nextOffset);
     this.rate = this.#records.limiter.rate;
     this.#intake = new Intake(this.#records, nextOffset);
     this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
     this.#memory = memory;
-    this.#pages = new StoredPages(this.#parts, cutOffset);
+    this.#pages = new StoredPages(this.#parts);
     this.jobs = new Jobs(this.#parts, () => this.mayBegin);
   }
 
@@ -351,7 +346,6 @@ export class Queue {
   dropBelow(logStartOffset: number): boolean {
     const records = this.#records;
     const { table, totals, moves } = records;
-    moves.logStartsAt(logStartOffset, (offset) => offset < this.nextOffset && !isUnfinished(table.state(offset)));
     if (logStartOffset > this.nextOffset) moves.markUnseenBelow(logStartOffset);
     totals.lost += Math.max(0, logStartOffset - this.nextOffset);
     this.#intake.nextOffset = Math.max(this.nextOffset, logStartOffset);

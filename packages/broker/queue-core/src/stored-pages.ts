@@ -14,14 +14,12 @@ export class StoredPages {
   readonly #lists: readonly Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>[];
   /** The pages below this offset are stored, though maybe in an earlier form. */
   #storedOffset: number;
-  readonly #cutOffset: number;
-  /** The obsolete moves whose original and copy are in their final state in the last complete write. */
+  /** The pending moves whose original and copy are in their final state in the last complete write. */
   #coveredMoves: Move[] = [];
 
-  constructor(parts: QueueParts, cutOffset: number) {
+  constructor(parts: QueueParts) {
     const { history, limiter } = parts.records;
     this.#parts = parts;
-    this.#cutOffset = cutOffset;
     this.#lists = [
       parts.records.moves.unseen,
       parts.records.moves.list,
@@ -94,9 +92,10 @@ export class StoredPages {
       add(index, encodePage(records, this.#parts.locks, index, hasRoom));
       records.table.markClean(index);
     }
-    if (records.moves.obsolete.size > 0)
-      this.#coveredMoves = [...records.moves.obsolete].filter(
-        ({ copy }) => copy < intake.nextOffset && !records.table.has(copy, Trait.undecided),
+    if (records.moves.pending.size > 0)
+      this.#coveredMoves = [...records.moves.pending].filter(
+        ({ copy, isUndone }) =>
+          isUndone === 1 || (copy < intake.nextOffset && !records.table.has(copy, Trait.undecided)),
       );
     return { pages, nextOffset: intake.nextOffset, isComplete: true };
   }
@@ -105,7 +104,13 @@ export class StoredPages {
     assert(nextOffset >= this.#storedOffset, 'writes are stored in their order');
     assert(nextOffset <= this.#parts.intake.nextOffset, 'a write covers only known records');
     this.#storedOffset = nextOffset;
-    if (isComplete) for (const move of this.#coveredMoves.splice(0)) this.#parts.records.moves.forget(move);
+    if (!isComplete) return;
+    const { moves, table } = this.#parts.records;
+    for (const move of this.#coveredMoves.splice(0)) {
+      // An earlier leader may have stored the end of the job while this entry was pending.
+      if (move.isUndone === 0 && table.phase(move.copy) === Phase.finished) moves.ended(move.copy);
+      moves.stored(move);
+    }
   }
 
   failed({ pages }: QueueWrite): void {
@@ -116,20 +121,20 @@ export class StoredPages {
     }
   }
 
-  /**
-   * The originals end at once. Otherwise one could be cancelled or delivered before its copy is read. If the log has lost the copy, the
-   * original returns instead.
-   */
+  /** The originals end at once. Otherwise one could be cancelled or delivered before its copy is read. Those of undone moves return. */
   #restoreMoves(page: StoredPage): boolean {
     const { records, intake } = this.#parts;
-    const moves = records.moves.restore(page, this.#cutOffset);
-    for (const { original, copy } of moves ?? []) {
-      const phase = records.table.phase(original);
-      if (copy < this.#cutOffset) {
+    const { table } = records;
+    const moves = records.moves.restore(page, intake.nextOffset);
+    for (const { original, dueMs, isUndone } of moves ?? []) {
+      const phase = table.phase(original);
+      if (isUndone === 0) {
         if (phase === Phase.available || phase === Phase.waiting) records.finish(original);
       } else if (phase === Phase.finished && original < intake.nextOffset) {
-        records.table.setState(original, Phase.available);
+        table.setState(original, Phase.available);
         intake.markUnread(original);
+        table.setTrait(original, Trait.ownTime, dueMs > 0);
+        if (dueMs > 0) records.wait(original, dueMs);
       }
     }
     return moves !== undefined;

@@ -89,7 +89,7 @@ export class TakenIds {
     const entries = this.list.restore(page);
     for (const entry of entries ?? []) {
       // The id returns to the original until its copy is read again, so it also covers the records between them.
-      const original = entry.offset < nextOffset ? undefined : moves.originalOf(entry.offset);
+      const original = entry.offset < nextOffset ? undefined : moves.returnedFor(entry.offset);
       if (original !== undefined) this.list.update(entry, { offset: original });
       if (entry.offset < nextOffset) this.#index(entry);
       else this.list.delete(entry);

@@ -1,7 +1,8 @@
 /** A copy at the end of the log replaces a delayed record. Whatever happens meanwhile, the job runs once, unless it is cancelled. */
 import { describe, expect, it } from 'vitest';
-import { pageOffsets } from '../src/limits.ts';
+import { movesPerJobMax, pageOffsets } from '../src/limits.ts';
 import { ListKind, listKindOf } from '../src/stored-list.ts';
+import { decoder } from '../src/utf8.ts';
 import { Rig } from './rig.ts';
 
 const dueMs = 1_000;
@@ -119,9 +120,8 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     const rig = withOriginal();
     addCopy(rig);
     rig.read();
-    rig.queue.jobs.cancel(copy);
-    failOver(rig, 0);
     rig.store();
+    rig.queue.jobs.cancel(copy);
     rig.store();
 
     rig.failOver(copy);
@@ -129,16 +129,34 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect(runWhenDue(rig)).toEqual([]);
   });
 
-  it('needs no entry once retention has deleted its original', () => {
+  it.each([0, 1, 2, 3])('returns after retention and a restore, if the leader dies after %i pages of that', (count) => {
     const rig = withOriginal();
     addCopy(rig);
     rig.read();
-
     rig.queue.dropBelow(copy);
-    rig.store();
+    failOver(rig, copy);
     rig.store();
 
-    expect([...rig.pages.keys()].map(listKindOf)).not.toContain(ListKind.moves);
+    rig.failOver(copy);
+    rig.storePages(rig.queue.takeWrite().pages.slice(0, count));
+    rig.failOver();
+
+    expect(runWhenDue(rig)).toEqual([0]);
+    rig.store();
+    expect([...rig.pages.keys()].map(listKindOf)).toEqual([ListKind.unseen]);
+  });
+
+  it('runs once if two callers copy it after a restore, one of them to the offset of its removed copy', () => {
+    const rig = withOriginal();
+    rig.log.length += 1;
+    addCopy(rig);
+    rig.read();
+    rig.store();
+    rig.failOver(copy);
+
+    addCopy(rig);
+    addCopy(rig);
+
     expect(runWhenDue(rig)).toEqual([copy]);
   });
 
@@ -174,6 +192,38 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
 
     expect(runWhenDue(rig)).toEqual([copy]);
   });
+});
+
+it('a postponed job returns with the time that it was postponed to', () => {
+  const rig = new Rig({ readsOptions: true, storesMoves: true });
+  rig.append(1);
+  rig.take(1);
+  rig.queue.acknowledge(1, [{ startOffset: 0, endOffset: 1, verdict: 'postpone', delayMs: dueMs }], rig.now);
+  rig.append(1, { dueMs, options: { copyOf: 0 } });
+  rig.read();
+  rig.store();
+  expect(rig.queue.startOffset).toBe(1);
+
+  rig.failOver(1);
+
+  expect(rig.take(1)).toEqual([]);
+  expect(runWhenDue(rig)).toEqual([0]);
+});
+
+it('a job that is moved again and again keeps only its last moves', () => {
+  const rig = new Rig({ readsOptions: true, storesMoves: true });
+  rig.append(1, { dueMs });
+
+  for (let copyOf = 0; copyOf < 3 * movesPerJobMax; copyOf += 1) {
+    rig.append(1, { dueMs, options: { copyOf } });
+    rig.read();
+    rig.store();
+  }
+
+  const lists = [...rig.pages].filter(([index]) => listKindOf(index) === ListKind.moves);
+  expect(lists.flatMap(([, bytes]) => JSON.parse(decoder.decode(bytes)) as unknown[])).toHaveLength(movesPerJobMax);
+  rig.failOver(2 * movesPerJobMax + 1);
+  expect(runWhenDue(rig)).toEqual([2 * movesPerJobMax]);
 });
 
 it('a job from before feature level 13 stays cancelled', () => {

@@ -118,15 +118,14 @@ export class Rig {
     this.log.splice(cutOffset ?? Infinity);
     this.storedOffset = Math.min(this.storedOffset, cutOffset ?? Infinity);
     this.queue.close();
-    this.queue = this.#create(this.queue.rules, cutOffset);
+    this.queue = this.#create(this.queue.rules);
     const pages = [...this.pages].sort(([one], [other]) => one - other).map(([index, bytes]) => ({ index, bytes }));
     if (!this.queue.restore(pages, this.now)) throw new Error('a stored page cannot be read');
   }
 
-  #create(rules: QueueRules, cutOffset?: number): Queue {
+  #create(rules: QueueRules): Queue {
     return new Queue(this.storedOffset, {
       rules,
-      cutOffset,
       memory: this.memory,
       random: () => this.random(),
       partitionCount: () => this.partitionCount,

@@ -244,7 +244,7 @@ export class LedQueue implements ReadWaiter {
 
   /** The offset behind the records that the stored state describes. */
   async #firstOffset({ progress: { nextOffset }, writtenEpoch, beginsAtStart }: LoadedState): Promise<number> {
-    const { records } = this.partition;
+    const { log, records } = this.partition;
     if (nextOffset < 0) {
       const { start } = this.rules;
       if (beginsAtStart || start === 'earliest') return records.startOffset;
@@ -252,26 +252,20 @@ export class LedQueue implements ReadWaiter {
       if (start === 'latest') return end;
       return (await records.offsetForTime(Math.max(0, this.#host.clock.wallMs() - start), end))?.offset ?? end;
     }
-    const commonEnd = this.#commonEnd(writtenEpoch);
-    if (writtenEpoch < 0) return Math.max(records.startOffset, Math.min(nextOffset, commonEnd));
+    if (writtenEpoch < 0) return Math.max(records.startOffset, Math.min(nextOffset, log.endOffset));
+    // After an unclean election, other records have the offsets of those that the last leader had alone.
+    const { endOffset } = log.endOffsetForEpoch(writtenEpoch as LeaderEpoch);
+    const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, records.startOffset);
     if (commonEnd < nextOffset)
       this.#host.logger.warn('queue.log.truncated', { ...this.#report.names, from: nextOffset, to: commonEnd });
     return Math.min(nextOffset, commonEnd);
   }
 
-  /** After an unclean election, other records have the offsets of those that the last leader had alone. */
-  #commonEnd(writtenEpoch: number): number {
-    const { log, records } = this.partition;
-    const endOffset = writtenEpoch < 0 ? -1 : log.endOffsetForEpoch(writtenEpoch as LeaderEpoch).endOffset;
-    return endOffset < 0 ? log.endOffset : Math.max(endOffset, records.startOffset);
-  }
-
-  async #open({ pages, progress, writtenEpoch }: LoadedState, nextOffset: number): Promise<void> {
+  async #open({ pages, progress }: LoadedState, nextOffset: number): Promise<void> {
     const host = this.#host;
     const { rules } = this;
     const core = new Queue(nextOffset, {
       rules,
-      cutOffset: this.#commonEnd(writtenEpoch),
       memory: host.memory,
       random: () => host.randomness.uint32() / 2 ** 32,
       partitionCount: () => host.metadata.image().topics.get(this.partition.topicId)?.partitions.length ?? 1,

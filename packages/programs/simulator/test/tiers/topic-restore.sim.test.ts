@@ -281,7 +281,8 @@ test('a job that was moved after the point returns to its place', async () => {
   const world = await World.started({ 'auto.create.topics.enable': 'false' });
   const queue = new Queue<string>('jobs', { ...world.client(), partitions: 1 });
   const ran: string[] = [];
-  queue.work(({ data }) => void ran.push(data));
+  const work = () => queue.work(({ data }) => void ran.push(data));
+  const worker = work();
   await world.settle(queue.addMany([{ data: 'waits', delay: '365d' }, { data: 'a' }, { data: 'b' }, { data: 'c' }]));
   await world.until(() => ran.length === 3);
   const point = await world.point();
@@ -293,13 +294,16 @@ test('a job that was moved after the point returns to its place', async () => {
     );
   await keep('1');
   expect(await world.settle(queue.requeue())).toEqual([{ id: '0-0', newId: '0-4' }]);
+  await world.settle(worker.close());
   await keep('-1');
 
   await world.restore('jobs', { point, replace: true });
+  await world.settle(queue.add('new'));
+  work();
 
   expect(await world.settle(queue.promote('0-0'))).toBe(true);
-  await world.until(() => ran.length === 4);
-  expect(ran).toEqual(['a', 'b', 'c', 'waits']);
+  await world.until(() => ran.length === 5);
+  expect(ran.sort()).toEqual(['a', 'b', 'c', 'new', 'waits']);
 });
 
 test('an undo removes the schedule that the restore has added, and keeps the others', async () => {
