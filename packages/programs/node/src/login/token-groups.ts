@@ -38,7 +38,7 @@ export function groupsOf(
 /** Only the last word is compared: `resource_access.account.roles` is no misspelling of `resource_access.ottla.roles`. */
 function similarClaim(claims: object, claim: string, configured: readonly string[]): string | undefined {
   const start = claim.replace(/[\w-]*$/, '');
-  const others = listClaimsOf(claims).filter((path) => path.startsWith(start) && !configured.includes(path));
+  const others = textClaimsOf(claims).filter((path) => path.startsWith(start) && !configured.includes(path));
   const word = nearestName(
     claim.slice(start.length),
     others.map((path) => path.slice(start.length)),
@@ -46,11 +46,11 @@ function similarClaim(claims: object, claim: string, configured: readonly string
   return word === undefined ? undefined : start + word;
 }
 
-/** The paths of the claims that are lists, and so could hold groups. */
-export function listClaimsOf(claims: object): string[] {
+/** The paths of the claims that could hold groups. */
+export function textClaimsOf(claims: object): string[] {
   return Object.entries(claims).flatMap(([name, value]: [string, unknown]) => {
-    if (Array.isArray(value)) return [name];
-    return typeof value === 'object' && value !== null ? listClaimsOf(value).map((path) => `${name}.${path}`) : [];
+    if (Array.isArray(value) || typeof value === 'string') return [name];
+    return typeof value === 'object' && value !== null ? textClaimsOf(value).map((path) => `${name}.${path}`) : [];
   });
 }
 

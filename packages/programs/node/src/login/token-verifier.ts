@@ -5,7 +5,7 @@ import { credentialUserCharsMax } from '@ottla/metadata-core';
 import type * as Jose from 'jose';
 import { loggedClaimCharsMax, tokenClockSkewSeconds } from '../limits.ts';
 import { IssuerKeys, type KeysPlatform } from './issuer-keys.ts';
-import { groupsOf, listClaimsOf } from './token-groups.ts';
+import { groupsOf, textClaimsOf } from './token-groups.ts';
 
 /** Only signatures with a private key. With a shared secret, everyone who knows the public keys could sign. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
@@ -83,7 +83,7 @@ function verifierOf(settings: TokenSettings, platform: KeysPlatform): VerifyToke
         log.warn('groups', 'login.groups_missing', {
           issuer: settings.issuer,
           expected: settings.groupClaims.join(),
-          received: listClaimsOf(jose.decodeJwt(token)).join().slice(0, loggedClaimCharsMax),
+          received: textClaimsOf(jose.decodeJwt(token)).join().slice(0, loggedClaimCharsMax),
           advice: 'no token has had a group so far, so no rule for a group applies; check the name of the claim',
         });
       return verdict;

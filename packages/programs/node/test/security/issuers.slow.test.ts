@@ -85,7 +85,7 @@ test('a service account logs in once the node has a valid token for the keys', a
   files.write('token', 'current\n');
 
   expect(await loginOf(pods.token({ teams: ['shop'] }))).toMatchObject({ groups: [] });
-  expect(log.text).toMatch(/groups_missing.*"expected":"kubernetes.io.namespace","received":"teams"/);
+  expect(log.text).toMatch(/groups_missing.*"expected":"kubernetes.io.namespace","received":"[^"]*teams/);
   expect(await loginOf(token)).toMatchObject({ user: 'k8s:system:serviceaccount:shop:api', groups: ['k8s:shop'] });
 });
 

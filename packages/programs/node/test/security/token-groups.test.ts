@@ -20,7 +20,7 @@ test('the roles of another client are not taken for a misspelling', () => {
 });
 
 test.each([
-  ['"group", but not "groups"', { group: ['a'] }],
+  ['"group", but not "groups"', { group: 'a' }],
   ['"realm_access.Roles", but not "realm_access.roles"', { realm_access: { Roles: ['a'] } }],
   ['neither a text', { groups: ['a', { name: 'b' }] }],
   ['neither a text', { groups: 7 }],
