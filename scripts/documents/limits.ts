@@ -135,7 +135,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core': 'quotaEntitiesMax',
     'broker/admission': 'quotaClientIdCharsMax throttleMsMax',
     'broker/services': 'groupLagPartitionsMax historyStepMs historySamplesMax historySeriesMax',
-    'foundation/platform-node': 'metricSeriesMax logWaitingBytesMax',
+    'foundation/base': 'metricSeriesMax',
+    'foundation/platform-node': 'logWaitingBytesMax',
   },
   'Connectors for files, S3 and HTTP': {
     'connect/connectors': 'fileRecordBytesMax s3SilenceMsMax httpSinkBodyBytesMax retryAfterMsMax',

@@ -182,7 +182,7 @@ export function servicesOf(
       clock: machineClock,
       timers: platform.timers,
       cluster,
-      limits: new LimitMonitor(platform.metrics, { ...context, parts: [groups, transactions] }),
+      limits: new LimitMonitor(platform.metrics, { ...context, parts: [groups, transactions, queues.metrics] }),
       repairs,
       setAside,
     }),

@@ -15,7 +15,7 @@ export {
 } from './groups/settings.ts';
 export * from './groups/share-messages.ts';
 export * from './groups/topics-view.ts';
-export { groupIdCharsMax, newTransactionalIdsShare, transactionalIdCharsMax } from './limits.ts';
+export { groupIdCharsMax, newTransactionalIdsShare, sharePagesShare, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';
 export { type EndingMarker, FormerProducers } from './transactions/former-producers.ts';
 export { idExpirationMsOf } from './transactions/id-lifetime.ts';

@@ -14,7 +14,7 @@ interface LimitContext {
   readonly defaults: NodeDefaults;
   readonly heapBytesMax?: number | undefined;
   /** The parts of this node that have a limit of their own. */
-  readonly parts: readonly { limitUsage(): LimitUsage }[];
+  readonly parts: readonly { limitUsage(): LimitUsage | LimitUsage[] }[];
 }
 
 export class LimitMonitor {
@@ -55,7 +55,7 @@ export class LimitMonitor {
           'the topics and offsets of new stream applications and connectors will not be protected; remove retired ones with "ottla topic forget-uses"',
       },
       producerUsage(this.#context.partitions),
-      ...parts.map((part) => part.limitUsage()),
+      ...parts.flatMap((part) => part.limitUsage()),
     ];
   }
 }

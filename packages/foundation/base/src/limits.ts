@@ -25,3 +25,6 @@ export const backgroundShare = 0.25;
 
 /** Steps in one slice. This bound also holds in virtual time, where steps take no time. */
 export const backgroundStepsPerTurnMax = 64;
+
+/** Label combinations of one metric. Beyond it, new combinations are counted under `overflow` in all labels. */
+export const metricSeriesMax = 1000;

@@ -75,9 +75,6 @@ export const randomPoolBytes = 4096;
 /** Attempts to repair the empty store of a directory lock. Then locking fails. */
 export const lockRepairsMax = 1;
 
-/** Label combinations of one metric. Beyond it, new combinations are counted under `overflow` in all labels. */
-export const metricSeriesMax = 1000;
-
 /** Lines of a scrape that are formatted before other work gets its turn, plus at most one metric. */
 export const linesPerTurnMax = 500;
 

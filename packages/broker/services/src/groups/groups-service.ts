@@ -21,6 +21,7 @@ import {
   type ListedGroup,
   partitionOfGroup,
   type RequestId,
+  sharePagesShare,
   type TopicsView,
   type TransactionEnd,
 } from '@ottla/coordinators';
@@ -267,9 +268,19 @@ export class GroupsService implements HostedCoordinator {
     return this.#runtime.appendMarker(partition, batch, end);
   }
 
-  limitUsage(): LimitUsage {
-    const { usedBytes: used, bytesMax: max } = this.#memory;
-    return { limit: 'group_memory', unit: 'bytes of memory for groups', used, max, remedy: fullHint };
+  limitUsage(): LimitUsage[] {
+    const { usedBytes, pageBytes = 0, bytesMax } = this.#memory;
+    return [
+      { limit: 'group_memory', unit: 'bytes of memory for groups', used: usedBytes, max: bytesMax, remedy: fullHint },
+      {
+        limit: 'queue_state_memory',
+        unit: 'bytes of memory for the stored state of queues',
+        used: pageBytes,
+        max: bytesMax * sharePagesShare,
+        remedy:
+          'queues will drop old results and start fewer jobs; remove unused ones with "ottla queue delete", or start the nodes with a larger heap (NODE_OPTIONS=--max-old-space-size)',
+      },
+    ];
   }
 
   /** The groups of this node that the caller may see. */

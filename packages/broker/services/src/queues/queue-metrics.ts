@@ -1,3 +1,5 @@
+import { metricSeriesMax } from '@ottla/base';
+import type { LimitUsage } from '@ottla/metadata-core';
 import type { QueueDescription, QueuePartition } from '@ottla/rpc';
 import { queueMeasureMsMax } from '../limits.ts';
 import { describeQueues } from './describe-queues.ts';
@@ -66,7 +68,22 @@ export class QueueMetrics {
     const { groups, nodeId } = this.#host;
     const own = groups.coordinators.flatMap((leader, index) => (leader === nodeId ? [groups.listShares(index)] : []));
     const shares = (await Promise.all(own)).flatMap((result) => (result.ok ? result.reply.flatMap(listedShares) : []));
-    this.#measured = await describeQueues(this.#host, shares);
+    const withWorkersFirst = shares.sort((one, other) => Math.sign(other.members) - Math.sign(one.members));
+    const described = await describeQueues(this.#host, withWorkersFirst);
+    this.#measured = described.sort((one, other) => rankOf(one) - rankOf(other));
+  }
+
+  /** By the last scrape. */
+  limitUsage(): LimitUsage {
+    const inUse = this.#measured.filter((queue) => rankOf(queue) < unusedRank);
+    return {
+      limit: 'measured_queue_partitions',
+      unit: 'partitions of queues in use that the metrics of this node can show',
+      used: inUse.reduce((sum, { partitions }) => sum + partitions.length, 0),
+      max: Math.floor(metricSeriesMax / states.length),
+      remedy:
+        'ottla_queue_records will sum up further partitions as "overflow"; remove unused queues with "ottla queue delete", or add nodes',
+    };
   }
 
   #each(report: (partition: QueuePartition, names: readonly string[], paused: boolean) => void): void {
@@ -74,4 +91,12 @@ export class QueueMetrics {
       for (const one of partitions)
         if (one.error === undefined) report(one, [groupId, topic, String(one.partition)], paused);
   }
+}
+
+const unusedRank = 2;
+
+/** Abandoned queues must not use up the series of a metric. One with jobs but no worker may be an outage, so it comes before the empty ones. */
+function rankOf({ workers, partitions }: QueueDescription): number {
+  if (workers > 0) return 0;
+  return partitions.some((partition) => states.some((state) => partition[state] > 0)) ? 1 : unusedRank;
 }

@@ -1,6 +1,14 @@
 /** The kinds of metrics: their stored values, and their lines for a scrape. */
-import type { Counter, Gauge, Histogram, LabelValues, MetricDeclaration, MetricOptions, Reading } from '@ottla/base';
-import { metricSeriesMax } from '../limits.ts';
+import {
+  type Counter,
+  type Gauge,
+  type Histogram,
+  type LabelValues,
+  type MetricDeclaration,
+  type MetricOptions,
+  metricSeriesMax,
+  type Reading,
+} from '@ottla/base';
 import { overflowLabel, Series } from './series.ts';
 
 /** One line of a metric as prom-client prints it. */

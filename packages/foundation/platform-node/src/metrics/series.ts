@@ -1,6 +1,5 @@
 /** The values of one metric by label combination. Their number is bounded. */
-import type { LabelValues } from '@ottla/base';
-import { metricSeriesMax } from '../limits.ts';
+import { type LabelValues, metricSeriesMax } from '@ottla/base';
 
 /** One label combination. */
 export interface Sample<Value> {
