@@ -129,6 +129,38 @@ describe('with --join', () => {
     await site.writeAndRead();
   });
 
+  test('the first node gets ACLs, with which it would ignore the calls of its cluster', async ({ site }) => {
+    const [a, b, c] = await joined(site);
+    const flags = [...a.flags, '--set', 'super.users=User:ANONYMOUS'];
+    await a.kill('SIGTERM');
+
+    await a.launch(...flags).exitsWith(/would create a second one.*add --join/);
+    const peers = /add --join (\S+)/.exec(a.output())?.[1] ?? '';
+    await a.start(...flags, '--join', peers);
+    await a.destroy();
+
+    await readmit(site, a.launch(...a.flags), 1);
+    await site.expectVoters(a, b, c);
+    await site.writeAndRead();
+  });
+
+  test('the first node starts on an older cluster that lies below its mount point', async ({ site }) => {
+    const a = await site.machine('127.0.0.2');
+    await a.start('--host', a.host);
+    await a.kill();
+    renameSync(a.directory, `${a.directory}-hidden`);
+    await a.start(...a.flags);
+    const b = await site.machine();
+    await b.start('--join', a.peer);
+    await a.destroy();
+    renameSync(`${a.directory}-hidden`, a.directory);
+
+    await a.start(...a.flags);
+
+    const doctor = () => site.attempt('doctor', '--bootstrap-server', `${a.host}:${a.ports.grpc}`);
+    await expect.poll(doctor).toMatchObject({ code: 1, stdout: expect.stringContaining('of another cluster') });
+  });
+
   test('the third machine is missing, and both others reboot, the first without its volume', async ({ site }) => {
     const first = await firstNode(site);
     const second = await site.machine();

@@ -7,13 +7,17 @@ import { peerPlaceOf } from '@ottla/raft-node';
 import { hasNoLog, readIdentity } from './node/identity.ts';
 import { NodeError } from './node-error.ts';
 import { isWildcard, peerHost } from './settings/client-listeners.ts';
-import { joinTargets } from './settings/joining.ts';
+import { joinSettings, joinTargets, namesPeers } from './settings/joining.ts';
 import { type NodeSettings, nodeSettings } from './settings/node-settings.ts';
+import { hearsPeers } from './settings/peer-port.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 import { nodeIdMark, tlsSettings } from './settings/tls-settings.ts';
 
 /** Throws a `NodeError` (`invalidSettings`) if a needed setting cannot be found out. */
-export async function joinedSettings(settings: NodeSettings, hasDirectory: boolean): Promise<NodeSettings> {
+export async function joinedSettings(
+  settings: NodeSettings,
+  { hasDirectory, hasSeveralBrokers = false }: { readonly hasDirectory: boolean; readonly hasSeveralBrokers?: boolean },
+): Promise<NodeSettings> {
   // The start reports a directory that it cannot read.
   const stored = hasDirectory
     ? await readIdentity(createFileSystemWithoutNativeCalls(), resolve(settings.dataDir)).catch(() => undefined)
@@ -30,7 +34,23 @@ export async function joinedSettings(settings: NodeSettings, hasDirectory: boole
   const name = isWildcard(peerHost(settings)) ? 'advertised.host' : nodeSettings.host.name;
   if (name === 'advertised.host' || (!isHostGiven && targets.length > 0)) found.set(name, await ownHostTowards(peers));
   const hasStoredPeers = stored?.peers !== undefined && settings.peerPort > 0;
+  if (hasStoredPeers) mustNoticeMissingVolume(settings, peers, hasSeveralBrokers);
   return { ...(found.size === 0 ? settings : withValues(settings, found)), hasStoredPeers };
+}
+
+/**
+ * Only its directory tells the first node of a grown cluster about the others. Without its volume, it depends on their calls, which a
+ * single node with these settings ignores. `security.allow.plaintext` is exempt, because the recovery of a password sets it for one start.
+ */
+function mustNoticeMissingVolume(settings: NodeSettings, peers: readonly string[], hasSeveralBrokers: boolean): void {
+  const { resolved } = settings;
+  if (namesPeers(settings) || settingValue(resolved, joinSettings.dataDirRequired)) return;
+  if (!hasSeveralBrokers && (hearsPeers(settings) || settingValue(resolved, tlsSettings.allowPlaintext))) return;
+  const cause = hasSeveralBrokers ? 'several brokers' : 'logins or ACLs, but no certificates on its peer port';
+  throw new NodeError(
+    'invalidSettings',
+    `this node belongs to a cluster, but with ${cause}, it would create a second one if its volume were ever missing; nothing was changed; add --join ${peers.join()} to its flags`,
+  );
 }
 
 /** The certificate is needed for the first call, and is valid for one id. */

@@ -12,11 +12,12 @@ export async function runBrokers(
   given: NodeSettings,
   options: StartOutput & { readonly program: string },
 ): Promise<number> {
-  const settings = await joinedSettings(given, true);
   // A forgotten flag must not begin to move all records. The node then refuses a directory with further brokers.
-  const isGiven = settings.resolved.values.get(hostSettings.brokers.name)?.source !== undefined;
-  if (!isGiven || (wantedBrokers(settings.resolved) === 1 && !existsSync(brokersFolderOf(settings.dataDir))))
-    return runNode(settings, options);
+  const isGiven = given.resolved.values.get(hostSettings.brokers.name)?.source !== undefined;
+  const hasSeveralBrokers =
+    isGiven && (wantedBrokers(given.resolved) !== 1 || existsSync(brokersFolderOf(given.dataDir)));
+  const settings = await joinedSettings(given, { hasDirectory: true, hasSeveralBrokers });
+  if (!hasSeveralBrokers) return runNode(settings, options);
   return (await import('./supervisor/run-host.ts')).runHost(settings, options);
 }
 

@@ -169,7 +169,7 @@ export interface ProcessControl {
 
 /** Starts a node from resolved settings. The command line program uses this function. */
 export async function startNodeWith(given: NodeSettings, choice: PlatformChoice): Promise<Node> {
-  const settings = await joinedSettings(given, choice.memory === false);
+  const settings = await joinedSettings(given, { hasDirectory: choice.memory === false });
   const metrics = createPrometheusMetrics();
   if (choice.supervisor === undefined)
     for (const message of securityWarnings(settings)) choice.logger.warn('security.open', { message });

@@ -105,6 +105,11 @@ export class IdentityLoop implements BootstrapGate {
     return this.#ahead && member()?.status().abstains ? behind(node(), this.#ahead) : undefined;
   }
 
+  /** A node of another cluster that has this address in its membership, and keeps calling. */
+  get foreignCall(): Call | undefined {
+    return this.#facts().calls.find(({ caller, isGuess }) => caller === 'foreign' && !isGuess);
+  }
+
   /** Undefined if this node is a member, or never was one. */
   get removal(): Removal | undefined {
     const status = this.#options.member()?.status();

@@ -55,7 +55,7 @@ import { keepClusterKnown } from './known-cluster.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
 import { createListedUsers } from './listed-users.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
-import { makeMetadata, removedReason } from './metadata.ts';
+import { foreignCallFindings, makeMetadata, removedReason } from './metadata.ts';
 import { watchMetadataCopy } from './metadata-findings.ts';
 import { startAndJoin } from './metadata-start.ts';
 import { mirroringOf } from './mirroring.ts';
@@ -286,6 +286,7 @@ async function assemble(
       ...protections.findings(joined),
       ...tokenFindings(resolved, metadata.image()),
       ...callerFindings(),
+      ...foreignCallFindings(made),
       ...losses.findings(mayDescribe),
     ],
     openPorts: openPorts(settings),

@@ -1,6 +1,6 @@
 /** Opens the metadata of a node, and waits until the node has joined the cluster and has all acknowledged metadata. */
 import { type BrokerId, ErrorCode, messageOf, type Platform, wait } from '@ottla/base';
-import { brokerSettings, nodeDefaults } from '@ottla/broker';
+import { brokerSettings, type NodeFinding, nodeDefaults } from '@ottla/broker';
 import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import {
   declareBalancerMetrics,
@@ -196,4 +196,21 @@ async function giveItsId(service: MetadataService, clusterId: string): Promise<v
   ];
   if (mayComeAgain.includes(outcome.code)) return;
   throw new NodeError('metadata', `the metadata of a new cluster could not be written: ${outcome.message}`);
+}
+
+/**
+ * Such a call stops only a young cluster that is newer than the caller's. An old one may be the wrong one too: a start without the volume
+ * has once left it below the mount point, where the next such start finds it.
+ */
+export function foreignCallFindings({ identityLoop: { foreignCall: call }, log }: NodeMetadata): NodeFinding[] {
+  if (call === undefined || log.node.membership.voters.length > 1) return [];
+  return [
+    {
+      level: 'problem',
+      check: 'other cluster',
+      found: `node ${call.from} of another cluster, at ${call.address}, calls this address as its node ${call.to}`,
+      remedy:
+        'if this node has started without its volume, stop it, and see "ottla manual recover-from-a-split-cluster"; otherwise stop that node, or remove this address from its cluster',
+    },
+  ];
 }

@@ -24,7 +24,7 @@ import { announce, type StartOutput, stopSignal } from '../process-io.ts';
 import { runNode } from '../run-node.ts';
 import { openNodeTls } from '../security/node-tls.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
-import { namesPeers } from '../settings/joining.ts';
+import { joinTargets, namesPeers } from '../settings/joining.ts';
 import { grantedMemory, systemBytesOf } from '../settings/memory.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
@@ -165,6 +165,9 @@ function announceHost(host: Host, { count, layout, content }: HostPlan, output: 
   const leaving = host.brokers.filter(({ index }) => index >= count).map(({ id }) => id);
   if (leaving.length > 0)
     remarks.push(`leaving: these brokers run until the others have their replicas: ${leaving.join(', ')}`);
-  const hasCreatedCluster = content.identity === undefined && !namesPeers(settings);
+  const hasCreatedCluster =
+    content.identity === undefined &&
+    joinTargets(settings).length === 0 &&
+    (!namesPeers(settings) || settings.initialVoters.has(layout.firstId));
   announce({ ...first, hasCreatedCluster, clusterId, host: settings.host, remarks, brokers }, settings, output);
 }
