@@ -44,7 +44,7 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
   readonly batchSize?: number;
   /**
    * How long an incomplete batch waits for more records. Default: 0, which combines the records of one turn of the
-   * event loop.
+   * event loop, or divides them into several requests if they are many.
    */
   readonly lingerMs?: Time;
   /**

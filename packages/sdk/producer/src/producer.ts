@@ -314,6 +314,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     this.#checks.options(options);
     if (this.#closing !== undefined) throw new ClosedError('the producer is closed; make a new one');
     this.#transactions?.writing();
+    this.#sender.callBegins();
     return this.#connection.platform.clock.wallMs();
   }
 

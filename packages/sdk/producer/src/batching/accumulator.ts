@@ -32,6 +32,7 @@ export class Accumulator {
   /** Queues whose batches wait or are in flight. */
   readonly active: Set<PartitionQueue> = new Set();
   #usedBytes = 0;
+  #releasedBytes = 0;
   #order = 0;
 
   constructor(options: AccumulatorOptions, platform: Pick<ClientPlatform, 'clock' | 'buffers'>) {
@@ -41,6 +42,11 @@ export class Accumulator {
 
   get usedBytes(): number {
     return this.#usedBytes;
+  }
+
+  /** Of all batches so far, also the complete ones. */
+  get appendedBytes(): number {
+    return this.#usedBytes + this.#releasedBytes;
   }
 
   /** Whether another record is accepted. A record may exceed the limit if the buffer was below it before. */
@@ -83,6 +89,7 @@ export class Accumulator {
   release(queue: PartitionQueue, batch: PendingBatch): void {
     queue.settle(batch);
     this.#usedBytes -= batch.builder.estimatedSizeBytes;
+    this.#releasedBytes += batch.builder.estimatedSizeBytes;
     if (queue.isIdle) this.active.delete(queue);
   }
 

@@ -42,8 +42,16 @@ interface Lane {
 
 export function collect(active: Iterable<PartitionQueue>, view: ClusterView, options: CollectOptions): Collecting {
   const round = new Round(view, options);
-  for (const queue of active) round.drain(queue);
+  // Each pass takes one batch of each partition, the oldest first. So a partition with a backlog cannot use up the requests.
+  for (let queues = [...active]; queues.length > 0; ) {
+    queues = queues.filter(({ waiting }) => waiting.length > 0).sort(byOldestBatch);
+    queues = queues.filter((queue) => round.takeFirst(queue));
+  }
   return round;
+}
+
+function byOldestBatch(left: PartitionQueue, right: PartitionQueue): number {
+  return (left.waiting[0]?.order ?? 0) - (right.waiting[0]?.order ?? 0);
 }
 
 /** Assigns sequence numbers to a batch and encodes it, when it is first sent with this epoch. */
@@ -72,31 +80,33 @@ class Round implements Collecting {
   readonly #view: ClusterView;
   readonly #options: CollectOptions;
   readonly #lanes = new Map<ProduceStream, Lane>();
+  /** A request has at most one batch of a partition. */
+  readonly #lastRequests = new Map<PartitionQueue, Collected>();
 
   constructor(view: ClusterView, options: CollectOptions) {
     this.#view = view;
     this.#options = options;
   }
 
-  /** Removes the batches from a queue that may be sent. */
-  drain(queue: PartitionQueue): void {
-    for (;;) {
-      const atMs = queue.sendableAtMs(this.#options.lingerMs);
-      if (atMs === undefined) return;
-      if (atMs > this.#options.nowMs) {
-        this.nextAtMs = Math.min(this.nextAtMs, atMs);
-        return;
-      }
-      const leader = this.#leaderOf(queue);
-      if (leader === undefined) {
-        this.needsMetadata = true;
-        return;
-      }
-      const request = this.#requestFor(queue, this.#laneOf(leader.nodeId, leader.address));
-      const batch = request === undefined ? undefined : queue.take();
-      if (request === undefined || batch === undefined) return;
-      request.batches.push({ queue, batch, topic: leader.topic });
+  /** Moves the first batch of a queue into a request. False if it may not be sent. */
+  takeFirst(queue: PartitionQueue): boolean {
+    const atMs = queue.sendableAtMs(this.#options.lingerMs);
+    if (atMs === undefined) return false;
+    if (atMs > this.#options.nowMs) {
+      this.nextAtMs = Math.min(this.nextAtMs, atMs);
+      return false;
     }
+    const leader = this.#leaderOf(queue);
+    if (leader === undefined) {
+      this.needsMetadata = true;
+      return false;
+    }
+    const request = this.#requestFor(queue, this.#laneOf(leader.nodeId, leader.address));
+    const batch = request === undefined ? undefined : queue.take();
+    if (request === undefined || batch === undefined) return false;
+    request.batches.push({ queue, batch, topic: leader.topic });
+    this.#lastRequests.set(queue, request);
+    return true;
   }
 
   /**
@@ -107,8 +117,8 @@ class Round implements Collecting {
     const { maxRequestSize } = this.#options.settings;
     const sizeBytes = (queue.waiting[0]?.sizeBytes ?? 0) + recordOverheadBytesMax;
     const { request } = lane;
-    const isLast = request?.batches.at(-1)?.queue === queue;
-    if (request !== undefined && !isLast && lane.sizeBytes + sizeBytes <= maxRequestSize) {
+    const hasPartition = this.#lastRequests.get(queue) === request;
+    if (request !== undefined && !hasPartition && lane.sizeBytes + sizeBytes <= maxRequestSize) {
       lane.sizeBytes += sizeBytes;
       return request;
     }

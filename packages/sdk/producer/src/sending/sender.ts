@@ -25,6 +25,7 @@ import { expiryError, failureError, faultError, lostAnswer, lostPartitionError, 
 import { type Collected, collect, finishBatch } from './collect.ts';
 import { type HeldIdentity, Identity } from './identity.ts';
 import { NodeLanes } from './node-lane.ts';
+import { RequestCuts } from './request-cuts.ts';
 
 /** The events for the producer. */
 export interface SenderEvents {
@@ -45,6 +46,7 @@ export class Sender {
   readonly #identity: Identity;
   readonly #lanes: NodeLanes;
   readonly #late: LateAnswers;
+  readonly #cuts: RequestCuts;
   #timer: Timer | undefined;
   #scheduled = false;
   #underWay = 0;
@@ -66,6 +68,7 @@ export class Sender {
     this.#identity = new Identity(parts.connection, () => this.wake());
     this.#lanes = new NodeLanes(parts.connection, () => this.wake());
     this.#late = new LateAnswers(parts.connection, parts.metadata, () => this.refresh());
+    this.#cuts = new RequestCuts(parts.accumulator, settings);
     onFault(parts.connection.platform.timers, (error) => this.#startOver(error));
   }
 
@@ -77,6 +80,11 @@ export class Sender {
       this.#scheduled = false;
       this.#turn();
     });
+  }
+
+  /** Call it before the records of a `send` or `sendMany` are appended. */
+  callBegins(): void {
+    this.#cuts.callBegins(this.#underWay);
   }
 
   /** While the count is above zero, batches are sent without lingering. */
@@ -169,6 +177,7 @@ export class Sender {
       for (const request of collected.requests) this.#send(request, nowMs);
       this.#sleep(collected.nextAtMs, nowMs);
     } else this.#sleep(Infinity, nowMs);
+    this.#cuts.roundEnded();
     if (this.#metadata.isStale() && !this.#accumulator.isEmpty) this.refresh();
   }
 
