@@ -24,7 +24,7 @@ export const uncopiedBytesMin = 4_096;
 /** Bytes of the shortest part of a request that a client writes separately. Shorter parts are joined, which saves writes. */
 export const sentPieceBytesMin = 32_768;
 
-/** Bytes of the shortest socket read that a client frees itself. Shorter ones are left to the garbage collector. */
+/** Bytes of the shortest socket read that we free ourselves. Shorter ones are left to the garbage collector. */
 export const freedReadBytesMin = 4_096;
 
 /** Bytes of the longest ASCII text that is decoded byte by byte. Longer text uses the platform's decoder. */
@@ -38,19 +38,19 @@ export const unaryDeadlineMsDefault = 30_000;
 
 /**
  * Bytes of a client's HTTP/2 flow-control windows, for one call and for all its calls together. At the limit, the
- * server stops sending.
+ * server stops sending. Node renews a window when half of it is used, so this is twice the 8 MiB that a follower or a standby may have on their way.
  */
-export const flowControlWindowBytes = 8_388_608;
+export const flowControlWindowBytes = 16_777_216;
 
 /**
  * Bytes of one call that are on their way to a server, or wait until its handler reads them. At the limit, the client
- * stops sending. This also limits the throughput of a call to 2 MiB for each round trip, and the memory of a call that
- * the server has paused.
+ * stops sending. This also limits the memory of a call that the server has paused. It is twice the
+ * five requests of 1 MiB that a producer has in flight.
  */
-export const serverStreamWindowBytes = 2_097_152;
+export const serverStreamWindowBytes = 10_485_760;
 
 /** Bytes of all calls on one connection that are on their way to a server. At the limit, the client stops sending. */
-export const serverConnectionWindowBytes = 8_388_608;
+export const serverConnectionWindowBytes = 20_971_520;
 
 /**
  * Characters of an error message in a status; a non-ASCII character counts as 6 to 12. The rest is cut off, because

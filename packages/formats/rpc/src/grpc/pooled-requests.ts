@@ -6,6 +6,7 @@
  */
 import type { ServerInterceptor } from '@grpc/grpc-js';
 import { type BufferPool, type BufferRef, pooledBytesMin } from '@ottla/base';
+import { SocketReads } from './socket-reads.ts';
 
 /** The pooled buffer of a message, by its memory. */
 export type MessageBufferRefs = WeakMap<ArrayBufferLike, BufferRef>;
@@ -53,6 +54,9 @@ export class PooledDecoder {
   readonly #buffers: BufferPool;
   readonly #bufferRefs: MessageBufferRefs;
   readonly #messageBytesMax: number;
+  readonly #reads = new SocketReads();
+  /** The chunks that `#pieces` has views of. */
+  #chunks: Buffer[] = [];
   #pieces: Buffer[] = [];
   #bytes = 0;
   /** The size of the message with its header; undefined until the header has arrived. */
@@ -75,7 +79,16 @@ export class PooledDecoder {
       if (this.#wanted === undefined && this.#bytes === headerBytes) this.#wanted = this.#readHeader();
       if (this.#bytes === this.#wanted) messages.push(this.#join());
     }
+    this.#chunks.push(bytes);
+    if (messages.length > 0) this.#freeChunks();
     return messages;
+  }
+
+  /** After a join, only the last chunk can have bytes that are not copied. */
+  #freeChunks(): void {
+    const chunks = this.#chunks;
+    this.#chunks = this.#bytes === 0 ? [] : chunks.splice(-1);
+    for (const chunk of chunks) this.#reads.copied(chunk);
   }
 
   #readHeader(): number {

@@ -78,6 +78,7 @@ it('gives a call 64 KiB before the login of its connection, and the whole window
   const [stranger, user] = [await connected(), await loggedIn()];
 
   expect(stranger.remoteSettings.initialWindowSize).toBe(65_535);
+  expect(stranger.state.remoteWindowSize).toBe(65_535);
   expect(user.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
 });
 

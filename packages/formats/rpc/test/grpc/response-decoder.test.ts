@@ -5,6 +5,7 @@ import { connect as connectTls, createServer } from 'node:tls';
 import { BufferPool, type MessageCodec, type RpcChannel, type RpcMethod, serve, type TlsClient } from '@ottla/base';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { PooledDecoder } from '../../src/grpc/pooled-requests.ts';
 import { headerOf } from '../../src/grpc/request-parts.ts';
 import { ResponseDecoder } from '../../src/grpc/response-decoder.ts';
 import { createGrpcNetwork } from '../../src/index.ts';
@@ -55,6 +56,18 @@ it.each([
   expect(read.length === 0).toBe(isFreed);
 });
 
+it('a server keeps a read that ends with the first bytes of the next request', () => {
+  const decoder = new PooledDecoder(new BufferPool(), new WeakMap(), messageBytesMax);
+  const messages = [1, 2].map((fill) => Buffer.concat([headerOf(19_988), Buffer.alloc(19_988, fill)]));
+  const all = Buffer.concat(messages);
+  const reads = [0, 1, 2, 3].map((index) =>
+    Buffer.from(new Uint8Array(all.subarray(index * 10_000).subarray(0, 10_000)).buffer),
+  );
+
+  expect(reads.flatMap((read) => decoder.write(read))).toEqual(messages);
+  expect(reads.map(({ length }) => length === 0)).toEqual([canFree, canFree, canFree, false]);
+});
+
 const bytes: MessageCodec<Uint8Array> = { encode: (message) => message, decode: (encoded) => encoded };
 const method: RpcMethod<Uint8Array, Uint8Array> = {
   path: '/reads.v1.Reads/Give',
@@ -70,7 +83,9 @@ function messagesOf(seed: number): Buffer[] {
   );
 }
 
-/** A server that responds to a seed with its messages. */
+const echo = { ...method, path: '/reads.v1.Reads/Echo' };
+
+/** A server that responds to a seed with its messages, and echoes requests from pooled memory. */
 async function openChannel(protocol: string): Promise<RpcChannel> {
   const network = createGrpcNetwork({ clock, timers, buffers: new BufferPool() });
   const registration = serve(method, (stream) => ({
@@ -81,8 +96,23 @@ async function openChannel(protocol: string): Promise<RpcChannel> {
     ended: () => stream.end(),
     failed: () => undefined,
   }));
+  const echoing = serve(
+    echo,
+    (stream) => ({
+      message: (message) => {
+        stream.write(Buffer.from(message));
+        if (message.length % 5 !== 0) return;
+        stream.pause();
+        timers.soon(() => stream.resume());
+      },
+      drained: () => undefined,
+      ended: () => stream.end(),
+      failed: () => undefined,
+    }),
+    { borrowsRequests: true },
+  );
   const limits = { messageBytesMax, connectionsMax: 1, streamsPerConnectionMax: 10, healthAndReflection: false };
-  const listener = await network.listen({ host, port: 0, ...limits }, [registration]);
+  const listener = await network.listen({ host, port: 0, ...limits }, [registration, echoing]);
   const { port } = listener.address;
   const channel = network.channel({ host, messageBytesMax, ...(protocol === 'TLS' ? await tlsProxy(port) : { port }) });
   onTestFinished(async () => {
@@ -144,6 +174,22 @@ it.each(['plain text', 'TLS'])('interleaved calls stay intact in %s, also paused
   ];
 
   expect(await Promise.all([...eager, ...others])).toEqual([true, true, true, true, true]);
+});
+
+it.each(['plain text', 'TLS'])('interleaved requests reach a server intact in %s', async (protocol) => {
+  const channel = await openChannel(protocol);
+  const isEchoed = async (seed: number): Promise<boolean> => {
+    const received: Uint8Array[] = [];
+    await new Promise<void>((ended, failed) => {
+      const message = (one: Uint8Array): void => void received.push(one);
+      const stream = channel.open(echo, { message, drained: () => undefined, ended, failed });
+      for (const request of messagesOf(seed)) stream.write(request);
+      stream.end();
+    });
+    return Buffer.concat(received).equals(Buffer.concat(messagesOf(seed)));
+  };
+
+  expect(await Promise.all([1, 2, 3].map(isEchoed))).toEqual([true, true, true]);
 });
 
 // Node 20 cannot free a buffer. CI also runs this file on newer lines.
