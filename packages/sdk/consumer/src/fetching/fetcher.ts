@@ -282,6 +282,7 @@ export class Fetcher {
     const hasAddress = (nodeId: number): boolean => nodes.has(nodeId);
     const known = { ...this.#moment(), settings: this.#settings, hasAddress };
     let refresh = false;
+    let hasBacklog = false;
     for (const { state, topicId } of requested.filter(settle)) {
       const result = results.get(partitionKey(state));
       if (result?.error === undefined) state.topicId = topicId;
@@ -290,7 +291,10 @@ export class Fetcher {
       else {
         const { endOffset } = state.reader;
         const { refreshMetadata, truncation, isCutOff } = applyAnswer(state, result, known);
-        if (state.reader.endOffset > endOffset) state.lastServed = ++this.#served;
+        if (state.reader.endOffset > endOffset) {
+          state.lastServed = ++this.#served;
+          hasBacklog ||= state.reader.endOffset < state.readableEndOffset;
+        }
         refresh ||= refreshMetadata;
         if (isCutOff === true) this.#parts.connection.avoid(from);
         if (truncation !== undefined)
@@ -302,9 +306,22 @@ export class Fetcher {
       ({ error, currentLeader }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader !== undefined,
     );
     this.#parts.connection.leaderAnswered(from, isRefused, this.#streamTo(from));
-    this.wake();
     if (refresh) this.#refresh();
-    this.#parts.arrived();
+    if (hasBacklog) this.#fetchAhead();
+    else {
+      this.wake();
+      this.#parts.arrived();
+    }
+  }
+
+  /**
+   * Lets the next request leave the process before the application gets these records. An application that handles them in one turn of the
+   * event loop would otherwise leave the node and the network idle meanwhile.
+   */
+  #fetchAhead(): void {
+    const { timers } = this.#parts.connection.platform;
+    timers.next(() => this.#turn());
+    timers.soon(() => this.#parts.arrived());
   }
 
   #moment(): FailureMoment {
