@@ -3,12 +3,16 @@ import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { writeCommonJs } from './package-commonjs.mjs';
+import { directImports } from './package-direct-imports.mjs';
 import { writePackageTypes } from './package-types.mjs';
 import { root } from './run.mjs';
 
 /** `entryPoints` has rows of entry-points.mjs, and `manifest` is the package.json of the package. Returns whether it succeeded. */
 export async function writeBundle(distribution, entryPoints, manifest) {
   const { build: bundle } = await import('esbuild');
+  const lightEntries = Object.values(entryPoints)
+    .filter(({ isLight }) => isLight)
+    .map(({ module }) => join(root, 'packages', module));
   rmSync(distribution, { recursive: true, force: true });
   const { errors, metafile } = await bundle({
     entryPoints: Object.fromEntries(
@@ -23,7 +27,10 @@ export async function writeBundle(distribution, entryPoints, manifest) {
     logLevel: 'error',
     metafile: true,
     inject: [join(root, 'scripts/package/module-url.mjs')],
-    plugins: [{ name: 'ours', setup: (build) => build.onResolve({ filter: /^[^./]/ }, leaveForeign) }],
+    plugins: [
+      { name: 'ours', setup: (build) => build.onResolve({ filter: /^[^./]/ }, leaveForeign) },
+      directImports(lightEntries),
+    ],
   });
   if (errors.length > 0 || !errorsKeepTheirNames(distribution) || !installsWhatItImports(metafile, manifest))
     return false;

@@ -1,5 +1,6 @@
 /**
- * The exports of the package `ottla`: the file in `dist/`, the module of the workspace, and the name that users import.
+ * The exports of the package `ottla`: the file in `dist/`, the module of the workspace, and the name that users import. A light
+ * entry loads only the modules that it needs (`scripts/package-direct-imports.mjs`).
  */
 export const entryPoints = {
   main: { module: 'programs/cli/dist/main.js' },
@@ -9,8 +10,8 @@ export const entryPoints = {
   'http-main': { module: 'programs/node/dist/http-main.js' },
   // The image's stand-ins for Kafka's tools.
   'kafka-tools-main': { module: 'programs/node/dist/kafka-tools-main.js' },
-  index: { module: 'programs/node/dist/ottla.js', name: 'ottla' },
-  client: { module: 'sdk/client/dist/index.js', name: 'ottla/client' },
+  index: { module: 'programs/node/dist/ottla.js', name: 'ottla', isLight: true },
+  client: { module: 'sdk/client/dist/index.js', name: 'ottla/client', isLight: true },
   producer: { module: 'sdk/producer/dist/index.js', name: 'ottla/producer' },
   consumer: { module: 'sdk/consumer/dist/index.js', name: 'ottla/consumer' },
   admin: { module: 'sdk/admin/dist/index.js', name: 'ottla/admin' },

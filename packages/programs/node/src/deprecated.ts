@@ -6,8 +6,6 @@ export {
   type AssembleOptions,
   /** @deprecated An internal of the `ottla` command. */
   allSettings,
-  /** @deprecated An internal of the `ottla` command. Use `startNode`. */
-  assembleNode,
   /** @deprecated An internal of the `ottla` command. */
   type BackupLocation,
   /** @deprecated An internal of the `ottla` command. */
@@ -33,17 +31,11 @@ export {
   /** @deprecated An internal of the `ottla` command. */
   hasDefaultMemory,
   /** @deprecated An internal of the `ottla` command. */
-  initSecurity,
-  /** @deprecated An internal of the `ottla` command. */
   isSecurityFile,
-  /** @deprecated An internal of the `ottla` command. */
-  issueCertificates,
   /** @deprecated An internal of the `ottla` command. */
   type ListedBackupPoint,
   /** @deprecated An internal of the `ottla` command. */
   type LostBackupObject,
-  /** @deprecated An internal of the `ottla` command. */
-  listBackupPoints,
   /** @deprecated An internal of the `ottla` command. */
   type MemoryDisk,
   /** @deprecated An internal of the `ottla` command. */
@@ -75,25 +67,9 @@ export {
   /** @deprecated An internal of the `ottla` command. */
   type RestoreSnapshotOptions,
   /** @deprecated An internal of the `ottla` command. */
-  readLogFile,
-  /** @deprecated An internal of the `ottla` command. */
-  recoverNode,
-  /** @deprecated An internal of the `ottla` command. */
-  renewCertificates,
-  /** @deprecated An internal of the `ottla` command. */
   resolveImageSettings,
   /** @deprecated An internal of the `ottla` command. */
   resolveNodeSettings,
-  /** @deprecated An internal of the `ottla` command. */
-  restoreBackup,
-  /** @deprecated An internal of the `ottla` command. */
-  restoreSnapshot,
-  /** @deprecated An internal of the `ottla` command. */
-  runBrokers,
-  /** @deprecated An internal of the `ottla` command. Use `startNode`. */
-  runNode,
-  /** @deprecated An internal of the `ottla` command. */
-  runSupervised,
   /** @deprecated An internal of the `ottla` command. */
   type SecurityFile,
   /** @deprecated An internal of the `ottla` command. */
@@ -110,8 +86,6 @@ export {
   settingsFileBytesMax,
   /** @deprecated An internal of the `ottla` command. */
   snapshotWriter,
-  /** @deprecated An internal of the `ottla` command. Use `startNode`. */
-  startNodeWith,
   /** @deprecated An internal of the `ottla` command. */
   storageSettings,
   /** @deprecated An internal of the `ottla` command. */
@@ -124,6 +98,34 @@ export {
   type VerifiedBackup,
   /** @deprecated An internal of the `ottla` command. */
   type VerifyBackupOptions,
+} from './index.ts';
+export {
+  /** @deprecated An internal of the `ottla` command. Use `startNode`. */
+  assembleNode,
+  /** @deprecated An internal of the `ottla` command. */
+  initSecurity,
+  /** @deprecated An internal of the `ottla` command. */
+  issueCertificates,
+  /** @deprecated An internal of the `ottla` command. */
+  listBackupPoints,
+  /** @deprecated An internal of the `ottla` command. */
+  readLogFile,
+  /** @deprecated An internal of the `ottla` command. */
+  recoverNode,
+  /** @deprecated An internal of the `ottla` command. */
+  renewCertificates,
+  /** @deprecated An internal of the `ottla` command. */
+  restoreBackup,
+  /** @deprecated An internal of the `ottla` command. */
+  restoreSnapshot,
+  /** @deprecated An internal of the `ottla` command. */
+  runBrokers,
+  /** @deprecated An internal of the `ottla` command. Use `startNode`. */
+  runNode,
+  /** @deprecated An internal of the `ottla` command. */
+  runSupervised,
+  /** @deprecated An internal of the `ottla` command. Use `startNode`. */
+  startNodeWith,
   /** @deprecated An internal of the `ottla` command. */
   verifyBackup,
-} from './index.ts';
+} from './lazy-exports.ts';

@@ -6,6 +6,7 @@ export type { ClusterClock } from './embedded/cluster-clock.ts';
 export type { ClusterClientPlatform } from './embedded/machine.ts';
 export type { FailingApi } from './embedded/planned-errors.ts';
 export { resolveImageSettings } from './image/start-in-image.ts';
+export * from './memory-disk.ts';
 export * from './node/assemble.ts';
 export type { NodePorts } from './node/ports-file.ts';
 export * from './node-error.ts';

@@ -13,7 +13,6 @@ export {
   ottlaVersion,
   type StartClusterOptions,
   type StartNodeOptions,
-  startCluster,
-  startNode,
   type TestSecurity,
 } from './index.ts';
+export { startCluster, startNode } from './lazy-exports.ts';

@@ -2,8 +2,8 @@
 import { isatty } from 'node:tty';
 import { hostAndPort, printable, usesTls } from '@ottla/base';
 import { securityWarnings } from './node/cluster-warnings.ts';
-import { httpApiOffBecause } from './node/http-api.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
+import { httpApiOffBecause } from './settings/http-api-off.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { expectsPeers } from './settings/peer-port.ts';
 import type { Node } from './start-node.ts';

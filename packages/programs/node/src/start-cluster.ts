@@ -24,16 +24,7 @@ import { withPlainSettings } from './settings/plain-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 import { chosenPorts, settingIn, withSettingsAsOptions } from './start-cluster-settings.ts';
 
-/**
- * Starts a cluster and resolves when all nodes are ready. If the start fails, it throws a `NodeError`, and no node is
- * left running.
- *
- * @example
- * await using cluster = await startCluster({ brokers: 3 });
- * const client = await cluster.connect();
- * await cluster.kill(0);
- * await cluster.restart(0);
- */
+/** Users call it through `lazy-exports.ts`, which has its documentation. */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
   const size = sizeOf(options);
   return await startAndApply(

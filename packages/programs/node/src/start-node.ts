@@ -19,8 +19,6 @@ import {
 import type { ClientProtocol } from '@ottla/broker';
 import {
   createFileSystemWithoutNativeCalls,
-  createMemoryFileSystem,
-  createMemoryKeyValueStores,
   createNodePlatform,
   createPrometheusMetrics,
   nodeClock,
@@ -32,6 +30,7 @@ import { startAndApply } from './apply-option.ts';
 import type { HttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
 import { joinedSettings } from './joined-settings.ts';
+import { createMemoryDisk, type MemoryDisk } from './memory-disk.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
 import { takeDataDirectory } from './node/data-directory.ts';
@@ -110,14 +109,7 @@ export interface Node {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/**
- * Starts a node and resolves when it is ready. If the start fails, it throws a `NodeError` that explains the problem
- * and how to fix it.
- *
- * @example
- * await using node = await startNode({ memory: true });
- * await using client = await connect({ bootstrapServers: node.grpcBootstrap });
- */
+/** Users call it through `lazy-exports.ts`, which has its documentation. */
 export async function startNode(options: StartNodeOptions): Promise<Node> {
   checkOptions(options);
   const plain = withPlainSettings(options);
@@ -130,13 +122,6 @@ export async function startNode(options: StartNodeOptions): Promise<Node> {
   const startSecured = (): Promise<Node> =>
     withTestSecurity({ ...plain, nodeIds: [Number(plain.settings?.['node.id'] ?? 1)] }, start);
   return startAndApply(options, options.security === true ? startSecured : () => start([]), (node) => [node]);
-}
-
-/** A disk in memory. A node that is restarted on it finds its data. */
-export type MemoryDisk = Pick<Platform, 'files' | 'keyValueStores'>;
-
-export function createMemoryDisk(): MemoryDisk {
-  return { files: createMemoryFileSystem(), keyValueStores: createMemoryKeyValueStores() };
 }
 
 /** The parts of the platform that the caller selects. */

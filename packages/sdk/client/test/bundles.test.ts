@@ -48,6 +48,19 @@ test('a minified bundle of ottla/producer is no larger than that of 0.5.0', asyn
   expect(text.length).toBeLessThanOrEqual(728_823);
 });
 
+test.each([
+  ['index', 1_000_000],
+  ['client', 600_000],
+])('dist/%s.js loads at most %i bytes of our code at its import, out of 5 MB', (entry, bytesMax) => {
+  const textOf = (file: string): string => readFileSync(join(root, 'dist', file), 'utf8');
+  const files = new Set([`${entry}.js`]);
+  for (const file of files)
+    for (const chunk of textOf(file).match(/(?<=(from|import) "\.\/)[\w-]+\.js/g) ?? []) files.add(chunk);
+
+  expect(files.size).toBeGreaterThan(1);
+  expect([...files].map(textOf).join('').length).toBeLessThan(bytesMax);
+});
+
 test('ottla/client loads no part before its use, and a producer loads no other part', async () => {
   const { inputs } = await bundle("export { connect } from 'ottla/client';");
   const loadedWith = (entry: string): Set<string> => {

@@ -31,14 +31,6 @@ import { isLoopback, requiresLogin } from '../settings/security.ts';
 import { signInSettings } from '../settings/sign-in-settings.ts';
 import type { AssembledNode } from './assemble.ts';
 
-/** Why the node does not serve the routes, or undefined if it does. */
-export function httpApiOffBecause(settings: NodeSettings): string | undefined {
-  const choice = settingValue(settings.resolved, httpSettings.httpApi);
-  if (choice === 'off') return 'the setting http.api is off';
-  if (choice === 'on' || isLoopback(settings.host) || requiresLogin(settings, settings.security.http)) return undefined;
-  return 'this port is open beyond loopback without logins; require logins, or set http.api=on';
-}
-
 /** A request of the node's own port, or of that of its supervisor. */
 interface OpenRequest {
   readonly client: RequestClient;

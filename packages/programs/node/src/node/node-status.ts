@@ -4,10 +4,11 @@ import { hostOf } from '@ottla/metadata-core';
 import { type HttpListener, type HttpListenerSource, openHttpListener } from '../http/http-listener.ts';
 import type { HttpSecurity } from '../http/http-security.ts';
 import { NodeError } from '../node-error.ts';
+import { httpApiOffBecause } from '../settings/http-api-off.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { AssembledNode } from './assemble.ts';
 import { absentReplicasText } from './host-replicas.ts';
-import { type HttpApi, httpApiOffBecause } from './http-api.ts';
+import type { HttpApi } from './http-api.ts';
 import { outOfSyncText } from './not-ready-text.ts';
 import type { StartWatch } from './start-watch.ts';
 
