@@ -14,6 +14,7 @@ import { currentCommit } from './report/commit.ts';
 import type { BenchRun } from './report/result.ts';
 import { resultText } from './report/text.ts';
 import { agingScenario } from './scenarios/aging.ts';
+import { applicationScenario } from './scenarios/application.ts';
 import { balancerScenario } from './scenarios/balancer.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
@@ -52,6 +53,7 @@ import { sizingScenario } from './versus/sizing.ts';
 import { replicatedWritesScenario } from './write-path/beside-commit.ts';
 import { manyPartitionsScenario } from './write-path/beside-kafka.ts';
 import { brokersScenario } from './write-path/brokers.ts';
+import { distantNodesScenario } from './write-path/distant-nodes.ts';
 import { steadyWritesScenario } from './write-path/steady-writes.ts';
 
 const scenarios: readonly Scenario[] = [
@@ -63,6 +65,7 @@ const scenarios: readonly Scenario[] = [
   keysScenario,
   schemasScenario,
   sdkScenario,
+  applicationScenario,
   serializersScenario,
   partitionsScenario,
   failoverScenario,
@@ -139,6 +142,7 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
           commitScenario(versusCommit),
           replicatedWritesScenario(versusCommit),
           steadyWritesScenario(versusCommit),
+          distantNodesScenario(versusCommit),
           commitSdkScenario(versusCommit),
           deployedCommitScenario(versusCommit),
           sdkZstdTlsScenario(versusCommit),

@@ -15,6 +15,8 @@ export interface BenchOptions {
   readonly minutes: number;
   readonly partitions: number;
   readonly gigabytes: number;
+  /** Undefined: the scenario chooses it. */
+  readonly roundTripMs: number | undefined;
   /** Only cases whose label contains this text. */
   readonly only: string;
   readonly json: string | undefined;
@@ -42,6 +44,7 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
       minutes: { type: 'string' },
       partitions: { type: 'string' },
       gigabytes: { type: 'string' },
+      'round-trip': { type: 'string' },
       only: { type: 'string', default: '' },
       json: { type: 'string' },
       'write-docs': { type: 'boolean', default: false },
@@ -52,7 +55,7 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
     },
   });
   checkCombination(tokens.flatMap((token) => (token.kind === 'option' ? [token.name] : [])));
-  const { quick } = values;
+  const { quick, 'round-trip': roundTrip } = values;
   return {
     names: positionals,
     quick,
@@ -63,6 +66,7 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
     minutes: numberOf('minutes', values.minutes, quick ? 0.1 : 30, 0.05),
     partitions: numberOf('partitions', values.partitions, quick ? 200 : 10_000, 1),
     gigabytes: numberOf('gigabytes', values.gigabytes, 1, 0.001),
+    roundTripMs: roundTrip === undefined ? undefined : numberOf('round-trip', roundTrip, 0, 0),
     only: values.only,
     json: values.json,
     writeDocs: values['write-docs'],
@@ -107,6 +111,7 @@ export const usage = `npm run bench -- [options] [scenario …]
   --partitions N     for the scenarios partitions and failover (default 10000)
   --minutes N        for soak and soak-parts (default 30)
   --gigabytes N      what kcat sends of records of 1 KiB, and 3 million records of 100 B each (default 1)
+  --round-trip N     milliseconds between the sites of standby (default 50), and the nodes of distant-nodes (default 30)
   --only TEXT        only cases whose line of progress contains this text
   --json FILE        writes everything that was measured
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
@@ -116,7 +121,7 @@ export const usage = `npm run bench -- [options] [scenario …]
                      production, latency, stall
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
                      needs kcat, and takes about a quarter of an hour; all of it, or the named parts: commit, replicated-writes,
-                     steady-writes, sdk-calls, deployed, sdk-zstd-tls
+                     steady-writes, distant-nodes, sdk-calls, deployed, sdk-zstd-tls
   --vs etcd          the metadata quorum beside etcd (Debian package etcd-server; its own client where there is Go)
   --help             this text
 

@@ -128,6 +128,14 @@ export const publishedSets: readonly PublishedSet[] = [
     seconds: 150,
   },
   {
+    name: 'application',
+    question: 'How fast is the SDK beside a large heap and across a network, and how long does it take to load?',
+    scenario: ['application'],
+    sizes: threePairs,
+    needs: [],
+    seconds: 120,
+  },
+  {
     name: 'keys',
     question: 'How fast are streams by key with ten million keys?',
     scenario: ['keys'],
@@ -149,7 +157,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['standby'],
     sizes: ['--pairs', '2'],
     needs: [],
-    seconds: 331,
+    seconds: 238,
   },
   {
     name: 'sizing',

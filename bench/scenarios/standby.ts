@@ -19,7 +19,6 @@ import { type Measure, nothing } from '../report/result.ts';
 import type { Scenario } from './scenario.ts';
 
 const host = '127.0.0.1';
-const roundTripMs = 50;
 const recordBytes = 1024;
 const partitions = 6;
 const senders = 8;
@@ -40,13 +39,16 @@ export const standbyScenario: Scenario = {
   about:
     'three nodes with a standby or a mirror on one more, at a round trip of 50 ms: rate, latency, age of the point, time of a switch',
   run: async ({ options, progress }) => {
+    const { roundTripMs = 50 } = options;
     const runs = { standby: [] as Run[], link: [] as Run[] };
     for (let round = 0; round < options.pairs; round += 1)
       for (const kind of round % 2 === 0 ? (['standby', 'link'] as const) : (['link', 'standby'] as const)) {
         progress(`round ${round + 1}, ${kind}`);
         runs[kind].push(
-          await withSite('east', 3, (east) =>
-            withSite('west', 1, (west) => measure(east, west, kind, options.quick ? 1 : 15)),
+          await withSite({ name: 'east', size: 3, roundTripMs }, (east) =>
+            withSite({ name: 'west', size: 1, roundTripMs }, (west) =>
+              measure(east, west, kind, options.quick ? 1 : 10),
+            ),
           ),
         );
       }
@@ -160,7 +162,10 @@ async function write({ grpcPort }: Site, seconds: number): Promise<{ rate: numbe
   return { rate: bytes / 1000 / (performance.now() - beganMs), gigabytes: bytes / 1e9 };
 }
 
-async function withSite<Result>(name: string, size: number, use: (site: Site) => Promise<Result>): Promise<Result> {
+async function withSite<Result>(
+  { name, size, roundTripMs }: { readonly name: string; readonly size: number; readonly roundTripMs: number },
+  use: (site: Site) => Promise<Result>,
+): Promise<Result> {
   const folder = makeFolder(name);
   const free = await freePorts(host, 6 * size, createNodeRandomness());
   const nodes = await Promise.all(

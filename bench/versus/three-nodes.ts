@@ -164,15 +164,18 @@ interface OttlaOptions {
   /** The command of another build. */
   readonly program?: string;
   readonly flags?: readonly string[];
+  /** Returns the port at which the other nodes reach this peer port. */
+  readonly inFrontOf?: (peerPort: number) => Promise<number>;
 }
 
 /** One node or three, not started yet. */
 export async function ottlaCluster(
   folder: string,
-  { nodes: count, program, flags = [] }: OttlaOptions,
+  { nodes: count, program, flags = [], inFrontOf }: OttlaOptions,
 ): Promise<Cluster> {
   const peerPorts = await portsOfNodes();
-  const voters = nodeIds.map((id, index) => `${id}@127.0.0.1:${peerPorts[index]}`).join(',');
+  const reachedPorts = inFrontOf === undefined ? peerPorts : await Promise.all(peerPorts.map(inFrontOf));
+  const voters = nodeIds.map((id, index) => `${id}@127.0.0.1:${reachedPorts[index]}`).join(',');
   const ports = await portsOfNodes();
   const nodes = nodeIds.slice(0, count).map((id, index) => {
     const port = ports[index] ?? 0;

@@ -9,6 +9,11 @@ const folder = join(root, '.cache', 'bench-bullmq');
 
 /** Installs it at the first use, so the compiler does not know its types. */
 export async function loadBullMq(): Promise<ReturnType<NodeJS.Require>> {
+  return createRequire(join(await installBullMq(), 'package.json'))('bullmq');
+}
+
+/** Returns the project that has it. */
+export async function installBullMq(): Promise<string> {
   if (!existsSync(join(folder, 'node_modules', 'bullmq'))) {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true }));
@@ -16,5 +21,5 @@ export async function loadBullMq(): Promise<ReturnType<NodeJS.Require>> {
     const { code, stderr } = await runToEnd([...command, '--no-audit', '--no-fund'], { timeoutMs: 600_000 });
     if (code !== 0) throw new Error(`BullMQ cannot be installed: ${stderr}`);
   }
-  return createRequire(join(folder, 'package.json'))('bullmq');
+  return folder;
 }
