@@ -1,5 +1,5 @@
 /** An application that keeps many objects on its heap, and reads a topic in a group. Its client has the default options. */
-import { constants, monitorEventLoopDelay, PerformanceObserver } from 'node:perf_hooks';
+import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { serve } from '../lib/serve.ts';
 import { Meter } from './meter.ts';
 import type { WorkOutcome } from './work.ts';
@@ -47,7 +47,14 @@ function fillHeap(heapBytes: number): void {
 /** Measures from the first record to the last, so that joining the group does not count. */
 function measuringHandler(work: ApplicationWork, done: (outcome: ApplicationOutcome) => void): Handle {
   const meter = new Meter();
-  const delays = monitorEventLoopDelay({ resolution: 1 });
+  // `monitorEventLoopDelay` would miss the turn in which it is enabled, which has the first response.
+  let tickMs = 0;
+  let stallMsMax = 0;
+  const tick = (): void => {
+    const nowMs = performance.now();
+    stallMsMax = Math.max(stallMsMax, nowMs - tickMs);
+    tickMs = nowMs;
+  };
   let fullCollections = 0;
   const collections = new PerformanceObserver((list) => {
     fullCollections += list.getEntries().filter(isFullCollection).length;
@@ -57,7 +64,8 @@ function measuringHandler(work: ApplicationWork, done: (outcome: ApplicationOutc
     if (value?.length !== work.recordBytes) throw new Error(`a value has ${value?.length} bytes`);
     if (seen === 0) {
       meter.restart();
-      delays.enable();
+      tickMs = performance.now();
+      setInterval(tick, 1);
       collections.observe({ entryTypes: ['gc'] });
     }
     seen += 1;
@@ -65,7 +73,7 @@ function measuringHandler(work: ApplicationWork, done: (outcome: ApplicationOutc
     meter.count(seen);
     const outcome = meter.outcome();
     // The current turn of the event loop counts only when it has ended.
-    setTimeout(() => done({ ...outcome, stallMsMax: delays.max / 1e6, fullCollections }), 5);
+    setTimeout(() => done({ ...outcome, stallMsMax, fullCollections }), 5);
   };
 }
 
@@ -77,7 +85,7 @@ async function readWithOttla({ grpc, topic }: ApplicationWork, handle: Handle): 
   const { connect } = await import('@ottla/client');
   const client = await connect({ bootstrapServers: grpc, env: {} });
   const consumer = await client.consumer({ groupId: `application-${process.pid}`, autoOffsetReset: 'earliest' });
-  await consumer.subscribe([topic]);
+  consumer.subscribe([topic]);
   for await (const { value } of consumer) handle(value);
 }
 
@@ -87,5 +95,10 @@ async function readWithKafkaJs({ kafka, topic }: ApplicationWork, handle: Handle
   const consumer = client.consumer({ groupId: `application-${process.pid}` });
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
-  await consumer.run({ eachMessage: ({ message }) => Promise.resolve(handle(message.value)) });
+  await consumer.run({
+    eachMessage: ({ message }) => {
+      handle(message.value);
+      return Promise.resolve();
+    },
+  });
 }

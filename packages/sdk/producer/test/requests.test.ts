@@ -24,7 +24,7 @@ async function start(options: ProducerOptions<string, string> = {}) {
   leader.requests.length = 0;
   leader.latencyMs = roundTripMs;
   const partitionsOfRequests = () => leader.requests.map(({ partitions }) => partitions.map((one) => one.partition));
-  const send = (names: string) => Promise.all([...names].map((name) => producer.sendMany(callOf(name))));
+  const send = (names: string) => Promise.all(Array.from(names, (name) => producer.sendMany(callOf(name))));
   return { leader, producer, time: platform.time, partitionsOfRequests, send };
 }
 
