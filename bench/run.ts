@@ -9,6 +9,7 @@ import { kafkaIsolationScenario } from './isolation/beside-kafka.ts';
 import { cleanUpAtEnd } from './lib/cleanup.ts';
 import { describeMachine } from './lib/machine.ts';
 import { type BenchOptions, readOptions, usage } from './lib/options.ts';
+import { manyServicesCommitScenario, manyServicesScenario } from './many-services/many-services.ts';
 import { runPublished } from './published/run-published.ts';
 import { currentCommit } from './report/commit.ts';
 import type { BenchRun } from './report/result.ts';
@@ -143,6 +144,7 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
           replicatedWritesScenario(versusCommit),
           steadyWritesScenario(versusCommit),
           distantNodesScenario(versusCommit),
+          manyServicesCommitScenario(versusCommit),
           commitSdkScenario(versusCommit),
           deployedCommitScenario(versusCommit),
           sdkZstdTlsScenario(versusCommit),
@@ -150,7 +152,7 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
   if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
   if (versus === 'kafka')
     return nodes === 3
-      ? [productionScenario, ...besideThreeNodes]
+      ? [productionScenario, ...besideThreeNodes, manyServicesScenario]
       : [...besideOneNode, deployedScenario, manyPartitionsScenario, kafkaIsolationScenario];
   if (versus === 'etcd') return [etcdScenario];
   throw new Error(`--vs must be kafka or etcd, not ${versus}; --vs-commit compares with a commit`);

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { gatherOutput } from '../../test-e2e/support/node-process.ts';
-import { hasProgram, root, runToEnd } from '../../test-e2e/support/processes.ts';
 import type { Found } from '../../test-e2e/support/requirements.ts';
 import { endWithUs } from '../lib/cleanup.ts';
+import { findGoProgram } from '../lib/go-program.ts';
 import { produceFrame } from '../lib/produce-frames.ts';
 
 export interface ReplayLoad {
@@ -30,25 +30,8 @@ export interface Replayer {
 export const partitions = 12;
 const batchesPerRequest = 4;
 
-/** Go's own cache makes a repeated build cheap. */
-export async function findReplayer(): Promise<Found<string>> {
-  if (!hasProgram('go'))
-    return { missing: 'the generator for compression and TLS needs Go: there is no go on the path' };
-  const program = join(root, '.cache', 'bench-replayer');
-  const source = join(root, 'bench', 'deployed', 'replayer');
-  const { code, stderr } = await runToEnd([
-    'go',
-    'build',
-    '-C',
-    source,
-    '-buildvcs=false',
-    '-trimpath',
-    '-o',
-    program,
-    '.',
-  ]);
-  return code === 0 ? { found: program } : { missing: `the generator in Go could not be built: ${stderr.trim()}` };
-}
+export const findReplayer = (): Promise<Found<string>> =>
+  findGoProgram('deployed/replayer', 'the generator for compression and TLS');
 
 export function startReplayer({ program, folder, address, caFile, topic, batch }: ReplayLoad): Replayer {
   const file = join(folder, `${topic}.frames`);

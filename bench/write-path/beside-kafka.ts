@@ -66,7 +66,12 @@ export const manyPartitionsScenario: Scenario = besideKafka(
           // The cheap writers come first: they send several times the requests of the Java producer, which warms both servers for it.
           return compare(match, context.options, [
             { label: 'cheap writers', partitions, compared: ['defaults', 'neither synced'], newWriter: cheap },
-            { label: 'Java producer', partitions, compared: ['defaults', 'both synced'], newWriter: java },
+            {
+              label: 'Java producer',
+              partitions,
+              compared: ['defaults', 'neither synced', 'both synced'],
+              newWriter: java,
+            },
             { label: 'Java producer, 1 partition', partitions: 1, compared: ['defaults'], newWriter: java },
           ]);
         }),

@@ -21,6 +21,14 @@ export function compilerSecondsOf(pid: number): number {
     .reduce((sum, id) => sum + secondsOf(`${tasks}/${id}`), 0);
 }
 
+/** How often the present threads of a process have slept and were woken. Unlike CPU time, it hardly depends on the machine. */
+export function wakeUpsOf(pid: number): number {
+  const tasks = `/proc/${pid}/task`;
+  const countOf = (id: string): number =>
+    Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readOrNothing(`${tasks}/${id}/status`))?.[1] ?? 0);
+  return (existsSync(tasks) ? readdirSync(tasks) : []).reduce((sum, id) => sum + countOf(id), 0);
+}
+
 function secondsOf(folder: string): number {
   const text = readOrNothing(`${folder}/stat`);
   const fields = text.slice(text.lastIndexOf(')') + afterName).split(' ');
