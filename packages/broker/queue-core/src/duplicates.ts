@@ -16,7 +16,9 @@ export function dropIfDuplicate(
     records.takenIds.move(copyOf, offset);
     return false;
   }
-  if (copyOf === undefined || (copyOf < moves.unseenBelow && table.phase(copyOf) === Phase.finished))
+  const isUnseen = (original: number): boolean =>
+    original < moves.unseenBelow && table.phase(original) === Phase.finished && !moves.wasMoved(original);
+  if (copyOf === undefined || isUnseen(copyOf))
     return customId !== undefined && dropIfIdIsTaken(records, offset, customId, options);
   if (!isMovable(records, copyOf, customId, dueMs)) {
     drop(records, offset, copyOf, customId);

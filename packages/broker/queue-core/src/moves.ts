@@ -68,6 +68,19 @@ export class Moves {
     if (this.pending.delete(move) && this.#obsolete.has(move)) this.#forget(move);
   }
 
+  /** Frees memory. A restore to a point before such a move then needs `--groups`. */
+  forgetOldest(countMax: number): void {
+    for (let left = countMax; left > 0; left -= 1) {
+      const { first } = this.list;
+      if (first === undefined || this.pending.has(first)) return;
+      this.#forget(first);
+    }
+  }
+
+  wasMoved(offset: number): boolean {
+    return this.#originals.has(offset);
+  }
+
   markUnseenBelow(offset: number): void {
     this.unseenBelow = Math.max(this.unseenBelow, offset);
   }
@@ -123,6 +136,9 @@ export class Moves {
   #index(move: Move): void {
     this.pending.add(move);
     if (move.isUndone === 1) {
+      // Two interrupted writes can each have stored a move of this record.
+      const earlier = this.#undone.get(move.original);
+      if (earlier !== undefined) this.#forget(earlier);
       this.#undone.set(move.original, move);
       return;
     }
@@ -142,6 +158,6 @@ export class Moves {
     if (move.isUndone === 0) {
       this.#byCopy.delete(move.copy);
       this.#originals.delete(move.original);
-    } else if (this.#undone.get(move.original) === move) this.#undone.delete(move.original);
+    } else this.#undone.delete(move.original);
   }
 }

@@ -324,6 +324,7 @@ export class Queue {
       Math.max(historyBytesMin, Math.min(historyBytesMax, history.largestListBytes + spareBytes)),
     );
     this.#trimTakenIds(now);
+    if (this.#isShort) this.#records.moves.forgetOldest(forgottenPerWriteMax);
     const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
     const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
     if (excess > 0) {

@@ -146,6 +146,50 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect([...rig.pages.keys()].map(listKindOf)).toEqual([ListKind.unseen]);
   });
 
+  it('stays cancelled after two leaders have stored only its move', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    for (let leader = 0; leader < 2; leader += 1) {
+      rig.read();
+      rig.storePages(rig.queue.takeWrite().pages.filter(({ index }) => listKindOf(index) === ListKind.moves));
+      rig.failOver();
+    }
+
+    rig.read(1);
+    rig.queue.jobs.cancel(rig.queue.startOffset);
+    rig.store();
+    rig.failOver();
+
+    expect(runWhenDue(rig)).toEqual([]);
+  });
+
+  it('runs once if two callers copy it, and compaction removes a record between their copies', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    rig.read();
+    rig.log.length += 1;
+    const gap = { startOffset: copy + 1, endOffset: copy + 2, runs: [], removed: 1 };
+    rig.queue.admit({ pass: 'new', ...gap }, rig.now);
+
+    addCopy(rig);
+
+    expect(runWhenDue(rig)).toEqual([copy]);
+  });
+
+  it('gives up its stored move when the store is full, and still runs', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    rig.read();
+    rig.store();
+
+    rig.queue.isStoreFull = true;
+    rig.queue.advance(rig.now);
+    rig.store();
+
+    expect([...rig.pages.keys()].map(listKindOf)).not.toContain(ListKind.moves);
+    expect(runWhenDue(rig)).toEqual([copy]);
+  });
+
   it('runs once if two callers copy it after a restore, one of them to the offset of its removed copy', () => {
     const rig = withOriginal();
     rig.log.length += 1;
@@ -163,7 +207,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
   it('runs as its copy if compaction has removed the original before the group has read it', () => {
     const rig = new Rig({ readsOptions: true, ordersByKey: true, storesMoves: true });
     rig.log.length = copy;
-    rig.queue.admit({ pass: 'new', startOffset: 0, length: copy, endOffset: copy, runs: [], removed: copy }, rig.now);
+    rig.queue.admit({ pass: 'new', startOffset: 0, endOffset: copy, runs: [], removed: copy }, rig.now);
 
     addCopy(rig);
 
