@@ -45,7 +45,7 @@ export const flowControlWindowBytes = 16_777_216;
 /**
  * Bytes of one call that are on their way to a server, or wait until its handler reads them. At the limit, the client
  * stops sending. This also limits the memory of a call that the server has paused. It is twice the
- * five requests of 1 MiB that a producer has in flight.
+ * five requests of 1 MiB that a producer has in flight. A connection that has logged in, or needs no login, can hold this much in each of its calls.
  */
 export const serverStreamWindowBytes = 10_485_760;
 
