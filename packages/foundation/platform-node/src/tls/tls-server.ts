@@ -10,6 +10,7 @@ import {
   type Logger,
   plainHost,
   type SecurityProtocol,
+  systemCodeOf,
   ThrottledLog,
   type TlsServer,
 } from '@ottla/base';
@@ -179,7 +180,11 @@ class Acceptor {
     const refusal = typeof authorizationError === 'string' ? authorizationError : undefined;
     const asked = typeof servername === 'string' && servername !== '' ? servername : undefined;
     const raw = rawOf(socket);
-    if (!this.#dropped.has(raw)) this.#warn(remoteOf(raw), serverFault({ error, refusal, servername: asked, own }));
+    // A node closes its connection when a call reaches its deadline, as it often does while the other node starts. If it has rejected our
+    // certificate instead, its own log has the exact cause.
+    const isAbandoned = this.#options.port === 'peer' && refusal === undefined && systemCodeOf(error) === 'ECONNRESET';
+    if (!this.#dropped.has(raw) && !isAbandoned)
+      this.#warn(remoteOf(raw), serverFault({ error, refusal, servername: asked, own }));
     socket.destroy();
   }
 

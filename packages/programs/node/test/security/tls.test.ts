@@ -156,6 +156,18 @@ test('the Kafka port refuses TLS 1.1, old ciphers, plain text and another CA, an
   await log.has(/"kafka".*sent plain text/);
 });
 
+test('the peer port does not warn of a node that gives up during the handshake', async () => {
+  const address = { host: '127.0.0.1', port: node.ports.peer };
+  const abandoned = connect({ ...address, ca: other.pem });
+  await once(abandoned, 'error');
+  const plain = connectPlain(address).on('error', () => undefined);
+  onTestFinished(() => void plain.destroy());
+  plain.write(kafkaRequest);
+
+  await log.has(/"peer".*sent plain text/);
+  expect(log.text).not.toMatch(/"peer".*during the handshake/);
+});
+
 test('a client neither reads the password of the key nor makes the node read a file', async () => {
   const admin = new Admin({ bootstrapServers: node.grpcBootstrap, tls: { ca, cert: alice } });
   onTestFinished(() => admin.close());
