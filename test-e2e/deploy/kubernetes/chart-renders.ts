@@ -6,8 +6,7 @@ import { expect } from 'vitest';
 import { root } from '../../support/processes.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { chart, fieldsOf, type Helm, type Manifest, manifestsOf, preset, requiredValues } from './helm.ts';
-import type { Container } from './objects.ts';
-import { namespace } from './pod-files.ts';
+import { type Container, namespace } from './objects.ts';
 
 const template = ['template', 'ottla', chart, requiredValues];
 const external = '--set=external.enabled=true';
