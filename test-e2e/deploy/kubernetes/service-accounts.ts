@@ -49,7 +49,7 @@ export async function runServiceAccounts(
       expectOutput('the topic of its namespace', await send(token, 'payroll'), 0, /^offset 0$/m);
 
       await upgrade('--set=broker.replicas=3');
-      await upgrade(imageFlag(nextImage));
+      await upgrade(`${imageFlag(nextImage)},metadata.addedVoters=2`);
 
       expectOutput('after the restart', await send(token, 'orders'), 0, /^offset 1$/m);
       const lines = cluster.pods.output().split('\n');
