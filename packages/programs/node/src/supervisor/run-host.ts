@@ -24,7 +24,7 @@ import { runNode } from '../run-node.ts';
 import { openNodeTls } from '../security/node-tls.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
 import { httpApiOffBecause } from '../settings/http-api-off.ts';
-import { joinTargets, namesPeers } from '../settings/joining.ts';
+import { namesPeers } from '../settings/joining.ts';
 import { grantedMemory, systemBytesOf } from '../settings/memory.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
@@ -43,7 +43,7 @@ interface RunOptions extends StartOutput {
 interface HostPlan {
   readonly count: number;
   readonly directory: HostDirectory;
-  readonly content: HostContent;
+  readonly content: HostContent & { readonly ids: HostIds | undefined };
   readonly layout: HostLayout;
 }
 
@@ -66,7 +66,7 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
   checkLayout(layout);
   const undo = new Undo();
   try {
-    return await supervise({ count, directory, content, layout }, options, undo);
+    return await supervise({ count, directory, content: { ...content, ids }, layout }, options, undo);
   } finally {
     await undo.run();
   }
@@ -165,9 +165,8 @@ function announceHost(host: Host, { count, layout, content }: HostPlan, output: 
   const leaving = host.brokers.filter(({ index }) => index >= count).map(({ id }) => id);
   if (leaving.length > 0)
     remarks.push(`leaving: these brokers run until the others have their replicas: ${leaving.join(', ')}`);
-  const hasCreatedCluster =
-    content.identity === undefined &&
-    joinTargets(settings).length === 0 &&
-    (!namesPeers(settings) || settings.initialVoters.has(layout.firstId));
+  // A host that has joined got its ids from the cluster. One of several initial voters may be returning with an empty disk.
+  const isSoleVoter = settings.initialVoters.size === 1 && settings.initialVoters.has(layout.firstId);
+  const hasCreatedCluster = content.ids === undefined && (isSoleVoter || !namesPeers(settings));
   announce({ ...first, hasCreatedCluster, clusterId, host: settings.host, remarks, brokers }, settings, output);
 }
