@@ -38,19 +38,20 @@ export const unaryDeadlineMsDefault = 30_000;
 
 /**
  * Bytes of a client's HTTP/2 flow-control windows, for one call and for all its calls together. At the limit, the
- * server stops sending. Node renews a window when half of it is used, so this is twice the 8 MiB that a follower or a standby may have on their way.
+ * server stops sending.
  */
-export const flowControlWindowBytes = 16_777_216;
+export const flowControlWindowBytes = 8_388_608;
 
 /**
  * Bytes of one call that are on their way to a server, or wait until its handler reads them. At the limit, the client
- * stops sending. This also limits the memory of a call that the server has paused. It is twice the
- * five requests of 1 MiB that a producer has in flight. A connection that has logged in, or needs no login, can hold this much in each of its calls.
+ * stops sending. This also limits the throughput of a call to 2 MiB for each round trip, and the memory of a call that
+ * the server has paused. It must stay below a socket's send buffer: Node stops reading while a write is unfinished, so with 10 MiB, a
+ * client and a server that both write wait for each other for good.
  */
-export const serverStreamWindowBytes = 10_485_760;
+export const serverStreamWindowBytes = 2_097_152;
 
 /** Bytes of all calls on one connection that are on their way to a server. At the limit, the client stops sending. */
-export const serverConnectionWindowBytes = 20_971_520;
+export const serverConnectionWindowBytes = 8_388_608;
 
 /**
  * Characters of an error message in a status; a non-ASCII character counts as 6 to 12. The rest is cut off, because
