@@ -25,12 +25,7 @@ const spec = {
   },
 };
 
-export const serviceMonitorDefinition: {
-  readonly metadata: { readonly name: string };
-  readonly [field: string]: unknown;
-} = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
+export const serviceMonitorDefinition: object = {
   metadata: { name: 'servicemonitors.monitoring.coreos.com' },
   spec: {
     group: 'monitoring.coreos.com',
