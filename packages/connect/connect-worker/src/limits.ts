@@ -111,7 +111,9 @@ export const crashMemoryMs = 600_000;
 export const topicCheckMs = 2_000;
 /** Milliseconds for which a task that stops waits for the write of a key. Then it stops without it. */
 export const lastWriteMsMax = 2_000;
-/** Tables that a source remembers for a topic to which transforms route them. With more, it warns, and does not copy the tables again if that topic is lost. */
+/** Tables that a source remembers for a topic to which transforms route them. It warns at 80%. At the limit, it does not copy the tables again if that topic is lost. */
 export const topicOriginsMax = 2_000;
+/** The share of `topicOriginsMax` from which a source warns. */
+export const topicOriginsWarningRatio = 0.8;
 /** Milliseconds without a transaction after which a source commits one, so that its transactional id does not expire. */
 export const idleTransactionMs = 3_600_000;

@@ -8,7 +8,11 @@ export interface ConnectMetrics {
   readonly missed: Counter<'connector'>;
   readonly failures: Counter<'connector'>;
   /** The tasks of this process. Each adds and removes itself. */
-  readonly tasks: Set<{ readonly connector: string; readonly status: { readonly state: string } }>;
+  readonly tasks: Set<{
+    readonly connector: string;
+    readonly status: { readonly state: string };
+    readonly originsRatio?: number | undefined;
+  }>;
   /** Removes the series of deleted connectors whose tasks have stopped. They would otherwise use up the limit of series. */
   forgetDeleted(isDeleted: (connector: string) => boolean): void;
 }
@@ -25,6 +29,19 @@ export function connectMetrics(metrics: Metrics): ConnectMetrics {
         report(states.filter((one) => one === state).length, connector, state.toLowerCase());
     }
   });
+  metrics.reading(
+    {
+      name: 'ottla_connect_topic_origins_used_ratio',
+      help: 'How close the tables that a source routes to one topic are to topicOriginsMax, from 0 to 1, for its fullest topic.',
+      labels: ['connector'],
+    },
+    (report) => {
+      const ratios = new Map<string, number>();
+      for (const { connector, originsRatio } of tasks)
+        if (originsRatio !== undefined) ratios.set(connector, Math.max(ratios.get(connector) ?? 0, originsRatio));
+      for (const [connector, ratio] of ratios) report(ratio, connector);
+    },
+  );
   const counters = {
     records: counter('records', 'Records committed by a source or delivered to a sink.'),
     bytes: counter('bytes', 'Key and value bytes committed by a source or delivered to a sink.'),

@@ -6,7 +6,7 @@
 import { type ConnectRecord, type SourcePosition, type SourceTask, warn } from '@ottla/connect';
 import { topicSettingsOf } from '../config/pipeline.ts';
 import { isUnauthorized } from '../keys.ts';
-import { missedWarningMs, topicCheckMs, topicOriginsMax } from '../limits.ts';
+import { missedWarningMs, topicCheckMs, topicOriginsMax, topicOriginsWarningRatio } from '../limits.ts';
 import type { Positions, WrittenTopic } from './positions.ts';
 import type { Encoded } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
@@ -153,6 +153,18 @@ export class SourceTopics {
     const isNew = origin !== undefined && !old.origins.includes(origin) && old.origins.length < topicOriginsMax;
     if (isNew || topicId !== old.topicId)
       this.#set(topic, { ...old, topicId, origins: isNew ? [...old.origins, origin] : old.origins });
+    if (origin !== undefined && this.mayDrop) this.#showOrigins(topic, old.origins.length + (isNew ? 1 : 0));
+  }
+
+  /** Only for topics that this run writes, so the warning ends when the tables are routed elsewhere. */
+  #showOrigins(topic: string, count: number): void {
+    const { context, spec } = this.#parts.run;
+    spec.events.usesOrigins?.(count / topicOriginsMax);
+    if (count < topicOriginsWarningRatio * topicOriginsMax) return;
+    warn(
+      context,
+      `The topic ${topic} has received at least ${100 * topicOriginsWarningRatio}% of the ${topicOriginsMax} tables that a source remembers for one topic. At that limit, they are not copied again if the topic is deleted or replaced. Change the transforms to spread the tables over several new topics.`,
+    );
   }
 
   #set(topic: string, written: WrittenTopic): void {

@@ -32,6 +32,8 @@ export class Supervisor {
   readonly connector: string;
   readonly task: number;
   status: TaskStatus = { state: 'UNASSIGNED' };
+  /** The largest share of `topicOriginsMax` that a topic of the current run uses. */
+  originsRatio: number | undefined;
   /** Resolves when the task is done, has been stopped or has failed for good. In the last case, with the cause. */
   readonly ended: Promise<string | undefined>;
   readonly #runtime: Runtime;
@@ -69,6 +71,7 @@ export class Supervisor {
         pipeline = pipelineOf({ ...config, ...secrets }, this.#runtime);
         const { plugin } = pipeline;
         this.status = { ...this.status, warnings: undefined };
+        this.originsRatio = undefined;
         const run = new TaskRun({ runtime: this.#runtime, pipeline, task, stopping, events: this.#events() });
         await run.perform(() => (plugin.kind === 'source' ? runSource(run, plugin) : runSink(run, plugin)));
         if (run.restartReason === undefined) break;
@@ -117,6 +120,9 @@ export class Supervisor {
         this.#options.moved?.(0, 0, 1);
       },
       usesTopic: (topic) => this.#options.usesTopic?.(topic),
+      usesOrigins: (ratio) => {
+        this.originsRatio = Math.max(this.originsRatio ?? 0, ratio);
+      },
       warned: (all) => {
         const shown = all.slice(0, statusWarningsMax).map((one) => one.slice(0, traceCharsMax));
         if (all.length > shown.length) shown.push(`The log has ${all.length - shown.length} more warnings.`);

@@ -14,6 +14,8 @@ export interface TaskEvents {
   moved(records: number, bytes: number): void;
   skipped(): void;
   usesTopic(topic: string): void;
+  /** A topic of the source uses this share of `topicOriginsMax`. */
+  usesOrigins?(ratio: number): void;
   /** All current warnings. */
   warned(warnings: readonly string[]): void;
 }
