@@ -165,7 +165,7 @@ export class QueueAdmin {
       flagOption('validateOnly', validateOnly);
       const workers = await countWorkers(this.#parts, textArgument('group', group));
       const exists = workers !== undefined;
-      if (!exists && validateOnly && !(await this.leftovers()).includes(group))
+      if (!exists && validateOnly && !(await this.#leftovers(group)).includes(group))
         throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
       const queues = exists ? await this.#describe(group, `delete queue ${group}`) : [];
       const plan = await planDeletion(this.#parts, group, queues, workers ?? 0);
@@ -180,14 +180,7 @@ export class QueueAdmin {
 
   /** The groups that still have a queue's options although they have no topic, usually because it was deleted. `delete` removes them. */
   leftovers(options?: AbortOptions): Promise<readonly string[]> {
-    return this.#guard.run('leftovers', options, async () => {
-      const request = { groupId: '', listsLeftovers: true };
-      const { leftovers } = await this.#call(queuesService.describeQueues, request, 'list the leftovers of queues');
-      if (leftovers !== undefined) return leftovers.groupIds;
-      throw new RequestFailedError('the node cannot list the leftovers of queues; upgrade it to 0.8.0', {
-        kafkaError: 'UNSUPPORTED_VERSION',
-      });
-    });
+    return this.#guard.run('leftovers', options, () => this.#leftovers(''));
   }
 
   /** Stops delivering records to all members of the group until `resume`. */
@@ -220,6 +213,15 @@ export class QueueAdmin {
       if (one !== undefined && life !== undefined && !isJobOf(life, one)) return 0;
       const job = { partition: one?.partition, offset: one?.offset, lifeId: life?.id };
       return (await this.#call(queuesService.redrive, { ...request, ...job }, `redrive queue ${group}`)).records;
+    });
+  }
+
+  async #leftovers(groupId: string): Promise<readonly string[]> {
+    const request = { groupId, listsLeftovers: true };
+    const { leftovers } = await this.#call(queuesService.describeQueues, request, 'list the leftovers of queues');
+    if (leftovers !== undefined) return leftovers.groupIds;
+    throw new RequestFailedError('the node cannot list the leftovers of queues; upgrade it to 0.8.0', {
+      kafkaError: 'UNSUPPORTED_VERSION',
     });
   }
 

@@ -19,7 +19,7 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
     }),
     unary(parts, queuesService.describeQueues, async ({ services }, caller, { groupId, listsLeftovers }) =>
       listsLeftovers === true
-        ? { queues: [], leftovers: { groupIds: await replyOf(services.queues.groups.leftovers(caller)) } }
+        ? { queues: [], leftovers: { groupIds: await replyOf(services.queues.groups.leftovers(caller, groupId)) } }
         : { queues: await replyOf(services.queues.groups.queues(caller, groupId)) },
     ),
     unary(parts, queuesService.redrive, async ({ services }, caller, request) => ({

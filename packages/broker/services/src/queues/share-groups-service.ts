@@ -202,10 +202,10 @@ export class ShareGroupsService {
     return { ok: true, reply: await describeQueues(this.#context, visible) };
   }
 
-  /** The groups that have the configs of a queue and read no topic, as far as the caller may see them. */
-  async leftovers(caller: Caller): Promise<Submitted<string[]>> {
+  /** The groups that have the configs of a queue and read no topic, as far as the caller may see them. An empty `only` means all. */
+  async leftovers(caller: Caller, only: string): Promise<Submitted<string[]>> {
     const { admission, metadata } = this.#context;
-    const groups = configuredGroups(metadata.image()).filter(
+    const groups = (only === '' ? configuredGroups(metadata.image()) : [only]).filter(
       (name) =>
         hasQueueConfigs(metadata.image(), name) &&
         // The queue of such a topic may only be waiting for its first worker.

@@ -39,10 +39,7 @@ async function remove(names: readonly string[], flags: CleanupFlags & { readonly
     await forEachName(groups, flags, async (group) => {
       // A leftover that has become a queue again during a long run must keep its jobs.
       if (leftovers && (await admin.queues.describe(group).catch(noneIfMissing)).length > 0) return;
-      const deletion =
-        leftovers && !executed
-          ? { group, workers: 0, unfinishedJobs: 0, deletedTopics: [], keptTopics: [] }
-          : await admin.queues.delete(group, { validateOnly: !executed });
+      const deletion = await admin.queues.delete(group, { validateOnly: !executed });
       queues.push(deletion);
       if (flags.json !== true) printDeletion(deletion, executed);
     });

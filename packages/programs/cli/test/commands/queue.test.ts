@@ -136,10 +136,12 @@ test('a queue is deleted with its metrics, and so are the leftovers of another o
   await queue.cancel(await queue.add('cancelled'));
   await queue.add('waiting', { delay: '1h' });
   await run('config', 'set', 'group', 'telexes', 'share.paused=true');
+  await run('topic', 'create', 'dlq.telexes');
   await expect.poll(metrics).toContain('ottla_queue_events_total{group="faxes"');
 
   expect((await run('queue', 'requeue', 'faxes', '--execute')).out).toContain('no delayed job of faxes');
   expect((await run('queue', 'delete', 'faxes')).out).toContain('would delete topic faxes');
+  expect((await run('queue', 'delete', '--leftovers')).err).toContain('topic dlq.telexes is kept');
   expect((await run('queue', 'delete', '--leftovers', '--execute')).out).toContain('deleted queue telexes');
   expect((await run('queue', 'delete', 'faxes', '--execute')).out).toBe(
     'deleted queue faxes with 1 unfinished job\ndeleted topic faxes\n',
