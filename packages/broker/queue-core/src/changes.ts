@@ -17,7 +17,7 @@ export interface QueueParts {
 
 /** The held records of the page get locks with these terms, and their stored workers. False if the page cannot be read. */
 export function restorePage({ records, intake, locks }: QueueParts, page: StoredPage, terms: LockTerms): boolean {
-  const { table, rules, moves } = records;
+  const { table, rules, unseen } = records;
   const runs = decodePage(page);
   if (runs === undefined) return false;
   const mayHaveKeys = needsKeys(page, rules);
@@ -38,7 +38,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
     const isUnread = phase !== Phase.dead && (mayHaveKeys || (rules.readsDelays && deliveries === 0));
     const endOffset = Math.min(startOffset + length, intake.nextOffset);
     // Without a stored bound, as after an upgrade, the group has seen the records from its first unfinished one on.
-    if (phase !== Phase.finished) moves.unseenBelow = Math.min(moves.unseenBelow, startOffset);
+    if (phase !== Phase.finished) unseen.below = Math.min(unseen.below, startOffset);
     for (let offset = startOffset; offset < endOffset; offset += 1) {
       table.setState(offset, state);
       table.setDeliveries(offset, deliveries);

@@ -11,16 +11,18 @@ export function dropIfDuplicate(
   dueMs: number | undefined,
 ): boolean {
   const { customId, copyOf } = options;
-  const { table, moves } = records;
-  if (copyOf !== undefined && moves.originalOf(offset) === copyOf && table.phase(copyOf) === Phase.finished) {
+  const { table, moves, unseen } = records;
+  if (copyOf === undefined) return dropIfIdIsTaken(records, offset, options);
+  if (moves.originalOf(offset) === copyOf && table.phase(copyOf) === Phase.finished) {
     records.takenIds.move(copyOf, offset);
     return false;
   }
-  const isUnseen = (original: number): boolean =>
-    original < moves.unseenBelow && table.phase(original) === Phase.finished && !moves.wasMoved(original);
-  if (copyOf === undefined || isUnseen(copyOf))
-    return customId !== undefined && dropIfIdIsTaken(records, offset, customId, options);
-  if (!isMovable(records, copyOf, customId, dueMs)) {
+  if (table.phase(copyOf) === Phase.finished && !moves.beganAt(copyOf) && unseen.has(copyOf)) {
+    if (dropIfIdIsTaken(records, offset, options)) return true;
+    moves.add(copyOf, offset, dueMs ?? 0);
+    return false;
+  }
+  if (!moves.mayAdd(copyOf) || !isMovable(records, copyOf, customId, dueMs)) {
     drop(records, offset, copyOf, customId);
     return true;
   }
@@ -45,7 +47,9 @@ function isMovable(
   return phase === Phase.waiting || phase === Phase.available;
 }
 
-function dropIfIdIsTaken(records: Records, offset: number, customId: string, options: RecordOptions): boolean {
+function dropIfIdIsTaken(records: Records, offset: number, options: RecordOptions): boolean {
+  const { customId } = options;
+  if (customId === undefined) return false;
   const { table, ids, takenIds, now } = records;
   const { keepsOneMore = false, debounces = false, periodMs, addedMs = now.wallMs } = options;
   // A cancelled record that is still held stands for no other one. The new record only waits for its handler to stop.

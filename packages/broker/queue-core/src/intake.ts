@@ -101,11 +101,10 @@ export class Intake {
 
   #admitNew({ startOffset, endOffset, runs, removed = 0 }: FinishedRead, wallMs: number): void {
     if (startOffset > this.nextOffset) return;
-    const { table, totals, moves } = this.#records;
+    const { table, totals } = this.#records;
     const defersKeys = !this.knowsKeys;
     if (startOffset === this.nextOffset) totals.lost += removed;
-    // Compaction may have removed an original in favour of its copy, which has the same key.
-    if (removed > 0) moves.markUnseenBelow(endOffset);
+    if (removed > 0) this.#noteGaps(runs, endOffset);
     for (const run of runs) {
       for (let offset = Math.max(run.startOffset, this.nextOffset); offset < run.endOffset; offset += 1) {
         table.setState(offset, Phase.available);
@@ -116,6 +115,17 @@ export class Intake {
       }
     }
     this.nextOffset = Math.max(this.nextOffset, endOffset);
+  }
+
+  /** Compaction may have removed an original in favour of its copy, which has the same key. */
+  #noteGaps(runs: readonly RecordRun[], endOffset: number): void {
+    const { unseen } = this.#records;
+    let offset = this.nextOffset;
+    for (const run of runs) {
+      unseen.add(offset, run.startOffset);
+      offset = Math.max(offset, run.endOffset);
+    }
+    unseen.add(offset, endOffset);
   }
 
   #admitAgain({ startOffset, endOffset, runs }: FinishedRead, pass: Pass, wallMs: number): void {

@@ -126,5 +126,9 @@ export const permitRetryMs = { usedUp: 1_000, othersFirst: 25 } as const;
 
 /** Milliseconds for which permits are kept for a partition whose turn has come. Then the next one gets them. */
 export const permitTurnMs = 500;
-/** Moves of one delayed job that a restore can undo. After a restore to a point before these, the job runs only with `--groups`. */
-export const movesPerJobMax = 8;
+
+/** Moves of one delayed job by `requeue`, enough for one a day during the longest delay. After that, the job stays where it is. */
+export const movesPerJobMax = 400;
+
+/** Ranges of lost records that a queue remembers for a partition. If a job in an older range has an unread copy, the job stays lost. */
+export const gapsMax = 256;

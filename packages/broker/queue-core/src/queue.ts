@@ -96,7 +96,7 @@ export class Queue {
   /** A queue without unfinished records. `restore` adds the stored ones. */
   constructor(nextOffset: number, { rules, memory, random, partitionCount = () => 1 }: QueueOptions) {
     this.#records = new Records(rules, random, partitionCount);
-    this.#records.moves.markUnseenBelow(nextOffset);
+    this.#records.unseen.below = nextOffset;
     this.rate = this.#records.limiter.rate;
     this.#intake = new Intake(this.#records, nextOffset);
     this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
@@ -125,9 +125,9 @@ export class Queue {
     return isRead;
   }
 
-  /** The restored pages end before `nextOffset`, so the group has not seen the records in between. */
-  markSkipped(): void {
-    this.#records.moves.markUnseenBelow(this.nextOffset);
+  /** The restored pages end at this offset, so the group has not seen the records from there to `nextOffset`. */
+  markSkipped(startOffset: number): void {
+    this.#records.unseen.add(startOffset, this.nextOffset);
   }
 
   get rules(): QueueRules {
@@ -233,6 +233,7 @@ export class Queue {
 
   admit(read: FinishedRead, now: Moment): void {
     this.#records.now = now;
+    this.#records.moves.hasMemory = this.readsAhead;
     this.#intake.admit(read, now.wallMs);
     this.#measure();
   }
@@ -324,7 +325,6 @@ export class Queue {
       Math.max(historyBytesMin, Math.min(historyBytesMax, history.largestListBytes + spareBytes)),
     );
     this.#trimTakenIds(now);
-    if (this.#isShort) this.#records.moves.forgetOldest(forgottenPerWriteMax);
     const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
     const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
     if (excess > 0) {
@@ -346,8 +346,8 @@ export class Queue {
    */
   dropBelow(logStartOffset: number): boolean {
     const records = this.#records;
-    const { table, totals, moves } = records;
-    if (logStartOffset > this.nextOffset) moves.markUnseenBelow(logStartOffset);
+    const { table, totals, unseen } = records;
+    unseen.add(this.nextOffset, logStartOffset);
     totals.lost += Math.max(0, logStartOffset - this.nextOffset);
     this.#intake.nextOffset = Math.max(this.nextOffset, logStartOffset);
     for (let left = recordsPerStepMax, offset = -1; left > 0; left -= 1) {

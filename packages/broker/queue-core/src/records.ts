@@ -11,6 +11,7 @@ import { ReadyRecords } from './ready-records.ts';
 import { Flag, Phase, phaseMask, RecordTable, Trait } from './record-table.ts';
 import { TakenIds } from './taken-ids.ts';
 import type { Backoff, Cause, JobEvent, Moment, QueueRules, QueueTotals } from './types.ts';
+import { Unseen } from './unseen.ts';
 import { decoder } from './utf8.ts';
 
 const chainFlags = Flag.linked | Flag.blocked;
@@ -47,6 +48,7 @@ export class Records {
   readonly ids: CustomIds = new CustomIds();
   readonly takenIds: TakenIds = new TakenIds();
   readonly moves: Moves = new Moves();
+  readonly unseen: Unseen = new Unseen(() => this.rules.storesMoves);
   readonly history: History = new History((offset) => this.table.phase(offset) === Phase.finished);
   readonly cancellations: Cancellations = new Cancellations();
   readonly limiter: Limiter;
@@ -90,6 +92,7 @@ export class Records {
       this.ids.bytes +
       this.takenIds.bytes +
       this.moves.list.bytes +
+      this.unseen.gaps.bytes +
       this.history.bytes +
       this.limiter.bytes
     );
@@ -206,7 +209,7 @@ export class Records {
   /** The log does not have the record any more. */
   lose(offset: number): void {
     this.totals.lost += 1;
-    this.moves.markUnseenBelow(offset + 1);
+    this.unseen.add(offset, offset + 1);
     this.takenIds.release(offset);
     this.#releaseId(offset, true);
     this.finish(offset);

@@ -18,6 +18,7 @@ export const ListKind = {
   moves: 6,
   takenIds: 7,
   unseen: 8,
+  gaps: 9,
 } as const;
 
 const indexesPerList = 2 ** 45;

@@ -2,7 +2,6 @@ import { assert } from '@ottla/base';
 import { type QueueParts, restorePage } from './changes.ts';
 import { pageOffsets, pagesPerWriteMax, writeBytesMax } from './limits.ts';
 import type { LockTerms } from './locks.ts';
-import type { Move } from './moves.ts';
 import { encodePage } from './page-codec.ts';
 import { Phase, phaseMask, Trait } from './record-table.ts';
 import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
@@ -14,14 +13,13 @@ export class StoredPages {
   readonly #lists: readonly Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>[];
   /** The pages below this offset are stored, though maybe in an earlier form. */
   #storedOffset: number;
-  /** The pending moves whose original and copy are in their final state in the last complete write. */
-  #coveredMoves: Move[] = [];
 
   constructor(parts: QueueParts) {
     const { history, limiter } = parts.records;
     this.#parts = parts;
     this.#lists = [
-      parts.records.moves.unseen,
+      parts.records.unseen.bound,
+      parts.records.unseen.gaps,
       parts.records.moves.list,
       history.events,
       history.notes,
@@ -42,7 +40,7 @@ export class StoredPages {
 
   /** Held records get locks with these terms. False if the page cannot be read. */
   restore(page: StoredPage, terms: LockTerms): boolean {
-    const { history, limiter, moves, now } = this.#parts.records;
+    const { history, limiter, moves, unseen, now } = this.#parts.records;
     switch (listKindOf(page.index)) {
       case 0:
         return restorePage(this.#parts, page, terms);
@@ -59,7 +57,9 @@ export class StoredPages {
       case ListKind.takenIds:
         return this.#parts.records.takenIds.restore(page, this.#parts.intake.nextOffset, moves);
       case ListKind.unseen:
-        return moves.restoreUnseen(page, this.#parts.intake.nextOffset);
+        return unseen.restoreBound(page, this.#parts.intake.nextOffset);
+      case ListKind.gaps:
+        return unseen.restoreGaps(page, this.#parts.intake.nextOffset);
       case ListKind.moves:
         return this.#restoreMoves(page);
       default:
@@ -71,7 +71,7 @@ export class StoredPages {
   take(hasRoom: boolean): QueueWrite {
     const { records, intake } = this.#parts;
     assertCounts(this.#parts);
-    records.moves.storeUnseen(records.rules.storesMoves);
+    records.unseen.storeBound();
     const pages: StoredPage[] = [];
     let size = 0;
     const isFull = (): boolean => pages.length === pagesPerWriteMax || size >= writeBytesMax;
@@ -92,25 +92,13 @@ export class StoredPages {
       add(index, encodePage(records, this.#parts.locks, index, hasRoom));
       records.table.markClean(index);
     }
-    if (records.moves.pending.size > 0)
-      this.#coveredMoves = [...records.moves.pending].filter(
-        ({ copy, isUndone }) =>
-          isUndone === 1 || (copy < intake.nextOffset && !records.table.has(copy, Trait.undecided)),
-      );
     return { pages, nextOffset: intake.nextOffset, isComplete: true };
   }
 
-  written({ nextOffset, isComplete }: QueueWrite): void {
+  written({ nextOffset }: QueueWrite): void {
     assert(nextOffset >= this.#storedOffset, 'writes are stored in their order');
     assert(nextOffset <= this.#parts.intake.nextOffset, 'a write covers only known records');
     this.#storedOffset = nextOffset;
-    if (!isComplete) return;
-    const { moves, table } = this.#parts.records;
-    for (const move of this.#coveredMoves.splice(0)) {
-      // An earlier leader may have stored the end of the job while this entry was pending.
-      if (move.isUndone === 0 && table.phase(move.copy) === Phase.finished) moves.ended(move.copy);
-      moves.stored(move);
-    }
   }
 
   failed({ pages }: QueueWrite): void {
@@ -125,19 +113,19 @@ export class StoredPages {
   #restoreMoves(page: StoredPage): boolean {
     const { records, intake } = this.#parts;
     const { table } = records;
-    const moves = records.moves.restore(page, intake.nextOffset);
-    for (const { original, dueMs, isUndone } of moves ?? []) {
-      const phase = table.phase(original);
-      if (isUndone === 0) {
+    const jobs = records.moves.restore(page, intake.nextOffset);
+    for (const { offset, replaced, dueMs } of jobs ?? []) {
+      for (const original of replaced) {
+        const phase = table.phase(original);
         if (phase === Phase.available || phase === Phase.waiting) records.finish(original);
-      } else if (phase === Phase.finished && original < intake.nextOffset) {
-        table.setState(original, Phase.available);
-        intake.markUnread(original);
-        table.setTrait(original, Trait.ownTime, dueMs > 0);
-        if (dueMs > 0) records.wait(original, dueMs);
       }
+      if (table.phase(offset) !== Phase.finished) continue;
+      table.setState(offset, Phase.available);
+      intake.markUnread(offset);
+      table.setTrait(offset, Trait.ownTime, dueMs > 0);
+      if (dueMs > 0) records.wait(offset, dueMs);
     }
-    return moves !== undefined;
+    return jobs !== undefined;
   }
 }
 

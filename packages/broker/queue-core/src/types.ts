@@ -57,7 +57,7 @@ export interface QueueRules {
   readonly keepsFailures: boolean;
   /** Whether held records are stored with the id of their worker, and last deliveries are reserved. */
   readonly storesWorkers: boolean;
-  /** Whether the offset from which the group has seen all records is stored, for decisions about copies. */
+  /** Whether the offsets that the group has skipped or lost are stored, for decisions about copies. */
   readonly storesMoves: boolean;
   /** For all partitions of the topic together. */
   readonly rate: Rate;

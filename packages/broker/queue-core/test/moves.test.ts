@@ -1,8 +1,7 @@
 /** A copy at the end of the log replaces a delayed record. Whatever happens meanwhile, the job runs once, unless it is cancelled. */
 import { describe, expect, it } from 'vitest';
-import { movesPerJobMax, pageOffsets } from '../src/limits.ts';
+import { gapsMax, listPageEntries, movesPerJobMax, pageOffsets } from '../src/limits.ts';
 import { ListKind, listKindOf } from '../src/stored-list.ts';
-import { decoder } from '../src/utf8.ts';
 import { Rig } from './rig.ts';
 
 const dueMs = 1_000;
@@ -13,6 +12,18 @@ function failOver(rig: Rig, logStartOffset: number): void {
   rig.store();
   rig.failOver();
   rig.queue.dropBelow(logStartOffset);
+}
+
+function readGap(rig: Rig): void {
+  rig.isCompacted = true;
+  rig.log.length += 1;
+  rig.read();
+}
+
+function loseNewJob(rig: Rig, readsMax: number): void {
+  rig.append(1);
+  rig.read(readsMax);
+  rig.queue.dropBelow(rig.log.length);
 }
 
 function runWhenDue(rig: Rig): number[] {
@@ -54,6 +65,9 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     ['a failover', (rig) => rig.failOver()],
     ['retention', (rig) => rig.queue.dropBelow(copy)],
     ['retention and a failover', (rig) => failOver(rig, copy)],
+    ['a gap from compaction', readGap],
+    ['the loss of a later job', (rig) => loseNewJob(rig, 1)],
+    ['the loss of an unread job', (rig) => loseNewJob(rig, 0)],
   ])('stays cancelled, with %s before its copy', (_, happen) => {
     const rig = withOriginal();
     rig.queue.jobs.cancel(0);
@@ -176,7 +190,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect(runWhenDue(rig)).toEqual([copy]);
   });
 
-  it('gives up its stored move when the store is full, and still runs', () => {
+  it('is not moved again while the store is full, and still returns after a restore', () => {
     const rig = withOriginal();
     addCopy(rig);
     rig.read();
@@ -184,9 +198,36 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
 
     rig.queue.isStoreFull = true;
     rig.queue.advance(rig.now);
+    rig.append(1, { key, dueMs, options: { customId, copyOf: copy } });
+    rig.read();
+    rig.store();
+    const { startOffset } = rig.queue;
+    rig.failOver(copy);
+
+    expect(runWhenDue(rig)).toEqual([0]);
+    expect(startOffset).toBe(copy);
+  });
+
+  it('stays cancelled if a restore removes its copy, which was cancelled while it ran', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    rig.nowMs = dueMs;
+    rig.take(1);
+    rig.queue.jobs.cancelHeld(copy);
     rig.store();
 
-    expect([...rig.pages.keys()].map(listKindOf)).not.toContain(ListKind.moves);
+    rig.failOver(copy);
+
+    expect(runWhenDue(rig)).toEqual([]);
+  });
+
+  it('runs once if two callers copy it, and the log loses the original', () => {
+    const rig = withOriginal();
+    addCopy(rig);
+    addCopy(rig);
+
+    rig.queue.dropBelow(copy);
+
     expect(runWhenDue(rig)).toEqual([copy]);
   });
 
@@ -254,20 +295,32 @@ it('a postponed job returns with the time that it was postponed to', () => {
   expect(runWhenDue(rig)).toEqual([0]);
 });
 
-it('a job that is moved again and again keeps only its last moves', () => {
+it.each([0, 1, 20, movesPerJobMax])('a job that is moved up to its limit survives a restore to move %i', (count) => {
   const rig = new Rig({ readsOptions: true, storesMoves: true });
   rig.append(1, { dueMs });
+  for (let copyOf = 0; copyOf <= movesPerJobMax; copyOf += 1) rig.append(1, { dueMs, options: { copyOf } });
+  rig.read();
+  rig.store();
+  rig.store();
+  const { startOffset } = rig.queue;
 
-  for (let copyOf = 0; copyOf < 3 * movesPerJobMax; copyOf += 1) {
-    rig.append(1, { dueMs, options: { copyOf } });
-    rig.read();
-    rig.store();
+  rig.failOver(count + 1);
+
+  expect(runWhenDue(rig)).toEqual([count]);
+  expect(startOffset).toBe(movesPerJobMax);
+});
+
+it.each([false, true])('only the latest gaps are stored, from feature level 13 on (%s)', (storesMoves) => {
+  const rig = new Rig({ readsOptions: true, storesMoves });
+
+  for (let count = 0; count < 2 * gapsMax; count += 1) {
+    rig.append(1);
+    readGap(rig);
   }
+  rig.store();
 
-  const lists = [...rig.pages].filter(([index]) => listKindOf(index) === ListKind.moves);
-  expect(lists.flatMap(([, bytes]) => JSON.parse(decoder.decode(bytes)) as unknown[])).toHaveLength(movesPerJobMax);
-  rig.failOver(2 * movesPerJobMax + 1);
-  expect(runWhenDue(rig)).toEqual([2 * movesPerJobMax]);
+  const pages = [...rig.pages.keys()].filter((index) => listKindOf(index) === ListKind.gaps);
+  expect(pages).toHaveLength(storesMoves ? gapsMax / listPageEntries : 0);
 });
 
 it('a job from before feature level 13 stays cancelled', () => {

@@ -52,6 +52,8 @@ export class Rig {
   /** The wall clock minus the monotonic one. */
   skewMs = 0;
   isClockInDoubt = false;
+  /** Whether compaction has removed the missing records of the log. Otherwise they are markers of transactions. */
+  isCompacted = false;
   partitionCount = 1;
   readOffsets = 100;
   offsetsRead = 0;
@@ -82,7 +84,8 @@ export class Rig {
         const startOffset = wanted.startOffset + index;
         return record === undefined ? [] : [{ ...record, startOffset, endOffset: startOffset + 1 }];
       });
-      this.queue.admit({ ...wanted, endOffset, runs }, this.now);
+      const removed = this.isCompacted ? endOffset - wanted.startOffset - runs.length : 0;
+      this.queue.admit({ ...wanted, endOffset, runs, removed }, this.now);
     }
   }
 

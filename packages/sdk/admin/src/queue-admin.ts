@@ -60,9 +60,17 @@ export interface QueuePartition extends QueueCounts {
   readonly takenIdsPercent?: number | undefined;
   /**
    * Set if the first unfinished job is delayed, and keeps records on disk that retention would otherwise delete. It has
-   * that job's id, the estimated size of those records on each replica, and the offset after them.
+   * that job's id, the estimated size of those records on each replica, and the offset after them. `requeue` moves no
+   * job if the topic is `compacted`.
    */
-  readonly pinned?: { readonly jobId: string; readonly bytes: number; readonly endOffset: number } | undefined;
+  readonly pinned?:
+    | {
+        readonly jobId: string;
+        readonly bytes: number;
+        readonly endOffset: number;
+        readonly compacted?: boolean | undefined;
+      }
+    | undefined;
   /** Why the numbers of this partition are unknown. */
   readonly error: string | undefined;
 }

@@ -43,6 +43,12 @@ export async function requeue(
   if (obstacle !== undefined)
     throw new RequestFailedError(`no job of ${parts.topic} was moved: ${obstacle}`, { outcome: 'definitelyFailed' });
   if (partitions.every(({ pinned }) => pinned === undefined)) return [];
+  // A copy has the key of its job, so compaction would delete the original even if the leader drops the copy.
+  if (partitions.some(({ pinned }) => pinned?.compacted === true))
+    throw new RequestFailedError(
+      `no job of ${parts.topic} was moved, because the topic is compacted, and a copy could delete a waiting job with the same key; run "ottla config set topic ${parts.topic} cleanup.policy=delete" first`,
+      { outcome: 'definitelyFailed' },
+    );
   if (!validateOnly && !(await parts.jobs.hasIdPeriods()))
     throw new RequestFailedError(
       `no job of ${parts.topic} was moved, because that needs feature level 13; run "ottla cluster upgrade --execute"`,
@@ -159,5 +165,11 @@ async function move(
   if (copy === undefined || copy.waitsFor === 'transaction' || copy.waitsFor === 'read')
     return { id, keptBecause: `the leader has yet to read its copy ${newId}, which then replaces it` };
   if (copy.state !== 'duplicate' && copy.state !== 'finished') return { id, newId };
-  return { id, keptBecause: 'it has changed or ended meanwhile, or a later job has its key or its customId' };
+  if ((await jobs.get(id, { record: false }))?.state !== 'delayed')
+    return { id, keptBecause: 'it has changed or ended meanwhile' };
+  return {
+    id,
+    keptBecause:
+      'a later job has its key or its customId, or the leader cannot remember another move, because it is short of memory or the job has reached movesPerJobMax',
+  };
 }

@@ -219,6 +219,18 @@ async function pinnedQueue(delay: '1m' | '365d'): Promise<Queue<string>> {
   return queue;
 }
 
+test('requeue refuses a compacted topic, until its policy is changed', async () => {
+  const queue = await pinnedQueue('365d');
+  await setConfig('jobs', 'cleanup.policy', 'compact,delete');
+  await advance(1_000);
+
+  await expect(settle(queue.requeue())).rejects.toThrow('"ottla config set topic jobs cleanup.policy=delete"');
+  await setConfig('jobs', 'cleanup.policy', 'delete');
+  await advance(1_000);
+
+  expect(await settle(queue.requeue())).toEqual([{ id: '0-0', newId: '0-4' }]);
+});
+
 test('requeue reports a job that is due soon, and those above its limit', async () => {
   const queue = await pinnedQueue('1m');
   expect(await settle(queue.requeue())).toEqual([{ id: '0-0', keptBecause: expect.stringContaining('due soon') }]);

@@ -280,7 +280,7 @@ export class LedQueue implements ReadWaiter {
       core.close();
       return;
     }
-    if (nextOffset > progress.nextOffset) core.markSkipped();
+    if (nextOffset > progress.nextOffset) core.markSkipped(progress.nextOffset);
     this.core = core;
     this.#lostBefore = progress.lostRecords;
     this.#loss = { lostRecords: progress.lostRecords, lostAtMs: progress.lostAtMs };

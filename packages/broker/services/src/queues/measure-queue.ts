@@ -89,7 +89,7 @@ async function pinnedRecords(
   { core, partition, readEnd }: LedQueue,
 ): Promise<QueuePartition['pinned']> {
   const { log } = partition;
-  const { keepsUnfinished, retentionMs, retentionBytes, tiers } = log.settings;
+  const { keepsUnfinished, retentionMs, retentionBytes, tiers, compacted } = log.settings;
   const topic = host.metadata.image().topics.get(partition.topicId);
   if (core === undefined || topic === undefined || keepsUnfinished !== true || tiers !== undefined) return undefined;
   const { startOffset } = core;
@@ -103,7 +103,12 @@ async function pinnedRecords(
   // If most of these records are delayed themselves, moving them would free little.
   if (endOffset - startOffset <= 2 * core.jobs.delayedBelow(endOffset)) return undefined;
   const bytes = log.sizeFrom(startOffset) - log.sizeFrom(endOffset);
-  return { jobId: jobIdOf(lifeOf(topic), partition.index, startOffset), bytes, endOffset };
+  return {
+    jobId: jobIdOf(lifeOf(topic), partition.index, startOffset),
+    bytes,
+    endOffset,
+    ...(compacted && { compacted }),
+  };
 }
 
 /** An estimate that warns early: the age of the oldest unfinished record at the end of the longest wait, and the size from it on. */

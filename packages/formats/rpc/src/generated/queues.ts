@@ -1468,6 +1468,8 @@ export interface PinnedRecords {
   readonly bytes: number;
   /** The offset behind those records. */
   readonly endOffset: number;
+  /** Set if the topic is compacted, so that no job can be moved. */
+  readonly compacted?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link PinnedRecords}. */
@@ -1477,6 +1479,10 @@ export const PinnedRecords: MessageCodec<PinnedRecords> = {
 };
 
 export function writePinnedRecords(writer: ProtoWriter, message: PinnedRecords): void {
+  if (message.compacted !== undefined) {
+    writer.bool(message.compacted);
+    writer.tag(32);
+  }
   if (message.endOffset !== 0) {
     writer.int64(message.endOffset);
     writer.tag(24);
@@ -1495,6 +1501,7 @@ export function readPinnedRecords(reader: ProtoReader): PinnedRecords {
   let jobId: string = '';
   let bytes: number = 0;
   let endOffset: number = 0;
+  let compacted: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1507,11 +1514,14 @@ export function readPinnedRecords(reader: ProtoReader): PinnedRecords {
       case 24:
         endOffset = reader.int64();
         break;
+      case 32:
+        compacted = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { jobId, bytes, endOffset };
+  return { jobId, bytes, endOffset, compacted };
 }
 
 /** The message RedriveRequest. */

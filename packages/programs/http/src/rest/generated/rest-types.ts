@@ -579,6 +579,8 @@ export interface RestTypes {
             readonly bytes: number;
             /** The offset after them. */
             readonly endOffset: number;
+            /** Set if the topic is compacted, so that no job can be moved. */
+            readonly compacted?: boolean | undefined;
           } | undefined;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string | undefined;
@@ -1332,6 +1334,8 @@ export interface RestTypes {
             readonly bytes: number;
             /** The offset after them. */
             readonly endOffset: number;
+            /** Set if the topic is compacted, so that no job can be moved. */
+            readonly compacted?: boolean | undefined;
           } | undefined;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string | undefined;
