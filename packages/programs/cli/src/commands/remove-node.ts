@@ -9,7 +9,7 @@ import type { Admin, ClusterHealth } from '@ottla/admin';
 import { nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
-import { removalMsMax } from '../limits.ts';
+import { removalMsMax, voterSilenceMsMin } from '../limits.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, counted, say, withAdmin } from './client-options.ts';
@@ -72,6 +72,7 @@ async function remove(nodeId: number, given: HostFlags): Promise<void> {
   const others = [...(nodeIds.includes(health.asked.nodeId) ? [] : [server]), ...serversBut(nodeIds, cluster)];
   if (others.length === 0) throw new UsageError(`name another node than ${nodeIds.join(', ')} in --bootstrap-server`);
   const flags = { ...given, bootstrapServer: [...new Set(others)].join(',') };
+  suggestReadmission(nodeId, health, flags);
   await withAdmin(flags, (admin) => (flags.execute === true ? execute : preview)(admin, nodeId, ties, flags));
 }
 
@@ -87,6 +88,17 @@ function mustBeRemovableAlone(nodeId: number, { brokers }: ClusterHealth): void 
   if (further.length > 0)
     throw new Error(
       `the host of node ${nodeId} also has ${nodesText(further)}; add --host to remove all of them. Nothing was changed`,
+    );
+}
+
+/** It comes before the plan, which fails if too few brokers would remain. A readmission needs no further machine. */
+function suggestReadmission(nodeId: number, { quorum, brokers }: ClusterHealth, flags: MoveFlags): void {
+  const voter = quorum?.members.find(({ id, role }) => id === nodeId && role === 'voter');
+  if (voter === undefined || flags.json === true) return;
+  const isFenced = brokers.some(({ id, fenced }) => id === nodeId && fenced);
+  if (isFenced || (voter.silentMs ?? 0) >= voterSilenceMsMin)
+    notice(
+      `if node ${nodeId} has only lost its disk, you need not remove it: "ottla cluster members readmit ${nodeId}" brings it back under its id`,
     );
 }
 
