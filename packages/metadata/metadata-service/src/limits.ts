@@ -127,8 +127,8 @@ export const bootstrapAnswerMsMax = 5_000;
 export const refusedLingerMs = 1_000;
 /** Milliseconds for which a node remembers the call of another one. A member repeats a refused call at least once a second. */
 export const callKeptMs = 3_000;
-/** The age of a data directory up to which its single-voter cluster stops if an older cluster calls it. Above: the call is only refused. */
-export const claimableMs: number = 7 * 24 * 3_600_000;
+/** Milliseconds for which an unverified caller can stop a secured cluster that this start has created. Above: `doctor` reports the call. */
+export const claimableMs = 900_000;
 /** The callers that a node remembers. Above: the oldest is forgotten. */
 export const callsKeptMax = 16;
 /** The ids that the leader keeps free for machines that are about to join. Above: the oldest can be assigned again. */

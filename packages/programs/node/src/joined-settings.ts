@@ -7,7 +7,7 @@ import { peerPlaceOf } from '@ottla/raft-node';
 import { hasNoLog, readIdentity } from './node/identity.ts';
 import { NodeError } from './node-error.ts';
 import { isWildcard, peerHost } from './settings/client-listeners.ts';
-import { joinSettings, joinTargets, namesPeers } from './settings/joining.ts';
+import { joinTargets, namesPeers } from './settings/joining.ts';
 import { type NodeSettings, nodeSettings } from './settings/node-settings.ts';
 import { hearsPeers } from './settings/peer-port.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
@@ -40,12 +40,10 @@ export async function joinedSettings(
 
 /**
  * Only its directory tells the first node of a grown cluster about the others. Without its volume, it depends on their calls, which a
- * single node with these settings ignores. `security.allow.plaintext` is exempt, because the recovery of a password sets it for one start.
+ * single node with these settings ignores. `data.dir.required` is not enough, because an old directory may lie below the mount point.
  */
 function mustNoticeMissingVolume(settings: NodeSettings, peers: readonly string[], hasSeveralBrokers: boolean): void {
-  const { resolved } = settings;
-  if (namesPeers(settings) || settingValue(resolved, joinSettings.dataDirRequired)) return;
-  if (!hasSeveralBrokers && (hearsPeers(settings) || settingValue(resolved, tlsSettings.allowPlaintext))) return;
+  if (namesPeers(settings) || (!hasSeveralBrokers && hearsPeers(settings))) return;
   const cause = hasSeveralBrokers ? 'several brokers' : 'logins or ACLs, but no certificates on its peer port';
   throw new NodeError(
     'invalidSettings',

@@ -36,7 +36,8 @@ import type {
 } from './facts.ts';
 import * as reasons from './reasons.ts';
 
-export function decideIdentity(facts: IdentityFacts): IdentityDecision {
+export function decideIdentity(all: IdentityFacts): IdentityDecision {
+  const facts = { ...all, calls: callsThatCount(all) };
   const { node, log } = facts;
   if (log.kind === 'running') return claimOn(facts, log.status.membership) ?? decideRunning(facts, log);
   if (log.kind === 'stored') return claimOn(facts, log.membership) ?? decideStored(facts, log);
@@ -45,7 +46,9 @@ export function decideIdentity(facts: IdentityFacts): IdentityDecision {
 }
 
 /** The addresses whose responses the decision needs. A healthy node needs none. */
-export function addressesToProbe({ node, log, calls, handshakes }: IdentityFacts): readonly string[] {
+export function addressesToProbe(facts: IdentityFacts): readonly string[] {
+  const { node, log, handshakes } = facts;
+  const calls = callsThatCount(facts);
   const callers = calls.map(({ address }) => address);
   if (log.kind === 'none') {
     const isBootstrapping =
@@ -86,6 +89,14 @@ export function isInPlace({ nodeId, address, joinsAs }: NodeFacts, { voters, lea
 
 export function committedPlaceOf({ commit, commitTerm, lastCommitTerm }: IntroduceResponse): Place {
   return { index: commit as LogIndex, term: Math.max(commitTerm, lastCommitTerm) as Term };
+}
+
+/**
+ * Anyone can make an unverified call, so it must not stop an established cluster. But while a running cluster is being secured, the
+ * peers of its empty first node may have no certificates yet.
+ */
+function callsThatCount({ node, calls, elapsedMs }: IdentityFacts): readonly Call[] {
+  return node.isNew && elapsedMs <= claimableMs ? calls : calls.filter(({ isUnverified }) => !isUnverified);
 }
 
 /** An empty node that would be the only voter may be the first node of a cluster that has grown. Its former peers call it every second. */
@@ -217,22 +228,22 @@ function decideRunning(facts: IdentityFacts, log: RunningLog): IdentityDecision 
 }
 
 /**
- * Another cluster has this address in its membership, so one of the two directories stands in for a missing one. That is the newer one.
- * Clocks do not matter for a node that has just created its cluster. A cluster that has several voters, or has not been called for a week,
- * is no accident. It must not stop because someone starts a node of a retired cluster that once had its address.
+ * Another cluster has this address in its membership, so this directory may stand in for a missing volume. Its age proves nothing: a
+ * start of a year ago may have left it below the mount point. The only voter cannot tell that from a reused address, so it stops.
+ * Several voters need no such rule, because one wrong directory has no majority.
  */
-function claimOn(
-  { node, calls, elapsedMs, wallMs }: IdentityFacts,
-  { voters, learners }: Membership,
-): Refusal | undefined {
-  const { createdAtMs, isNew } = node;
-  if (voters.length !== 1 || createdAtMs === undefined) return undefined;
-  if ((isNew ? elapsedMs : wallMs - createdAtMs) > claimableMs) return undefined;
-  const call = calls.find(
-    ({ caller, isGuess, directoryCreatedAtMs = -1 }) =>
-      caller === 'foreign' && !isGuess && (createdAtMs > directoryCreatedAtMs || (isNew && learners.length === 0)),
-  );
-  return call && reasons.claimed(call);
+function claimOn({ node, calls }: IdentityFacts, membership: Membership): Refusal | undefined {
+  if (membership.voters.length !== 1) return undefined;
+  for (const call of calls) {
+    if (call.caller !== 'foreign' || call.isGuess) continue;
+    // A restore keeps the cluster id, and leftover nodes still call. `forkOf` stops this node if they have a leader.
+    if (node.createdAtMs === undefined && call.clusterId === node.clusterId) continue;
+    const isNewer = (node.createdAtMs ?? -1) > (call.directoryCreatedAtMs ?? -1);
+    // Two clusters on the same machines call each other, and only the newer one stops.
+    const isMutual = labelsOf(membership, membership.learners, node).includes(call.address);
+    if (isNewer || (isSoleVoter(membership, node) && !isMutual)) return reasons.claimed(call, isNewer);
+  }
+  return undefined;
 }
 
 /** The only voter was cut off at its start. Two leaders with the same term ignore each other's messages, so only a call shows the other. */

@@ -17,8 +17,6 @@ export interface IdentityFacts {
   readonly calls: readonly Call[];
   /** The time since the peer port was opened. */
   readonly elapsedMs: number;
-  /** Milliseconds since 1970. */
-  readonly wallMs: number;
 }
 
 /** What the data directory and the settings say. */
@@ -97,6 +95,8 @@ export interface Call extends RaftHello {
    * member. `inviting`: a leader that is about to add this node.
    */
   readonly caller: 'member' | 'foreign' | 'unknown' | 'inviting';
+  /** The caller has no node certificate, and this node lets nobody join without one. */
+  readonly isUnverified?: boolean;
 }
 
 export type IdentityDecision =

@@ -5,7 +5,7 @@
 import { backoffMs, chanceOf, type Platform, type RpcRegistration, wait } from '@ottla/base';
 import { type NodeId, type Place, raftRules, type StoredState } from '@ottla/raft-core';
 import { BootstrapResponder, type InitialVoter, type KnownDirectories } from '@ottla/raft-node';
-import type { IntroduceRequest, IntroduceResponse, RaftHello } from '@ottla/rpc';
+import type { IntroduceRequest, IntroduceResponse } from '@ottla/rpc';
 import {
   callKeptMs,
   callsKeptMax,
@@ -169,7 +169,7 @@ export class IdentityLoop implements BootstrapGate {
   }
 
   /** Gets the hello of each Raft stream. Returns whether the sender belongs to this cluster. */
-  admits(hello: RaftHello): boolean {
+  admits(hello: Omit<Call, 'caller'>): boolean {
     const caller = classifyCaller(this.#options.node(), this.#options.member()?.status(), hello);
     this.#noteCall({ ...hello, caller });
     if (caller === 'foreign') this.#refuseIfClaimed();
@@ -281,17 +281,8 @@ export class IdentityLoop implements BootstrapGate {
   #facts(): IdentityFacts {
     const node = this.#options.node();
     const elapsedMs = this.#elapsedMs;
-    const wallMs = this.#options.platform.clock.wallMs();
     const calls = [...this.#calls.values()].filter(({ atMs }) => elapsedMs - atMs < callKeptMs);
-    return {
-      node,
-      log: this.#logFacts(node),
-      probes: this.#probes,
-      handshakes: this.#handshakes,
-      calls,
-      elapsedMs,
-      wallMs,
-    };
+    return { node, log: this.#logFacts(node), probes: this.#probes, handshakes: this.#handshakes, calls, elapsedMs };
   }
 
   #logFacts(node: NodeFacts): LogFacts {

@@ -68,8 +68,13 @@ export function called(call: Call): Refusal {
   return { ...refusal('called', reason), call };
 }
 
-export function claimed(call: Call): Refusal {
-  const reason = `${callText(call)}, but this data directory has a newer, separate cluster, which probably began because a volume was missing. Start the node with its previous data directory. If that is lost, move this one away, and start the node with --join ${call.address}`;
+export function claimed(call: Call, isNewer: boolean): Refusal {
+  const reason = [
+    `${callText(call)}, but this data directory has a ${isNewer ? 'newer, ' : ''}separate cluster.`,
+    'If a volume is missing, mount it and start the node again.',
+    `If that volume is lost, move this directory away, and start the node with --join ${call.address}.`,
+    `If this is the right directory, the calls end when you give this node another --peer-port, shut the other cluster down, or run \`ottla cluster remove ${call.to} --execute\` in it`,
+  ].join(' ');
   return { ...refusal('claimed', reason), call };
 }
 

@@ -34,7 +34,7 @@ function peer(nodeId: number, voters: number[], change: Partial<IntroduceRespons
   return { address: addressOf(nodeId), found: { ...ids, ...quorum, ...log, ...change } };
 }
 
-function call(from: number, caller: Call['caller'], change: Partial<RaftHello> = {}): Call {
+function call(from: number, caller: Call['caller'], change: Partial<Call> = {}): Call {
   return { clusterId: 'cluster-a', from, to: 1, address: addressOf(from), caller, ...change };
 }
 
@@ -63,7 +63,6 @@ function factsOf({ node, ...rest }: Situation): IdentityFacts {
     handshakes: new Map(),
     calls: [],
     elapsedMs: 0,
-    wallMs: 5000,
   } as const;
   return { ...nothing, node: nodeFacts(1, node), ...rest };
 }
@@ -85,6 +84,9 @@ const accident = { ...listing(1), bootstrapId: 'second', createdAtMs: 2000 };
 const alone = running(membership([1]));
 const leaderless = running(membership(all), { hearsLeader: false });
 const learnerToo = { members: all };
+const withLearner = running(membership([1], [2]));
+const newer = { directoryCreatedAtMs: 3000 };
+const unverified = { isUnverified: true };
 const second = { bootstrapId: 'second' };
 
 // biome-ignore format: one row a line
@@ -141,8 +143,20 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['a new cluster that an older one calls', 'refuse: claimed', { node: accident, log: alone, calls: [call(2, 'foreign', { directoryCreatedAtMs: 1000 })] }],
   ['the same at its next start', 'refuse: claimed', { node: accident, log: stored([1]), calls: [call(2, 'foreign')] }],
   ['the same with a clock in 1970', 'refuse: claimed', { node: { ...accident, isNew: true }, log: alone, calls: [call(2, 'foreign', { directoryCreatedAtMs: 3000 })] }],
-  ['a cluster of a year ago that a retired one calls', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign')], wallMs: 3e10 }],
-  ['a cluster that a newer one calls', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign', { directoryCreatedAtMs: 3000 })] }],
+  ['a cluster that has run for a year', 'refuse: claimed', { node: accident, log: alone, calls: [call(2, 'foreign')], elapsedMs: 3e10 }],
+  ['an older cluster below the mount point', 'refuse: claimed', { node: accident, log: stored([1]), calls: [call(2, 'foreign', newer)] }],
+  ['the same if the call comes late', 'refuse: claimed', { node: accident, log: alone, calls: [call(2, 'foreign', newer)] }],
+  ['the same with a further broker', 'refuse: claimed', { node: accident, log: running(membership([1], [100_001])), calls: [call(2, 'foreign', newer)] }],
+  ['the same from 0.7.0', 'refuse: claimed', { log: alone, calls: [call(2, 'foreign', { clusterId: 'b' })] }],
+  ['the same with the cluster id of its caller', 'refuse: forked', { node: second, log: alone, calls: [call(2, 'foreign')], probes: [peer(2, all)] }],
+  ['the only voter whose learner has a newer cluster', 'resume', { node: accident, log: withLearner, calls: [call(2, 'foreign', newer)] }],
+  ['the only voter whose learner has an older cluster', 'refuse: claimed', { node: accident, log: withLearner, calls: [call(2, 'foreign')] }],
+  ['a learner that a newer cluster calls', 'resume', { node: accident, log: running(membership([2], [1])), calls: [call(2, 'foreign', newer)] }],
+  ['an unverified call to an empty first node', 'refuse: called', { node: { ...first, isNew: true }, calls: [call(2, 'foreign', unverified)] }],
+  ['an unverified call to a new cluster', 'refuse: claimed', { node: { ...accident, isNew: true }, log: alone, calls: [call(2, 'foreign', unverified)] }],
+  ['an unverified call after an hour', 'resume', { node: { ...accident, isNew: true }, log: alone, calls: [call(2, 'foreign', unverified)], elapsedMs: 3_600_000 }],
+  ['an unverified call during a restart', 'resume', { node: accident, log: stored([1]), calls: [call(2, 'foreign', unverified)] }],
+  ['an unverified call that reports a fork', 'resume', { log: alone, calls: [call(2, 'unknown', unverified)], probes: [peer(2, all)] }],
   ['a cluster that is named in wrong settings', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign', { isGuess: true })] }],
   ['a restored node that a leftover node calls', 'resume', { node: second, log: alone, calls: [call(2, 'foreign')] }],
   ['three voters at a reused address', 'resume', { node: accident, log: running(membership(all)), calls: [call(7, 'foreign')] }],
@@ -165,6 +179,11 @@ test('a healthy node probes nobody', () => {
     expect(addressesToProbe(factsOf({ node: { hints: all.map(addressOf) }, log, calls: [call(2, 'member')] }))).toEqual(
       [],
     );
+});
+
+test('an established node does not probe an unverified caller', () => {
+  for (const log of [alone, stored([1])])
+    expect(addressesToProbe(factsOf({ log, calls: [call(2, 'foreign', unverified)] }))).toEqual([]);
 });
 
 test.each<[string, Call['caller'], Partial<RaftHello>, Membership]>([

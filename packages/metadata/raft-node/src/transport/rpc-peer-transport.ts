@@ -5,6 +5,7 @@
 import {
   assert,
   type Platform,
+  type RpcCallInfo,
   RpcError,
   type RpcRegistration,
   type RpcStream,
@@ -42,7 +43,7 @@ export interface RpcPeerTransportOptions {
   /** The ids in the hellos of this node, besides those of the cluster and the node. */
   readonly identity?: () => Pick<RaftHello, 'bootstrapId' | 'directoryId' | 'directoryCreatedAtMs'>;
   /** Gets every hello, also before the start and from other clusters. Returns false if the sender belongs to another cluster. */
-  readonly admits?: (hello: RaftHello) => boolean;
+  readonly admits?: (hello: RaftHello, call: RpcCallInfo) => boolean;
 }
 
 interface Link {
@@ -75,7 +76,7 @@ export class RpcPeerTransport implements PeerTransport {
 
   /** The services for the peer port. Before the start and after the end, callers get an error that they can retry. */
   get registrations(): readonly RpcRegistration[] {
-    return [serve(raftService.deliver, (stream) => this.#takeStream(stream))];
+    return [serve(raftService.deliver, (stream, call) => this.#takeStream(stream, call))];
   }
 
   start(receiver: PeerReceiver): Promise<void> {
@@ -189,7 +190,7 @@ export class RpcPeerTransport implements PeerTransport {
     });
   }
 
-  #takeStream(stream: RpcStream<DeliverResponse>): RpcStreamHandler<DeliverRequest> {
+  #takeStream(stream: RpcStream<DeliverResponse>, call: RpcCallInfo): RpcStreamHandler<DeliverRequest> {
     let hello: RaftHello | undefined;
     let isRefused = false;
     const { clusterId, id } = this.#options;
@@ -204,7 +205,7 @@ export class RpcPeerTransport implements PeerTransport {
       message: (request) => {
         if (isRefused) return;
         if (hello === undefined) {
-          hello = this.#onHello(stream, request);
+          hello = this.#onHello(stream, request, call);
           isRefused = hello === undefined;
           if (isRefused) this.#incoming.delete(end);
           return;
@@ -223,9 +224,9 @@ export class RpcPeerTransport implements PeerTransport {
   }
 
   /** Returns a valid hello. Otherwise ends the stream and returns undefined. */
-  #onHello(stream: RpcStream<DeliverResponse>, { hello }: DeliverRequest): RaftHello | undefined {
+  #onHello(stream: RpcStream<DeliverResponse>, { hello }: DeliverRequest, call: RpcCallInfo): RaftHello | undefined {
     const { clusterId, id } = this.#options;
-    const isAdmitted = hello !== undefined && isBounded(hello) && this.#options.admits?.(hello) !== false;
+    const isAdmitted = hello !== undefined && isBounded(hello) && this.#options.admits?.(hello, call) !== false;
     const isForUs = isAdmitted && hello.clusterId === clusterId && hello.to === id && hello.from !== id;
     if (!isForUs) {
       const who =

@@ -198,10 +198,7 @@ async function giveItsId(service: MetadataService, clusterId: string): Promise<v
   throw new NodeError('metadata', `the metadata of a new cluster could not be written: ${outcome.message}`);
 }
 
-/**
- * Such a call stops only a young cluster that is newer than the caller's. An old one may be the wrong one too: a start without the volume
- * has once left it below the mount point, where the next such start finds it.
- */
+/** For the calls that `decideIdentity` lets pass, such as an unverified one. This may still be the wrong directory. */
 export function foreignCallFindings({ identityLoop: { foreignCall: call }, log }: NodeMetadata): NodeFinding[] {
   if (call === undefined || log.node.membership.voters.length > 1) return [];
   return [

@@ -18,7 +18,14 @@ import { NodeError } from '../node-error.ts';
 import { isWildcard, peerHost } from '../settings/client-listeners.ts';
 import { joinTargets, namesPeers } from '../settings/joining.ts';
 import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
-import { closedBecause, expectsPeers, hearsPeers, isLoopbackAddress, localPeerAddress } from '../settings/peer-port.ts';
+import {
+  closedBecause,
+  expectsPeers,
+  hearsPeers,
+  hearsUnverifiedPeers,
+  isLoopbackAddress,
+  localPeerAddress,
+} from '../settings/peer-port.ts';
 import { amendIdentity, markInitialised, type NodeIdentity, randomId } from './identity.ts';
 
 /** The log before its start, with everything around it. */
@@ -78,7 +85,10 @@ export function makeQuorum(
     hints: labels,
     announcesTo: () => identityLoop.unaskedVoters,
     identity: () => ({ bootstrapId: facts().bootstrapId, directoryId, directoryCreatedAtMs: known.createdAtMs }),
-    admits: (hello) => identityLoop.admits(hello),
+    admits: (hello, { security }) => {
+      const isUnverified = hearsUnverifiedPeers(settings) && security?.certificateNames === undefined;
+      return identityLoop.admits({ ...hello, isUnverified });
+    },
   });
   const checkStored = async (stored: StoredState): Promise<void> => {
     const { membership } = stored.entries.findLast((entry) => entry.kind === 'membership') ?? stored.snapshot;
@@ -98,7 +108,7 @@ export function makeQuorum(
     },
     initialVoters: membershipOf({ voters: known.initialVoters.map(({ id }) => id), learners: [], labels }),
     bootstrap: identityLoop,
-    ...(isOpen && { checkStored }),
+    ...((isOpen || expectsPeers(settings)) && { checkStored }),
     joinedAt: () => identityLoop.requiredPlace,
     remember: () => markInitialised(platform.files, directory, identity),
     transport: isOpen ? transport : noPeers,

@@ -19,15 +19,21 @@ export function isLoopbackAddress(address: string): boolean {
 
 /**
  * Whether the node listens to the Raft streams of others. Calls to the peer port pass logins and ACLs, so a single node that has those
- * accepts them only with a node certificate.
+ * listens only if it can check node certificates.
  */
 export function hearsPeers(settings: NodeSettings): boolean {
   const { security, resolved, peerPort } = settings;
   if (namesPeers(settings)) return true;
   if (peerPort === 0) return false;
   if (!security.isSecured) return !authorizerSettings(resolved).isEnforced;
-  const checksCertificates = security.peer === 'SSL' && settingValue(resolved, tlsSettings.truststore) !== '';
-  return checksCertificates && !settingValue(resolved, tlsSettings.allowPlaintext);
+  return security.peer === 'SSL' && settingValue(resolved, tlsSettings.truststore) !== '';
+}
+
+/** Whether callers without a certificate reach the peer port of a secured single node. It then hears their hellos, but lets nobody join. */
+export function hearsUnverifiedPeers(settings: NodeSettings): boolean {
+  const { security, resolved } = settings;
+  if (namesPeers(settings) || !hearsPeers(settings)) return false;
+  return security.isSecured && settingValue(resolved, tlsSettings.allowPlaintext);
 }
 
 /** Why no other node can join this one, as part of a sentence. Undefined if one can. */
@@ -36,6 +42,8 @@ export function closedBecause(settings: NodeSettings): string | undefined {
   if (settings.peerPort === 0) return 'its peer port changes with each start; restart it with a fixed --peer-port';
   if (!hearsPeers(settings))
     return 'it protects its records, but its peer port checks no certificates; restart it with the settings from `ottla security init DIR`';
+  if (hearsUnverifiedPeers(settings))
+    return 'it protects its records, but its peer port requires no certificates; restart it without security.allow.plaintext';
   if (isWildcard(peerHost(settings)))
     return 'it listens on all addresses, and does not know which one to give to others; restart it with --advertised-host';
   return undefined;
@@ -44,5 +52,5 @@ export function closedBecause(settings: NodeSettings): string | undefined {
 /** Whether the node may have, or may have had, peers. The address of a plain `ottla start` is of no use to other machines. */
 export function expectsPeers(settings: NodeSettings): boolean {
   const isLocal = ['127.0.0.1', 'localhost', '::1'].includes(peerHost(settings));
-  return namesPeers(settings) || (closedBecause(settings) === undefined && !isLocal);
+  return namesPeers(settings) || (hearsPeers(settings) && !isWildcard(peerHost(settings)) && !isLocal);
 }
