@@ -185,9 +185,6 @@ export const lossNamesMax = 1000;
 /** The newest of these names that one row of `ottla doctor` shows. */
 export const lossNamesShownMax = 10;
 
-/** A standby's call can stop a new one-node cluster up to this age. An older cluster only logs the call. */
-export const claimableAgeMsMax = 900_000;
-
 /** How long `ottla doctor` reports the last call of a standby that is not paired with this cluster. */
 export const unknownStandbyShownMs = 300_000;
 

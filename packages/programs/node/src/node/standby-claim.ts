@@ -1,13 +1,14 @@
 /**
  * Stops a one-node primary that has restarted without its volume, when its standby calls. The secret of the pair was on that volume, so the
- * node cannot verify the caller. A call therefore stops only a cluster that is minutes old and has never been paired. It never stops a
- * node with logins or ACLs: a standby has no login, so anyone who reaches the port could make the same call.
+ * node cannot verify the caller. Anyone who reaches the port could make the same call, so a cluster with logins or ACLs stops only while
+ * it is new. Without those, the caller could as well delete every topic.
  */
 import { type Platform, type RpcCallInfo, ThrottledLog } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import { pairIdOf } from '@ottla/metadata-core';
+import { claimableMs } from '@ottla/metadata-service';
 import { lostPrimaryKeys } from '@ottla/rpc';
-import { claimableAgeMsMax, unknownStandbyShownMs } from '../limits.ts';
+import { unknownStandbyShownMs } from '../limits.ts';
 import type { NodeError } from '../node-error.ts';
 import { configuredProtections } from '../settings/listener-protections.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -28,12 +29,17 @@ export interface CalledCluster {
   readonly ageMs: number | undefined;
   readonly voters: number;
   readonly wasPaired: boolean;
+  /** Whether it has logins or ACLs. */
+  readonly isProtected: boolean;
+  /** Whether this start has created it. */
+  readonly isNew: boolean;
 }
 
-/** A cluster that already ran when the standby took its last point has not replaced the primary of that point. */
-export function hasReplacedPrimary({ ageMs, voters, wasPaired }: CalledCluster, pointAgeMs: number): boolean {
-  if (ageMs === undefined || voters > 1 || wasPaired) return false;
-  return ageMs >= 0 && ageMs <= Math.min(pointAgeMs, claimableAgeMsMax);
+/** An old cluster may have replaced the primary too: an earlier start without the volume has left it below the mount point. */
+export function hasReplacedPrimary(cluster: CalledCluster, pointAgeMs: number): boolean {
+  const { ageMs, voters, wasPaired, isProtected, isNew } = cluster;
+  if (ageMs === undefined || voters > 1 || wasPaired || Number.isNaN(pointAgeMs)) return false;
+  return !isProtected || (isNew && ageMs >= 0 && ageMs <= Math.min(pointAgeMs, claimableMs));
 }
 
 interface StandbyCalls {
@@ -44,22 +50,20 @@ interface StandbyCalls {
 
 export function watchStandbyCalls(platform: Platform, node: CalledNode): StandbyCalls {
   const log = new ThrottledLog(platform.logger, platform.clock);
-  const isProtected = configuredProtections(node.settings).some((name) => name === 'acls' || name.endsWith('.login'));
   let isClaimed = false;
   let lastCall: { readonly peer: string; readonly atMs: number } | undefined;
   const onUnknownSite = ({ metadata, peer }: RpcCallInfo): void => {
     const standbyId = metadata.get(lostPrimaryKeys.standbyId)?.slice(0, 100);
     if (standbyId === undefined || isClaimed) return;
     const called = `standby cluster ${standbyId} (from ${peer}) calls this address as its primary`;
-    isClaimed =
-      !isProtected && hasReplacedPrimary(clusterOf(platform, node), Number(metadata.get(lostPrimaryKeys.pointAgeMs)));
+    isClaimed = hasReplacedPrimary(clusterOf(platform, node), Number(metadata.get(lostPrimaryKeys.pointAgeMs)));
     if (!isClaimed) {
       lastCall = { peer, atMs: platform.clock.monotonicMs() };
       const message = `${called}, but is not paired with this cluster. If this node has lost its data directory, stop it, and bring the directory back or promote the standby`;
       log.warn('caller', 'standby.unknown_caller', { message });
       return;
     }
-    const reason = `${called}, but this node has created a new cluster in an empty directory, so it takes no more writes. Start it with the primary's data directory. If that is lost, run "ottla standby promote" on the standby, whose calls then no longer stop this node`;
+    const reason = `${called}, but this data directory has a separate cluster, so the node takes no more writes. Start it with the primary's data directory. If that is lost, run "ottla standby promote" on the standby, whose calls then no longer stop this node. If this is the right directory, the calls also end when you give this node another --grpc-port`;
     void afterClaim(platform, node.directory, reason).then(node.halt);
   };
   const findings = (): NodeFinding[] => {
@@ -73,11 +77,13 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
   return { onUnknownSite, findings };
 }
 
-function clusterOf({ clock }: Platform, { identity: { createdAtMs }, made }: CalledNode): CalledCluster {
+function clusterOf({ clock }: Platform, { identity: { createdAtMs }, made, settings }: CalledNode): CalledCluster {
   const isFounder = createdAtMs !== undefined && made.facts().joinedAt === undefined;
   return {
     ageMs: isFounder ? clock.wallMs() - createdAtMs : undefined,
     voters: made.log.node.membership.voters.length,
     wasPaired: pairIdOf(made.service.image()) !== undefined,
+    isProtected: configuredProtections(settings).some((name) => name === 'acls' || name.endsWith('.login')),
+    isNew: made.facts().isNew,
   };
 }

@@ -5,32 +5,40 @@ import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startNode } from '../../src/index.ts';
+import { type Node, startNode } from '../../src/index.ts';
 import { type CalledCluster, hasReplacedPrimary } from '../../src/node/standby-claim.ts';
 import { Log } from '../security/tls-rig.ts';
 import { freePort } from '../support/free-port.ts';
 
 const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000, interval: 100 });
 
+/** The call may arrive before the start is complete. */
+const failureOf = (start: Promise<Node>): Promise<string> =>
+  start.then((node) => node.failed.finally(() => node.stop())).then(String, String);
+
 test.each<[string, boolean, Partial<CalledCluster>, number]>([
   ['a new node', true, {}, 5000],
-  ['a cluster from before the last point', false, {}, 500],
-  ['a cluster that has run for an hour', false, { ageMs: 3_600_000 }, Infinity],
+  ['an old cluster below the mount point', true, { ageMs: 3e10, isNew: false }, 500],
+  ['a new protected node', true, { isProtected: true }, 5000],
+  ['a protected cluster from before the last point', false, { isProtected: true }, 500],
+  ['a protected cluster that has run for an hour', false, { isProtected: true, ageMs: 3_600_000 }, Infinity],
+  ['a protected cluster that has restarted', false, { isProtected: true, isNew: false }, 5000],
+  ['a protected cluster whose clock was set back', false, { isProtected: true, ageMs: -1000 }, 5000],
   ['a restored or upgraded cluster', false, { ageMs: undefined }, 5000],
-  ['a cluster whose clock was set back', false, { ageMs: -1000 }, 5000],
   ['three voters', false, { voters: 3 }, 5000],
   ['a site of another pair', false, { wasPaired: true }, 5000],
   ['a new node without giving an age', false, {}, Number.NaN],
 ])('a standby stops %s: %s', (_, stops, cluster, pointAgeMs) => {
-  expect(hasReplacedPrimary({ ageMs: 1000, voters: 1, wasPaired: false, ...cluster }, pointAgeMs)).toBe(stops);
+  const fresh = { ageMs: 1000, voters: 1, wasPaired: false, isProtected: false, isNew: true };
+
+  expect(hasReplacedPrimary({ ...fresh, ...cluster }, pointAgeMs)).toBe(stops);
 });
 
-test('an empty primary stops, an older cluster at its address does not, and the advice works', async () => {
+test('an empty primary and an older cluster at its address stop, and the advice works', async () => {
   const root = mkdtempSync(join(tmpdir(), 'ottla-claim-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const grpc = await freePort();
-  const log = new Log();
-  const startOn = (name: string) => startNode({ dataDir: join(root, name), ports: { grpc }, logger: log.logger });
+  const startOn = (name: string) => startNode({ dataDir: join(root, name), ports: { grpc } });
   await using west = await startNode({ memory: true });
   await using admin = new Admin({ bootstrapServers: west.grpcBootstrap });
   const writeAndCopy = async (): Promise<number> => {
@@ -50,14 +58,13 @@ test('an empty primary stops, an older cluster at its address does not, and the 
   await writeAndCopy();
   await east.stop();
 
-  // The call may arrive before the start is complete.
-  const failure = await startOn('empty').then((node) => node.failed.finally(() => node.stop()), String);
+  const failure = await failureOf(startOn('empty'));
 
-  expect(String(failure)).toMatch(/calls this address as its primary.*ottla standby promote.*delete .*claimed/);
+  expect(failure).toMatch(/calls this address as its primary.*ottla standby promote.*delete .*claimed/);
   await expect(startOn('empty')).rejects.toThrow(west.clusterId);
-  const older = await startOn('older');
-  await eventually(() => expect(log.text).toContain('standby.unknown_caller'));
-  await older.stop();
+  expect(await failureOf(startOn('older'))).toContain('another --grpc-port');
+  rmSync(join(root, 'older', 'claimed'));
+  await (await startNode({ dataDir: join(root, 'older') })).stop();
   const returned = await startOn('volume');
   expect(await writeAndCopy()).toBe(1);
   await returned.stop();
@@ -74,7 +81,7 @@ test.each<[string, Record<string, string>]>([
   ['ACLs', { 'super.users': 'User:ANONYMOUS' }],
   ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }],
 ])(
-  'a new node with %s keeps running, and doctor reports the caller',
+  'a node with %s stops only while it is new, and doctor reports later calls',
   async (_, settings) => {
     const ports = { grpc: await freePort() };
     await using west = await startNode({ memory: true });
@@ -89,8 +96,12 @@ test.each<[string, Record<string, string>]>([
       await eventually(async () => expect((await standby.standby.status()).pointTakenAtMs).toBeGreaterThan(0));
     }
     const log = new Log();
+    const dataDir = mkdtempSync(join(tmpdir(), 'ottla-claim-'));
+    onTestFinished(() => rmSync(dataDir, { recursive: true }));
 
-    await using node = await startNode({ memory: true, ports, settings, logger: log.logger });
+    expect(await failureOf(startNode({ dataDir, ports, settings }))).toContain('calls this address as its primary');
+    rmSync(join(dataDir, 'claimed'));
+    await using node = await startNode({ dataDir, ports, settings, logger: log.logger });
 
     await Promise.race([node.failed, eventually(() => expect(log.text).toContain('standby.unknown_caller'))]);
     expect(log.text).toContain('standby.unknown_caller');
