@@ -144,7 +144,7 @@ export class Jobs {
     if (!this.isRead(offset) || table.phase(offset) !== Phase.held) return false;
     cancellations.add(offset);
     this.#parts.records.takenIds.release(offset);
-    this.#parts.records.moves.ended(offset);
+    this.#parts.records.endMoves(offset);
     table.markDirty(pageOf(offset));
     return true;
   }

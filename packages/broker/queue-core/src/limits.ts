@@ -130,5 +130,11 @@ export const permitTurnMs = 500;
 /** Moves of one delayed job by `requeue`, enough for one a day during the longest delay. After that, the job stays where it is. */
 export const movesPerJobMax = 400;
 
+/**
+ * The share of the memory for queues in which a node remembers those moves. It is divided by the number of brokers, because one
+ * coordinator may store the moves of them all. Above it, `requeue` moves no job.
+ */
+export const movesMemoryShare = 0.125;
+
 /** Ranges of lost records that a queue remembers for a partition. If a job in an older range has an unread copy, the job stays lost. */
 export const gapsMax = 256;

@@ -9,30 +9,34 @@ interface MovedJob {
   readonly offsets: string;
   /** The latest time that the job was postponed to before a move; otherwise 0. The headers of earlier records lack it. */
   readonly dueMs: number;
+  /** The time until which a dead job can be redriven, and its deliveries. Both are 0 for any other job. */
+  readonly deadUntilMs: number;
+  readonly deliveries: number;
 }
 
 /** A moved job after a load. */
-export interface RestoredJob {
+export interface RestoredJob extends MovedJob {
   readonly offset: number;
   readonly replaced: readonly number[];
-  readonly dueMs: number;
 }
 
 /**
- * The records of each moved job, for exactly as long as the job is unfinished. A restore or an unclean election can remove the copy 9,000
+ * The records of each moved job, for as long as it can run or be redriven. A restore or an unclean election can remove the copy 9,000
  * of record 5, and 5 must then stand for the job again. So no move is forgotten; one that cannot be remembered is refused.
  *
  * A job has one entry, which an interrupted write cannot divide. The list is stored before the pages of records, and overrules them in
- * a load: the job's last record below `nextOffset` is unfinished, and its earlier ones are finished.
+ * a load: the job's last record below `nextOffset` is unfinished or dead, and its earlier ones are finished.
  */
 export class Moves {
   readonly list: StoredList<MovedJob> = new StoredList<MovedJob>(ListKind.moves, {
     sequence: 0,
     offsets: '',
     dueMs: 0,
+    deadUntilMs: 0,
+    deliveries: 0,
   });
   /** Set by the queue before it admits a read. */
-  hasMemory = true;
+  bytesMax: number = Infinity;
   /** The entries of `list` by their last offsets, and their first offsets. */
   readonly #byLast = new Map<number, MovedJob>();
   readonly #firsts = new Set<number>();
@@ -40,24 +44,35 @@ export class Moves {
   readonly #returned = new Map<number, number>();
 
   mayAdd(original: number): boolean {
-    return this.hasMemory && this.#offsetsOf(original).length <= movesPerJobMax;
+    return this.list.bytes < this.bytesMax && !this.isAtLimit(original);
+  }
+
+  isAtLimit(offset: number): boolean {
+    return this.#offsetsOf(offset).length > movesPerJobMax;
   }
 
   add(original: number, copy: number, dueMs: number): void {
     const offsets = [...this.#offsetsOf(original), copy];
-    const job = this.#byLast.get(original) ?? this.list.append({ offsets: '', dueMs });
+    const job = this.#byLast.get(original) ?? this.list.append({ offsets: '', dueMs, deadUntilMs: 0, deliveries: 0 });
     this.list.update(job, { offsets: JSON.stringify(offsets), dueMs: dueMs || job.dueMs });
     this.#byLast.delete(original);
     this.#index(job, offsets);
   }
 
-  /** Unless the record was moved itself, its job has ended, and none of its records may return. */
-  ended(offset: number): void {
+  setDeath(offset: number, deadUntilMs: number, deliveries: number): void {
+    const job = this.#byLast.get(offset);
+    if (job !== undefined && job.deadUntilMs !== deadUntilMs) this.list.update(job, { deadUntilMs, deliveries });
+  }
+
+  /** Unless the record was moved itself, its job has ended, and none of its records may return. Returns the first offset of a moved job. */
+  ended(offset: number): number | undefined {
     const job = this.list.size === 0 ? undefined : this.#byLast.get(offset);
-    if (job === undefined) return;
-    this.#firsts.delete(this.#offsetsOf(offset)[0] as number);
+    if (job === undefined) return undefined;
+    const first = this.#offsetsOf(offset)[0] as number;
+    this.#firsts.delete(first);
     this.#byLast.delete(offset);
     this.list.delete(job);
+    return first;
   }
 
   /** Whether an unfinished job began as this record. */
@@ -94,7 +109,7 @@ export class Moves {
       for (const copy of stored.slice(offsets.length)) this.#returned.set(copy, offset);
       if (offsets.length < stored.length) this.list.update(job, { offsets: JSON.stringify(offsets) });
       this.#index(job, offsets);
-      restored.push({ offset, replaced: offsets.slice(0, -1), dueMs: job.dueMs });
+      restored.push({ ...job, offset, replaced: offsets.slice(0, -1) });
     }
     return restored;
   }

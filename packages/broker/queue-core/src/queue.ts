@@ -23,6 +23,7 @@ import {
   historyMemoryShare,
   keysMax,
   lapsedReservationsMax,
+  movesMemoryShare,
   readAheadMemoryShare,
   reclaimMs,
   recordsPerStepMax,
@@ -44,6 +45,7 @@ import type {
   FinishedRead,
   Holder,
   Moment,
+  MoveObstacle,
   PermitGrant,
   QueueCounts,
   QueueMemory,
@@ -62,6 +64,8 @@ export interface QueueOptions {
   readonly random: () => number;
   /** The current number of the topic's partitions. Default: 1. */
   readonly partitionCount?: () => number;
+  /** The current number of brokers. Default: 1. */
+  readonly brokerCount?: () => number;
 }
 
 const unanswered = causeOf('unanswered');
@@ -82,7 +86,8 @@ export class Queue {
   readonly #locks = new Locks();
   readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
-  #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0 };
+  readonly #brokerCount: () => number;
+  #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0, moveBytes: 0 };
   /** How often the reservation of each record has ended without an answer. */
   readonly #lapses = new Map<number, number>();
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
@@ -94,13 +99,17 @@ export class Queue {
   #mustPark = false;
 
   /** A queue without unfinished records. `restore` adds the stored ones. */
-  constructor(nextOffset: number, { rules, memory, random, partitionCount = () => 1 }: QueueOptions) {
+  constructor(
+    nextOffset: number,
+    { rules, memory, random, partitionCount = () => 1, brokerCount = () => 1 }: QueueOptions,
+  ) {
     this.#records = new Records(rules, random, partitionCount);
     this.#records.unseen.below = nextOffset;
     this.rate = this.#records.limiter.rate;
     this.#intake = new Intake(this.#records, nextOffset);
     this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
     this.#memory = memory;
+    this.#brokerCount = brokerCount;
     this.#pages = new StoredPages(this.#parts);
     this.jobs = new Jobs(this.#parts, () => this.mayBegin);
   }
@@ -218,6 +227,14 @@ export class Queue {
     return this.#records.ready.size;
   }
 
+  /** Why a copy of this record would be dropped now, although the record is unchanged. */
+  moveObstacle(offset: number): MoveObstacle | undefined {
+    if (this.#records.moves.isAtLimit(offset)) return 'movesPerJob';
+    if (this.#spareMoveBytes <= 0) return 'movesMemory';
+    if (this.isStoreFull) return 'store';
+    return this.rules.readsOptions && !this.readsAhead ? 'queueMemory' : undefined;
+  }
+
   heldCount(holder: Holder): number {
     return this.#locks.countOf(holder);
   }
@@ -233,7 +250,7 @@ export class Queue {
 
   admit(read: FinishedRead, now: Moment): void {
     this.#records.now = now;
-    this.#records.moves.hasMemory = this.readsAhead;
+    this.#records.moves.bytesMax = this.readsAhead ? this.#counted.moveBytes + this.#spareMoveBytes : 0;
     this.#intake.admit(read, now.wallMs);
     this.#measure();
   }
@@ -384,6 +401,7 @@ export class Queue {
     for (; offset < endOffset && count < recordsPerStepMax; offset = table.first(offset, isDead)) {
       table.setPhase(offset, Phase.available);
       table.setDeliveries(offset, 0);
+      records.moves.setDeath(offset, 0, 0);
       records.history.reopen(offset, Math.floor(records.now.wallMs));
       if (readsKeys(this.rules) || table.has(offset, Trait.hasId)) this.#intake.markUnread(offset);
       else records.offer(offset);
@@ -416,7 +434,11 @@ export class Queue {
 
   /** Returns the queue's share of the memory. No input may follow. */
   close(): void {
-    this.#measure({ bytes: 0, deadBytes: 0 }, 0, 0);
+    this.#measure({ bytes: 0, deadBytes: 0 }, 0, 0, 0);
+  }
+
+  get #spareMoveBytes(): number {
+    return (movesMemoryShare * this.#memory.bytesMax) / this.#brokerCount() - this.#memory.moveBytes;
   }
 
   get #isShort(): boolean {
@@ -458,11 +480,13 @@ export class Queue {
     { bytes, deadBytes }: Pick<Records, 'bytes' | 'deadBytes'> = this.#records,
     historyBytes = this.#records.history.bytes,
     takenIdBytes = this.#records.takenIds.bytes,
+    moveBytes = this.#records.moves.list.bytes,
   ): void {
     this.#memory.usedBytes += bytes - this.#counted.bytes;
     this.#memory.deadBytes += deadBytes - this.#counted.deadBytes;
     this.#memory.historyBytes += historyBytes - this.#counted.historyBytes;
     this.#memory.takenIdBytes += takenIdBytes - this.#counted.takenIdBytes;
-    this.#counted = { bytes, deadBytes, historyBytes, takenIdBytes };
+    this.#memory.moveBytes += moveBytes - this.#counted.moveBytes;
+    this.#counted = { bytes, deadBytes, historyBytes, takenIdBytes, moveBytes };
   }
 }

@@ -93,6 +93,7 @@ export class Records {
       this.takenIds.bytes +
       this.moves.list.bytes +
       this.unseen.gaps.bytes +
+      this.unseen.excluded.bytes +
       this.history.bytes +
       this.limiter.bytes
     );
@@ -192,7 +193,14 @@ export class Records {
 
   finish(offset: number): void {
     this.history.finished(offset);
+    this.endMoves(offset);
     this.#end(offset, Phase.finished);
+  }
+
+  /** The job must not run again, neither as an earlier record nor as another copy of a lost original. */
+  endMoves(offset: number): void {
+    const first = this.moves.ended(offset);
+    if (first !== undefined) this.unseen.exclude(first);
   }
 
   /** The record must have no lock. */
@@ -210,6 +218,8 @@ export class Records {
   lose(offset: number): void {
     this.totals.lost += 1;
     this.unseen.add(offset, offset + 1);
+    // Unlike `endMoves`, this lets another copy save the job.
+    this.moves.ended(offset);
     this.takenIds.release(offset);
     this.#releaseId(offset, true);
     this.finish(offset);
@@ -263,6 +273,7 @@ export class Records {
   /** The dead letter is written. The record can be redriven until `untilMs`. */
   bury(offset: number, untilMs: number): void {
     this.#end(offset, Phase.dead);
+    this.moves.setDeath(offset, untilMs, this.table.deliveries(offset));
     this.table.setTime(offset, untilMs);
     this.#dead.push(untilMs, offset);
   }
@@ -279,7 +290,6 @@ export class Records {
 
   #end(offset: number, phase: number): void {
     assert(this.table.phase(offset) !== Phase.finished, 'a record is finished once');
-    this.moves.ended(offset);
     this.table.setTrait(offset, Trait.parked, false);
     this.limiter.release(offset);
     this.#releaseId(offset, false);

@@ -19,6 +19,7 @@ export const ListKind = {
   takenIds: 7,
   unseen: 8,
   gaps: 9,
+  excluded: 10,
 } as const;
 
 const indexesPerList = 2 ** 45;

@@ -20,6 +20,7 @@ export class StoredPages {
     this.#lists = [
       parts.records.unseen.bound,
       parts.records.unseen.gaps,
+      parts.records.unseen.excluded,
       parts.records.moves.list,
       history.events,
       history.notes,
@@ -60,6 +61,8 @@ export class StoredPages {
         return unseen.restoreBound(page, this.#parts.intake.nextOffset);
       case ListKind.gaps:
         return unseen.restoreGaps(page, this.#parts.intake.nextOffset);
+      case ListKind.excluded:
+        return unseen.restoreExcluded(page, this.#parts.intake.nextOffset);
       case ListKind.moves:
         return this.#restoreMoves(page);
       default:
@@ -114,13 +117,23 @@ export class StoredPages {
     const { records, intake } = this.#parts;
     const { table } = records;
     const jobs = records.moves.restore(page, intake.nextOffset);
-    for (const { offset, replaced, dueMs } of jobs ?? []) {
+    for (const { offset, replaced, dueMs, deadUntilMs, deliveries } of jobs ?? []) {
       for (const original of replaced) {
         const phase = table.phase(original);
         if (phase === Phase.available || phase === Phase.waiting) records.finish(original);
       }
+      // An interrupted write can store a redrive in the list only.
+      if (table.phase(offset) === Phase.dead)
+        records.moves.setDeath(offset, table.time(offset), table.deliveries(offset));
       if (table.phase(offset) !== Phase.finished) continue;
       table.setState(offset, Phase.available);
+      if (deadUntilMs > 0) {
+        // With these traits, a redrive reads the options of the record, and ignores its delay.
+        table.setTraits(offset, Trait.hasId | Trait.ownTime);
+        table.setDeliveries(offset, deliveries);
+        records.bury(offset, deadUntilMs);
+        continue;
+      }
       intake.markUnread(offset);
       table.setTrait(offset, Trait.ownTime, dueMs > 0);
       if (dueMs > 0) records.wait(offset, dueMs);

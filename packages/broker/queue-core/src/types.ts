@@ -78,7 +78,12 @@ export interface QueueMemory {
   historyBytes: number;
   /** The part of it for ids that stay taken for a period. */
   takenIdBytes: number;
+  /** The part of it for the moves of jobs. */
+  moveBytes: number;
 }
+
+/** The limit that keeps a job from being moved. */
+export type MoveObstacle = 'movesPerJob' | 'movesMemory' | 'queueMemory' | 'store';
 
 /** A connection or stream that holds records. The shell assigns the number. */
 export type Holder = number;

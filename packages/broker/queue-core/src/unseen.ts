@@ -24,6 +24,8 @@ export class Unseen {
   /** Its only entry is the stored `below`. A reset deletes it with all other pages. */
   readonly bound: StoredList<Bound> = new StoredList<Bound>(ListKind.unseen, { sequence: 0, offset: 0 });
   readonly gaps: StoredList<Gap> = new StoredList<Gap>(ListKind.gaps, { sequence: 0, startOffset: 0, endOffset: 0 });
+  /** The latest of these records whose jobs have ended as copies. Splitting their gaps instead would push other gaps out. */
+  readonly excluded: StoredList<Bound> = new StoredList<Bound>(ListKind.excluded, { sequence: 0, offset: 0 });
   readonly #isStored: () => boolean;
   /** The newest entry of `gaps`, if it was added since the load. */
   #last: Gap | undefined;
@@ -33,9 +35,15 @@ export class Unseen {
   }
 
   has(offset: number): boolean {
-    return (
-      offset < this.below || [...this.gaps.from(0)].some((gap) => gap.startOffset <= offset && offset < gap.endOffset)
-    );
+    const isInRange =
+      offset < this.below || [...this.gaps.from(0)].some((gap) => gap.startOffset <= offset && offset < gap.endOffset);
+    return isInRange && ![...this.excluded.from(0)].some((one) => one.offset === offset);
+  }
+
+  exclude(offset: number): void {
+    const { excluded } = this;
+    if (this.#isStored() && this.has(offset)) excluded.append({ offset });
+    while (excluded.size > gapsMax) excluded.delete(excluded.first as Bound);
   }
 
   add(startOffset: number, endOffset: number): void {
@@ -68,5 +76,11 @@ export class Unseen {
       else if (gap.endOffset > nextOffset) this.gaps.update(gap, { endOffset: nextOffset });
     }
     return gaps !== undefined;
+  }
+
+  restoreExcluded(page: StoredPage, nextOffset: number): boolean {
+    const entries = this.excluded.restore(page);
+    for (const entry of entries ?? []) if (entry.offset >= nextOffset) this.excluded.delete(entry);
+    return entries !== undefined;
   }
 }

@@ -11,7 +11,7 @@ interface JobRecord extends LoggedRecord {
 }
 
 class History {
-  readonly rig = new Rig({ readsOptions: true, ordersByKey: true, storesMoves: true });
+  readonly rig = new Rig({ readsOptions: true, ordersByKey: true, storesMoves: true, hasDeadLetters: true });
   /** The first offset of each job that must run. */
   readonly expected = new Map<number, number>();
   readonly #random: (below: number) => number;
@@ -61,6 +61,32 @@ class History {
     if (offset === undefined || !this.rig.queue.jobs.cancel(offset)) return;
     this.rig.store();
     this.expected.delete(this.recordAt(offset).job);
+  }
+
+  die(): void {
+    const { rig } = this;
+    const offset = this.#someDelayed();
+    if (offset !== undefined) rig.queue.jobs.promote(offset);
+    const held = rig.take(1);
+    rig.say(1, 'reject', held);
+    rig.store();
+    rig.queue.deadLettersWritten(held, rig.now);
+    rig.store();
+  }
+
+  redrive(): void {
+    this.rig.queue.redrive(0, Infinity);
+    this.rig.store();
+  }
+
+  /** The original is lost before it is read. One copy is in the log, and another is in flight. */
+  addLost(): void {
+    const { log } = this.rig;
+    const job = this.#jobCount++;
+    const record: JobRecord = { job, dueMs, options: { copyOf: log.length } };
+    log.length += 1;
+    this.expected.set(job, log.push(record) - 1);
+    this.#inFlight.push(record);
   }
 
   read(): void {
@@ -125,6 +151,9 @@ const steps = [
   'send',
   'moveOften',
   'cancel',
+  'die',
+  'redrive',
+  'addLost',
   'read',
   'read',
   'skip',
@@ -143,6 +172,7 @@ it('moves neither lose nor repeat a job, and leave nothing behind', () => {
     history.add();
 
     for (let left = 80; left > 0; left -= 1) history[steps[random(steps.length)]!]();
+    history.redrive();
     rig.read();
     rig.nowMs = dueMs;
     const ran: number[] = [];

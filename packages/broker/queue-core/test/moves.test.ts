@@ -268,6 +268,22 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
     expect(runWhenDue(rig)).toEqual([copy]);
   });
 
+  it.each(['loss', 'reset'])('stays cancelled if a second copy follows a %s of the original', (how) => {
+    const rig = withOriginal();
+    if (how === 'reset') {
+      rig.pages.clear();
+      rig.failOver();
+    } else rig.queue.dropBelow(copy);
+    addCopy(rig);
+    rig.read();
+
+    expect(rig.queue.jobs.cancel(copy)).toBe(true);
+    failOver(rig, 0);
+    addCopy(rig);
+
+    expect(runWhenDue(rig)).toEqual([]);
+  });
+
   it.each([0, copy])('runs as its copy if the log, which began at %i for the group, loses the original', (start) => {
     const rig = withOriginal(start);
 
@@ -367,4 +383,41 @@ it.each([false, true])('a job that is added during a move overtakes none of its 
   rig.append(1, { key: 7, dueMs, options: { copyOf: 0 } });
 
   expect(runWhenDue(rig)).toEqual(isCancelled ? [2] : [0, 1]);
+});
+
+it.each([1, 3, 9])(
+  'the moves of %i brokers stay within one budget, and leave the queues their memory',
+  (brokerCount) => {
+    const rig = new Rig({ readsOptions: true, storesMoves: true });
+    rig.brokerCount = brokerCount;
+    rig.memory.bytesMax = 800_000;
+    rig.append(2_000, { dueMs });
+
+    for (let copyOf = 0; copyOf < 2_000; copyOf += 1) rig.append(1, { dueMs, options: { copyOf } });
+    rig.read();
+    failOver(rig, 0);
+
+    expect(rig.queue.readsAhead).toBe(true);
+    expect(rig.memory.moveBytes).toBeLessThan(100_000 / brokerCount + 300);
+    expect(rig.queue.moveObstacle(1_999)).toBe('movesMemory');
+    expect(runWhenDue(rig)).toHaveLength(2_000);
+    expect([rig.memory.moveBytes, rig.queue.moveObstacle(0)]).toEqual([0, undefined]);
+  },
+);
+
+it.each([false, true])('a moved job that has died survives a restore (redriven: %s)', (isRedriven) => {
+  const rig = new Rig({ readsOptions: true, storesMoves: true, hasDeadLetters: true });
+  rig.append(1, { dueMs });
+  rig.append(1, { dueMs, options: { copyOf: 0 } });
+  rig.nowMs = dueMs;
+  rig.say(1, 'reject', rig.take(1));
+  rig.queue.deadLettersWritten([1], rig.now);
+  if (isRedriven) rig.queue.redrive(0, 2);
+  rig.store();
+
+  rig.failOver(1);
+  failOver(rig, 0);
+
+  expect(rig.queue.redrive(0, 1).count).toBe(isRedriven ? 0 : 1);
+  expect(runWhenDue(rig)).toEqual([0]);
 });

@@ -46,7 +46,7 @@ export class Rig {
   /** By offset; undefined where the log has no record. */
   readonly log: (LoggedRecord | undefined)[] = [];
   readonly pages = new Map<number, Uint8Array>();
-  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0 };
+  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0, moveBytes: 0 };
   storedOffset = 0;
   nowMs = 0;
   /** The wall clock minus the monotonic one. */
@@ -55,6 +55,7 @@ export class Rig {
   /** Whether compaction has removed the missing records of the log. Otherwise they are markers of transactions. */
   isCompacted = false;
   partitionCount = 1;
+  brokerCount = 1;
   readOffsets = 100;
   offsetsRead = 0;
   random = (): number => 0.5;
@@ -132,6 +133,7 @@ export class Rig {
       memory: this.memory,
       random: () => this.random(),
       partitionCount: () => this.partitionCount,
+      brokerCount: () => this.brokerCount,
     });
   }
 }

@@ -5,7 +5,14 @@ import { offsetsOf, plainRules, Rig } from './rig.ts';
 
 it('five million delayed records need less than 128 MiB, and delay no new record after a failover (FAULT-213)', () => {
   const count = 5_000_000;
-  const memory = { bytesMax: 128 * 2 ** 20, usedBytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0 };
+  const memory = {
+    bytesMax: 128 * 2 ** 20,
+    usedBytes: 0,
+    deadBytes: 0,
+    historyBytes: 0,
+    takenIdBytes: 0,
+    moveBytes: 0,
+  };
   const now = { monotonicMs: 0, wallMs: 0 };
   const options = { rules: { ...plainRules, readsOptions: true }, memory, random: () => 0 };
   const readOnce = (queue: Queue, logEnd: number): boolean => {

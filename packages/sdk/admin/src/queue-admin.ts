@@ -60,15 +60,15 @@ export interface QueuePartition extends QueueCounts {
   readonly takenIdsPercent?: number | undefined;
   /**
    * Set if the first unfinished job is delayed, and keeps records on disk that retention would otherwise delete. It has
-   * that job's id, the estimated size of those records on each replica, and the offset after them. `requeue` moves no
-   * job if the topic is `compacted`.
+   * that job's id, the estimated size of those records on each replica, and the offset after them. If `requeue` cannot
+   * move the job now, `obstacle` has the cause and a remedy.
    */
   readonly pinned?:
     | {
         readonly jobId: string;
         readonly bytes: number;
         readonly endOffset: number;
-        readonly compacted?: boolean | undefined;
+        readonly obstacle?: string | undefined;
       }
     | undefined;
   /** Why the numbers of this partition are unknown. */

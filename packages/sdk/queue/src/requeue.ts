@@ -30,6 +30,8 @@ interface RequeueParts {
 
 const positionOf = (id: string): JobPosition => parseJobId(id) as JobPosition;
 const dueSoon = 'it is due soon, and then frees the disk by itself';
+const refused =
+  'the leader has dropped its copy, because a later job has its key or its customId, or a limit on moves is reached';
 const isDueSoon = (clock: Clock, until: Date | undefined): boolean =>
   until !== undefined && until.getTime() - clock.wallMs() < requeueMarginMs;
 
@@ -42,13 +44,12 @@ export async function requeue(
   const obstacle = partitions.find(({ error }) => error !== undefined)?.error ?? (await otherGroupProblem(parts));
   if (obstacle !== undefined)
     throw new RequestFailedError(`no job of ${parts.topic} was moved: ${obstacle}`, { outcome: 'definitelyFailed' });
-  if (partitions.every(({ pinned }) => pinned === undefined)) return [];
-  // A copy has the key of its job, so compaction would delete the original even if the leader drops the copy.
-  if (partitions.some(({ pinned }) => pinned?.compacted === true))
-    throw new RequestFailedError(
-      `no job of ${parts.topic} was moved, because the topic is compacted, and a copy could delete a waiting job with the same key; run "ottla config set topic ${parts.topic} cleanup.policy=delete" first`,
-      { outcome: 'definitelyFailed' },
-    );
+  const pins = partitions.flatMap(({ pinned }) => pinned ?? []);
+  if (pins.length === 0) return [];
+  if (pins.every((pin) => pin.obstacle !== undefined))
+    throw new RequestFailedError(`no job of ${parts.topic} was moved, because ${pins[0]?.obstacle}`, {
+      outcome: 'definitelyFailed',
+    });
   if (!validateOnly && !(await parts.jobs.hasIdPeriods()))
     throw new RequestFailedError(
       `no job of ${parts.topic} was moved, because that needs feature level 13; run "ottla cluster upgrade --execute"`,
@@ -59,18 +60,35 @@ export async function requeue(
   const results: RequeuedJob[] = [];
   for (const { partition, pinned } of partitions) {
     if (pinned === undefined) continue;
+    if (pinned.obstacle !== undefined) {
+      results.push({ id: pinned.jobId, keptBecause: pinned.obstacle });
+      continue;
+    }
     const found = await oldJobs(
       parts,
       { partition, endOffset: pinned.endOffset },
       ordersByKey === true,
       requeuedJobs.countMax,
     );
+    // Each refused copy stays on disk behind its original.
+    let isRefused = false;
     for (let from = 0; from < found.length; from += requeuedJobs.atOnce) {
       signal?.throwIfAborted();
-      const moves = found
-        .slice(from, from + requeuedJobs.atOnce)
-        .map(async (job) => (validateOnly || job.keptBecause !== undefined ? job : move(parts, life, job.id)));
-      results.push(...(await Promise.all(moves)));
+      const batch = found.slice(from, from + requeuedJobs.atOnce);
+      if (isRefused) {
+        results.push(
+          ...batch.map(({ id, keptBecause = 'the leader has refused to move the jobs before it' }) => ({
+            id,
+            keptBecause,
+          })),
+        );
+        continue;
+      }
+      const moved = await Promise.all(
+        batch.map(async (job) => (validateOnly || job.keptBecause !== undefined ? job : move(parts, life, job.id))),
+      );
+      results.push(...moved);
+      isRefused = moved.some((job) => job.keptBecause === refused) && moved.every((job) => job.newId === undefined);
     }
   }
   return results;
@@ -163,13 +181,9 @@ async function move(
   const newId = jobIdOf(life, partition, sent.offset, hasUniqueIds);
   const copy = await jobs.get(newId, { record: false });
   if (copy === undefined || copy.waitsFor === 'transaction' || copy.waitsFor === 'read')
-    return { id, keptBecause: `the leader has yet to read its copy ${newId}, which then replaces it` };
+    return { id, keptBecause: `the leader has yet to read its copy ${newId}, and will then keep only one of the two` };
   if (copy.state !== 'duplicate' && copy.state !== 'finished') return { id, newId };
   if ((await jobs.get(id, { record: false }))?.state !== 'delayed')
     return { id, keptBecause: 'it has changed or ended meanwhile' };
-  return {
-    id,
-    keptBecause:
-      'a later job has its key or its customId, or the leader cannot remember another move, because it is short of memory or the job has reached movesPerJobMax',
-  };
+  return { id, keptBecause: refused };
 }

@@ -11,6 +11,7 @@ import {
   cluster,
   collect,
   connection,
+  endOffset,
   kept,
   nowMs,
   queueOf,
@@ -229,6 +230,42 @@ test('requeue refuses a compacted topic, until its policy is changed', async () 
   await advance(1_000);
 
   expect(await settle(queue.requeue())).toEqual([{ id: '0-0', newId: '0-4' }]);
+});
+
+test('requeue stops after a refused batch, and writes nothing if the oldest job is at a limit', async () => {
+  const queue = await pinnedQueue('1m');
+  await settle(
+    queue.addMany(
+      Array.from({ length: 14 }, () => ({ data: 'soon' })),
+      { delay: '1m' },
+    ),
+  );
+  await settle(queue.add('often', { delay: '365d' }));
+  const life = await settle(admin.queues.jobs('jobs', 'jobs').life());
+  const producer = kept(new Producer(connection()));
+  const dueMs = String(Math.ceil(nowMs()) + 1e9);
+  const copies = Array.from({ length: 400 }, (_, index) => {
+    const headers = { 'ottla-copy-of': `${jobIdOf(life, 0, 18 + index, true)} ${dueMs}`, 'ottla-deliver-at': dueMs };
+    return producer.send({ topic: 'jobs', value: '"often"', headers });
+  });
+  await settle(Promise.all(copies));
+  await settle(queue.addMany([{ data: 'next', delay: '365d' }, { data: 'd' }, { data: 'e' }, { data: 'f' }]));
+  await advance(2_000);
+
+  expect((await settle(queue.requeue())).slice(15)).toEqual([
+    { id: '0-418', keptBecause: expect.stringContaining('dropped its copy') },
+    { id: '0-419', keptBecause: expect.stringContaining('the jobs before it') },
+  ]);
+  await advance(60_000);
+  for (const validateOnly of [true, false])
+    await expect(settle(queue.requeue({ validateOnly }))).rejects.toThrow('(movesPerJobMax); cancel it');
+  expect(await endOffset('jobs')).toBe(424);
+  const described = await settle(queue.describe());
+  const partitions = described.partitions.map((one) => ({ ...one, pinned: { ...one.pinned!, bytes: 2 ** 30 } }));
+  expect(queueRisks({ ...described, partitions })[0]?.remedy).toContain('movesPerJobMax');
+
+  await settle(queue.cancel('0-418'));
+  expect(await settle(queue.requeue())).toEqual([{ id: '0-419', newId: '0-424' }]);
 });
 
 test('requeue reports a job that is due soon, and those above its limit', async () => {

@@ -2,6 +2,7 @@
 import { describeError, ErrorCode, jobIdOf, nextTurn, type Offset, releaseAll } from '@ottla/base';
 import { lifeOf } from '@ottla/metadata-core';
 import { findPartition, type Partition, topicWithId } from '@ottla/partitions';
+import type { MoveObstacle } from '@ottla/queue-core';
 import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
 import { expiringJobsShare, queueMeasureMsMax, queuesMeasuredPerTurnMax } from '../limits.ts';
@@ -83,11 +84,18 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
   };
 }
 
+const tiersRemedy = 'turn on tiered storage for the topic to free its disk space';
+const memoryRemedy = `start the nodes with a larger heap (NODE_OPTIONS=--max-old-space-size), or ${tiersRemedy}`;
+const moveObstacles: Readonly<Record<MoveObstacle, string>> = {
+  movesPerJob: `the oldest job has reached its limit of moves (movesPerJobMax); cancel it and add it again, or ${tiersRemedy}`,
+  movesMemory: `the leader's memory for moves is full until moved jobs end (movesMemoryShare); ${memoryRemedy}`,
+  queueMemory: `the leader's queues are short of memory (readAheadMemoryShare); ${memoryRemedy}`,
+  store: `the coordinator's memory for the state of queues is full (sharePagesShare); ${memoryRemedy}`,
+};
+
 /** Retention deletes only the start of a log, so one job that is delayed by a year keeps all later ones. With tiers, the bucket has them. */
-async function pinnedRecords(
-  host: SessionHost,
-  { core, partition, readEnd }: LedQueue,
-): Promise<QueuePartition['pinned']> {
+async function pinnedRecords(host: SessionHost, queue: LedQueue): Promise<QueuePartition['pinned']> {
+  const { core, partition, readEnd } = queue;
   const { log } = partition;
   const { keepsUnfinished, retentionMs, retentionBytes, tiers, compacted } = log.settings;
   const topic = host.metadata.image().topics.get(partition.topicId);
@@ -103,11 +111,18 @@ async function pinnedRecords(
   // If most of these records are delayed themselves, moving them would free little.
   if (endOffset - startOffset <= 2 * core.jobs.delayedBelow(endOffset)) return undefined;
   const bytes = log.sizeFrom(startOffset) - log.sizeFrom(endOffset);
+  // Only a write shows that the coordinator has memory again.
+  if (core.isStoreFull) await queue.stored();
+  const limit = core.moveObstacle(startOffset);
+  // A copy has the key of its job, so compaction would delete the original even if the leader drops the copy.
+  const obstacle = compacted
+    ? `the topic is compacted, and a copy could delete a waiting job with the same key; run "ottla config set topic ${topic.name} cleanup.policy=delete" first`
+    : limit && moveObstacles[limit];
   return {
     jobId: jobIdOf(lifeOf(topic), partition.index, startOffset),
     bytes,
     endOffset,
-    ...(compacted && { compacted }),
+    obstacle,
   };
 }
 

@@ -47,6 +47,7 @@ export class Queues implements HostedCoordinator {
         deadBytes: 0,
         historyBytes: 0,
         takenIdBytes: 0,
+        moveBytes: 0,
       },
       scannedMemory: { bytes: 0 },
       count: (names, event, records) => this.metrics.events.add(names, event, records),

@@ -1468,8 +1468,8 @@ export interface PinnedRecords {
   readonly bytes: number;
   /** The offset behind those records. */
   readonly endOffset: number;
-  /** Set if the topic is compacted, so that no job can be moved. */
-  readonly compacted?: boolean | undefined;
+  /** Why the job cannot be moved now, and what to do about it. */
+  readonly obstacle?: string | undefined;
 }
 
 /** Encodes and decodes {@link PinnedRecords}. */
@@ -1479,9 +1479,9 @@ export const PinnedRecords: MessageCodec<PinnedRecords> = {
 };
 
 export function writePinnedRecords(writer: ProtoWriter, message: PinnedRecords): void {
-  if (message.compacted !== undefined) {
-    writer.bool(message.compacted);
-    writer.tag(32);
+  if (message.obstacle !== undefined) {
+    writer.string(message.obstacle);
+    writer.tag(34);
   }
   if (message.endOffset !== 0) {
     writer.int64(message.endOffset);
@@ -1501,7 +1501,7 @@ export function readPinnedRecords(reader: ProtoReader): PinnedRecords {
   let jobId: string = '';
   let bytes: number = 0;
   let endOffset: number = 0;
-  let compacted: boolean | undefined;
+  let obstacle: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1514,14 +1514,14 @@ export function readPinnedRecords(reader: ProtoReader): PinnedRecords {
       case 24:
         endOffset = reader.int64();
         break;
-      case 32:
-        compacted = reader.bool();
+      case 34:
+        obstacle = reader.string();
         break;
       default:
         reader.skip(tag);
     }
   }
-  return { jobId, bytes, endOffset, compacted };
+  return { jobId, bytes, endOffset, obstacle };
 }
 
 /** The message RedriveRequest. */

@@ -579,8 +579,8 @@ export interface RestTypes {
             readonly bytes: number;
             /** The offset after them. */
             readonly endOffset: number;
-            /** Set if the topic is compacted, so that no job can be moved. */
-            readonly compacted?: boolean;
+            /** Why the job cannot be moved now, and what to do about it. */
+            readonly obstacle?: string;
           };
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string;
@@ -1334,8 +1334,8 @@ export interface RestTypes {
             readonly bytes: number;
             /** The offset after them. */
             readonly endOffset: number;
-            /** Set if the topic is compacted, so that no job can be moved. */
-            readonly compacted?: boolean;
+            /** Why the job cannot be moved now, and what to do about it. */
+            readonly obstacle?: string;
           };
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string;

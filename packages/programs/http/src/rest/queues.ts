@@ -45,7 +45,7 @@ const queues = members({
             jobId: text('The first unfinished job. It is delayed, and keeps expired records on disk.'),
             bytes: integer('The estimated size of those records.'),
             endOffset: integer('The offset after them.'),
-            'compacted?': flag('Set if the topic is compacted, so that no job can be moved.'),
+            'obstacle?': text('Why the job cannot be moved now, and what to do about it.'),
           }),
           'error?': text('Why the numbers of this partition are unknown. The sums leave it out.'),
         }),

@@ -105,7 +105,9 @@ export function queueRisks(queue: QueueDescription): Finding[] {
     add(
       'warning',
       `keeps ${Math.round(pinnedBytes / 2 ** 20)} MiB of ${topic} on disk beyond its retention, behind delayed jobs such as ${pins[0]?.jobId}`,
-      `move these jobs to the end of the topic with "ottla queue requeue ${group} --topic ${topic} --execute"; they keep their due times, and get new ids`,
+      pins[0]?.obstacle !== undefined
+        ? `these jobs cannot be moved now, because ${pins[0].obstacle}`
+        : `move these jobs to the end of the topic with "ottla queue requeue ${group} --topic ${topic} --execute"; they keep their due times, and get new ids`,
     );
   if (queue.expiring === true)
     add(
