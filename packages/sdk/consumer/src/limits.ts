@@ -65,3 +65,6 @@ export const lastRecordsPollMs = 10;
 
 /** The time to commit and to leave the group after the timeout of `close`. Then the consumer disconnects. */
 export const closeGraceMs = 1_000;
+
+/** Milliseconds for which a consumer hands out buffered records without a pause. Then it lets the event loop run other work. */
+export const timeSliceMs = 10;

@@ -20,6 +20,7 @@ import type { Taken } from '../ownership/delivery.ts';
 import type { Ownership } from '../ownership/ownership.ts';
 import type { ConsumerRecord } from '../record.ts';
 import type { DeserializerLoads } from './deserializer-loads.ts';
+import { TimeSlice } from './time-slice.ts';
 
 export interface RecordSourceParts<Key, Value> {
   readonly platform: Pick<ClientPlatform, 'clock' | 'timers'>;
@@ -45,6 +46,7 @@ export class RecordSource<Key, Value> {
   readonly #parts: RecordSourceParts<Key, Value>;
   /** Whether a deserializer loads something or sees headers. */
   readonly #usesContext: boolean;
+  readonly #slice: TimeSlice;
   #turn = 0;
   /** The records that `takeOne` has returned in this turn. */
   #takenInTurn = 0;
@@ -60,6 +62,7 @@ export class RecordSource<Key, Value> {
 
   constructor(parts: RecordSourceParts<Key, Value>) {
     this.#parts = parts;
+    this.#slice = new TimeSlice(parts.platform, () => this.arrived());
     this.#usesContext = [parts.keys, parts.values].some(
       (one) => one.deserializeWith !== undefined || one.loadToDeserialize !== undefined,
     );
@@ -82,6 +85,11 @@ export class RecordSource<Key, Value> {
   get isAtUnreadable(): boolean {
     const owner = this.#unreadable;
     return owner?.state.unreadableEndOffset !== undefined && owner.mayTake && owner.pendingRecords === 0;
+  }
+
+  /** Whether the caller must await `arrival` before it takes more records. */
+  mustYield(): boolean {
+    return this.#slice.isUsedUp();
   }
 
   /** Throws an `InvalidStateError` during a poll or run. */
@@ -108,10 +116,13 @@ export class RecordSource<Key, Value> {
     const endsAtMs = clock.monotonicMs() + timeoutMs;
     return this.use(async () => {
       for (;;) {
-        const result = take();
-        const leftMs = endsAtMs - clock.monotonicMs();
-        if (result !== undefined || leftMs <= 0) return result;
-        await this.arrival(leftMs);
+        if (this.mustYield()) await this.arrival();
+        else {
+          const result = take();
+          const leftMs = endsAtMs - clock.monotonicMs();
+          if (result !== undefined || leftMs <= 0) return result;
+          await this.arrival(leftMs);
+        }
         if (this.#isClosed) throw new ClosedError('the consumer was closed while a poll waited');
       }
     });
@@ -260,7 +271,9 @@ export class RecordSource<Key, Value> {
     } finally {
       if (reader.bufferedBytes < bufferedBytes) this.#parts.freed(state, bufferedBytes - reader.bufferedBytes);
     }
-    return records.length === 0 ? undefined : { owner, fromOffset, fromEpoch, records };
+    if (records.length === 0) return undefined;
+    this.#slice.begin();
+    return { owner, fromOffset, fromEpoch, records };
   }
 
   /** Keeps what `skip` needs. */

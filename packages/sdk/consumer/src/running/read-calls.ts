@@ -68,7 +68,8 @@ export async function* iterateRecords<Key, Value>(
     while (!source.isClosed) {
       settle(parts);
       group?.membership.active();
-      const record = take() ?? (await source.waitFor(take, Infinity).catch(undefinedIfClosed));
+      const buffered = source.mustYield() ? undefined : take();
+      const record = buffered ?? (await source.waitFor(take, Infinity).catch(undefinedIfClosed));
       if (record === undefined) break;
       isInBody = true;
       yield record;

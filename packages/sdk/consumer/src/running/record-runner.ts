@@ -61,7 +61,7 @@ export class RecordRunner<Key, Value> {
     await Promise.resolve();
     while (this.#failure === undefined && !source.isClosed) {
       try {
-        await this.#round();
+        await (source.mustYield() ? source.arrival() : this.#round());
       } catch (thrown) {
         const isUnreadable = thrown instanceof DeserializationError || thrown instanceof CorruptBatchError;
         if (isUnreadable) await this.#idle();
