@@ -45,13 +45,21 @@ export const flowControlWindowBytes = 8_388_608;
 /**
  * Bytes of one call that are on their way to a server, or wait until its handler reads them. At the limit, the client
  * stops sending. This also limits the throughput of a call to 2 MiB for each round trip, and the memory of a call that
- * the server has paused. It must stay below a socket's send buffer: Node stops reading while a write is unfinished, so with 10 MiB, a
- * client and a server that both write wait for each other for good.
+ * the server has paused. `grpc/receive-windows.ts` explains why only uploads get more.
  */
 export const serverStreamWindowBytes = 2_097_152;
 
 /** Bytes of all calls on one connection that are on their way to a server. At the limit, the client stops sending. */
 export const serverConnectionWindowBytes = 8_388_608;
+
+/**
+ * `serverStreamWindowBytes` on a connection for uploads. Node renews a window when half of it is used, so this is twice the five requests
+ * of 1 MiB that a producer has in flight.
+ */
+export const uploadStreamWindowBytes = 10_485_760;
+
+/** `serverConnectionWindowBytes` on a connection for uploads. */
+export const uploadConnectionWindowBytes = 20_971_520;
 
 /**
  * Characters of an error message in a status; a non-ASCII character counts as 6 to 12. The rest is cut off, because

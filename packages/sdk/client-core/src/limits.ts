@@ -6,6 +6,12 @@ export const limitedStreamBytesMax = 1_000_000;
 /** Streams with that limit after one broke near it. The next one has none, because the cause may have been a node's crash. */
 export const limitedStreamsMax = 100;
 
+/**
+ * Bytes of a producer's requests that can wait for a response on a connection that other calls use too. Above this limit, the producer moves
+ * to the client's second connection to that node, and stays there.
+ */
+export const sharedInFlightBytesMax = 65_536;
+
 /** The maximum size of a message in either direction. A larger one fails its call with `resourceExhausted`. */
 export const messageBytesMax = 67_108_864;
 

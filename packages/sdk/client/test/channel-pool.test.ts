@@ -100,6 +100,21 @@ test('requests that the node does not read, as of throttled producers, leave the
   expect(sockets()).toBe(1);
 });
 
+test('uploads share a second connection, on which the node accepts more than the 2 MiB of other calls', async () => {
+  await call(newPart());
+
+  const sent = [newPart(), newPart()].map(
+    (part) =>
+      new Promise<void>((drained) => {
+        const stream = part.open(unread, { ...ignoring, drained }, { isUpload: true });
+        for (let count = 0; count < 9; count += 1) stream.write(mebibyte);
+      }),
+  );
+  await Promise.all([...sent, exchange12MiB(newPart())]);
+
+  expect(sockets()).toBe(2);
+});
+
 test('a part with more calls than a connection has streams waits alone', async () => {
   const greedy = newPart();
   const streams = hold(greedy, 400);

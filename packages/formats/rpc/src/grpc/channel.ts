@@ -28,6 +28,7 @@ import { ConnectingSockets } from './connecting-sockets.ts';
 import type { HostNames } from './host-names.ts';
 import { innermostCall } from './innermost-call.ts';
 import { MonitoredConnections } from './monitored-connections.ts';
+import { uploadKey } from './receive-windows.ts';
 import { ResetCount } from './reset-count.ts';
 
 /** The ports that a channel uses. */
@@ -50,11 +51,14 @@ interface InnerChannel {
   isShortOfIds: boolean;
 }
 
+/** `receive-windows.ts` explains why uploads have their own connection. */
+type Purpose = 'calls' | 'uploads';
+
 /** Connects at the first use. Reconnects if the connection was lost or could not be established in time. */
 export class GrpcChannel implements RpcChannel {
   readonly #ports: GrpcChannelPorts;
   readonly #options: RpcChannelOptions;
-  #inner: InnerChannel;
+  readonly #current = new Map<Purpose, InnerChannel>();
   /** Channels that accept no new calls and close after their last one. */
   readonly #retired = new Set<InnerChannel>();
   #closed = false;
@@ -62,7 +66,7 @@ export class GrpcChannel implements RpcChannel {
   constructor(ports: GrpcChannelPorts, options: RpcChannelOptions) {
     this.#ports = ports;
     this.#options = options;
-    this.#inner = this.#begin();
+    this.#begin('calls');
   }
 
   unary<Request, Response>(
@@ -80,7 +84,7 @@ export class GrpcChannel implements RpcChannel {
   ): RpcStream<Request> {
     if (this.#closed) throw new RpcError('cancelled', `${method.path} was called on a closed channel`);
     const deadline = options.deadlineMs === undefined ? Infinity : this.#ports.clock.wallMs() + options.deadlineMs;
-    const inner = this.#innerForCall();
+    const inner = this.#innerFor(options.isUpload === true ? 'uploads' : 'calls');
     const call = inner.channel.createCall(method.path, deadline, null, null, null);
     const stream = new GrpcClientStream(call, method, handler, {
       requestBytesMax: this.#options.messageBytesMax,
@@ -98,17 +102,17 @@ export class GrpcChannel implements RpcChannel {
 
   close(): void {
     this.#closed = true;
-    for (const inner of [...this.#retired, this.#inner]) this.#end(inner);
+    for (const inner of [...this.#retired, ...this.#current.values()]) this.#end(inner);
     this.#retired.clear();
   }
 
-  #innerForCall(): InnerChannel {
-    const inner = this.#inner;
+  #innerFor(purpose: Purpose): InnerChannel {
+    const inner = this.#current.get(purpose) ?? this.#begin(purpose);
     if (!inner.isShortOfIds && !inner.resets.isFull(this.#ports.clock.monotonicMs())) return inner;
-    this.#inner = this.#begin();
+    const next = this.#begin(purpose);
     if (inner.openCalls === 0) this.#end(inner);
     else this.#retired.add(inner);
-    return this.#inner;
+    return next;
   }
 
   #callOver(inner: InnerChannel, isReset: boolean): void {
@@ -118,28 +122,30 @@ export class GrpcChannel implements RpcChannel {
     if (inner.openCalls === 0 && this.#retired.delete(inner)) this.#end(inner);
   }
 
-  #begin(): InnerChannel {
+  #begin(purpose: Purpose): InnerChannel {
     const { host, port, silenceMsMax, tls } = this.#options;
     const connections = new MonitoredConnections({
       ...this.#ports,
       silenceMsMax,
       secure: tls && ((socket) => tls.connect(socket, host)),
-      stuck: () => this.#replace(connections),
+      stuck: () => this.#replace(purpose, connections),
     });
     const channel = new Channel(addressText(host, port), connections.credentials(), settings(this.#options));
     const connecting = new ConnectingSockets();
     connecting.serve(channel);
     this.#ports.hostNames.serve(channel, port, this.#ports.timers);
-    return { channel, connecting, connections, resets: new ResetCount(), openCalls: 0, isShortOfIds: false };
+    const inner = { channel, connecting, connections, resets: new ResetCount(), openCalls: 0, isShortOfIds: false };
+    this.#current.set(purpose, inner);
+    return inner;
   }
 
   /**
    * The library has no timeout for connecting. So the waiting calls fail here, and the next call starts a new attempt.
    */
-  #replace(stuck: MonitoredConnections): void {
-    if (this.#closed || this.#inner.connections !== stuck) return;
-    const before = this.#inner;
-    this.#inner = this.#begin();
+  #replace(purpose: Purpose, stuck: MonitoredConnections): void {
+    const before = this.#current.get(purpose);
+    if (this.#closed || before?.connections !== stuck) return;
+    this.#begin(purpose);
     this.#end(before);
   }
 
@@ -160,6 +166,7 @@ export function addressText(host: string, port: number): string {
 
 function metadataOf(options: RpcCallOptions): Metadata {
   const metadata = new Metadata();
+  if (options.isUpload === true) metadata.set(uploadKey, '1');
   for (const [key, value] of options.metadata ?? []) {
     // Headers may contain only printable ASCII. As gRPC defines it, other text is sent as bytes under a key with a
     // suffix.

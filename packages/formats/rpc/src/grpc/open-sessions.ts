@@ -1,6 +1,6 @@
 /**
  * The HTTP/2 sessions of a server's clients. They are counted and limited, and they can be dropped when a shutdown
- * cannot wait for them. The receive windows are set here, because the library uses its option for them only in clients.
+ * cannot wait for them.
  *
  * Each session is referenced until its streams are freed, because of a bug in Node (at least in 20.20 and 24.21). Node
  * frees streams that were refused for an invalid header only after the current turn of the event loop. If the garbage
@@ -13,6 +13,7 @@ import { NetworkError, type Timers } from '@ottla/base';
 import { serverConnectionWindowBytes, serverStreamWindowBytes } from '../limits.ts';
 import { dropLongDeadline } from './long-deadline.ts';
 import type { PendingSessions } from './pending-sessions.ts';
+import { noteUpload, openWindows } from './receive-windows.ts';
 
 export class OpenSessions {
   /** Each session with its native part. */
@@ -44,6 +45,9 @@ export class OpenSessions {
       http2Server.prependListener('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         dropLongDeadline(headers);
         pending?.addCall(stream, headers);
+        const { session } = stream;
+        if (session !== undefined && noteUpload(session, headers) && pending?.has(session) !== true)
+          openWindows(session);
       });
       if (pending === undefined) http2Server.updateSettings({ initialWindowSize: serverStreamWindowBytes });
       http2Server.on('session', (session: ServerHttp2Session) => {

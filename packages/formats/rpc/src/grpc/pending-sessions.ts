@@ -5,13 +5,8 @@
  */
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { RpcMetadata, Timer, Timers } from '@ottla/base';
-import {
-  grpcLoginMsMax,
-  openBeforeLoginMax,
-  openBeforeLoginPerHostMax,
-  serverConnectionWindowBytes,
-  serverStreamWindowBytes,
-} from '../limits.ts';
+import { grpcLoginMsMax, openBeforeLoginMax, openBeforeLoginPerHostMax } from '../limits.ts';
+import { openWindows } from './receive-windows.ts';
 
 const sessionKey = 'ottla-pending-session';
 
@@ -60,6 +55,10 @@ export class PendingSessions {
     this.#shrink(host);
   }
 
+  has(session: object): boolean {
+    return this.#bySession.has(session);
+  }
+
   /** Call this before the library reads the headers. */
   addCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const pending = stream.session && this.#bySession.get(stream.session);
@@ -76,9 +75,7 @@ export class PendingSessions {
     const pending = this.#byNumber.get(metadata.get(sessionKey) ?? '');
     if (pending === undefined) return undefined;
     return () => {
-      if (!this.#forget(pending) || pending.session.destroyed) return;
-      pending.session.settings({ initialWindowSize: serverStreamWindowBytes });
-      pending.session.setLocalWindowSize(serverConnectionWindowBytes);
+      if (this.#forget(pending)) openWindows(pending.session);
     };
   }
 

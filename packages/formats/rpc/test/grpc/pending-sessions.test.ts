@@ -4,8 +4,14 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:h
 import { createConnection } from 'node:net';
 import { type RpcListener, serve, type Timers } from '@ottla/base';
 import { afterEach, expect, it } from 'vitest';
+import { uploadKey } from '../../src/grpc/receive-windows.ts';
 import { clusterService, createGrpcNetwork, healthService } from '../../src/index.ts';
-import { grpcLoginMsMax, openBeforeLoginPerHostMax, serverStreamWindowBytes } from '../../src/limits.ts';
+import {
+  grpcLoginMsMax,
+  openBeforeLoginPerHostMax,
+  serverStreamWindowBytes,
+  uploadStreamWindowBytes,
+} from '../../src/limits.ts';
 import { clock, timers } from '../real-ports.ts';
 
 /** The deadlines of logins pass only when a test says so. */
@@ -80,6 +86,20 @@ it('gives a call 64 KiB before the login of its connection, and the whole window
   expect(stranger.remoteSettings.initialWindowSize).toBe(65_535);
   expect(stranger.state.remoteWindowSize).toBe(65_535);
   expect(user.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
+});
+
+it('gives an upload its larger window only after the login', async () => {
+  await listen();
+  const session = await connected();
+
+  call(session, { [uploadKey]: '1' });
+  await expect.poll(() => calls).toBe(1);
+  await answersPing(session);
+  expect(session.remoteSettings.initialWindowSize).toBe(65_535);
+
+  call(session, { [uploadKey]: '1', authorization: 'yes' });
+  await once(session, 'remoteSettings');
+  expect(session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
 });
 
 it('closes silent connections and those that only watch the health at the deadline, and no others', async () => {

@@ -148,6 +148,8 @@ export interface RpcCallOptions {
   readonly metadata?: RpcMetadata;
   /** Whether the handler supports byte strings in pooled memory, and retains the buffer while it uses them. */
   readonly borrowsResponses?: boolean;
+  /** Whether the call sends much and receives little. Such calls share a second connection, on which more bytes can be in flight. */
+  readonly isUpload?: boolean;
 }
 
 /** A connection to one server. It connects at the first use, and reconnects after a failure. */

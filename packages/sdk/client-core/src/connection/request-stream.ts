@@ -92,7 +92,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
     this.#metadata = new Map([['ottla-client-id', options.clientId]]);
     this.#drained = options.drained;
     this.#over = options.over;
-    this.#budget = new StreamBudget(options.budget?.applies === 'always');
+    this.#budget = new StreamBudget(options.budget);
     this.#bytesOf = options.budget?.bytesOf;
     this.#onRequestRead = options.lendsRequests === true ? () => undefined : undefined;
     this.#endsWhenAnswered = options.endsWhenAnswered ?? false;
@@ -127,6 +127,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       const timer = this.#timers.after(timeoutMs, () => this.#timedOut(id, timeoutMs));
       const waiting = { end, timer, bytes };
       this.#waiting.set(id, waiting);
+      this.#budget.offered(bytes);
       if (this.#held.size === 0 && this.#budget.fits(bytes)) this.#write(id, request, waiting);
       else this.#held.set(id, request);
     } catch (thrown) {
@@ -196,7 +197,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
         ended: () => ends(new RpcError('unavailable', 'the server ended the stream'), !this.#endsWhenAnswered),
         failed: (error) => ends(error),
       },
-      { metadata: this.#metadata },
+      { metadata: this.#metadata, isUpload: this.#budget.isUpload },
     );
   }
 

@@ -1,8 +1,11 @@
 /**
- * Decides when a stream of requests is drained and replaced. A proxy counts all requests of a stream as one body, and nginx resets the
- * stream after 1 MiB by default. Retries alone do not help: a producer with 5 MiB in flight would lose every response, on every stream.
+ * Decides when a stream of requests is drained and replaced. There are two reasons:
+ *
+ * - A proxy counts all requests of a stream as one body, and nginx resets the stream after 1 MiB by default. Retries alone do not help: a
+ *   producer with 5 MiB in flight would lose every response, on every stream.
+ * - A stream that sends much becomes an upload, which needs another connection.
  */
-import { limitedStreamBytesMax, limitedStreamsMax } from '../limits.ts';
+import { limitedStreamBytesMax, limitedStreamsMax, sharedInFlightBytesMax } from '../limits.ts';
 
 export interface StreamBudgetOptions<Request> {
   /** The encoded size of a request, or a little more. */
@@ -12,6 +15,8 @@ export interface StreamBudgetOptions<Request> {
    * others are always limited, because a single reset would reach the application.
    */
   readonly applies: 'always' | 'afterBreak';
+  /** Only for a stream whose responses are always small. */
+  readonly mayUpload?: boolean;
 }
 
 export class StreamBudget {
@@ -20,13 +25,27 @@ export class StreamBudget {
   #answeredBytes = 0;
   /** The number of streams that are still limited, including the current one. */
   #limitedStreams: number;
+  /** possible → due → current. While it is due, the stream drains. */
+  #upload: 'never' | 'possible' | 'due' | 'current';
 
-  constructor(isAlwaysLimited: boolean) {
-    this.#limitedStreams = isAlwaysLimited ? Infinity : 0;
+  constructor(options: Omit<StreamBudgetOptions<unknown>, 'bytesOf'> | undefined) {
+    this.#limitedStreams = options?.applies === 'always' ? Infinity : 0;
+    this.#upload = options?.mayUpload === true ? 'possible' : 'never';
   }
 
-  /** The first request of a stream always fits. */
+  get isUpload(): boolean {
+    return this.#upload === 'current';
+  }
+
+  /** Call it for each new request, before `fits`. */
+  offered(bytes: number): void {
+    if (this.#upload === 'possible' && this.#sentBytes - this.#answeredBytes + bytes > sharedInFlightBytesMax)
+      this.#upload = 'due';
+  }
+
+  /** The first request after `startNext` always fits. */
   fits(bytes: number): boolean {
+    if (this.#upload === 'due') return false;
     return this.#limitedStreams === 0 || this.#sentBytes === 0 || this.#sentBytes + bytes <= limitedStreamBytesMax;
   }
 
@@ -46,6 +65,7 @@ export class StreamBudget {
 
   /** The next request opens another stream. */
   startNext(): void {
+    if (this.#upload === 'due') this.#upload = 'current';
     this.#limitedStreams = Math.max(0, this.#limitedStreams - 1);
     this.#sentBytes = 0;
     this.#answeredBytes = 0;

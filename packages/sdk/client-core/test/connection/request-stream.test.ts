@@ -4,7 +4,7 @@ import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rp
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Channels } from '../../src/connection/channels.ts';
 import { RequestStream } from '../../src/index.ts';
-import { limitedStreamsMax } from '../../src/limits.ts';
+import { limitedStreamsMax, sharedInFlightBytesMax } from '../../src/limits.ts';
 import { limits, virtualPlatform } from '../virtual-client.ts';
 
 const platform = virtualPlatform();
@@ -178,4 +178,32 @@ describe('a request stream with a budget for two requests', () => {
 
     expect(written().filter((one) => one.includes('end'))).toHaveLength(replaced);
   });
+});
+
+it('becomes an upload when many bytes are in flight, keeps the order of its requests, and stays one', () => {
+  const events: (number | string)[] = [];
+  const ignore = (): void => undefined;
+  let current: RpcStreamHandler<ProduceResponse> | undefined;
+  const answer = (correlationId: number): void => current?.message({ correlationId, partitions: [] });
+  const budget = { bytesOf: () => sharedInFlightBytesMax / 2, applies: 'afterBreak', mayUpload: true } as const;
+  stream = new RequestStream<ProduceRequest, ProduceResponse>(
+    (handler, { isUpload }) => {
+      current = handler;
+      events.push(isUpload === true ? 'upload' : 'shared');
+      const write = ({ correlationId }: ProduceRequest): boolean => events.push(correlationId) > 0;
+      return { write, end: () => void events.push('end'), pause: ignore, resume: ignore, abort: ignore };
+    },
+    { timers: platform.timers, clientId: 'c', budget },
+  );
+
+  send([], 'a');
+  answer(1);
+  for (const name of 'bcde') send([], name);
+  answer(2);
+  expect(events.splice(0)).toEqual(['shared', 1, 2, 3]);
+  answer(3);
+  current?.failed(new RpcFailure('unavailable', 'reset'));
+  send([], 'f');
+
+  expect(events).toEqual(['end', 'upload', 4, 5, 'upload', 6]);
 });

@@ -31,7 +31,7 @@ export class NodeLanes {
       clientId: settings.clientId,
       drained: this.#drained,
       lendsRequests: true,
-      budget: { bytesOf, applies: 'afterBreak' },
+      budget: { bytesOf, applies: 'afterBreak', mayUpload: true },
     });
     this.#lanes.set(nodeId, { key, address, stream });
     return stream;
