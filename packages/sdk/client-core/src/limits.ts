@@ -8,9 +8,12 @@ export const limitedStreamsMax = 100;
 
 /**
  * Bytes of a producer's requests that can wait for a response on a connection that other calls use too. Above this limit, the producer moves
- * to the client's second connection to that node, and stays there.
+ * to the client's second connection to that node.
  */
 export const sharedInFlightBytesMax = 65_536;
+
+/** Bytes that a producer sends on the shared connection after the second one has failed. Then it tries that one again. */
+export const uploadRetryBytes = 67_108_864;
 
 /** The maximum size of a message in either direction. A larger one fails its call with `resourceExhausted`. */
 export const messageBytesMax = 67_108_864;

@@ -34,7 +34,14 @@ beforeEach(async () => {
   echoed = 0;
   closedChannels = 0;
   listener = await rpc.listen(
-    { ...address, port: 0, streamsPerConnectionMax: 100, connectionsMax: 100, healthAndReflection: false },
+    {
+      ...address,
+      port: 0,
+      streamsPerConnectionMax: 100,
+      connectionsMax: 100,
+      healthAndReflection: false,
+      uploadBytesMax: Infinity,
+    },
     [
       serve(echo, (stream, { peer }) => {
         peers.push(peer);

@@ -10,10 +10,9 @@
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
 import { NetworkError, type Timers } from '@ottla/base';
-import { serverConnectionWindowBytes, serverStreamWindowBytes } from '../limits.ts';
 import { dropLongDeadline } from './long-deadline.ts';
 import type { PendingSessions } from './pending-sessions.ts';
-import { noteUpload, openWindows } from './receive-windows.ts';
+import type { ReceiveWindows } from './receive-windows.ts';
 
 export class OpenSessions {
   /** Each session with its native part. */
@@ -34,7 +33,7 @@ export class OpenSessions {
   }
 
   /** Call this when the server listens. With `pending`, a session gets its windows at its login. */
-  watchAll(server: Server, connectionsMax: number, pending?: PendingSessions): void {
+  watchAll(server: Server, connectionsMax: number, windows: ReceiveWindows, pending?: PendingSessions): void {
     for (const http2Server of http2ServersOf(server)) {
       http2Server.maxConnections = connectionsMax;
       this.#servers += 1;
@@ -45,14 +44,11 @@ export class OpenSessions {
       http2Server.prependListener('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         dropLongDeadline(headers);
         pending?.addCall(stream, headers);
-        const { session } = stream;
-        if (session !== undefined && noteUpload(session, headers) && pending?.has(session) !== true)
-          openWindows(session);
+        if (stream.session !== undefined) windows.callBegan(stream.session, headers);
       });
-      if (pending === undefined) http2Server.updateSettings({ initialWindowSize: serverStreamWindowBytes });
       http2Server.on('session', (session: ServerHttp2Session) => {
         this.add(session);
-        if (pending === undefined) session.setLocalWindowSize(serverConnectionWindowBytes);
+        if (pending === undefined) windows.admit(session);
         else pending.add(session, this.#open >= connectionsMax);
       });
     }

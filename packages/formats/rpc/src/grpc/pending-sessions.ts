@@ -6,7 +6,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { RpcMetadata, Timer, Timers } from '@ottla/base';
 import { grpcLoginMsMax, openBeforeLoginMax, openBeforeLoginPerHostMax } from '../limits.ts';
-import { openWindows } from './receive-windows.ts';
+import type { ReceiveWindows } from './receive-windows.ts';
 
 const sessionKey = 'ottla-pending-session';
 
@@ -28,13 +28,15 @@ interface Host {
 
 export class PendingSessions {
   readonly #timers: Timers;
+  readonly #windows: ReceiveWindows;
   readonly #byNumber = new Map<string, Pending>();
   readonly #bySession = new WeakMap<object, Pending>();
   readonly #hosts = new Map<string, Host>();
   #open = 0;
   #count = 0;
 
-  constructor(timers: Timers) {
+  constructor(timers: Timers, windows: ReceiveWindows) {
+    this.#windows = windows;
     this.#timers = timers;
   }
 
@@ -55,10 +57,6 @@ export class PendingSessions {
     this.#shrink(host);
   }
 
-  has(session: object): boolean {
-    return this.#bySession.has(session);
-  }
-
   /** Call this before the library reads the headers. */
   addCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const pending = stream.session && this.#bySession.get(stream.session);
@@ -75,7 +73,7 @@ export class PendingSessions {
     const pending = this.#byNumber.get(metadata.get(sessionKey) ?? '');
     if (pending === undefined) return undefined;
     return () => {
-      if (this.#forget(pending)) openWindows(pending.session);
+      if (this.#forget(pending)) this.#windows.admit(pending.session);
     };
   }
 

@@ -16,19 +16,54 @@ import {
 /** The header of a call on a connection for uploads. */
 export const uploadKey = 'ottla-upload';
 
-const uploadSessions = new WeakSet<Http2Session>();
+export class ReceiveWindows {
+  readonly #largeMax: number;
+  readonly #forUploads = new WeakSet<Http2Session>();
+  readonly #admitted = new WeakSet<Http2Session>();
+  /** A paused call keeps its window's bytes in memory, so there are at most `#largeMax`. */
+  readonly #large = new Set<Http2Session>();
+  /** The admitted connections for uploads that have the usual windows, the oldest first. Empty unless `#large` is full. */
+  readonly #waiting = new Set<Http2Session>();
 
-/** Returns whether this call is the first upload of its connection. */
-export function noteUpload(session: Http2Session, headers: IncomingHttpHeaders): boolean {
-  if (headers[uploadKey] === undefined || uploadSessions.has(session)) return false;
-  uploadSessions.add(session);
-  return true;
+  constructor(uploadBytesMax: number) {
+    this.#largeMax = Math.ceil(uploadBytesMax / uploadStreamWindowBytes);
+  }
+
+  /** The connection has logged in, or needs no login. Until then, it has HTTP/2's default of 64 KiB. */
+  admit(session: Http2Session): void {
+    this.#admitted.add(session);
+    setWindows(session, serverStreamWindowBytes, serverConnectionWindowBytes);
+    if (this.#forUploads.has(session)) this.#enqueue(session);
+  }
+
+  callBegan(session: Http2Session, headers: IncomingHttpHeaders): void {
+    if (headers[uploadKey] === undefined || this.#forUploads.has(session)) return;
+    this.#forUploads.add(session);
+    if (this.#admitted.has(session)) this.#enqueue(session);
+  }
+
+  #enqueue(session: Http2Session): void {
+    if (session.destroyed) return;
+    this.#waiting.add(session);
+    session.once('close', () => {
+      this.#waiting.delete(session);
+      this.#large.delete(session);
+      this.#enlargeNext();
+    });
+    this.#enlargeNext();
+  }
+
+  #enlargeNext(): void {
+    const [session] = this.#waiting;
+    if (session === undefined || this.#large.size >= this.#largeMax) return;
+    this.#waiting.delete(session);
+    this.#large.add(session);
+    setWindows(session, uploadStreamWindowBytes, uploadConnectionWindowBytes);
+  }
 }
 
-/** For a connection that has logged in, or needs no login. */
-export function openWindows(session: Http2Session): void {
+function setWindows(session: Http2Session, streamBytes: number, connectionBytes: number): void {
   if (session.destroyed) return;
-  const isForUploads = uploadSessions.has(session);
-  session.settings({ initialWindowSize: isForUploads ? uploadStreamWindowBytes : serverStreamWindowBytes });
-  session.setLocalWindowSize(isForUploads ? uploadConnectionWindowBytes : serverConnectionWindowBytes);
+  session.settings({ initialWindowSize: streamBytes });
+  session.setLocalWindowSize(connectionBytes);
 }

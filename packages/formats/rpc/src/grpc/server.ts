@@ -26,6 +26,7 @@ import { limitHealthRequests } from './health-requests.ts';
 import { http2ServersOf, OpenSessions } from './open-sessions.ts';
 import { PendingSessions } from './pending-sessions.ts';
 import { type MessageBufferRefs, poolRequests } from './pooled-requests.ts';
+import { ReceiveWindows } from './receive-windows.ts';
 import { acceptResponseParts } from './response-parts.ts';
 import { reportForeignClients, SecuredSessions } from './secured-sessions.ts';
 import { type GrpcServerCall, GrpcServerStream, type GrpcStreamSetting } from './server-stream.ts';
@@ -53,11 +54,12 @@ export async function listenGrpc(
   const { clock, timers } = ports;
   const stream = { bufferRefs, responseBytesMax: options.messageBytesMax, next: timers.next.bind(timers) };
   const secured = options.tls && new SecuredSessions(options.tls);
-  const pending = options.requiresLogin === true ? new PendingSessions(timers) : undefined;
+  const windows = new ReceiveWindows(options.uploadBytesMax ?? 0);
+  const pending = options.requiresLogin === true ? new PendingSessions(timers, windows) : undefined;
   for (const registration of registrations) register(server, registration, { clock, open, stream, secured, pending });
   const port = await listenOn(options.host, (host) => bind(server, { ...options, host }));
   const sessions = new OpenSessions(ports.timers);
-  sessions.watchAll(server, options.connectionsMax, pending);
+  sessions.watchAll(server, options.connectionsMax, windows, pending);
   for (const http2Server of http2ServersOf(server)) {
     if (secured !== undefined) secured.guard(http2Server);
     else if (ports.logger !== undefined) reportForeignClients(http2Server, ports.logger, clock);

@@ -31,7 +31,12 @@ const sessions: ClientHttp2Session[] = [];
 /** A call with the header `authorization` logs in. No call is read or answered. */
 async function listen(connectionsMax = 100): Promise<void> {
   const nothing = (): void => undefined;
-  const limits = { messageBytesMax: 10_000_000, streamsPerConnectionMax: 100, connectionsMax };
+  const limits = {
+    messageBytesMax: 10_000_000,
+    streamsPerConnectionMax: 100,
+    connectionsMax,
+    uploadBytesMax: uploadStreamWindowBytes,
+  };
   const options = { host: '127.0.0.1', port: 0, ...limits, healthAndReflection: true, requiresLogin: true };
   const waiting = serve(clusterService.getMetadata, (stream, call) => {
     calls += 1;
@@ -98,8 +103,23 @@ it('gives an upload its larger window only after the login', async () => {
   expect(session.remoteSettings.initialWindowSize).toBe(65_535);
 
   call(session, { [uploadKey]: '1', authorization: 'yes' });
-  await once(session, 'remoteSettings');
-  expect(session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
+  await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
+});
+
+it('passes the only large window on when its connection closes', async () => {
+  await listen();
+  const first = await loggedIn();
+  const second = await loggedIn();
+  call(first, { [uploadKey]: '1' });
+  await once(first, 'remoteSettings');
+
+  call(second, { [uploadKey]: '1' });
+  await expect.poll(() => calls).toBe(4);
+  await answersPing(second);
+  expect(second.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
+  first.destroy();
+
+  await expect.poll(() => second.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
 });
 
 it('closes silent connections and those that only watch the health at the deadline, and no others', async () => {

@@ -90,10 +90,12 @@ async function openGrpcListeners(
     nodeId,
   );
   behalf.attach(registrations);
+  const { connectionsMax, memory } = brokerSettings(settings.resolved);
   const options = {
     messageBytesMax: grpcMessageBytesMax,
     streamsPerConnectionMax: grpcStreamsPerConnectionMax,
-    connectionsMax: connectionsAllowed(brokerSettings(settings.resolved).connectionsMax, platform.files.handlesMax),
+    connectionsMax: connectionsAllowed(connectionsMax, platform.files.handlesMax),
+    uploadBytesMax: memory.requestBytes,
     healthAndReflection: true,
   };
   const servers: RpcListener[] = [];

@@ -226,6 +226,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
   }
 
   #fail(error: RpcError, sent = true): void {
+    this.#budget.failed();
     this.#leaveStream();
     const waiting = [...this.#waiting];
     const held = new Set(this.#held.keys());

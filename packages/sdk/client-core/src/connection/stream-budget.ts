@@ -5,7 +5,7 @@
  *   producer with 5 MiB in flight would lose every response, on every stream.
  * - A stream that sends much becomes an upload, which needs another connection.
  */
-import { limitedStreamBytesMax, limitedStreamsMax, sharedInFlightBytesMax } from '../limits.ts';
+import { limitedStreamBytesMax, limitedStreamsMax, sharedInFlightBytesMax, uploadRetryBytes } from '../limits.ts';
 
 export interface StreamBudgetOptions<Request> {
   /** The encoded size of a request, or a little more. */
@@ -27,6 +27,7 @@ export class StreamBudget {
   #limitedStreams: number;
   /** possible → due → current. While it is due, the stream drains. */
   #upload: 'never' | 'possible' | 'due' | 'current';
+  #bytesUntilUpload = 0;
 
   constructor(options: Omit<StreamBudgetOptions<unknown>, 'bytesOf'> | undefined) {
     this.#limitedStreams = options?.applies === 'always' ? Infinity : 0;
@@ -39,7 +40,8 @@ export class StreamBudget {
 
   /** Call it for each new request, before `fits`. */
   offered(bytes: number): void {
-    if (this.#upload === 'possible' && this.#sentBytes - this.#answeredBytes + bytes > sharedInFlightBytesMax)
+    if (this.#bytesUntilUpload > 0) this.#bytesUntilUpload -= bytes;
+    else if (this.#upload === 'possible' && this.#sentBytes - this.#answeredBytes + bytes > sharedInFlightBytesMax)
       this.#upload = 'due';
   }
 
@@ -61,6 +63,13 @@ export class StreamBudget {
   broke(): void {
     if (this.#sentBytes > limitedStreamBytesMax && this.#answeredBytes < 2 * limitedStreamBytesMax)
       this.#limitedStreams = Math.max(this.#limitedStreams, limitedStreamsMax + 1);
+  }
+
+  /** The stream has ended for any reason but draining. A node at `max.connections` rejects a second connection, but still serves the first. */
+  failed(): void {
+    if (this.#upload !== 'current' || this.#sentBytes === 0 || this.#answeredBytes > 0) return;
+    this.#upload = 'possible';
+    this.#bytesUntilUpload = uploadRetryBytes;
   }
 
   /** The next request opens another stream. */

@@ -180,7 +180,7 @@ describe('a request stream with a budget for two requests', () => {
   });
 });
 
-it('becomes an upload when many bytes are in flight, keeps the order of its requests, and stays one', () => {
+it('becomes an upload when many bytes are in flight, keeps the order of its requests, and returns if no upload works', () => {
   const events: (number | string)[] = [];
   const ignore = (): void => undefined;
   let current: RpcStreamHandler<ProduceResponse> | undefined;
@@ -202,8 +202,12 @@ it('becomes an upload when many bytes are in flight, keeps the order of its requ
   answer(2);
   expect(events.splice(0)).toEqual(['shared', 1, 2, 3]);
   answer(3);
+  answer(4);
   current?.failed(new RpcFailure('unavailable', 'reset'));
   send([], 'f');
+  expect(events.splice(0)).toEqual(['end', 'upload', 4, 5, 'upload', 6]);
+  current?.failed(new RpcFailure('unavailable', 'refused'));
+  for (const name of 'ghi') send([], name);
 
-  expect(events).toEqual(['end', 'upload', 4, 5, 'upload', 6]);
+  expect(events).toEqual(['shared', 7, 8, 9]);
 });
