@@ -118,10 +118,10 @@ export const usage = `npm run bench -- [options] [scenario …]
                      named parts: throughput, deployed, reads, many-partitions, isolation, groups, start, tls, shares,
                      transactions
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
-                     production, latency, stall
+                     production, latency, stall, many-services
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
                      needs kcat, and takes about a quarter of an hour; all of it, or the named parts: commit, replicated-writes,
-                     steady-writes, distant-nodes, sdk-calls, deployed, sdk-zstd-tls
+                     steady-writes, distant-nodes, many-services, sdk-calls, deployed, sdk-zstd-tls
   --vs etcd          the metadata quorum beside etcd (Debian package etcd-server; its own client where there is Go)
   --help             this text
 

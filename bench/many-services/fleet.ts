@@ -34,7 +34,7 @@ export const findFleet = (): Promise<Found<string>> =>
 /** Creates the topics, and starts one producer and two groups for each. */
 export async function startFleet(program: string, cluster: Candidate, topicCount: number): Promise<Fleet> {
   const topics = Array.from({ length: topicCount }, (_, index) => `service-${index}`);
-  await Promise.all(topics.map((topic) => makeTopic(cluster, topic, {}, partitions)));
+  for (const topic of topics) await makeTopic(cluster, topic, {}, partitions);
   const child = spawn(program, [cluster.bootstrap, ...topics]);
   endWithUs(child);
   // If the program has exited, the next turn reports its output.
