@@ -68,3 +68,6 @@ export const closeGraceMs = 1_000;
 
 /** Milliseconds for which a consumer hands out buffered records without a pause. Then it lets the event loop run other work. */
 export const timeSliceMs = 10;
+
+/** Records after which such a slice begins. A slice costs a task, which a loop that waits for I/O would otherwise pay for each record. */
+export const untimedRecordsMax = 20;

@@ -272,7 +272,7 @@ export class RecordSource<Key, Value> {
       if (reader.bufferedBytes < bufferedBytes) this.#parts.freed(state, bufferedBytes - reader.bufferedBytes);
     }
     if (records.length === 0) return undefined;
-    this.#slice.begin();
+    this.#slice.taken(records.length);
     return { owner, fromOffset, fromEpoch, records };
   }
 

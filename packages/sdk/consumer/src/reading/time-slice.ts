@@ -1,5 +1,5 @@
 import type { ClientPlatform } from '@ottla/client-core';
-import { timeSliceMs } from '../limits.ts';
+import { timeSliceMs, untimedRecordsMax } from '../limits.ts';
 
 /**
  * Limits the time for which a consumer hands out records in one turn of the event loop. An `await` of a buffered record does not end the
@@ -8,9 +8,10 @@ import { timeSliceMs } from '../limits.ts';
 export class TimeSlice {
   readonly #platform: Pick<ClientPlatform, 'clock' | 'timers'>;
   readonly #renewed: () => void;
-  /** Undefined until a record is taken in this turn. */
+  /** Undefined until a slice has begun in this turn. */
   #endsAtMs: number | undefined;
   #isUsedUp = false;
+  #untimedRecords = 0;
 
   /** `renewed` is called after each turn in which `isUsedUp` has returned true. */
   constructor(platform: Pick<ClientPlatform, 'clock' | 'timers'>, renewed: () => void) {
@@ -18,9 +19,11 @@ export class TimeSlice {
     this.#renewed = renewed;
   }
 
-  /** Call it whenever records are taken. */
-  begin(): void {
+  taken(records: number): void {
     if (this.#endsAtMs !== undefined) return;
+    this.#untimedRecords += records;
+    if (this.#untimedRecords <= untimedRecordsMax) return;
+    this.#untimedRecords = 0;
     this.#endsAtMs = this.#platform.clock.monotonicMs() + timeSliceMs;
     this.#platform.timers.soon(() => {
       const wasUsedUp = this.#isUsedUp;

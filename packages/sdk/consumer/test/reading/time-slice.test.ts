@@ -1,6 +1,7 @@
 /** A consumer with a backlog leaves turns of the event loop to its application. */
 import { expect, test } from 'vitest';
 import { Consumer } from '../../src/index.ts';
+import { timeSliceMs, untimedRecordsMax } from '../../src/limits.ts';
 import { VirtualNodes } from '../virtual-nodes.ts';
 
 const records = 200;
@@ -18,7 +19,7 @@ const reads: Readonly<Record<string, Read>> = {
   },
 };
 
-test.each(Object.entries(reads))('%s handles 10 records of 1 ms each in a turn', async (_name, read) => {
+test.each(Object.entries(reads))('%s spreads 200 records of 1 ms each over several turns', async (_name, read) => {
   const nodes = new VirtualNodes([Array.from({ length: records }, String)]);
   await nodes.start();
   const { bootstrapServers, platform } = nodes;
@@ -42,7 +43,7 @@ test.each(Object.entries(reads))('%s handles 10 records of 1 ms each in a turn',
 
   expect(offsets).toEqual(Array.from({ length: records }, (_, offset) => offset));
   // The consumer's next slice may begin before the task that was queued in this one.
-  expect(handledInTurnMax).toBeLessThanOrEqual(20);
+  expect(handledInTurnMax).toBeLessThanOrEqual(2 * (untimedRecordsMax + timeSliceMs));
   await consumer.close();
   await reading;
 });
