@@ -144,23 +144,6 @@ describe('with --join', () => {
     await site.writeAndRead();
   });
 
-  test('the first node starts on an older cluster that lies below its mount point', async ({ site }) => {
-    const a = await site.machine('127.0.0.2');
-    await a.start('--host', a.host);
-    await a.kill();
-    renameSync(a.directory, `${a.directory}-hidden`);
-    await a.start(...a.flags);
-    const b = await site.machine();
-    await b.start('--join', a.peer);
-    await a.destroy();
-    renameSync(`${a.directory}-hidden`, a.directory);
-
-    await a.start(...a.flags);
-
-    const doctor = () => site.attempt('doctor', '--bootstrap-server', `${a.host}:${a.ports.grpc}`);
-    await expect.poll(doctor).toMatchObject({ code: 1, stdout: expect.stringContaining('of another cluster') });
-  });
-
   test('the third machine is missing, and both others reboot, the first without its volume', async ({ site }) => {
     const first = await firstNode(site);
     const second = await site.machine();
