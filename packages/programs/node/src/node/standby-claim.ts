@@ -1,12 +1,11 @@
 /**
  * Stops a one-node primary that has restarted without its volume, when its standby calls. The secret of the pair was on that volume, so the
- * node cannot verify the caller. Anyone who reaches the port could make the same call, so a cluster with logins or ACLs stops only while
- * it is new. Without those, the caller could as well delete every topic.
+ * node cannot verify the caller. Anyone who reaches the port could make the same call, so it never stops a cluster with logins
+ * or ACLs. Without those, the caller could as well delete every topic.
  */
 import { type Platform, type RpcCallInfo, ThrottledLog } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import { pairIdOf } from '@ottla/metadata-core';
-import { claimableMs } from '@ottla/metadata-service';
 import { lostPrimaryKeys } from '@ottla/rpc';
 import { unknownStandbyShownMs } from '../limits.ts';
 import type { NodeError } from '../node-error.ts';
@@ -25,21 +24,18 @@ interface CalledNode {
 }
 
 export interface CalledCluster {
-  /** Undefined if this directory has not created the cluster, or is from an earlier release. */
-  readonly ageMs: number | undefined;
+  /** False if the directory has joined a cluster, was restored, or is older than 0.8.0. */
+  readonly isFounder: boolean;
   readonly voters: number;
   readonly wasPaired: boolean;
   /** Whether it has logins or ACLs. */
   readonly isProtected: boolean;
-  /** Whether this start has created it. */
-  readonly isNew: boolean;
 }
 
 /** An old cluster may have replaced the primary too: an earlier start without the volume has left it below the mount point. */
 export function hasReplacedPrimary(cluster: CalledCluster, pointAgeMs: number): boolean {
-  const { ageMs, voters, wasPaired, isProtected, isNew } = cluster;
-  if (ageMs === undefined || voters > 1 || wasPaired || Number.isNaN(pointAgeMs)) return false;
-  return !isProtected || (isNew && ageMs >= 0 && ageMs <= Math.min(pointAgeMs, claimableMs));
+  const { isFounder, voters, wasPaired, isProtected } = cluster;
+  return isFounder && voters <= 1 && !wasPaired && !isProtected && !Number.isNaN(pointAgeMs);
 }
 
 interface StandbyCalls {
@@ -56,7 +52,7 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
     const standbyId = metadata.get(lostPrimaryKeys.standbyId)?.slice(0, 100);
     if (standbyId === undefined || isClaimed) return;
     const called = `standby cluster ${standbyId} (from ${peer}) calls this address as its primary`;
-    isClaimed = hasReplacedPrimary(clusterOf(platform, node), Number(metadata.get(lostPrimaryKeys.pointAgeMs)));
+    isClaimed = hasReplacedPrimary(clusterOf(node), Number(metadata.get(lostPrimaryKeys.pointAgeMs)));
     if (!isClaimed) {
       lastCall = { peer, atMs: platform.clock.monotonicMs() };
       const message = `${called}, but is not paired with this cluster. If this node has lost its data directory, stop it, and bring the directory back or promote the standby`;
@@ -77,13 +73,11 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
   return { onUnknownSite, findings };
 }
 
-function clusterOf({ clock }: Platform, { identity: { createdAtMs }, made, settings }: CalledNode): CalledCluster {
-  const isFounder = createdAtMs !== undefined && made.facts().joinedAt === undefined;
+function clusterOf({ identity: { createdAtMs }, made, settings }: CalledNode): CalledCluster {
   return {
-    ageMs: isFounder ? clock.wallMs() - createdAtMs : undefined,
+    isFounder: createdAtMs !== undefined && made.facts().joinedAt === undefined,
     voters: made.log.node.membership.voters.length,
     wasPaired: pairIdOf(made.service.image()) !== undefined,
     isProtected: configuredProtections(settings).some((name) => name === 'acls' || name.endsWith('.login')),
-    isNew: made.facts().isNew,
   };
 }

@@ -18,18 +18,13 @@ const failureOf = (start: Promise<Node>): Promise<string> =>
 
 test.each<[string, boolean, Partial<CalledCluster>, number]>([
   ['a new node', true, {}, 5000],
-  ['an old cluster below the mount point', true, { ageMs: 3e10, isNew: false }, 500],
-  ['a new protected node', true, { isProtected: true }, 5000],
-  ['a protected cluster from before the last point', false, { isProtected: true }, 500],
-  ['a protected cluster that has run for an hour', false, { isProtected: true, ageMs: 3_600_000 }, Infinity],
-  ['a protected cluster that has restarted', false, { isProtected: true, isNew: false }, 5000],
-  ['a protected cluster whose clock was set back', false, { isProtected: true, ageMs: -1000 }, 5000],
-  ['a restored or upgraded cluster', false, { ageMs: undefined }, 5000],
+  ['a protected node', false, { isProtected: true }, 5000],
+  ['a restored or upgraded cluster', false, { isFounder: false }, 5000],
   ['three voters', false, { voters: 3 }, 5000],
   ['a site of another pair', false, { wasPaired: true }, 5000],
   ['a new node without giving an age', false, {}, Number.NaN],
 ])('a standby stops %s: %s', (_, stops, cluster, pointAgeMs) => {
-  const fresh = { ageMs: 1000, voters: 1, wasPaired: false, isProtected: false, isNew: true };
+  const fresh = { isFounder: true, voters: 1, wasPaired: false, isProtected: false };
 
   expect(hasReplacedPrimary({ ...fresh, ...cluster }, pointAgeMs)).toBe(stops);
 });
@@ -81,7 +76,7 @@ test.each<[string, Record<string, string>]>([
   ['ACLs', { 'super.users': 'User:ANONYMOUS' }],
   ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }],
 ])(
-  'a node with %s stops only while it is new, and doctor reports later calls',
+  'a new node with %s keeps running, and doctor reports the caller',
   async (_, settings) => {
     const ports = { grpc: await freePort() };
     await using west = await startNode({ memory: true });
@@ -96,12 +91,8 @@ test.each<[string, Record<string, string>]>([
       await eventually(async () => expect((await standby.standby.status()).pointTakenAtMs).toBeGreaterThan(0));
     }
     const log = new Log();
-    const dataDir = mkdtempSync(join(tmpdir(), 'ottla-claim-'));
-    onTestFinished(() => rmSync(dataDir, { recursive: true }));
 
-    expect(await failureOf(startNode({ dataDir, ports, settings }))).toContain('calls this address as its primary');
-    rmSync(join(dataDir, 'claimed'));
-    await using node = await startNode({ dataDir, ports, settings, logger: log.logger });
+    await using node = await startNode({ memory: true, ports, settings, logger: log.logger });
 
     await Promise.race([node.failed, eventually(() => expect(log.text).toContain('standby.unknown_caller'))]);
     expect(log.text).toContain('standby.unknown_caller');
