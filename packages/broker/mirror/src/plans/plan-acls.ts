@@ -54,22 +54,16 @@ export function planAcls(image: MetadataImage, link: MirrorLink, source: readonl
   const owned = ownedKeys.flatMap((key) => image.acls.get(key) ?? []);
   const needed = withDenials(chosenAcls(image, link, source), owned, source);
   const wanted = needed.filter((acl) => {
-    const reason = whyNotCopied(acl);
-    if (reason === undefined) return true;
-    const message = `${aclText(acl)} is not copied: ${reason}`;
-    notices.push(
-      isDenial(acl)
-        ? blocker('acl', acl.principal, `${message} Replace it at the source, or add --no-acls`)
-        : remark('acl', acl.principal, message),
-    );
-    return false;
+    const notice = whyNotCopied(image, acl);
+    if (notice !== undefined) notices.push(notice);
+    return notice === undefined;
   });
   const atSource = new Set(source.map(aclKey));
   const missing = wanted.filter((acl) => !image.acls.has(aclKey(acl)));
   const surplus = owned.filter((acl) => !atSource.has(aclKey(acl)));
   const frozen = new Set([...missing, ...surplus].filter((acl) => hasEnded || isFrozen(acl, promoted)));
   const omittedRestrictions = [
-    ...needed.filter((acl) => isDenial(acl) && (frozen.has(acl) || whyNotCopied(acl) !== undefined)),
+    ...needed.filter((acl) => isDenial(acl) && (frozen.has(acl) || whyNotCopied(image, acl) !== undefined)),
     ...surplus.filter((acl) => !isDenial(acl) && frozen.has(acl)),
   ];
   const unsafe = unsafeChanges(missing, surplus, omittedRestrictions).filter((acl) => !frozen.has(acl));
@@ -198,12 +192,24 @@ function chosenAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl
   });
 }
 
-function whyNotCopied(acl: Acl): string | undefined {
+function whyNotCopied(image: MetadataImage, acl: Acl): Notice | undefined {
+  const notice = (kind: typeof remark, reason: string): Notice =>
+    kind('acl', acl.principal, `${aclText(acl)} is not copied: ${reason}`);
   const isOfCluster = acl.resourceType === AclResourceType.cluster && acl.permission === AclPermission.allow;
   if (isOfCluster && administration.has(acl.operation))
-    return 'it gives control of this cluster; if you want that, use "ottla acl grant"';
-  if (acl.principal.startsWith('Group:')) return 'a group of that name may have other members in this cluster.';
-  return aclProblem(acl)?.message;
+    return notice(remark, 'it gives control of this cluster; if you want that, use "ottla acl grant"');
+  const problem = aclProblem(acl)?.message;
+  if (problem !== undefined)
+    return isDenial(acl)
+      ? notice(blocker, `${problem} Replace it at the source, or add --no-acls`)
+      : notice(remark, problem);
+  // Each cluster has its own token issuers. By creating the same rule here, the operator confirms that the group is the same.
+  if (!acl.principal.startsWith('Group:') || image.acls.has(aclKey(acl))) return undefined;
+  const reason =
+    'a group of that name may have other members in this cluster. If it has the same ones, create the rule here with';
+  return isDenial(acl)
+    ? notice(blocker, `${reason} "ottla acl grant --deny". Otherwise replace it at the source, or add --no-acls`)
+    : notice(warning, `${reason} "ottla acl grant"`);
 }
 
 /**
@@ -228,7 +234,7 @@ export function aclText({ permission, principal, operation, resourceType, resour
 export function missingUsers(image: MetadataImage, acls: readonly Acl[], scramUsers: readonly string[]): Notice[] {
   const known = new Set([...image.credentials.values()].map(({ user }) => user));
   const withRights = acls
-    .filter(({ principal, permission }) => principal !== anyPrincipal && permission === AclPermission.allow)
+    .filter((acl) => isOfOneUser(acl) && !isDenial(acl))
     .map(({ principal }) => principal.slice('User:'.length));
   const withPassword = new Set(scramUsers);
   const missing = [...new Set([...scramUsers, ...withRights])].filter((user) => !known.has(user));

@@ -103,6 +103,26 @@ test('control of the cluster is not copied, and a denial that cannot be copied b
   expect(sync(new Target(), source)).toMatchObject({ create: [], notices: [{ blocks: false }, { blocks: true }] });
 });
 
+test('rules for groups of users are reported until the operator creates them, and again when the source revokes them', () => {
+  const target = new Target();
+  const denial = acl('topic', 't', { principal: 'Group:interns', permission: AclPermission.deny });
+  const ofGroup = acl('topic', 't', { principal: 'Group:staff' });
+  const ofUser = acl('topic', 't');
+
+  const before = sync(target, [denial, ofGroup, ofUser]);
+  expect(before).toMatchObject({ create: [], notices: [{ blocks: true }, { warns: true }, { warns: true }] });
+
+  target.run({ kind: 'createAcls', acls: [denial, ofGroup] });
+  const after = sync(target, [denial, ofGroup, ofUser]);
+  expect(after).toMatchObject({ create: [ofUser], notices: [] });
+  expect(missingUsers(target.image, after.wanted, []).map(({ name }) => name)).toEqual(['app']);
+
+  target.note(after.common.add);
+  expect(sync(target, [denial, ofUser]).notices).toMatchObject([
+    { message: expect.stringMatching(/revoked.*Group:staff/) },
+  ]);
+});
+
 test('M26: users with a password or with rights at the source are named', () => {
   const notices = missingUsers(
     new Target().image,
