@@ -95,7 +95,7 @@ function pageAt([section = '', name = '', view = '']: readonly string[]): ReactN
 export function App({ signInFailure }: { readonly signInFailure: string | undefined }): ReactNode {
   const { data, error, refetch } = useApi<Login>(loginPath);
   if (error instanceof ApiError && error.status === 401)
-    return <LoginPage challenge={error.challenge} signInFailure={signInFailure} hasEnded={data !== undefined} />;
+    return <LoginPage refusal={error} signInFailure={signInFailure} hasEnded={data !== undefined} />;
   if (data !== undefined) return <Frame login={data} isDisconnected={statusOf(error) === 0} />;
   return (
     <main className="alone">

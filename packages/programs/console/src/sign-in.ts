@@ -1,5 +1,5 @@
 /** Single sign-on. The attempt is in the storage of this tab, so it needs no cookie that must survive the way back from the provider. */
-import { send, statusOf } from './api.ts';
+import { ApiError, send, statusOf } from './api.ts';
 import type { SignInResponse, SignInStart } from './generated/http-types.ts';
 import { loginPath } from './request.ts';
 
@@ -33,11 +33,16 @@ export async function finishSignIn(): Promise<void> {
   await confirmSession();
 }
 
+/** Whether the browser has logged in on another node. The message of the error then names both nodes. */
+export function isSessionElsewhere(error: unknown): boolean {
+  return error instanceof ApiError && error.challenge.includes('session="elsewhere"');
+}
+
 export async function confirmSession(): Promise<void> {
   await send('GET', loginPath).catch((error: unknown) => {
-    if (statusOf(error) !== 401) throw error;
-    throw new Error(
-      'The login is correct, but its session is lost. Allow cookies; a load balancer must keep a browser on one node (sticky sessions).',
-    );
+    if (statusOf(error) !== 401 || isSessionElsewhere(error)) throw error;
+    // A node with TLS marks its cookie as Secure, and browsers drop such a cookie on a plain page.
+    const overHttp = location.protocol === 'http:' ? ' If the nodes use HTTPS, the proxy must use it too.' : '';
+    throw new Error(`The login is correct, but its session is lost. Allow cookies for this site.${overHttp}`);
   });
 }

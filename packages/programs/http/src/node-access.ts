@@ -89,7 +89,8 @@ export interface SignIn {
 export interface SignInProvider {
   start(): Promise<SignInStart>;
   finish(response: SignInResponse): Promise<SignIn>;
-  renew(refreshToken: string, subject: string): Promise<SignIn>;
+  /** If the provider fails after it has replaced the refresh token, the result has the new one with the current ID token. */
+  renew(current: SignIn & { readonly refreshToken: string }): Promise<SignIn>;
 }
 
 /** The node behind the routes. */

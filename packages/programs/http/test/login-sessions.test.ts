@@ -12,7 +12,7 @@ async function signedIn() {
     const expiresAtMs = world.nowMs + 300_000;
     return { authorization: String(expiresAtMs), subject: 'alice', expiresAtMs, refreshToken: `r${world.used.length}` };
   };
-  const renew = async (refreshToken: string): Promise<SignIn> => {
+  const renew = async ({ refreshToken }: { refreshToken: string }): Promise<SignIn> => {
     if (world.failure !== undefined) throw new HttpError(world.failure, 'the provider has failed');
     world.used.push(refreshToken);
     return issue();
@@ -29,7 +29,8 @@ async function signedIn() {
       if (Number(authorization) <= world.nowMs) throw new HttpError(401, 'no login');
     },
   } as unknown as NodeAccess);
-  const requestWith = (cookie: string): Incoming => ({ headers: { cookie }, localPort: 1 }) as Incoming;
+  const requestWith = (cookie: string): Incoming =>
+    ({ headers: { cookie, 'x-requested-with': 'ottla-console' }, localPort: 1 }) as unknown as Incoming;
   const cookie = await sessions.open(requestWith(''), 'alice', issue());
   const tokenAt = async (nowMs: number, sent = cookie): Promise<string | undefined> => {
     world.nowMs = nowMs;
@@ -63,6 +64,14 @@ test('during an outage of the provider, a session lasts as long as its token', a
 
   expect(await tokenAt(280_000)).toBe('300000');
   await expect(tokenAt(300_000)).rejects.toThrow('no login');
+});
+
+test("another node's cookie is explained, unless the browser has logged in here too", async () => {
+  const { cookie, tokenAt } = await signedIn();
+  const other = cookie.replace('ottla-1-', 'ottla-2-');
+
+  await expect(tokenAt(0, other)).rejects.toThrow(/on node 2, .* reached node 1.*sticky sessions/);
+  await expect(tokenAt(loginSessionMsMax, `${cookie}; ${other}`)).rejects.toThrow('no login');
 });
 
 test('a cookie with a wrong secret neither renews the session nor ends it', async () => {

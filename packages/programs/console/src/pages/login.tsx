@@ -1,8 +1,8 @@
 /** The form that opens a session. */
 import { type ReactNode, useState } from 'react';
-import { messageOf, send } from '../api.ts';
+import { type ApiError, messageOf, send } from '../api.ts';
 import { loginPath } from '../request.ts';
-import { confirmSession, startSignIn } from '../sign-in.ts';
+import { confirmSession, isSessionElsewhere, startSignIn } from '../sign-in.ts';
 import { base64Of } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
 import { Field, type Values, valuesOf } from '../ui/fields.tsx';
@@ -10,14 +10,16 @@ import { Brand } from '../ui/icon.tsx';
 import { Notice } from '../ui/states.tsx';
 
 export function LoginPage({
-  challenge,
+  refusal,
   hasEnded,
   signInFailure,
 }: {
-  readonly challenge: string;
+  readonly refusal: ApiError;
   readonly hasEnded: boolean;
   readonly signInFailure: string | undefined;
 }): ReactNode {
+  const { challenge } = refusal;
+  const notice = isSessionElsewhere(refusal) ? sentence(refusal.message) : hasEnded && 'Your session has ended.';
   const [takesPasswords, takesTokens] = [challenge.includes('Basic'), challenge.includes('Bearer')];
   const [usesToken, setUsesToken] = useState(takesTokens && !takesPasswords);
   const [error, setError] = useState(signInFailure && sentence(signInFailure));
@@ -48,7 +50,7 @@ export function LoginPage({
       >
         <Brand />
         <h1>Log in</h1>
-        {hasEnded && error === undefined && <Notice>Your session has ended.</Notice>}
+        {notice !== false && error === undefined && <Notice>{notice}</Notice>}
         {hasProvider && (
           <button type="button" className="primary" onClick={signIn}>
             Log in with single sign-on

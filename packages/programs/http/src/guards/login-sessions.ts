@@ -55,7 +55,8 @@ export class LoginSessions {
     } catch (error) {
       if (!(error instanceof HttpError) || error.status !== 401) throw error;
       if (found !== undefined) this.end(request);
-      throw request.headers['x-requested-with'] === undefined ? error : withoutDialog(error, this.#node);
+      if (request.headers['x-requested-with'] === undefined) throw error;
+      throw withoutDialog(error, this.#node, given === undefined ? this.#otherNodeOf(request) : undefined);
     }
   }
 
@@ -110,7 +111,7 @@ export class LoginSessions {
       'only a sign-in with a refresh token is renewed',
     );
     try {
-      const renewed = await provider.renew(login.refreshToken, login.subject);
+      const renewed = await provider.renew({ ...login, refreshToken: login.refreshToken });
       session.sealed = await this.#seal(renewed, secret);
       return renewed.authorization;
     } catch (error) {
@@ -139,6 +140,13 @@ export class LoginSessions {
     return { id, secret };
   }
 
+  /** The id of the node on which the browser has logged in, if it has no cookie of this one. */
+  #otherNodeOf({ headers }: Incoming): number | undefined {
+    const cookies = (headers.cookie ?? '').matchAll(/(?:^|; *)ottla-(\d{1,10})-\d+=[\da-f]{64}/g);
+    const nodeIds = [...cookies].map(([, nodeId]) => Number(nodeId));
+    return nodeIds.includes(this.#node.nodeId) ? undefined : nodeIds.at(-1);
+  }
+
   /** The origin has the scheme that the browser uses, also if a proxy ends TLS. */
   #cookie(request: Incoming, value: string): string {
     const isSecure = request.isEncrypted || request.headers.origin?.startsWith('https:') === true;
@@ -161,8 +169,18 @@ function keyOf(secret: string): ReturnType<typeof crypto.subtle.importKey> {
 }
 
 /** A browser opens its own dialog for the challenge `Basic`. A page that has a form gets the accepted schemes in another one. */
-function withoutDialog({ message, details }: HttpError, { signInProvider }: NodeAccess): HttpError {
+function withoutDialog(
+  { message, details }: HttpError,
+  { signInProvider, nodeId }: NodeAccess,
+  sessionNodeId: number | undefined,
+): HttpError {
   const schemes: string[] = details.headers?.['www-authenticate']?.match(/Basic|Bearer/g) ?? [];
   if (signInProvider !== undefined) schemes.push('OpenID');
-  return new HttpError(401, message, { headers: { 'www-authenticate': `Form schemes="${schemes.join(' ')}"` } });
+  const challenge = `Form schemes="${schemes.join(' ')}"`;
+  if (sessionNodeId === undefined) return new HttpError(401, message, { headers: { 'www-authenticate': challenge } });
+  return new HttpError(
+    401,
+    `you logged in on node ${sessionNodeId}, but this request reached node ${nodeId}; log in again. If this keeps happening, turn on sticky sessions in the load balancer`,
+    { headers: { 'www-authenticate': `${challenge}, session="elsewhere"` } },
+  );
 }

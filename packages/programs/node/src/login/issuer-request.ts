@@ -39,7 +39,8 @@ export async function requestIssuer(
       body: Buffer.concat(chunks),
     };
   } catch (error) {
-    throw signal.aborted ? new Error(`no complete response within ${tokenKeysTimeoutMs} ms`, { cause: error }) : error;
+    if (!signal.aborted) throw error;
+    throw new Error(`no complete response within ${tokenKeysTimeoutMs} ms${proxyAdvice()}`, { cause: error });
   } finally {
     request.destroy();
   }
@@ -54,5 +55,14 @@ export function trustOf({ keysTruststore }: TokenSettings): TlsMaterial['options
 export function reasonOf(error: unknown): string {
   const isUntrusted = /UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED/.test(systemCodeOf(error));
   const advice = isUntrusted ? `; put the CA of the issuer into ${truststoreSetting}` : '';
-  return (messageOf(error) || systemCodeOf(error)) + advice;
+  const isUnreachable = /^E(NOTFOUND|AI_AGAIN|CONN|TIMEDOUT|\w+UNREACH)/.test(systemCodeOf(error));
+  return (messageOf(error) || systemCodeOf(error)) + (isUnreachable ? proxyAdvice() : advice);
+}
+
+/** Unlike curl, Node.js ignores the proxy in the environment unless it is told to use it. */
+function proxyAdvice(): string {
+  const { env, allowedNodeEnvironmentFlags } = process;
+  if (!(env['HTTPS_PROXY'] || env['https_proxy'])) return '';
+  const isUsed = env['NODE_USE_ENV_PROXY'] === '1' && allowedNodeEnvironmentFlags.has('--use-env-proxy');
+  return isUsed ? '' : '; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1, which needs Node.js 22.21, 24.5 or newer';
 }

@@ -11,7 +11,7 @@ import { loggedClaimCharsMax, signInsAtOnceMax } from '../limits.ts';
 import type { SignInSettings } from '../settings/sign-in-settings.ts';
 import type { KeysPlatform } from './issuer-keys.ts';
 import { reasonOf, requestIssuer } from './issuer-request.ts';
-import { groupsOf } from './token-groups.ts';
+import { isEmptyClaim } from './token-groups.ts';
 
 type Tokens = OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers;
 
@@ -62,41 +62,41 @@ class OpenIdProvider implements SignInProvider {
     if (verifier === '' || url.searchParams.get('state') !== checks.expectedState)
       throw new HttpError(401, 'this sign-in was not started in this tab; sign in again');
     return this.#turns.with(1, () =>
-      this.#call(async (config) =>
-        this.#signInOf(config, await this.#library.authorizationCodeGrant(config, url, checks)),
-      ),
+      this.#call(async (config) => {
+        const tokens = await this.#library.authorizationCodeGrant(config, url, checks);
+        await this.#checkGroups(config, tokens);
+        return signInOf(tokens);
+      }),
     );
   }
 
-  renew(refreshToken: string, subject: string): Promise<SignIn> {
-    return this.#call(async (config) => {
-      const renewed = await this.#signInOf(config, await this.#library.refreshTokenGrant(config, refreshToken));
-      if (renewed.subject !== subject)
-        throw new HttpError(401, 'the identity provider has sent the token of another user; sign in again');
-      return { ...renewed, refreshToken: renewed.refreshToken ?? refreshToken };
-    });
+  async renew(current: Parameters<SignInProvider['renew']>[0]): Promise<SignIn> {
+    const tokens = await this.#call((config) => this.#library.refreshTokenGrant(config, current.refreshToken));
+    if (claimsOf(tokens).sub !== current.subject)
+      throw new HttpError(401, 'the identity provider has sent the token of another user; sign in again');
+    const refreshToken = tokens.refresh_token ?? current.refreshToken;
+    try {
+      await this.#call((config) => this.#checkGroups(config, tokens));
+    } catch (error) {
+      // The new ID token is unchecked, so the current one stays. The next attempt needs the new refresh token: the old one is used up.
+      if (error instanceof HttpError && error.status === 503) return { ...current, refreshToken };
+      throw error;
+    }
+    return { ...signInOf(tokens), refreshToken };
   }
 
-  async #signInOf(config: OpenId.Configuration, tokens: Tokens): Promise<SignIn> {
-    const claims = tokens.claims();
-    if (claims === undefined) throw new HttpError(401, 'the identity provider has sent no ID token; sign in again');
-    const hasNoGroups = (source: Record<string, unknown>): boolean =>
-      groupsOf(source, this.#settings.tokens).groups?.length === 0;
-    // Okta can leave the groups out of an ID token. Nodes and workers see only that token, and would miss a deny rule.
-    if (hasNoGroups(claims) && config.serverMetadata().userinfo_endpoint !== undefined) {
-      const user = await this.#library.fetchUserInfo(config, tokens.access_token, claims.sub);
-      if (!hasNoGroups(user))
-        throw new HttpError(
-          401,
-          'your groups are missing from the ID token; an administrator must add their claim to it at the identity provider',
-        );
-    }
-    return {
-      authorization: `Bearer ${tokens.id_token}`,
-      subject: claims.sub,
-      expiresAtMs: claims.exp * 1000,
-      refreshToken: tokens.refresh_token,
-    };
+  /** Okta can leave a claim with groups out of an ID token. Nodes and workers see only that token, and would miss a deny rule. */
+  async #checkGroups(config: OpenId.Configuration, tokens: Tokens): Promise<void> {
+    const claims = claimsOf(tokens);
+    const empty = this.#settings.tokens.groupClaims.filter((claim) => isEmptyClaim(claims, claim));
+    if (empty.length === 0 || config.serverMetadata().userinfo_endpoint === undefined) return;
+    const user = await this.#library.fetchUserInfo(config, tokens.access_token, claims.sub);
+    const omitted = empty.find((claim) => !isEmptyClaim(user, claim));
+    if (omitted === undefined) return;
+    throw new HttpError(
+      401,
+      `your groups are missing from the ID token; an administrator must add the claim "${omitted}" to it at the identity provider`,
+    );
   }
 
   async #call<Result>(work: (config: OpenId.Configuration) => Promise<Result>): Promise<Result> {
@@ -144,7 +144,9 @@ class OpenIdProvider implements SignInProvider {
     });
     const { issuer } = config.serverMetadata();
     if (issuer !== tokens.issuer)
-      throw new Error(`the provider's issuer is ${issuer}, and the expected one is ${tokens.issuer}`);
+      throw new Error(
+        `the provider's issuer is "${issuer}", but sasl.oauthbearer.expected.issuer is "${tokens.issuer}"; they must be identical`,
+      );
     return config;
   }
 
@@ -158,6 +160,22 @@ class OpenIdProvider implements SignInProvider {
       (takesBody ? ClientSecretPost : ClientSecretBasic)(clientSecret)(server, ...request);
     };
   }
+}
+
+function claimsOf(tokens: Tokens): OpenId.IDToken {
+  const claims = tokens.claims();
+  if (claims === undefined) throw new HttpError(401, 'the identity provider has sent no ID token; sign in again');
+  return claims;
+}
+
+function signInOf(tokens: Tokens): SignIn {
+  const { sub, exp } = claimsOf(tokens);
+  return {
+    authorization: `Bearer ${tokens.id_token}`,
+    subject: sub,
+    expiresAtMs: exp * 1000,
+    refreshToken: tokens.refresh_token,
+  };
 }
 
 function digestOf(purpose: 'state' | 'nonce', verifier: string): string {

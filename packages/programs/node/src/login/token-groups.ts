@@ -35,6 +35,11 @@ export function groupsOf(
   };
 }
 
+/** Whether the claim is missing or lists nothing. */
+export function isEmptyClaim(claims: object, claim: string): boolean {
+  return [claimAt(claims, claim) ?? []].flat().every((name) => name === '');
+}
+
 /** Only the last word is compared: `resource_access.account.roles` is no misspelling of `resource_access.ottla.roles`. */
 function similarClaim(claims: object, claim: string, configured: readonly string[]): string | undefined {
   const start = claim.replace(/[\w-]*$/, '');

@@ -84,7 +84,8 @@ function verifierOf(settings: TokenSettings, platform: KeysPlatform): VerifyToke
           issuer: settings.issuer,
           expected: settings.groupClaims.join(),
           received: textClaimsOf(jose.decodeJwt(token)).join().slice(0, loggedClaimCharsMax),
-          advice: 'no token has had a group so far, so no rule for a group applies; check the name of the claim',
+          advice:
+            'no token has had a group so far, so no rule for a group applies; add the claim to the tokens at the issuer, or correct sasl.oauthbearer.groups.claim.names',
         });
       return verdict;
     };

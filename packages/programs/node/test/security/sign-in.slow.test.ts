@@ -1,11 +1,13 @@
 /** Single sign-on against a small provider with a private CA, which can make the mistakes of real ones. */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
+import { createServer as createPlainServer } from 'node:http';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
+import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { nodeClock, nodeTimers } from '@ottla/platform-node';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
 import { openIdProvider } from '../../src/login/openid-provider.ts';
 import { resolveNodeSettings } from '../../src/settings/resolve.ts';
@@ -39,6 +41,7 @@ const settings = {
   'sasl.oauthbearer.groups.claim.names': 'groups',
   'sasl.oauthbearer.user.prefix': 'sso:',
 };
+const current = { authorization: 'Bearer old', subject: 'alice', expiresAtMs: 1, refreshToken: 'valid' };
 let node: Node;
 let quirks: { claims?: object; userInfo?: object; tokens?: object };
 
@@ -154,6 +157,7 @@ test.each<[string, typeof quirks]>([
   ['login.provider_failed', { claims: { nonce: 'other' } }],
   ['login.provider_failed', { claims: { aud: 'other' } }],
   ['missing from the ID token', { claims: { groups: undefined }, userInfo: { groups: ['interns'] } }],
+  ['login.provider_failed', { claims: { groups: undefined }, userInfo: { sub: 'bob' } }],
   ['has a link', { claims: { groups: undefined, _claim_names: { groups: 'src1' } } }],
 ])('a flawed ID token is rejected with "%s"', async (reason, given) => {
   quirks = given;
@@ -167,21 +171,90 @@ test.each<[string, typeof quirks]>([
 test('a renewal keeps or replaces the refresh token, and needs an ID token of the same user', async () => {
   const provider = await providerWith({});
 
-  expect(await provider.renew('valid', 'alice')).toMatchObject({ refreshToken: 'valid' });
+  expect(await provider.renew(current)).toMatchObject({ refreshToken: 'valid' });
   quirks = { claims: { groups: undefined }, tokens: { refresh_token: 'next' } };
-  expect(await provider.renew('valid', 'alice')).toMatchObject({ refreshToken: 'next' });
-  await expect(provider.renew('revoked', 'alice')).rejects.toMatchObject({ status: 401 });
-  await expect(provider.renew('valid', 'bob')).rejects.toThrow('another user');
+  expect(await provider.renew(current)).toMatchObject({ refreshToken: 'next' });
+  await expect(provider.renew({ ...current, refreshToken: 'revoked' })).rejects.toMatchObject({ status: 401 });
+  await expect(provider.renew({ ...current, subject: 'bob' })).rejects.toThrow('another user');
   quirks = { tokens: { id_token: undefined } };
-  await expect(provider.renew('valid', 'alice')).rejects.toThrow('no ID token');
+  await expect(provider.renew(current)).rejects.toThrow('no ID token');
 });
+
+test('a failed userinfo call keeps the current ID token and the new refresh token', async () => {
+  quirks = { claims: { groups: undefined }, tokens: { refresh_token: 'next' }, userInfo: { error: 'down' } };
+
+  expect(await (await providerWith({})).renew(current)).toEqual({ ...current, refreshToken: 'next' });
+  expect(log.text).toContain('/user has responded with the status 400');
+});
+
+test('an ID token that omits one of two claims with groups is rejected', async () => {
+  const provider = await providerWith({ 'sasl.oauthbearer.groups.claim.names': 'groups,teams' });
+  expect(await provider.renew(current)).not.toEqual(current);
+
+  quirks = { userInfo: { teams: ['interns'] } };
+
+  await expect(provider.renew(current)).rejects.toThrow('add the claim "teams"');
+});
+
+test('a client secret may come from a file with a byte order mark and a line break', async () => {
+  const provider = await providerWith({ 'http.oidc.client.secret': '\uFEFFhunter2\r\n' });
+
+  expect(await provider.renew(current)).not.toEqual(current);
+});
+
+/** An outbound proxy in the environment. It leads only to the provider, and drops all other requests. */
+async function startProxy(): Promise<{ url: string; tunnels: string[] }> {
+  const tunnels: string[] = [];
+  const proxy = createPlainServer(({ socket }) => socket.destroy()).on('connect', ({ url }, socket) => {
+    tunnels.push(`https://${url}`);
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    pipeline(socket, connect(Number(new URL(issuer).port), '127.0.0.1'), socket, () => undefined);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  vi.stubEnv('HTTPS_PROXY', url);
+  for (const name of ['https_proxy', 'no_proxy', 'NO_PROXY', 'NODE_USE_ENV_PROXY']) vi.stubEnv(name, undefined);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    proxy.close();
+  });
+  return { url, tunnels };
+}
+
+test('if the provider is unreachable, the log says how to use HTTPS_PROXY', async () => {
+  const provider = await providerWith({ 'sasl.oauthbearer.expected.issuer': (await startProxy()).url });
+
+  await expect(provider.start()).rejects.toMatchObject({ status: 503 });
+
+  expect(log.text).toContain('set NODE_USE_ENV_PROXY=1');
+});
+
+const supportsProxies = process.allowedNodeEnvironmentFlags.has('--use-env-proxy');
+
+test.runIf(supportsProxies)(
+  'a provider with a private CA is reached through HTTPS_PROXY',
+  async () => {
+    const { tunnels } = await startProxy();
+    vi.stubEnv('NODE_USE_ENV_PROXY', '1');
+    await using proxied = await startNode({ memory: true, settings });
+
+    const response = await fetch(`http://127.0.0.1:${proxied.ports.http}/console/sign-in/start`, { method: 'POST' });
+
+    expect([response.status, tunnels]).toEqual([200, [issuer]]);
+  },
+  60_000,
+);
 
 test.each([
   ['http.oidc.client.secret', 'hunter3', 'http.oidc.client.secret'],
   ['sasl.oauthbearer.jwks.truststore.location', '', 'put the CA'],
-  ['sasl.oauthbearer.expected.issuer', `${issuer}/`, `is ${issuer}, and the expected one is ${issuer}/`],
+  [
+    'sasl.oauthbearer.expected.issuer',
+    `${issuer}/`,
+    `${issuer}\\", but sasl.oauthbearer.expected.issuer is \\"${issuer}/`,
+  ],
 ])('the log explains a wrong %s', async (name, value, reason) => {
-  await expect((await providerWith({ [name]: value })).renew('valid', 'alice')).rejects.toMatchObject({ status: 503 });
+  await expect((await providerWith({ [name]: value })).renew(current)).rejects.toMatchObject({ status: 503 });
 
   expect(log.text).toContain(reason);
   expect(log.text).not.toContain('hunter');
