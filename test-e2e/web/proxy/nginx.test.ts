@@ -1,5 +1,6 @@
 /** The HTTP and gRPC ports behind nginx: with its defaults, and with the configuration of the manual. */
 import { randomBytes } from 'node:crypto';
+import { connect } from 'node:net';
 import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
 import { expect, onTestFinished } from 'vitest';
@@ -7,6 +8,7 @@ import { freePort } from '../../support/ports.ts';
 import { serversOfManual, startNginxWith } from '../../support/programs/nginx.ts';
 import { findProgram } from '../../support/requirements.ts';
 import { test } from '../../support/test.ts';
+import { until } from '../../support/wait.ts';
 import { openPage, statusIn } from './browser.ts';
 
 test('with the defaults and plain HTTP, the console works and foreign pages change nothing', async ({
@@ -40,6 +42,24 @@ test('with the defaults and plain HTTP, the console works and foreign pages chan
   await page.goto(`http://ottla.test:${port}/ottla/#/topics`);
   await page.getByRole('link', { name: 'orders' }).waitFor();
   expect(await statusIn(page, 'DELETE', topic)).toBe(204);
+});
+
+test("with the manual's configuration, a foreign name that points at the proxy reads nothing", async ({
+  need,
+  folder,
+  startNode,
+}) => {
+  const program = need(await findProgram('nginx', 'nginx'));
+  const page = await openPage(need(await findProgram('chromium', 'chromium')));
+  // The name of the upstream is allowed, as it is on a node that does not listen on loopback.
+  const node = await startNode({ flags: ['--http-allowed-hosts', 'ottla.test,ottla'] });
+  const port = await freePort();
+  const servers = serversOfManual([node.process.ports, node.process.ports], [port, await freePort(), await freePort()]);
+  const nginx = await startNginxWith({ program, folder, port }, servers);
+  onTestFinished(() => nginx.close());
+
+  expect((await page.goto(`http://ottla.test:${port}/api/v1/topics`))?.status()).toBe(200);
+  expect((await page.goto(`http://shop.test:${port}/api/v1/topics`))?.status()).toBe(403);
 });
 
 test("the manual's configuration carries large requests, events and gRPC streams", async ({
@@ -88,3 +108,19 @@ test("the manual's configuration carries large requests, events and gRPC streams
   expect([written.status, nginx.oversizedStreams()]).toEqual([200, 0]);
   expect((await fetch(`http://127.0.0.1:${port}/metrics`)).status).toBe(404);
 });
+
+// A proxy that restarts reconnects all its readers at once. Node's default backlog is 511, and Linux allows 4,096 by default.
+test.runIf(process.platform === 'linux')(
+  'the HTTP port of a busy node queues 900 connections',
+  async ({ startNode }) => {
+    const node = await startNode();
+    process.kill(node.process.pid, 'SIGSTOP');
+    const sockets = Array.from({ length: 900 }, () => connect(node.process.ports.http, '127.0.0.1'));
+    try {
+      await until('all connections are queued', () => sockets.every(({ readyState }) => readyState === 'open'));
+    } finally {
+      for (const socket of sockets) socket.destroy();
+      process.kill(node.process.pid, 'SIGCONT');
+    }
+  },
+);

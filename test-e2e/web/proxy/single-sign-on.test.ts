@@ -13,6 +13,8 @@ import { findProgram } from '../../support/requirements.ts';
 import { expectExit, expectWithin, test } from '../../support/test.ts';
 import { openPage, statusIn } from './browser.ts';
 
+/** Texts that occur only in our sign-in flow, in `openid-client` and in `jose`. */
+const marks = ['not started in this tab', 'OAUTH_TIMEOUT', 'ERR_JWT_INVALID'];
 const lifetimeSeconds = 30;
 const password = 'a long password';
 
@@ -64,7 +66,45 @@ test('a viewer reads but cannot delete, and loses access with the group', async 
 
   await keycloak.administer('PUT', '/company/users/viewer-id', { enabled: false });
   await page.getByText('Your session has ended').waitFor();
+
+  // Cookies ignore ports, so this is what a load balancer without sticky sessions does.
+  const [cookie] = await page.context().cookies(consoleUrl);
+  const other = cluster.members.find(({ ports }) => cookie?.name.endsWith(`-${ports.http}`) === false);
+  await page.goto(`http://ottla.test:${other?.ports.http}/`);
+  await page.getByText(/You logged in on node \d.*sticky sessions/).waitFor();
 });
+
+test('only a node with single sign-on loads its code', async ({ folder, startNode }) => {
+  const list = join(folder, 'modules.txt');
+  const env = { NODE_OPTIONS: moduleRecorder(list) };
+  const loadedBy = async (address: string): Promise<string[]> => {
+    await fetch(`http://${address}/console/sign-in/start`, { method: 'POST' });
+    await fetch(`http://${address}/api/v1/topics`, { headers: { authorization: 'Bearer a.b.c' } });
+    const urls = readFileSync(list, 'utf8').match(/^file:.+/gm) ?? [];
+    const sources = urls.map((url) => readFileSync(new URL(url), 'utf8'));
+    return marks.filter((mark) => sources.some((source) => source.includes(mark)));
+  };
+
+  const plain = await startNode({ env });
+  expect(await loadedBy(plain.at('http'))).toEqual([]);
+
+  // The first node stands in for a provider that responds with 404.
+  const config = join(folder, 'ottla.yaml');
+  writeFileSync(config, settingsOf('http://ottla.test/', `http://${plain.at('http')}`));
+  const secured = await startNode({ env, flags: ['--config', config] });
+  expect(await loadedBy(secured.at('http'))).toEqual(marks);
+});
+
+/** A flag with which a process and its children append the URL of each module to a file. */
+function moduleRecorder(file: string): string {
+  const urlOf = (source: string): string => `data:text/javascript;base64,${Buffer.from(source).toString('base64')}`;
+  const hooks = urlOf(`import { appendFileSync } from 'node:fs';
+    export function load(url, context, next) {
+      appendFileSync(${JSON.stringify(file)}, url + '\\n');
+      return next(url, context);
+    }`);
+  return `--import=${urlOf(`import { register } from 'node:module'; register('${hooks}');`)}`;
+}
 
 async function signIn(page: Page, url: string): Promise<void> {
   await page.goto(url);
