@@ -89,9 +89,14 @@ async function download(settings: TokenSettings): Promise<Uint8Array> {
 
 /** The error of `JSON.parse` would quote the text, which may be a private key. */
 function parsed(bytes: Uint8Array): Jose.JSONWebKeySet {
+  let content: Partial<Jose.JSONWebKeySet> | null;
   try {
-    return JSON.parse(new TextDecoder().decode(bytes)) as Jose.JSONWebKeySet;
+    content = JSON.parse(new TextDecoder().decode(bytes)) as typeof content;
   } catch {
     throw new Error('the content is not JSON');
   }
+  if (Array.isArray(content?.keys)) return { keys: content.keys };
+  throw new Error(
+    "the content has no list of keys; use the jwks_uri from the issuer's /.well-known/openid-configuration",
+  );
 }

@@ -37,7 +37,9 @@ export async function replaceAuthority(
   if (step !== due)
     throw new NodeError(
       'invalidSettings',
-      `the next step for ${directory} is ${due}, and nothing was written; when all nodes and clients have its present files, give --step ${due}`,
+      due === 1
+        ? `no replacement of the CA is in progress in ${directory}, and nothing was written; to start a new one, give --step 1`
+        : `the next step for ${directory} is ${due}, and nothing was written; when all nodes and clients have its present files, give --step ${due}`,
     );
   if (step === 1) return trustNext(directory);
   return step === 2 ? issueFromNext(directory, current.key, days) : distrustOld(directory);

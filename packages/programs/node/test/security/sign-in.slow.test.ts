@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { nodeClock, nodeTimers } from '@ottla/platform-node';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
+import { IssuerKeys } from '../../src/login/issuer-keys.ts';
 import { openIdProvider } from '../../src/login/openid-provider.ts';
 import { resolveNodeSettings } from '../../src/settings/resolve.ts';
 import { signInSettings } from '../../src/settings/sign-in-settings.ts';
@@ -258,6 +259,14 @@ test.each([
 
   expect(log.text).toContain(reason);
   expect(log.text).not.toContain('hunter');
+});
+
+test("the log explains that the issuer's own URL has no keys", async () => {
+  const { tokens } = signInSettings(resolve({ 'sasl.oauthbearer.jwks.endpoint.url': issuer }))!;
+
+  await new IssuerKeys(tokens, { clock: nodeClock, timers: nodeTimers, logger: log.logger }).load();
+
+  expect(log.text).toContain('use the jwks_uri');
 });
 
 test('settings that cannot work are refused at the start', () => {
