@@ -11,10 +11,12 @@ const image = 'ottla-ci';
 const has = (program) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 const fetched = (name) => `node_modules/.bin/tsx --conditions=@ottla/source test-e2e/support/fetch.ts ${name}`;
 const java = has('mvn') && has('javac') ? [] : ['default-jdk-headless', 'maven'];
+// Debian's containerd would replace that of Docker's own packages.
+const containerd = has('containerd') ? [] : ['containerd', 'runc'];
 
 /** A program of the machine, or else that of conda-forge. */
-function program(name, packageName) {
-  const folder = join(root, '.cache', packageName.split('=')[0]);
+function program(name, packageName, folderName = packageName.split('=')[0]) {
+  const folder = join(root, '.cache', folderName);
   if (has(name)) return {};
   return {
     install: `[ -x '${folder}/bin/${name}' ] || micromamba create -y -q -p '${folder}' -c conda-forge ${packageName}`,
@@ -62,6 +64,11 @@ const needs = {
   // The Go clients need a newer Go than Debian's.
   go: program('go', 'go-nocgo'),
   kubectl: program('kubectl', 'kubernetes-client=1.34'),
+  'control-plane': program('kube-apiserver', 'etcd kubernetes-server=1.34 kubernetes-client=1.34', 'kubernetes'),
+  kubelet: {
+    ...program('kubelet', 'kubernetes-node=1.34 coredns'),
+    debian: [...containerd, 'containernetworking-plugins', 'nftables', 'iproute2'],
+  },
   compose: program('docker-compose', 'docker-compose'),
   registry: { debian: ['docker-registry'] },
   pip: { debian: ['python3-pip'] },

@@ -71,6 +71,14 @@ const small = (name, paths, options) => excerpt(e2e(name, filesOf(paths), 'small
 /** For a suite with fixed ports, which a connection of another suite could take. It has only a loopback interface. */
 const inOwnNetwork = (one) => ({ ...one, command: `unshare --net sh -ec 'ip link set lo up; ${one.command}'` });
 
+const kubernetesNeeds = 'control-plane kubelet helm image minio releases';
+
+/** Runs a suite beside a new Kubernetes cluster. It takes one place for Kubernetes, and one for the pods. */
+function onKubernetes(name) {
+  const one = suites(name, `deploy/kubernetes/${name}`, { needs: kubernetesNeeds, uses: { suites: 2 } });
+  return { ...one, command: `node --import tsx test-e2e/deploy/kubernetes/cluster/main.ts env ${one.command}` };
+}
+
 /** The line of the image, and the newest one. */
 const nodeLines = [24, 26];
 
@@ -248,11 +256,11 @@ const furtherParts = [
   suites('cluster', 'cluster/metadata/cluster cluster/metadata/frozen cluster/metadata/histories'),
   suites('replication', 'cluster/replication/replication', { needs: 'faults python' }),
   suites('roles', 'cluster/replication/roles cluster/replication/moves', { needs: 'faults python' }),
-  // One place for the control plane, and one for the pods.
-  suites('kubernetes', 'deploy/kubernetes/kubernetes', { needs: 'kubectl helm image minio', uses: { suites: 2 } }),
-  suites('helm', 'deploy/helm/', { needs: 'helm' }),
+  suites('kubernetes', 'deploy/kubernetes/kubernetes', { needs: 'control-plane helm' }),
+  ...['overlay-pods', 'helm-pods', 'helm-operations'].map(onKubernetes),
+  suites('helm', 'deploy/helm/', { needs: 'control-plane helm' }),
   suites('image', 'deploy/image/', { needs: 'image compose kcat databases pip java go' }),
-  suites('publish', 'deploy/publish/', { needs: 'image helm registry' }),
+  suites('publish', 'deploy/publish/', { needs: `${kubernetesNeeds} registry` }),
   suites('stops', 'cluster/replication/stops', { needs: 'python' }),
   suites('brokers', 'cluster/brokers/', { needs: 'namespaces faults', uses: waiting }),
   suites('hand-over', 'cluster/replication/hand-over durability/faults/hung-disk', { uses: waiting }),

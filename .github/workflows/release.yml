@@ -49,12 +49,16 @@ jobs:
         run: |
           npm run release -- "$GITHUB_REF_NAME" --only-version
           git diff --exit-code
+      - uses: helm/kind-action@v1
+        with:
+          config: test-e2e/deploy/kubernetes/cluster/kind.yaml
+          kubeconfig: ${{ runner.temp }}/kubeconfig
       - name: Build and check
         # As in CI, the suite that installs the chart runs as root.
         # The builder's own attestations would make each image a list, which the list for both processors cannot contain.
         run: |
           npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
-          sudo env "PATH=$PATH" BUILDX_NO_DEFAULT_ATTESTATIONS=1 \
+          sudo env "PATH=$PATH" BUILDX_NO_DEFAULT_ATTESTATIONS=1 "OTTLA_E2E_KUBECONFIG=$RUNNER_TEMP/kubeconfig" \
             npm run release -- --out "$RUNNER_TEMP/release" --repository "$IMAGE_REPOSITORY"
           sudo chown -R "$USER" "$RUNNER_TEMP/release"
       - uses: actions/upload-artifact@v7

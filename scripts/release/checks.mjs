@@ -53,7 +53,7 @@ export function checkImage({ folder, version, image }) {
   }
 }
 
-/** The suite starts a control plane of its own, so the user's cluster is never touched. */
+/** The suite gets a cluster of its own, or the one in `OTTLA_E2E_KUBECONFIG`. It never uses the current context of the user. */
 export function checkChart({ folder, scratch, version, image }) {
   const unpacked = join(scratch, 'unpacked');
   mkdirSync(unpacked);
@@ -63,7 +63,10 @@ export function checkChart({ folder, scratch, version, image }) {
     OTTLA_E2E_IMAGE: image,
     OTTLA_E2E_CHART: join(unpacked, 'ottla'),
   };
-  must([tool('vitest'), 'run', '--config', 'test-e2e/vitest.config.ts', 'kubernetes/helm-secure'], { env });
+  const withKubernetes = [process.execPath, '--import=tsx', 'test-e2e/deploy/kubernetes/cluster/main.ts'];
+  must([withKubernetes, tool('vitest'), 'run', '--config', 'test-e2e/vitest.config.ts', 'kubernetes/helm-secure'], {
+    env,
+  });
 }
 
 function mustPrint(word, command, options) {

@@ -21,6 +21,8 @@ const variables: Readonly<Record<string, readonly [form: RegExp, meaning: string
   IMAGE: undefined,
   OLD_IMAGE: undefined,
   CHART: undefined,
+  KUBECONFIG: undefined,
+  POD_IMAGE: undefined,
   PYTHON: undefined,
   KAFKA_PORT: undefined,
   MIGRATIONS: undefined,

@@ -30,7 +30,7 @@ service:
   annotations: {}
 
 # Those of docs/reference/settings.md, such as `log.retention.ms: 3d`. A change restarts the pods one by one.
-# Secret ones go into the Secret NAME-from-values, and the others into a ConfigMap.
+# Secret ones go into the Secret NAME-from-values, and the others into the specification of the pods.
 settings: {}
 # Accepts names in `settings` that this chart does not know, as for a newer image.
 allowUnknownSettings: false
@@ -38,7 +38,7 @@ allowUnknownSettings: false
 settingsSecret: ''
 
 broker:
-  # The number of pods.
+  # The number of pods. Additional ones join by themselves.
   replicas: 3
   # To lower `replicas`, list the node ids for which `ottla cluster remove` has ended.
   removedNodes: []
@@ -69,13 +69,13 @@ broker:
   extraVolumeMounts: []
 
 metadata:
-  # Whether the metadata has pods of its own. Then additional brokers join by themselves. It cannot be changed later.
+  # Whether the metadata has pods of its own. It cannot be changed later.
   dedicated: false
   # The voters at the first start: 1, 3 or 5. It cannot be changed later.
   initialVoters: 3
-  # Without `dedicated`, allows more pods than initial voters. Each further pod waits for `ottla cluster members add`.
+  # Without `dedicated`, each pod beyond the initial voters waits for `ottla cluster members add`. Below feature level 13, pods can join only that way.
   addVotersByHand: false
-  # If the cluster began with one voter: how many pods you have added as voters. Otherwise, the first pod starts a second cluster if it loses its volume.
+  # If the cluster began with one voter: how many more pods vote now. Otherwise, the first pod can start a second cluster if it loses its volume while the others are down.
   addedVoters: 0
   # The rest applies only with `dedicated`.
   storage: { size: 20Gi, className: '' }

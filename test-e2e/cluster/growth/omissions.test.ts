@@ -90,6 +90,32 @@ describe('with --join', () => {
     await site.writeAndRead();
   });
 
+  test('all nodes share one list, and the first one loses its disk', async ({ site }) => {
+    const machines = [await site.machine('127.0.0.2'), await site.machine(), await site.machine()] as const;
+    const [a, b, c] = machines;
+    const list = machines.map(({ peer }) => peer).join();
+    // Without the wait, no call of a former peer can keep the first node from creating a second cluster.
+    const shared = ['--cluster-id=pods', `--metadata-nodes=1@${a.peer}`, `--join=${list}`, '--bootstrap-wait-ms=0'];
+    const flagsOf = (machine: Machine): string[] => [
+      ...shared,
+      ...['--host', machine.host, '--node-id', String(machines.indexOf(machine) + 1)],
+    ];
+    await a.start(...flagsOf(a));
+    await site.writeAndRead();
+    await Promise.all([b, c].map((machine) => machine.start(...flagsOf(machine))));
+    await site.expectVoters(a, b, c);
+    await site.writeAndRead();
+
+    await a.destroy();
+    await a.launch(...flagsOf(a)).says(/members readmit/);
+    await readmit(site, a, 1);
+    await a.kill('SIGTERM');
+    await a.start(...flagsOf(a));
+
+    await site.expectVoters(a, b, c);
+    await site.writeAndRead();
+  });
+
   test('a replacement lacks the new machine, and then the removal', async ({ site }) => {
     const [a, b, c] = await joined(site);
     await a.destroy();

@@ -11,9 +11,8 @@ import { program } from '../../support/node-process.ts';
 import { type Finished, root, runToEnd } from '../../support/processes.ts';
 import { test } from '../../support/test.ts';
 import { until } from '../../support/wait.ts';
-import { ProcessRuntime } from '../kubernetes/plain-processes.ts';
-import type { ContainerPlan, RunningContainer } from '../kubernetes/runtime.ts';
 import { checkSecured, expectOutput } from '../secured-deployment.ts';
+import { type ContainerPlan, ProcessRuntime, type RunningContainer } from './plain-processes.ts';
 
 interface Service {
   readonly environment?: Readonly<Record<string, string | number>>;
@@ -25,7 +24,7 @@ const readyMsMax = 120_000;
 const nodeNames = ['ottla-1', 'ottla-2', 'ottla-3'] as const;
 
 test('the secure Compose cluster requires TLS and logins, and its admin can be recovered', async ({ folder }) => {
-  const runtime = new ProcessRuntime(folder, 0, 2 + Math.floor(Math.random() * 250));
+  const runtime = new ProcessRuntime(folder, 2 + Math.floor(Math.random() * 250));
   try {
     await initialize(folder);
     const nodes: RunningContainer[] = [];
@@ -37,20 +36,18 @@ test('the secure Compose cluster requires TLS and logins, and its admin can be r
     cpSync(join(folder, 'security'), directory, { recursive: true });
     const outside = (...parameters: readonly string[]): Promise<Finished> =>
       runToEnd(
-        [process.execPath, '--import', `${root}test-e2e/deploy/kubernetes/resolve-names.mjs`, program, ...parameters],
+        [process.execPath, '--import', `${root}test-e2e/deploy/compose/resolve-names.mjs`, program, ...parameters],
         {
           env: { E2E_HOSTS_FILE: join(folder, 'hosts.json'), OTTLA_BOOTSTRAP_SERVER: 'ottla-2:9093' },
         },
       );
     const inside = (...parameters: readonly string[]): Promise<Finished> =>
-      first.exec(['ottla', ...parameters, '--bootstrap-server', 'ottla-1:9093']);
+      first.ottla(...parameters, '--bootstrap-server', 'ottla-1:9093');
     const metrics = { address: first.address, serverName: 'ottla-1' };
     await checkSecured({ directory, inside, outside, metrics });
 
     console.log('  admin gets a new password, is deleted, and is created again');
-    await third.terminate();
-    await third.ended;
-    await third.remove();
+    await third.stop();
     const open = { OTTLA_SECURITY_ALLOW_PLAINTEXT: 'true', OTTLA_SUPER_USERS: 'User:admin;User:ANONYMOUS' };
     await ready(await runtime.start(planOf(folder, 'ottla-3', open)));
     await checkRecovery(directory, outside);
@@ -76,17 +73,12 @@ function planOf(folder: string, name: string, more: Readonly<Record<string, stri
   const mounts = volumes
     .filter((volume) => !volume.startsWith('.'))
     .map((volume) => {
-      const [source = '', path = '', mode] = volume.split(':');
+      const [source = '', path = ''] = volume.split(':');
       mkdirSync(join(folder, source), { recursive: true });
-      return { folder: join(folder, source), path, isReadOnly: mode === 'ro' };
+      return { folder: join(folder, source), path };
     });
   const variables = Object.entries({ ...environment, ...more }).map(([variable, value]) => [variable, String(value)]);
-  return {
-    ...{ pod: name, image: 'ottla', command: undefined, args: [], hostNames: [name], mounts },
-    environment: Object.fromEntries(variables),
-    user: { id: 1000, group: 1000, supplementaryGroup: 1000 },
-    ...{ isReadOnly: true, mayGainPrivileges: false, droppedCapabilities: ['ALL'], memoryBytes: 2 ** 30 },
-  };
+  return { name, mounts, environment: Object.fromEntries(variables) };
 }
 
 /** Runs the service `security` twice, as two starts do. */
@@ -120,7 +112,7 @@ async function ready(node: RunningContainer): Promise<void> {
       () => false,
     );
   await until(`${node.address} is ready`, isReady, readyMsMax).catch(async (error: unknown) => {
-    throw new Error(`${String(error)}\n${await node.output()}`);
+    throw new Error(`${String(error)}\n${node.output()}`);
   });
 }
 

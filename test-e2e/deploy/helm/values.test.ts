@@ -158,3 +158,34 @@ test('added voters get into metadata.nodes, and leave the volumes as they are', 
   expect(claimsOf(after)).toEqual(claimsOf(before));
   await expect(render(helm, grown(3))).rejects.toThrow('only 2 pods can have been added');
 });
+
+test('more pods change nothing in the first one, which has its settings in its own specification', async ({ helm }) => {
+  const settings = { 'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/', 'http.allowed.hosts': 'log.example.org' };
+  const podWith = async (replicas: number): Promise<string[]> =>
+    (await render(helm, { broker: { replicas }, metadata: { initialVoters: 1 }, settings })).filter((line) =>
+      line.startsWith(pod),
+    );
+
+  const single = await podWith(1);
+
+  expect(await podWith(3)).toEqual(single);
+  expect(single.filter((line) => line.includes('configMapRef'))).toEqual([]);
+  expect(single).toEqual(
+    expect.arrayContaining([
+      `${pod}.spec.containers[ottla].env[OTTLA_SSL_PRINCIPAL_MAPPING_RULES].value = "RULE:^CN=(.*)$$/$$1/"`,
+      `${pod}.spec.containers[ottla].env[OTTLA_HTTP_ALLOWED_HOSTS].value = "shop.ottla,log.example.org"`,
+    ]),
+  );
+});
+
+test('with TLS, each port whose name suggests plain text to Istio declares its protocol', async ({ helm }) => {
+  const values = { ...everything, broker: { perPod: 2 }, connect: { enabled: true, tls: true } };
+  const ports = (lines: readonly string[], field: string): string[] =>
+    lines.flatMap((line) => new RegExp(`^(Service/.*\\[(grpc|http).*\\])\\.${field} `).exec(line)?.[1] ?? []);
+
+  const secured = await render(helm, values);
+
+  expect(ports(secured, 'appProtocol')).toEqual(ports(secured, 'name'));
+  expect(ports(secured, 'name')).toHaveLength(11);
+  expect(ports(await render(helm, { ...values, security: {} }), 'appProtocol')).toEqual([]);
+});

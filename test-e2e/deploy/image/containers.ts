@@ -1,7 +1,7 @@
 /** Containers that are removed after their case. */
 import { expect, onTestFinished } from 'vitest';
 import { runToEnd } from '../../support/processes.ts';
-import { docker } from '../kubernetes/containers.ts';
+import { docker } from '../../support/programs/images.ts';
 
 /** The variables of a node in a file for Apache's image. */
 export function kafkaVariables(id: number, voters: string): string[] {

@@ -4,11 +4,10 @@ import { ottlaVersion } from '@ottla/base';
 import { expect } from 'vitest';
 import { type Finished, hasProgram, root, runToEnd } from '../../support/processes.ts';
 import { releases } from '../../support/programs/earlier-version.ts';
-import { findImage } from '../../support/programs/images.ts';
+import { docker, findImage } from '../../support/programs/images.ts';
 import { findPostgres } from '../../support/programs/postgres.ts';
 import { type Found, findKcat } from '../../support/requirements.ts';
 import { test as base } from '../../support/test.ts';
-import { docker } from '../kubernetes/containers.ts';
 import { expectOutput } from '../secured-deployment.ts';
 import { modules } from './modules.ts';
 import {

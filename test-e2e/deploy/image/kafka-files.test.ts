@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { runToEnd } from '../../support/processes.ts';
-import { findImage } from '../../support/programs/images.ts';
+import { docker, findImage } from '../../support/programs/images.ts';
 import { expectExit, test } from '../../support/test.ts';
-import { docker } from '../kubernetes/containers.ts';
 import { kafkaVariables, logsOf, startContainer, untilHealthy } from './containers.ts';
 
 const found = await findImage();

@@ -2,11 +2,11 @@
 
 import { freePort } from '../../support/ports.ts';
 import { type Finished, runToEnd } from '../../support/processes.ts';
+import { docker } from '../../support/programs/images.ts';
 import { Postgres } from '../../support/programs/postgres.ts';
 import { buildReleasedImage } from '../../support/programs/released-image.ts';
 import { expectWithin } from '../../support/test.ts';
 import { sleep, until } from '../../support/wait.ts';
-import { docker } from '../kubernetes/containers.ts';
 import { expectOutput } from '../secured-deployment.ts';
 
 const startMsMax = 300_000;

@@ -1,9 +1,8 @@
 /** Swarm resolves the name of a service only when its container is healthy. */
 import { expect, onTestFinished } from 'vitest';
 import { freePort } from '../../support/ports.ts';
-import { findImage } from '../../support/programs/images.ts';
+import { docker, findImage } from '../../support/programs/images.ts';
 import { test } from '../../support/test.ts';
-import { docker } from '../kubernetes/containers.ts';
 import { kafkaVariables } from './containers.ts';
 
 test('three services form a cluster', async ({ need, skip }) => {

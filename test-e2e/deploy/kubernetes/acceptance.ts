@@ -3,10 +3,10 @@
 import { allSettings, environmentSource, resolveNodeSettings } from '@ottla/node';
 import { expect } from 'vitest';
 import { until } from '../../support/wait.ts';
+import type { KubernetesApi } from './api.ts';
 import type { ControlPlane } from './control-plane.ts';
-import type { ObjectMeta, Pod } from './objects.ts';
+import { namespace, namespacePath, type ObjectMeta, type Pod } from './objects.ts';
 import { apply, type OpenOverlay, overlayWith, remove } from './overlays.ts';
-import { environmentOf, namespace, namespacePath } from './pod-files.ts';
 
 const podsMsMax = 300_000;
 
@@ -86,7 +86,7 @@ async function checkPods({ api }: ControlPlane, wanted: readonly string[]): Prom
   );
   const found: string[] = [];
   for (const pod of pods) {
-    const environment = await environmentOf(api, pod, pod.spec.containers[0], '192.0.2.1');
+    const environment = await environmentOf(api, pod);
     const { source, unknown } = environmentSource(environment, allSettings);
     const { nodeId, roles } = resolveNodeSettings([source]);
     found.push(`${pod.metadata.name} ${nodeId} ${roles.join()}${unknown.map((name) => `, unknown: ${name}`).join('')}`);
@@ -95,4 +95,24 @@ async function checkPods({ api }: ControlPlane, wanted: readonly string[]): Prom
   const claimed = claims.map(({ metadata }) => metadata.name).sort();
   expect.soft(found.sort(), 'the pods').toEqual(wanted);
   expect.soft(claimed, 'the volume claims').toEqual(wanted.map((line) => `data-${line.split(' ')[0]}`));
+}
+
+/** The variables that a container would get from its specification and its ConfigMaps. */
+async function environmentOf(api: KubernetesApi, { metadata, spec }: Pod): Promise<Record<string, string>> {
+  const [{ envFrom = [], env = [] }] = spec.containers;
+  const fields: Readonly<Record<string, string | undefined>> = {
+    'metadata.name': metadata.name,
+    'metadata.namespace': namespace,
+    "metadata.labels['apps.kubernetes.io/pod-index']": metadata.labels?.['apps.kubernetes.io/pod-index'],
+    'status.hostIP': '192.0.2.1',
+  };
+  const environment: Record<string, string> = {};
+  for (const { name } of envFrom.flatMap(({ configMapRef }) => configMapRef ?? []))
+    Object.assign(environment, (await api.get<{ readonly data: object }>(`${namespacePath}/configmaps/${name}`)).data);
+  for (const { name, value = '', valueFrom } of env) {
+    const field = valueFrom && fields[valueFrom.fieldRef.fieldPath];
+    if (valueFrom !== undefined && field === undefined) throw new Error(`${metadata.name} has no field for ${name}`);
+    environment[name] = field ?? value.replace(/\$\((\w+)\)/g, (text, other: string) => environment[other] ?? text);
+  }
+  return environment;
 }

@@ -3,22 +3,11 @@ import { Agent, request } from 'node:https';
 
 /** The address and credentials of an API server. */
 export interface ApiAddress {
+  readonly host: string;
   readonly port: number;
   readonly certificateAuthority: string;
   readonly token: string;
 }
-
-/** The response of a failed request. */
-export class ApiError extends Error {
-  readonly status: number;
-
-  constructor(status: number, message: string) {
-    super(message);
-    this.status = status;
-  }
-}
-
-const contentTypes = { PATCH: 'application/merge-patch+json', POST: 'application/json', DELETE: 'application/json' };
 
 export class KubernetesApi {
   readonly #address: ApiAddress;
@@ -41,29 +30,15 @@ export class KubernetesApi {
     return this.#send('POST', path, body);
   }
 
-  /** Replaces the given fields of an object. */
-  patch(path: string, body: object): Promise<unknown> {
-    return this.#send('PATCH', path, body);
-  }
-
-  delete(path: string, body: object = {}): Promise<unknown> {
-    return this.#send('DELETE', path, body);
-  }
-
   close(): void {
     this.#agent.destroy();
   }
 
-  #send<Result>(method: 'GET' | keyof typeof contentTypes, path: string, body?: object): Promise<Result> {
-    const { port, certificateAuthority, token } = this.#address;
+  #send<Result>(method: 'GET' | 'POST', path: string, body?: object): Promise<Result> {
+    const { host, port, certificateAuthority, token } = this.#address;
     const sentBody = body === undefined ? '' : JSON.stringify(body);
-    const headers = {
-      // Node sets it for no DELETE.
-      'content-length': Buffer.byteLength(sentBody),
-      authorization: `Bearer ${token}`,
-      ...(method === 'GET' ? {} : { 'content-type': contentTypes[method] }),
-    };
-    const options = { host: '127.0.0.1', port, path, method, headers, ca: certificateAuthority, agent: this.#agent };
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    const options = { host, port, path, method, headers, ca: certificateAuthority, agent: this.#agent };
     return new Promise((resolve, reject) => {
       const sent = request(options, (response) => {
         const chunks: Buffer[] = [];
@@ -73,7 +48,7 @@ export class KubernetesApi {
           const text = Buffer.concat(chunks).toString('utf8');
           const status = response.statusCode ?? 0;
           if (status < 300) resolve(JSON.parse(text) as Result);
-          else reject(new ApiError(status, `${method} ${path} was answered with ${status}: ${text.slice(0, 500)}`));
+          else reject(new Error(`${method} ${path} was answered with ${status}: ${text.slice(0, 500)}`));
         });
       });
       sent.on('error', reject);

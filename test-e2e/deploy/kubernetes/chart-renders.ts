@@ -5,11 +5,13 @@ import { join, relative } from 'node:path';
 import { expect } from 'vitest';
 import { root } from '../../support/processes.ts';
 import type { ControlPlane } from './control-plane.ts';
-import { chart, fieldsOf, type Helm, manifestsOf, preset, requiredValues } from './helm.ts';
-import { namespace } from './pod-files.ts';
+import { chart, fieldsOf, type Helm, type Manifest, manifestsOf, preset, requiredValues } from './helm.ts';
+import { type Container, namespace } from './objects.ts';
 
 const template = ['template', 'ottla', chart, requiredValues];
 const external = '--set=external.enabled=true';
+/** Only the overlay `single` lets additional voters join. */
+const small = [external, '--set=metadata.addVotersByHand=true'];
 const secure = '--set=security.secret=ottla-security';
 const production = [preset('production'), external, '--set=monitoring.enabled=true'];
 const several = [
@@ -25,10 +27,10 @@ interface Pair {
 
 const pairs: readonly Pair[] = [
   { overlays: ['single'], values: [preset('single')] },
-  { overlays: ['small'], values: [external] },
-  { overlays: ['secure'], values: [external, secure] },
+  { overlays: ['small'], values: small },
+  { overlays: ['secure'], values: [...small, secure] },
   { overlays: ['production'], values: production },
-  { overlays: ['several-brokers'], values: [external, ...several] },
+  { overlays: ['several-brokers'], values: [...small, ...several] },
   {
     overlays: ['production'],
     components: ['several-brokers', 'security'],
@@ -36,11 +38,11 @@ const pairs: readonly Pair[] = [
   },
   {
     overlays: ['tiered'],
-    values: [external, '--set=bucket.url=s3://your-bucket/ottla?region=eu-west-1,broker.resources.limits.memory=3Gi'],
+    values: [...small, '--set=bucket.url=s3://your-bucket/ottla?region=eu-west-1,broker.resources.limits.memory=3Gi'],
   },
   {
     overlays: ['small', 'connect'],
-    values: [external, '--set=connect.enabled=true'],
+    values: [...small, '--set=connect.enabled=true'],
   },
 ];
 
@@ -63,7 +65,6 @@ const refusals: Readonly<Record<string, string>> = {
   'image.repository=ottla:1': 'image.tag',
   'broker.replicsa=4': 'replicsa',
   'broker.replicas=1': 'metadata.initialVoters=1',
-  'broker.replicas=4': 'metadata.dedicated=true',
   'broker.perPod=4': 'at least 4Gi',
   'broker.removedNodes={12}': 'data-ottla-2',
   'metadata.initialVoters=2': 'initialVoters',
@@ -199,6 +200,22 @@ function kustomization(folder: string, { overlays, components = [] }: Pair): str
 /** Kustomize adds a hash to the name of a ConfigMap, and the chart adds the namespace to that of a ClusterRole. */
 function comparable(text: string): ReadonlySet<string> {
   const plain = text.replace(/(name: ottla(?:-rack)?)-[a-z\d]{10}$/gm, '$1').replaceAll('-zones.ottla', '-zones');
-  const fields = manifestsOf(plain).flatMap((one) => fieldsOf(one, `${one.kind} ${one.metadata.name}`));
+  const fields = withSettingsInPods(manifestsOf(plain)).flatMap((one) =>
+    fieldsOf(one, `${one.kind} ${one.metadata.name}`),
+  );
   return new Set(fields.filter((field) => !intendedDifferences.some((pattern) => pattern.test(field))));
+}
+
+/** Old pods must keep their settings. Kustomize leaves them their ConfigMap. Helm would delete that, so the chart has the settings in the pods. */
+function withSettingsInPods(manifests: readonly Manifest[]): readonly Manifest[] {
+  const { data = {} } = manifests.find(({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === 'ottla') ?? {};
+  for (const { spec } of manifests.filter(({ kind }) => kind === 'StatefulSet')) {
+    const [container] = (spec as { template: { spec: { containers: [Required<Container>] } } }).template.spec
+      .containers;
+    const [first, ...envFrom] = container.envFrom;
+    const settings = Object.entries(data).map(([name, value]) => ({ name, value }));
+    if (first?.configMapRef?.name === 'ottla')
+      Object.assign(container, { envFrom, env: [...settings, ...container.env] });
+  }
+  return manifests;
 }

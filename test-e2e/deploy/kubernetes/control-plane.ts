@@ -1,5 +1,5 @@
 /**
- * A Kubernetes control plane on free loopback ports: etcd, API server, controllers and scheduler, with keys, certificates
+ * A Kubernetes control plane on free ports: etcd, API server, controllers and scheduler, with keys, certificates
  * and tokens of its own. It has no machines.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -9,31 +9,32 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { freePort } from '../../support/ports.ts';
-import { type Finished, runToEnd } from '../../support/processes.ts';
 import { sleep, until } from '../../support/wait.ts';
 import { KubernetesApi } from './api.ts';
+import { Kubectl } from './kubectl.ts';
 import type { ProgramName } from './programs.ts';
 
 const local = '127.0.0.1';
 const startMsMax = 300_000;
 const pollMs = 500;
 
-export class ControlPlane {
+export class ControlPlane extends Kubectl {
   readonly #bin: string;
   readonly #folder: string;
+  readonly #host: string;
   readonly #processes: ChildProcess[] = [];
   #api: KubernetesApi | undefined;
-  /** The port of the API server. */
-  port = 0;
 
-  private constructor(bin: string, folder: string) {
+  private constructor(bin: string, folder: string, host: string) {
+    super(bin, join(folder, 'kubeconfig'));
+    this.#host = host;
     this.#bin = bin;
     this.#folder = folder;
   }
 
-  /** Starts all programs. `bin` is the folder of the programs, and `folder` an empty one for their files. */
-  static async started(bin: string, folder: string): Promise<ControlPlane> {
-    const plane = new ControlPlane(bin, folder);
+  /** Starts all programs. `bin` is the folder of the programs, and `folder` an empty one for their files. The API server listens on `host`. */
+  static async started(bin: string, folder: string, host: string = local): Promise<ControlPlane> {
+    const plane = new ControlPlane(bin, folder, host);
     try {
       await plane.#startServers();
       await plane.#startControllers();
@@ -49,21 +50,8 @@ export class ControlPlane {
     return this.#api;
   }
 
-  /** The certificate that pods need to connect to the API server. */
-  get certificateAuthority(): string {
+  get #certificateAuthority(): string {
     return readFileSync(this.#path('apiserver/apiserver.crt'), 'utf8');
-  }
-
-  /** Runs `kubectl …` as an administrator. */
-  kubectl(...parameters: readonly string[]): Promise<Finished> {
-    return runToEnd([`${this.#bin}kubectl`, '--kubeconfig', this.#path('kubeconfig'), ...parameters]);
-  }
-
-  /** The same, and the command must succeed. Returns its output. */
-  async mustKubectl(...parameters: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.kubectl(...parameters);
-    if (code !== 0) throw new Error(`kubectl ${parameters.join(' ')} ended with ${code}: ${stderr}${stdout}`);
-    return stdout;
   }
 
   async close(): Promise<void> {
@@ -91,8 +79,8 @@ export class ControlPlane {
     const token = this.#writeCredentials();
     const printed = this.#run('kube-apiserver', {
       'etcd-servers': etcd,
-      'bind-address': local,
-      'advertise-address': local,
+      'bind-address': this.#host,
+      'advertise-address': this.#host,
       'secure-port': port,
       // The server makes its certificate here.
       'cert-dir': this.#path('apiserver'),
@@ -102,12 +90,13 @@ export class ControlPlane {
       'service-cluster-ip-range': '10.96.0.0/16',
       'authorization-mode': 'RBAC',
       'token-auth-file': this.#path('tokens.csv'),
-      'endpoint-reconciler-type': 'none',
+      // The Service `kubernetes` cannot lead to a loopback address.
+      'endpoint-reconciler-type': this.#host === local ? 'none' : 'lease',
+      'kubelet-preferred-address-types': 'InternalIP',
     });
     await until('the API server has a certificate', () => this.#hasCertificate(printed), startMsMax);
-    const api = new KubernetesApi({ port, certificateAuthority: this.certificateAuthority, token });
+    const api = new KubernetesApi({ host: this.#host, port, certificateAuthority: this.#certificateAuthority, token });
     this.#api = api;
-    this.port = port;
     this.#writeKubeconfig(port, token);
     await until(`the API server is ready: ${printed().slice(-1_000)}`, () => isReady(api), startMsMax);
   }
@@ -115,11 +104,11 @@ export class ControlPlane {
   async #startControllers(): Promise<void> {
     // The controller manager ends if the API server is not healthy within ten seconds.
     await until('the API server is healthy', () => this.#gets('--raw=/readyz'), startMsMax);
-    const common = { kubeconfig: this.#path('kubeconfig'), 'leader-elect': false, 'secure-port': 0 };
+    const common = { kubeconfig: this.kubeconfig, 'leader-elect': false, 'secure-port': 0 };
     const printed = this.#run('kube-controller-manager', {
       ...common,
-      // It would miss the heartbeats of machines.
-      controllers: '*,-node-lifecycle-controller',
+      // By default, it creates this folder in /usr.
+      'flex-volume-plugin-dir': this.#path('volume-plugins'),
       'service-account-private-key-file': this.#path('accounts.key'),
       'root-ca-file': this.#path('apiserver/apiserver.crt'),
     });
@@ -155,7 +144,7 @@ export class ControlPlane {
   #hasCertificate(printed: () => string): boolean {
     this.#mustRun(printed);
     try {
-      return this.certificateAuthority !== '';
+      return this.#certificateAuthority !== '';
     } catch {
       return false; // not written yet
     }
@@ -181,7 +170,7 @@ export class ControlPlane {
 
   #writeKubeconfig(port: number, token: string): void {
     const cluster = {
-      server: `https://${local}:${port}`,
+      server: `https://${this.#host}:${port}`,
       'certificate-authority': this.#path('apiserver/apiserver.crt'),
     };
     const config = {
@@ -192,7 +181,7 @@ export class ControlPlane {
       contexts: [{ name: 'e2e', context: { cluster: 'e2e', user: 'admin' } }],
       'current-context': 'e2e',
     };
-    writeFileSync(this.#path('kubeconfig'), JSON.stringify(config), { mode: 0o600 });
+    writeFileSync(this.kubeconfig, JSON.stringify(config), { mode: 0o600 });
   }
 
   #path(name: string): string {

@@ -1,63 +1,63 @@
-/** A real control plane for the cases of a file. Its pods are containers of the image, or plain processes without a Docker engine. */
+/** Two kinds of `test`: with a control plane that runs no pods, and with the cluster of `npm run with-kubernetes`. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, type TestAPI } from 'vitest';
-import { findImage } from '../../support/programs/images.ts';
 import type { Found } from '../../support/requirements.ts';
-import { isStrict } from '../../support/settings.ts';
 import { test as base, type Fixtures } from '../../support/test.ts';
-import { docker } from './containers.ts';
 import { ControlPlane } from './control-plane.ts';
 import { Helm } from './helm.ts';
+import { Kubectl } from './kubectl.ts';
 import { KubernetesCluster } from './kubernetes-cluster.ts';
+import { namespace } from './objects.ts';
 import type { Image } from './overlays.ts';
-import { namespace } from './pod-files.ts';
 import { findControlPlane, findHelm } from './programs.ts';
 import { serviceMonitorDefinition } from './service-monitor.ts';
 
-interface Plane {
-  readonly plane: ControlPlane;
-  /** It has the kubeconfig. */
-  readonly folder: string;
-}
-
-interface KubernetesFixtures {
-  sharedPlane: Found<Plane>;
-  /** The machines start with the first case that uses them, so that no pods run in the cases before it. */
-  sharedCluster: Found<KubernetesCluster>;
+interface PlaneFixtures {
+  sharedPlane: Found<ControlPlane>;
   plane: ControlPlane;
   helm: Helm;
-  /** A pod that fails also fails the case. */
-  cluster: KubernetesCluster;
 }
 
-/** With `OTTLA_E2E_NODES=processes`, the suite looks for no Docker engine. */
-export const onProcesses: boolean = process.env['OTTLA_E2E_NODES'] === 'processes';
+interface ClusterFixtures {
+  sharedKubectl: Found<Kubectl>;
+  /** A container that fails also fails the case. */
+  cluster: KubernetesCluster;
+  helm: Helm;
+}
+
+const name = process.env['OTTLA_E2E_POD_IMAGE'] ?? '';
 
 /** The same image with two tags, for a rolling update. */
 export const images: readonly [Image, Image] = [
-  { name: 'ottla-e2e-pod', tag: '1' },
-  { name: 'ottla-e2e-pod', tag: '2' },
+  { name, tag: '1' },
+  { name, tag: '2' },
 ];
 
-export const test: TestAPI<Fixtures & KubernetesFixtures> = base.extend<KubernetesFixtures>({
+export const testWithPlane: TestAPI<Fixtures & PlaneFixtures> = base.extend<PlaneFixtures>({
   sharedPlane: [({}, use) => withPlane(use), { scope: 'file' }],
-  sharedCluster: [
-    ({ sharedPlane }, use) => ('missing' in sharedPlane ? use(sharedPlane) : withCluster(sharedPlane.found, use)),
-    { scope: 'file' },
-  ],
-  plane: ({ need, sharedPlane }, use) => use(need(sharedPlane).plane),
-  helm: async ({ need, sharedPlane }, use) => use(new Helm(`${need(await findHelm())}helm`, need(sharedPlane).folder)),
-  cluster: async ({ need, sharedCluster }, use) => {
-    const cluster = need(sharedCluster);
-    await use(cluster);
-    expect(cluster.kubelet.problems.splice(0), 'the failures of pods').toEqual([]);
-  },
+  plane: ({ need, sharedPlane }, use) => use(need(sharedPlane)),
+  helm: async ({ need, plane, folder }, use) =>
+    use(new Helm(`${need(await findHelm())}helm`, folder, plane.kubeconfig)),
 });
 
-async function withPlane(use: (plane: Found<Plane>) => Promise<void>): Promise<void> {
+export const testWithPods: TestAPI<Fixtures & ClusterFixtures> = base.extend<ClusterFixtures>({
+  sharedKubectl: [({}, use) => withNamespace(use), { scope: 'file' }],
+  cluster: async ({ need, sharedKubectl, folder, task }, use) => {
+    const cluster = await KubernetesCluster.opened(need(sharedKubectl), folder);
+    await use(cluster);
+    cluster.pods.close();
+    if (task.result?.state === 'fail')
+      console.log(cluster.pods.lastOutput(), await cluster.kubectl('events', '--types=Warning'));
+    expect(cluster.pods.problems, 'the failures of pods').toEqual([]);
+  },
+  helm: async ({ need, cluster, folder }, use) =>
+    use(new Helm(`${need(await findHelm())}helm`, folder, cluster.plane.kubeconfig)),
+});
+
+async function withPlane(use: (plane: Found<ControlPlane>) => Promise<void>): Promise<void> {
   const programs = await findControlPlane();
   if ('missing' in programs) return use(programs);
   const folder = mkdtempSync(join(tmpdir(), 'ottla-kubernetes-'));
@@ -65,7 +65,7 @@ async function withPlane(use: (plane: Found<Plane>) => Promise<void>): Promise<v
     const plane = await ControlPlane.started(programs.found, folder);
     try {
       await prepare(plane);
-      await use({ found: { plane, folder } });
+      await use({ found: plane });
     } finally {
       await plane.close();
     }
@@ -74,30 +74,25 @@ async function withPlane(use: (plane: Found<Plane>) => Promise<void>): Promise<v
   }
 }
 
-/** The namespace refuses pods that break the strictest rules of Kubernetes. */
-async function prepare({ api }: ControlPlane): Promise<void> {
+/** If the namespace exists, `prepare` fails. So the cases never delete an installation of the user. */
+async function withNamespace(use: (kubectl: Found<Kubectl>) => Promise<void>): Promise<void> {
+  const kubeconfig = process.env['OTTLA_E2E_KUBECONFIG'];
+  if (kubeconfig === undefined || name === '')
+    return use({ missing: 'there is no cluster; put `npm run with-kubernetes --` before the command' });
+  const programs = await findControlPlane();
+  if ('missing' in programs) return use(programs);
+  const kubectl = new Kubectl(programs.found, kubeconfig);
+  await prepare(kubectl);
+  await use({ found: kubectl });
+  await kubectl.mustKubectl('delete', `namespace/${namespace}`, `crd/${serviceMonitorDefinition.metadata.name}`);
+}
+
+/** The namespace rejects pods that break the strictest rules of Kubernetes. */
+async function prepare(kubectl: Kubectl): Promise<void> {
   const labels = {
     'pod-security.kubernetes.io/enforce': 'restricted',
     'pod-security.kubernetes.io/warn': 'restricted',
   };
-  await api.post('/api/v1/namespaces', { metadata: { name: namespace, labels } });
-  await api.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', serviceMonitorDefinition);
-}
-
-async function withCluster(
-  { plane, folder }: Plane,
-  use: (cluster: Found<KubernetesCluster>) => Promise<void>,
-): Promise<void> {
-  const image = onProcesses ? { missing: 'OTTLA_E2E_NODES says so' } : await findImage();
-  const hasImage = 'found' in image;
-  if (!hasImage && isStrict && !onProcesses) throw new Error(image.missing);
-  if (hasImage) for (const { name, tag } of images) await docker('tag', image.found, `${name}:${tag}`);
-  const cluster = await KubernetesCluster.started(plane, folder, hasImage);
-  console.log(`  the pods run as ${cluster.runtime.title}${hasImage ? '' : `, because ${image.missing}`}`);
-  try {
-    await use({ found: cluster });
-  } finally {
-    await cluster.close();
-    if (hasImage) await docker('rmi', ...images.map(({ name, tag }) => `${name}:${tag}`));
-  }
+  await kubectl.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels } });
+  await kubectl.create(serviceMonitorDefinition);
 }

@@ -1,12 +1,11 @@
 /** From the chart and the program of the last release to the present ones, back, and forward again. Clients of both versions work meanwhile. */
 
+import { join } from 'node:path';
 import { ottlaVersion } from '@ottla/base';
 import type * as consumerSdk from '@ottla/consumer';
 import type * as producerSdk from '@ottla/producer';
 import { expect } from 'vitest';
-import { buildReleasedImage } from '../../support/programs/released-image.ts';
 import { sleep, until } from '../../support/wait.ts';
-import { docker } from './containers.ts';
 import { chart, type Helm } from './helm.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 import { underLoad } from './outside-load.ts';
@@ -18,9 +17,15 @@ const partitions = 3;
 const sendIntervalMs = 50;
 const readMsMax = 300_000;
 
-export async function runHelmUpgrade(cluster: KubernetesCluster, helm: Helm, image: Image): Promise<void> {
+/** `program` is the file that Node runs as `ottla` of that release. */
+export async function runHelmUpgrade(
+  cluster: KubernetesCluster,
+  helm: Helm,
+  image: Image,
+  program: string,
+): Promise<void> {
   const released = { name: image.name, tag: 'released' };
-  const sdkFolder = await buildReleasedImage(`${image.name}:${image.tag}`, `${released.name}:${released.tag}`);
+  const sdkFolder = join(program, '../../../../../dist');
   const upgrade = ['upgrade', 'ottla', chart, '--reuse-values', imageFlag(image)];
   // The released chart has put this secret into its ConfigMap.
   const secret = 'a-secret-of-the-test-with-more-than-32-characters';
@@ -30,11 +35,11 @@ export async function runHelmUpgrade(cluster: KubernetesCluster, helm: Helm, ima
       withReleasedClients(cluster, sdkFolder, async () => {
         await servedBy([10, 11, 12]);
         for (const command of [upgrade, ['rollback', 'ottla'], upgrade]) {
-          const before = cluster.kubelet.running();
+          const before = cluster.pods.running();
           await helm.must(...command);
           for (const pod of before) await cluster.replaced(pod);
           await servedBy([10, 11, 12]);
-          const { stdout } = await cluster.kubelet.exec(
+          const { stdout } = await cluster.pods.exec(
             'ottla-0',
             'sh',
             '-c',
@@ -47,11 +52,7 @@ export async function runHelmUpgrade(cluster: KubernetesCluster, helm: Helm, ima
         await servedBy([10, 11, 12]);
       }),
     );
-  try {
-    await withRelease(cluster, helm, { chart: await helm.releasedChart(), values }, change);
-  } finally {
-    await docker('rmi', `${released.name}:${released.tag}`);
-  }
+  await withRelease(cluster, helm, { chart: await helm.releasedChart(), values }, change);
 }
 
 /** A producer and a group of the released SDK. A group may get a record again, but each number must have exactly one offset. */
@@ -63,7 +64,7 @@ async function withReleasedClients(
   const { Producer } = (await import(`${folder}/producer.js`)) as typeof producerSdk;
   const { Consumer, serdes } = (await import(`${folder}/consumer.js`)) as typeof consumerSdk;
   await cluster.ottla('topic', 'create', topic, `--partitions=${partitions}`);
-  const bootstrapServers = `${cluster.machines[0]?.address}:31180`;
+  const bootstrapServers = cluster.bootstrap.grpc;
   const producer = new Producer({ bootstrapServers });
   const consumer = new Consumer({
     bootstrapServers,

@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { type Finished, root, runToEnd } from '../../support/processes.ts';
 import { releases } from '../../support/programs/earlier-version.ts';
-import { namespace } from './pod-files.ts';
+import { namespace } from './objects.ts';
 
 export const chart: string = process.env['OTTLA_E2E_CHART'] ?? `${root}deploy/helm/ottla`;
 
@@ -29,9 +29,11 @@ export function manifestsOf(text: string): Manifest[] {
 export class Helm {
   readonly #program: string;
   readonly #folder: string;
+  readonly #kubeconfig: string;
 
-  /** `folder` is that of the control plane. */
-  constructor(program: string, folder: string) {
+  /** If the kubeconfig does not exist, Helm has no cluster. */
+  constructor(program: string, folder: string, kubeconfig: string = join(folder, 'kubeconfig')) {
+    this.#kubeconfig = kubeconfig;
     this.#program = program;
     this.#folder = folder;
   }
@@ -40,7 +42,7 @@ export class Helm {
   run(...parameters: readonly string[]): Promise<Finished> {
     const home = join(this.#folder, 'helm');
     const env = {
-      KUBECONFIG: join(this.#folder, 'kubeconfig'),
+      KUBECONFIG: this.#kubeconfig,
       HELM_NAMESPACE: namespace,
       HELM_CACHE_HOME: home,
       HELM_CONFIG_HOME: home,

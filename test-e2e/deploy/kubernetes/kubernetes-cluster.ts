@@ -1,20 +1,21 @@
-/** A Kubernetes cluster in which pods run: a control plane, three machines and what runs their containers. */
-import type { Server } from 'node:net';
-import { join } from 'node:path';
-import { until } from '../../support/wait.ts';
+/** The Kubernetes cluster of `npm run with-kubernetes`. Cases reach it as users do: with `kubectl`, and through the ports of its machines. */
+import { spawn } from 'node:child_process';
+import { endWithUs, gatherOutput } from '../../support/node-process.ts';
+import { sleep, until } from '../../support/wait.ts';
 import { Clients } from './clients.ts';
-import { DockerRuntime } from './containers.ts';
-import type { ControlPlane } from './control-plane.ts';
-import { Kubelet, type LocalPod } from './kubelet.ts';
-import { type Machine, registerMachines } from './machines.ts';
-import { openNodePorts } from './node-ports.ts';
-import type { Service } from './objects.ts';
-import { apply, type Image, type Overlay, overlayWith, remove } from './overlays.ts';
-import { ProcessRuntime } from './plain-processes.ts';
-import { namespace, namespacePath } from './pod-files.ts';
-import type { ContainerRuntime } from './runtime.ts';
+import type { Kubectl } from './kubectl.ts';
+import { type KubernetesNode, namespace } from './objects.ts';
+import { apply, type Image, type Overlay, overlayWith } from './overlays.ts';
+import { type PodState, Pods } from './pods.ts';
 
-const rolloutSeconds = 600;
+const waitMsMax = 600_000;
+const pollMs = 1_000;
+
+export interface Machine {
+  readonly name: string;
+  readonly zone: string;
+  readonly address: string;
+}
 
 interface OverlayChanges {
   /** As `VARIABLE=value`. */
@@ -23,34 +24,48 @@ interface OverlayChanges {
   readonly whenApplied?: () => Promise<void>;
 }
 
-export class KubernetesCluster {
-  readonly plane: ControlPlane;
-  readonly runtime: ContainerRuntime;
-  readonly machines: readonly Machine[];
-  readonly kubelet: Kubelet;
-  readonly #folder: string;
-  /** The ports of the machines. */
-  readonly #ports: Server[] = [];
+interface StatefulSet {
+  readonly metadata: { readonly generation: number };
+  readonly spec: { readonly replicas: number };
+  readonly status: Readonly<Record<'observedGeneration' | 'replicas' | 'readyReplicas' | 'updatedReplicas', number>>;
+}
 
-  private constructor(plane: ControlPlane, runtime: ContainerRuntime, machines: readonly Machine[], folder: string) {
+export class KubernetesCluster {
+  readonly plane: Kubectl;
+  /** Those that take pods. */
+  readonly machines: readonly Machine[];
+  readonly pods: Pods;
+  /** The addresses for the first connection from outside. */
+  readonly bootstrap: { readonly kafka: string; readonly grpc: string };
+  readonly #folder: string;
+
+  private constructor(plane: Kubectl, machines: readonly Machine[], folder: string) {
     this.plane = plane;
-    this.runtime = runtime;
     this.machines = machines;
-    this.kubelet = new Kubelet(plane.api, runtime, machines, folder);
+    this.pods = new Pods(plane);
+    this.bootstrap = { kafka: `${machines[0]?.address}:31080`, grpc: `${machines[0]?.address}:31180` };
     this.#folder = folder;
   }
 
-  /** Pods run as containers if there is an image, otherwise as plain processes. */
-  static async started(plane: ControlPlane, folder: string, hasImage: boolean): Promise<KubernetesCluster> {
-    // The second number of all loopback addresses: another run on this machine probably has another one.
-    const network = 2 + Math.floor(Math.random() * 250);
-    const machines = await registerMachines(plane.api, network);
-    const runtime = hasImage
-      ? await DockerRuntime.started(plane.port, join(folder, 'volumes'))
-      : new ProcessRuntime(folder, plane.port, network);
-    const cluster = new KubernetesCluster(plane, runtime, machines, folder);
-    cluster.kubelet.start();
-    return cluster;
+  static async opened(plane: Kubectl, folder: string): Promise<KubernetesCluster> {
+    const text = await plane.mustKubectl('get', 'nodes', '--selector=topology.kubernetes.io/zone', '--output=json');
+    const machines = (JSON.parse(text) as { readonly items: KubernetesNode[] }).items.map(({ metadata, status }) => ({
+      name: metadata.name,
+      zone: metadata.labels?.['topology.kubernetes.io/zone'] ?? '',
+      address: status.addresses.find(({ type }) => type === 'InternalIP')?.address ?? '',
+    }));
+    if (machines.length !== 3) throw new Error(`the cases need three machines with zones, not ${machines.length}`);
+    return new KubernetesCluster(plane, machines, folder);
+  }
+
+  /** Runs `kubectl …` in the namespace. It must succeed. */
+  kubectl(...parameters: readonly string[]): Promise<string> {
+    return this.plane.mustKubectl('--namespace', namespace, ...parameters);
+  }
+
+  /** Runs `ottla …` in a pod, as the guide does. Returns its output. */
+  ottla(...parameters: readonly string[]): Promise<string> {
+    return this.kubectl('exec', 'ottla-0', '-c', 'ottla', '--', 'ottla', ...parameters);
   }
 
   /** Applies an overlay, lets `use` work with the running pods, and removes it. */
@@ -63,28 +78,13 @@ export class KubernetesCluster {
     const path = overlayWith(this.#folder, overlay, image, settings);
     try {
       await apply(this.plane, path);
-      await this.openPorts();
       await whenApplied?.();
       await this.rolledOut();
-      await use(new Clients(this.kubelet, this.runtime, this.machines));
-      await remove(this.plane, path);
-    } catch (error) {
-      const reasons = this.kubelet.problems.splice(0);
-      throw new Error(`${overlay}: ${String(error)}; ${reasons.join('; ')}`, { cause: error });
+      await use(new Clients(this.pods, this.bootstrap));
     } finally {
-      this.closePorts();
+      await this.plane.kubectl('delete', '-k', path);
+      await this.removePodsAndVolumes();
     }
-  }
-
-  /** Opens the ports of the present Services, and no others. Connections stay. */
-  async openPorts(): Promise<void> {
-    const services = await this.plane.api.list<Service>(`${namespacePath}/services`);
-    this.closePorts();
-    this.#ports.push(...(await openNodePorts(services, this.machines, this.kubelet)));
-  }
-
-  closePorts(): void {
-    for (const port of this.#ports.splice(0)) port.close();
   }
 
   /** Changes the image of an overlay. Resolves when all pods have it. */
@@ -93,37 +93,76 @@ export class KubernetesCluster {
     await this.rolledOut();
   }
 
-  /** Resolves when all pods of all sets are ready. */
+  async removePodsAndVolumes(): Promise<void> {
+    await this.kubectl('delete', 'pods,persistentvolumeclaims', '--all');
+  }
+
+  /** Like `until`, but it gives up as soon as a container has failed. */
+  until<Value>(
+    sentence: string,
+    read: () => Promise<Value | false | undefined> | Value | false | undefined,
+  ): Promise<Value> {
+    const check = async (): Promise<Value | false | undefined> => {
+      if (this.pods.problems.length > 0) throw new Error(`a pod has failed before this was true: ${sentence}`);
+      return (await read()) || sleep(pollMs).then(() => undefined);
+    };
+    return until(sentence, check, waitMsMax);
+  }
+
+  /** Resolves when all pods of all sets are up to date and ready. */
   async rolledOut(): Promise<void> {
-    const flags = ['--namespace', namespace, `--timeout=${rolloutSeconds}s`];
-    const sets = await this.plane.mustKubectl('get', 'statefulsets', '--namespace', namespace, '--output', 'name');
-    for (const set of sets.trim().split('\n')) await this.plane.mustKubectl('rollout', 'status', set, ...flags);
+    await this.until('all pods are up to date and ready', async () => {
+      if (!this.pods.all().every(({ isReady }) => isReady)) return false;
+      const text = await this.kubectl('get', 'statefulsets', '--output=json');
+      return (JSON.parse(text) as { readonly items: StatefulSet[] }).items.every(
+        ({ metadata, spec, status }) =>
+          status.observedGeneration === metadata.generation &&
+          [status.replicas, status.readyReplicas, status.updatedReplicas].every((count) => count === spec.replicas),
+      );
+    });
   }
 
   /** Resolves when another pod with this name is ready. */
-  replaced({ pod }: LocalPod): Promise<LocalPod> {
-    const { name, uid } = pod.metadata;
-    return until(
-      `${name} is ready again`,
-      () => {
-        if (this.kubelet.problems.length > 0) throw new Error(`${name} is not ready again`);
-        return this.kubelet
-          .running()
-          .find((one) => one.pod.metadata.name === name && one.pod.metadata.uid !== uid && one.isReady);
-      },
-      rolloutSeconds * 1000,
+  replaced({ name, uid }: PodState): Promise<PodState> {
+    return this.until(`${name} is ready again`, () =>
+      this.pods.running().find((one) => one.name === name && one.uid !== uid && one.isReady),
     );
   }
 
-  /** Runs `ottla …` in a pod, as the guide does. Returns its output. */
-  async ottla(...parameters: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.kubelet.exec('ottla-0', 'ottla', ...parameters);
-    if (code !== 0) throw new Error(`ottla ${parameters.join(' ')} ended with ${code}: ${stderr}${stdout}`);
-    return stdout;
+  /** Kills the container of a pod. Resolves when the kubelet has restarted it, and it is ready. */
+  async crash(name: string): Promise<void> {
+    const before = this.pods.named(name);
+    this.pods.kill(name);
+    await this.until(`${name} is ready after its restart`, () => {
+      const { isReady, restartCount } = this.pods.named(name);
+      return isReady && restartCount > before.restartCount;
+    });
   }
 
-  async close(): Promise<void> {
-    await this.kubelet.close();
-    await this.runtime.close();
+  /** `use` gets a loopback address whose port 9095 leads to that of the first pod. */
+  async withHttpPort(use: (address: string) => Promise<void>): Promise<void> {
+    const address = `127.${2 + Math.floor(Math.random() * 250)}.0.1`;
+    const [program = '', ...flags] = this.plane.command;
+    const forward = spawn(program, [
+      ...flags,
+      '-n',
+      namespace,
+      'port-forward',
+      '--address',
+      address,
+      'ottla-0',
+      '9095',
+    ]);
+    endWithUs(forward);
+    const printed = gatherOutput(forward);
+    try {
+      await until('kubectl forwards the port', () => {
+        if (forward.exitCode !== null) throw new Error(`kubectl port-forward has exited: ${printed()}`);
+        return printed().includes('Forwarding from');
+      });
+      await use(address);
+    } finally {
+      forward.kill();
+    }
   }
 }

@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { TimedLedger } from '../../support/load/timed-ledger.ts';
 import { nodePrograms, startWriter } from '../../support/load/writers.ts';
 import { readPartition } from '../../support/topics.ts';
-import { sleep, until } from '../../support/wait.ts';
+import { until } from '../../support/wait.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 
 const topic = { name: 'load', partitions: 12, rate: 200 };
@@ -16,10 +16,10 @@ type ServedBy = (brokerIds: readonly number[]) => Promise<void>;
 
 /** Makes the changes under load. */
 export async function underLoad(
-  { machines, kubelet }: KubernetesCluster,
+  cluster: KubernetesCluster,
   change: (servedBy: ServedBy) => Promise<void>,
 ): Promise<void> {
-  const bootstrap = { kafka: `${machines[0]?.address}:31080`, grpc: `${machines[0]?.address}:31180` };
+  const { bootstrap } = cluster;
   const { name, partitions } = topic;
   const admin = new Admin({ bootstrapServers: bootstrap.grpc });
   await admin.createTopics([{ name, partitions }]);
@@ -34,17 +34,11 @@ export async function underLoad(
     );
   };
   const servedBy: ServedBy = async (brokerIds) => {
-    await until(
-      `the leaders are ${brokerIds.join()}`,
-      async () => {
-        if (kubelet.problems.length > 0) throw new Error('a pod has failed');
-        await sleep(500);
-        const [described] = await admin.describeTopics([name], { sizes: false }).catch(() => []);
-        const leaders = new Set(described?.partitions.map(({ leaderId }) => leaderId));
-        return leaders.size === brokerIds.length && brokerIds.every((id) => leaders.has(id));
-      },
-      withinMs,
-    );
+    await cluster.until(`the leaders are ${brokerIds.join()}`, async () => {
+      const [described] = await admin.describeTopics([name], { sizes: false }).catch(() => []);
+      const leaders = new Set(described?.partitions.map(({ leaderId }) => leaderId));
+      return leaders.size === brokerIds.length && brokerIds.every((id) => leaders.has(id));
+    });
     // KafkaJS writes to one partition after the other, so it has then reached each leader.
     for (let turn = 0; turn <= partitions; turn += 1) await served();
     console.log(`  the writers are served by ${brokerIds.join(', ')}`);

@@ -2,13 +2,9 @@
 
 import type { BalancerStatus } from '@ottla/admin';
 import { expect } from 'vitest';
-import { sleep, until } from '../../support/wait.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 import type { Image } from './overlays.ts';
 import { checkPlacement } from './placement.ts';
-import { namespace } from './pod-files.ts';
-
-const sharedMsMax = 300_000;
 
 export function runProduction(cluster: KubernetesCluster, image: Image): Promise<void> {
   return cluster.with('production', image, async (clients) => {
@@ -20,7 +16,7 @@ export function runProduction(cluster: KubernetesCluster, image: Image): Promise
     await clients.check();
     await cluster.ottla('cluster', 'remove', '23', '--execute');
     await scale(cluster, 3);
-    await cluster.plane.mustKubectl('--namespace', namespace, 'delete', 'persistentvolumeclaim', 'data-ottla-3');
+    await cluster.kubectl('delete', 'persistentvolumeclaim', 'data-ottla-3');
     // The next broker gets the node id of the removed one.
     await scale(cluster, 4);
     await clients.check();
@@ -29,25 +25,22 @@ export function runProduction(cluster: KubernetesCluster, image: Image): Promise
 
 /** No command moves replicas to a new broker. */
 async function untilShared(cluster: KubernetesCluster, nodeId: number): Promise<void> {
-  await until(
-    `broker ${nodeId} has its share`,
-    async () => {
-      await sleep(2000);
-      const { state, brokers } = JSON.parse(await cluster.ottla('cluster', 'balancer', '--json')) as BalancerStatus;
-      return state === 'idle' && brokers.some(({ id, replicas }) => id === nodeId && replicas > 0);
-    },
-    sharedMsMax,
-  );
+  await cluster.until(`broker ${nodeId} has its share`, async () => {
+    const { state, brokers } = JSON.parse(await cluster.ottla('cluster', 'balancer', '--json')) as BalancerStatus;
+    return state === 'idle' && brokers.some(({ id, replicas }) => id === nodeId && replicas > 0);
+  });
 }
 
 async function scale(cluster: KubernetesCluster, replicas: number): Promise<void> {
-  await cluster.plane.mustKubectl('--namespace', namespace, 'scale', 'statefulset/ottla', `--replicas=${replicas}`);
+  await cluster.kubectl('scale', 'statefulset/ottla', `--replicas=${replicas}`);
   await cluster.rolledOut();
 }
 
 /** The rack of each broker is the zone of its machine. */
 export async function checkRacks(cluster: KubernetesCluster): Promise<void> {
   const status = await cluster.ottla('cluster', 'status');
-  for (const { pod, machine } of cluster.kubelet.running({ 'app.kubernetes.io/component': 'broker' }))
-    expect.soft(status).toMatch(new RegExp(`^${pod.metadata.name.replace('ottla-', '2')} .* ${machine.zone} `, 'm'));
+  for (const { name, machine } of cluster.pods.running({ 'app.kubernetes.io/component': 'broker' })) {
+    const zone = cluster.machines.find((one) => one.name === machine)?.zone;
+    expect.soft(status).toMatch(new RegExp(`^${name.replace('ottla-', '2')} .* ${zone} `, 'm'));
+  }
 }

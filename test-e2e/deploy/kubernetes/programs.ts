@@ -1,4 +1,5 @@
-/** The programs of a Kubernetes control plane, and Helm: from the path, or from conda-forge in `.cache`. */
+/** The programs of Kubernetes, and Helm: from the path, or from conda-forge in `.cache`. */
+import { existsSync } from 'node:fs';
 import { hasProgram, root, runToEnd } from '../../support/processes.ts';
 import type { Found } from '../../support/requirements.ts';
 
@@ -16,6 +17,18 @@ export function findControlPlane(): Promise<Found<string>> {
 /** The same for Helm. */
 export function findHelm(): Promise<Found<string>> {
   return prepare(['helm'], ['kubernetes-helm'], `${root}.cache/kubernetes-helm`);
+}
+
+/** Where Debian has the network plugins of a machine. */
+export const cniFolder = '/usr/lib/cni';
+
+/** The same for the kubelet, kube-proxy and CoreDNS. The other programs of a machine are packages of the system. */
+export async function findMachinePrograms(): Promise<Found<string>> {
+  if (process.getuid?.() !== 0) return { missing: 'its machines need root' };
+  const hasPackages = ['containerd', 'ctr', 'runc', 'nft', 'ip'].every(hasProgram) && existsSync(`${cniFolder}/bridge`);
+  if (!hasPackages) return { missing: 'install containerd, runc, containernetworking-plugins, nftables and iproute2' };
+  const packages = ['kubernetes-node=1.34', 'coredns'];
+  return await prepare(['kubelet', 'kube-proxy', 'coredns'], packages, `${root}.cache/kubernetes-node`);
 }
 
 async function prepare(names: readonly string[], packages: readonly string[], folder: string): Promise<Found<string>> {

@@ -2,17 +2,14 @@
 import { expect } from 'vitest';
 import { program } from '../../support/node-process.ts';
 import { runToEnd } from '../../support/processes.ts';
-import { sleep, until } from '../../support/wait.ts';
 import { expectOutput } from '../secured-deployment.ts';
 import { chart, type Helm, preset } from './helm.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 import { underLoad } from './outside-load.ts';
-import type { Image } from './overlays.ts';
-import { namespace } from './pod-files.ts';
+import { cpuRequest, type Image } from './overlays.ts';
 import { checkRacks } from './production.ts';
 import { runSecure } from './secure.ts';
 
-const stopMsMax = 300_000;
 /** With the defaults, the cases would wait for minutes until leaders have moved. */
 const shortIntervals = '--set=settings.balancer.interval.ms=2s,settings.leader.imbalance.check.interval.seconds=5';
 
@@ -26,10 +23,10 @@ export function runHelmSecure(cluster: KubernetesCluster, helm: Helm, image: Ima
   return runSecure(cluster, folder, (check) =>
     withRelease(cluster, helm, { values: [imageFlag(image), values] }, async () => {
       await check();
-      const applied = await cluster.kubelet.exec('ottla-0', 'sh', '-c', 'echo "topics: { bills: {} }" | ottla apply -');
+      const applied = await cluster.pods.exec('ottla-0', 'sh', '-c', 'echo "topics: { bills: {} }" | ottla apply -');
       expectOutput('ottla apply', applied, 0, /^1 change made$/m);
       // The exit code would depend on the speed of the disk. On a busy machine, one of 30 handshakes can miss the probe's two seconds.
-      const doctor = async (): Promise<string> => (await cluster.kubelet.exec('ottla-0', 'ottla', 'doctor')).stdout;
+      const doctor = async (): Promise<string> => (await cluster.pods.exec('ottla-0', 'ottla', 'doctor')).stdout;
       await expect.poll(doctor).toContain('30 of 30 connections work');
     }),
   );
@@ -51,21 +48,21 @@ export function runHelmScaling(
         await checkApply(cluster, /^9 changes made$/m);
         await servedBy([20, 21, 22]);
 
-        const before = cluster.kubelet.running();
+        const before = cluster.pods.running();
         await upgrade(imageFlag(nextImage));
         for (const pod of before) await cluster.replaced(pod);
 
-        cluster.kubelet.stops.splice(0);
+        cluster.pods.stops.splice(0);
         await upgrade(imageFlag(nextImage));
         await upgrade('--set=broker.replicas=4');
         await servedBy([20, 21, 22, 23]);
 
         await cluster.ottla('cluster', 'remove', '23', '--host', '--execute');
         await upgrade('--set=broker.replicas=3,broker.removedNodes={23}');
-        await until('ottla-3 has ended', () => cluster.kubelet.running().length === before.length, stopMsMax);
+        await cluster.until('ottla-3 has ended', () => cluster.pods.all().length === before.length);
         await servedBy([20, 21, 22]);
         await checkApply(cluster, /^nothing to change$/m);
-        const stopped = cluster.kubelet.stops.map(({ name }) => name);
+        const stopped = cluster.pods.stops.map(({ name }) => name);
         expect.soft(stopped, 'the pods that the repeated upgrade and scaling have stopped').toEqual(['ottla-3']);
       }),
   );
@@ -78,14 +75,9 @@ export function runHelmBrokers(cluster: KubernetesCluster, helm: Helm, image: Im
       await servedBy([10, 11, 12, 100_010, 100_011, 100_012]);
 
       await upgrade('--set=broker.perPod=1,broker.portsFor=2');
-      for (const { pod, container } of cluster.kubelet.running())
-        await until(
-          `${pod.metadata.name} has removed its further broker`,
-          async () => {
-            await sleep(1000);
-            return (await container!.output()).includes('supervisor.broker_removed');
-          },
-          stopMsMax,
+      for (const { name } of cluster.pods.running())
+        await cluster.until(`${name} has removed its further broker`, () =>
+          cluster.pods.output(name).includes('supervisor.broker_removed'),
         );
       // The pods start without the setting only if their volumes have no further broker.
       await upgrade('--set=broker.portsFor=1');
@@ -95,10 +87,12 @@ export function runHelmBrokers(cluster: KubernetesCluster, helm: Helm, image: Im
 }
 
 /** Applies the file of docs/guides/apply.md. */
-async function checkApply({ machines, runtime }: KubernetesCluster, output: RegExp): Promise<void> {
-  const apply = ['apply', 'examples/apply/cluster.yaml', '--bootstrap-server', `${machines[0]?.address}:31180`];
-  const registry = `--registry-url=http://${runtime.addressOf('ottla.ottla')}:9095`;
-  expectOutput('ottla apply', await runToEnd([process.execPath, program, ...apply, registry]), 0, output);
+function checkApply(cluster: KubernetesCluster, output: RegExp): Promise<void> {
+  const apply = ['apply', 'examples/apply/cluster.yaml', '--bootstrap-server', cluster.bootstrap.grpc];
+  return cluster.withHttpPort(async (address) => {
+    const registry = `--registry-url=http://${address}:9095`;
+    expectOutput('ottla apply', await runToEnd([process.execPath, program, ...apply, registry]), 0, output);
+  });
 }
 
 export const imageFlag = ({ name, tag }: Image): string => `--set=image.repository=${name},image.tag=${tag}`;
@@ -112,7 +106,6 @@ export async function withRelease(
 ): Promise<void> {
   const rollOut = async (command: string, ...flags: readonly string[]): Promise<void> => {
     await helm.must(command, 'ottla', ...flags);
-    await cluster.openPorts();
     await cluster.rolledOut();
   };
   try {
@@ -120,17 +113,16 @@ export async function withRelease(
       'install',
       installed,
       '--wait',
+      '--timeout=10m',
+      `--set=broker.resources.requests.cpu=${cpuRequest}`,
       '--set=clusterId=helm,external.enabled=true',
       shortIntervals,
       ...values,
     );
     await use((flag) => rollOut('upgrade', chart, '--reuse-values', flag));
-  } catch (error) {
-    throw new Error(`${String(error)}; ${cluster.kubelet.problems.splice(0).join('; ')}`, { cause: error });
   } finally {
-    cluster.closePorts();
     // Also after a failure, so that the next case can run.
     await helm.run('uninstall', 'ottla');
-    await cluster.plane.kubectl('--namespace', namespace, 'delete', 'pods,persistentvolumeclaims', '--all');
+    await cluster.removePodsAndVolumes();
   }
 }

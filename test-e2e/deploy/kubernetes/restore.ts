@@ -1,17 +1,13 @@
 /** The overlay `tiered` backs up to S3, is destroyed, and comes back with the restore Job, by the steps of docs/operations/restore-kubernetes.md. */
-import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../support/processes.ts';
 import { Minio } from '../../support/programs/minio.ts';
-import { until } from '../../support/wait.ts';
 import type { Clients } from './clients.ts';
-import { DockerRuntime } from './containers.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 import type { Image } from './overlays.ts';
-import { namespace } from './pod-files.ts';
-
-const waitMsMax = 600_000;
 
 export function runRestoreJob(cluster: KubernetesCluster, image: Image, minioProgram: string): Promise<void> {
   return withBucket(cluster, minioProgram, (url, folder) => backUpAndRestore(url, folder, cluster, image));
@@ -23,19 +19,15 @@ export async function withBucket(
   minioProgram: string,
   use: (url: string, folder: string) => Promise<void>,
 ): Promise<void> {
-  const { runtime } = cluster;
-  assert(runtime instanceof DockerRuntime, 'a case with a bucket runs the image');
-  const minio = await Minio.started(minioProgram);
-  const endRelay = await runtime.relay(minio.port);
+  const minio = await Minio.started(minioProgram, await ownAddressFor(cluster));
   try {
     const literals = Object.entries(minio.env).map((pair) => `--from-literal=${pair.join('=')}`);
-    await kubectl(cluster, 'create', 'secret', 'generic', 'ottla', ...literals);
-    await kubectl(cluster, 'create', 'configmap', 'ottla-bucket', `--from-file=ca.pem=${minio.caFile}`);
+    await cluster.kubectl('create', 'secret', 'generic', 'ottla', ...literals);
+    await cluster.kubectl('create', 'configmap', 'ottla-bucket', `--from-file=ca.pem=${minio.caFile}`);
     await use(minio.url('ottla').replace(minio.caFile, '/etc/ottla-bucket/ca.pem'), minio.folder);
   } finally {
-    endRelay();
     await minio.close();
-    await kubectl(cluster, 'delete', 'secret/ottla', 'configmap/ottla-bucket', '--ignore-not-found');
+    await cluster.kubectl('delete', 'secret/ottla', 'configmap/ottla-bucket', '--ignore-not-found');
   }
 }
 
@@ -63,38 +55,28 @@ async function runJob(cluster: KubernetesCluster, path: string, url: string, { n
     // The old cluster has used the bucket a moment ago.
     .replace(/( +)- --take-over\n/, '$&$1- --force\n');
   writeFileSync(path, manifest);
-  await kubectl(cluster, 'apply', '--warnings-as-errors', '-f', path);
-  await untilOrPodFails(cluster, 'the Job has succeeded', async () => {
-    const job = `/apis/batch/v1/namespaces/${namespace}/jobs/ottla-restore`;
-    const { status } = await cluster.plane.api.get<{ readonly status: { readonly succeeded?: number } }>(job);
-    return status.succeeded === 1;
-  });
-  await kubectl(cluster, 'delete', 'job', 'ottla-restore');
+  await cluster.kubectl('apply', '--warnings-as-errors', '-f', path);
+  await cluster.until(
+    'the Job has succeeded',
+    async () => (await cluster.kubectl('get', 'job/ottla-restore', '--output=jsonpath={.status.succeeded}')) === '1',
+  );
+  await cluster.kubectl('delete', 'job', 'ottla-restore');
 }
 
 async function addMembers(cluster: KubernetesCluster): Promise<void> {
-  await untilOrPodFails(cluster, 'three pods run, and the first is ready', () => {
-    const pods = cluster.kubelet.running();
+  await cluster.until('three pods run, and the first is ready', () => {
+    const pods = cluster.pods.running();
     return pods.length === 3 && pods.some(({ isReady }) => isReady);
   });
   await cluster.ottla('cluster', 'members', 'add', '11@ottla-1.ottla-nodes:9094', '12@ottla-2.ottla-nodes:9094');
 }
 
-async function untilOrPodFails(
-  { kubelet }: KubernetesCluster,
-  sentence: string,
-  condition: () => Promise<boolean> | boolean,
-): Promise<void> {
-  await until(
-    sentence,
-    () => {
-      if (kubelet.problems.length > 0) throw new Error(kubelet.problems.join('; '));
-      return condition();
-    },
-    waitMsMax,
-  );
-}
-
-function kubectl({ plane }: KubernetesCluster, ...parameters: readonly string[]): Promise<string> {
-  return plane.mustKubectl('--namespace', namespace, ...parameters);
+/** The address at which the machines reach this process. Connecting a UDP socket sends nothing. */
+async function ownAddressFor({ machines }: KubernetesCluster): Promise<string> {
+  const socket = createSocket('udp4');
+  socket.connect(1, machines[0]?.address);
+  await once(socket, 'connect');
+  const { address } = socket.address();
+  socket.close();
+  return address;
 }

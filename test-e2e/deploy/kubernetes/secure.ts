@@ -8,7 +8,6 @@ import { type Finished, runToEnd } from '../../support/processes.ts';
 import { expectExit } from '../../support/test.ts';
 import { checkSecured } from '../secured-deployment.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
-import { namespace } from './pod-files.ts';
 
 type Check = () => Promise<void>;
 
@@ -26,19 +25,21 @@ export async function runSecure(
     runToEnd([process.execPath, program, ...parameters]);
   const subjects = ['--node', '10-12', '--host', hosts, '--connect', 'ottla-connect,ottla-connect.ottla'];
   expectExit(await ottla('security', 'init', directory, ...subjects));
-  await cluster.plane.mustKubectl('--namespace', namespace, 'delete', 'secret', 'ottla-security', '--ignore-not-found');
+  await cluster.kubectl('delete', 'secret', 'ottla-security', '--ignore-not-found');
   const secret = ['secret', 'generic', 'ottla-security', '--from-file', directory];
-  await cluster.plane.mustKubectl('--namespace', namespace, 'create', ...secret);
-  const files = await cluster.plane.mustKubectl('--namespace', namespace, 'describe', 'secret', 'ottla-security');
+  await cluster.kubectl('create', ...secret);
+  const files = await cluster.kubectl('describe', 'secret', 'ottla-security');
   expect(files, 'the Secret has the key of the CA').not.toContain('ca.key');
   await deploy(async () => {
-    await checkSecured({
-      directory,
-      inside: (...parameters) =>
-        cluster.kubelet.exec('ottla-0', 'ottla', ...parameters, '--bootstrap-server', 'ottla.ottla:9093'),
-      outside: (...parameters) => ottla(...parameters, '--bootstrap-server', `${machines[0]}:31180`),
-      metrics: { address: cluster.runtime.addressOf('ottla-0.ottla-nodes.ottla.svc') ?? '', serverName: 'localhost' },
-    });
+    await cluster.withHttpPort((address) =>
+      checkSecured({
+        directory,
+        inside: (...parameters) =>
+          cluster.pods.exec('ottla-0', 'ottla', ...parameters, '--bootstrap-server', 'ottla.ottla:9093'),
+        outside: (...parameters) => ottla(...parameters, '--bootstrap-server', cluster.bootstrap.grpc),
+        metrics: { address, serverName: 'localhost' },
+      }),
+    );
     console.log('  secure: clients inside and outside have logged in');
   });
 }

@@ -25,7 +25,12 @@ const spec = {
   },
 };
 
-export const serviceMonitorDefinition: object = {
+export const serviceMonitorDefinition: {
+  readonly metadata: { readonly name: string };
+  readonly [field: string]: unknown;
+} = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
   metadata: { name: 'servicemonitors.monitoring.coreos.com' },
   spec: {
     group: 'monitoring.coreos.com',

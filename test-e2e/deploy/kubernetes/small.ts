@@ -1,14 +1,13 @@
 /** The overlay `small` with running pods: an eviction, an address that changes, and a rolling update. */
 import { expect } from 'vitest';
-import { until } from '../../support/wait.ts';
-import { ApiError } from './api.ts';
-import type { LocalPod } from './kubelet.ts';
+import { type Finished, runToEnd } from '../../support/processes.ts';
+import { expectExit } from '../../support/test.ts';
+import { expectOutput } from '../secured-deployment.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
+import { namespace, namespacePath } from './objects.ts';
 import type { Image } from './overlays.ts';
 import { checkPlacement } from './placement.ts';
-import { namespace, namespacePath } from './pod-files.ts';
-
-const budgetMsMax = 30_000;
+import type { PodState } from './pods.ts';
 
 export function runSmall(cluster: KubernetesCluster, [image, nextImage]: readonly [Image, Image]): Promise<void> {
   return cluster.with('small', image, async (clients) => {
@@ -23,38 +22,27 @@ export function runSmall(cluster: KubernetesCluster, [image, nextImage]: readonl
 
 /** As `kubectl drain` does it: one pod may go, and a second one only when the first is back. */
 async function checkEviction(cluster: KubernetesCluster): Promise<void> {
-  const { api } = cluster.plane;
-  const [first, second] = cluster.kubelet.running() as readonly [LocalPod, LocalPod];
-  await until(
+  const [first, second] = cluster.pods.running() as readonly [PodState, PodState];
+  await cluster.until(
     'the budget allows a disruption',
-    async () => {
-      const path = `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets/ottla`;
-      return (
-        (await api.get<{ readonly status: { readonly disruptionsAllowed: number } }>(path)).status
-          .disruptionsAllowed === 1
-      );
-    },
-    budgetMsMax,
+    async () => (await cluster.kubectl('get', 'pdb/ottla', '--output=jsonpath={.status.disruptionsAllowed}')) === '1',
   );
-  await evict(cluster, first);
-  const isRefused = await evict(cluster, second).then(
-    () => false,
-    (error: unknown) => error instanceof ApiError && error.status === 429,
-  );
-  expect.soft(isRefused, 'two pods were evicted at once').toBe(true);
+  expectExit(await evict(cluster, first));
+  expectOutput('the second eviction', await evict(cluster, second), 1, /disruption budget/);
   expectNewAddress(first, await cluster.replaced(first));
 }
 
-function evict({ plane }: KubernetesCluster, { pod }: LocalPod): Promise<unknown> {
-  const { name } = pod.metadata;
-  const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
-  return plane.api.post(`${namespacePath}/pods/${name}/eviction`, eviction);
+function evict({ plane }: KubernetesCluster, { name }: PodState): Promise<Finished> {
+  const input = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } });
+  return runToEnd([...plane.command, 'create', '--raw', `${namespacePath}/pods/${name}/eviction`, '-f', '-'], {
+    input,
+  });
 }
 
 /** The pods are replaced one after another, each when all others are ready. */
 async function checkUpdate(cluster: KubernetesCluster, image: Image): Promise<void> {
-  const before = cluster.kubelet.running();
-  const { stops } = cluster.kubelet;
+  const before = cluster.pods.running();
+  const { stops } = cluster.pods;
   stops.splice(0);
   const startedMs = performance.now();
   await cluster.update('small', image);
@@ -66,8 +54,6 @@ async function checkUpdate(cluster: KubernetesCluster, image: Image): Promise<vo
 }
 
 /** The other pods must find a pod at its new address. That is shown only if the address is new. */
-function expectNewAddress(before: LocalPod, after: LocalPod): void {
-  expect
-    .soft(after.container!.address, `the address of ${after.pod.metadata.name}`)
-    .not.toBe(before.container?.address);
+function expectNewAddress(before: PodState, after: PodState): void {
+  expect.soft(after.address, `the address of ${after.name}`).not.toBe(before.address);
 }

@@ -48,13 +48,13 @@ export function runHelmConnect(
 }
 
 async function checkWorkers(cluster: KubernetesCluster): Promise<void> {
-  const { kubelet } = cluster;
+  const { pods } = cluster;
   console.log('  helm install --wait has succeeded');
-  const workers = kubelet.running({ 'app.kubernetes.io/name': 'ottla-connect' }).map(({ pod }) => pod.metadata.name);
+  const workers = pods.running({ 'app.kubernetes.io/name': 'ottla-connect' }).map(({ name }) => name);
   const append = (line: string) =>
-    Promise.all(workers.map((name) => kubelet.exec(name, 'sh', '-c', `echo ${line} >>/lines/input`)));
+    Promise.all(workers.map((name) => pods.exec(name, 'sh', '-c', `echo ${line} >>/lines/input`)));
   const read = (count: number) =>
-    kubelet.exec(
+    pods.exec(
       'ottla-0',
       'timeout',
       '180',
@@ -68,16 +68,16 @@ async function checkWorkers(cluster: KubernetesCluster): Promise<void> {
   await cluster.ottla('topic', 'create', 'shop.lines');
   await cluster.ottla('acl', 'grant', 'connect', '--operation=all', '--prefix', '--topic=shop.', '--subject=shop.');
   const apply = `echo "$0" >/dev/shm/lines.json && ottla connect apply /dev/shm/lines.json --url ${workersUrl}`;
-  const applied = await kubelet.exec('ottla-0', 'sh', '-c', apply, JSON.stringify(connector));
+  const applied = await pods.exec('ottla-0', 'sh', '-c', apply, JSON.stringify(connector));
   expectExit(applied);
   expectOutput('the first line', await read(1), 0, /first/);
   const asConsole = `fetch('https://localhost:9095/connect/connectors', {
     headers: { authorization: 'Basic ' + btoa('admin:' + fs.readFileSync('/etc/ottla/admin.password', 'utf8').trim()) },
   }).then((response) => response.text()).then(console.log)`;
-  expectOutput('the console', await kubelet.exec('ottla-0', 'node', '-e', asConsole), 0, /"lines"/);
+  expectOutput('the console', await pods.exec('ottla-0', 'node', '-e', asConsole), 0, /"lines"/);
   await cluster.ottla('backup', 'now');
 
-  await Promise.all(['ottla-1', ...workers].map((name) => kubelet.crash(name)));
+  await Promise.all(['ottla-1', ...workers].map((name) => cluster.crash(name)));
   await append('second');
   expectOutput('the line after the crashes', await read(2), 0, /first.*second/s);
 }

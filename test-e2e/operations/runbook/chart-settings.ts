@@ -14,7 +14,13 @@ interface Variable {
 }
 
 /** They name pods, so the suite has its own. */
-const placeVariables = ['OTTLA_CLUSTER_ID', 'OTTLA_METADATA_NODES', 'OTTLA_NODE_ID', 'OTTLA_ADVERTISED_HOST'];
+const placeVariables = [
+  'OTTLA_CLUSTER_ID',
+  'OTTLA_METADATA_NODES',
+  'OTTLA_JOIN',
+  'OTTLA_NODE_ID',
+  'OTTLA_ADVERTISED_HOST',
+];
 
 /** The variables of a pod. `flags` are those of Helm, such as `--set=broker.perPod=2`. */
 export async function chartSettings(program: string, flags: readonly string[]): Promise<Record<string, string>> {

@@ -27,3 +27,10 @@ async function buildImage(name: string): Promise<Found<string>> {
   if (code === 0) return { found: name };
   return { missing: `the image could not be built: ${(stdout + stderr).trim().slice(-500)}` };
 }
+
+/** Runs `docker …`, which must succeed. Returns its output. */
+export async function docker(...parameters: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runToEnd(['docker', ...parameters]);
+  if (code !== 0) throw new Error(`docker ${parameters.slice(0, 2).join(' ')} ended with ${code}: ${stderr}${stdout}`);
+  return stdout.trim();
+}

@@ -1,4 +1,4 @@
-/** MinIO as an S3 server in a child process, on the loopback interface: with TLS from a CA of its own, a KMS key, and a versioned bucket. */
+/** MinIO as an S3 server in a child process, by default on the loopback interface: with TLS from a CA of its own, a KMS key, and a versioned bucket. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -46,16 +46,18 @@ export class Minio {
   /** It is removed with the server, and may be used for other files. */
   readonly folder: string = mkdtempSync(join(tmpdir(), 'ottla-minio-'));
   readonly caFile: string = join(this.folder, 'ca.pem');
+  readonly host: string;
   readonly port: number;
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string };
   readonly client: S3Client;
   #server: ChildProcess | undefined;
 
-  private constructor(port: number, ca: string, { certificate, key }: KeyedCertificate) {
+  private constructor(host: string, port: number, ca: string, { certificate, key }: KeyedCertificate) {
+    this.host = host;
     this.port = port;
     this.tls = { ca, cert: certificate, key };
     this.client = new S3Client({
-      endpoint: `https://127.0.0.1:${port}`,
+      endpoint: `https://${host}:${port}`,
       region: 'us-east-1',
       credentials: { ...credentials },
       forcePathStyle: true,
@@ -65,12 +67,12 @@ export class Minio {
   }
 
   /** Resolves when the bucket exists. */
-  static async started(program: string): Promise<Minio> {
+  static async started(program: string, host: string = '127.0.0.1'): Promise<Minio> {
     process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
     const validity = { notBefore: new Date(Date.now() - dayMs), notAfter: new Date(Date.now() + dayMs) };
     const authority = await createAuthority(validity);
-    const own = await issueCertificate(authority, { ...validity, commonName: 'minio', hosts: ['127.0.0.1'] });
-    const minio = new Minio(await freePort(), authority.certificate, own);
+    const own = await issueCertificate(authority, { ...validity, commonName: 'minio', hosts: [host] });
+    const minio = new Minio(host, await freePort(), authority.certificate, own);
     try {
       await minio.#start(program);
       return minio;
@@ -82,7 +84,7 @@ export class Minio {
 
   /** `port` may be that of a proxy. */
   url(prefix: string, port: number = this.port): string {
-    return `s3://${this.bucket}/${prefix}?endpoint=https://127.0.0.1:${port}&ca-file=${this.caFile}`;
+    return `s3://${this.bucket}/${prefix}?endpoint=https://${this.host}:${port}&ca-file=${this.caFile}`;
   }
 
   open(url: string): Promise<ObjectStore> {
@@ -109,7 +111,7 @@ export class Minio {
       // It would ask its makers for a newer version.
       MINIO_UPDATE: 'off',
     };
-    const flags = ['--quiet', '--address', `127.0.0.1:${this.port}`, '--certs-dir', folder];
+    const flags = ['--quiet', '--address', `${this.host}:${this.port}`, '--certs-dir', folder];
     const server = spawn(program, ['server', ...flags, join(folder, 'objects')], { env });
     this.#server = server;
     endWithUs(server);

@@ -39,6 +39,11 @@ metadata: {{ .FullName }}-metadata
 {{ include "ottla.voters" (list . .Values.metadata.initialVoters) }}
 {{- end }}
 
+{{/* Gives a text if pods beyond the initial voters join with the setting `join`. Those of a cluster with `dedicated` need none. */}}
+{{- define "ottla.joins" -}}
+{{ if not (or .Values.metadata.dedicated .Values.metadata.addVotersByHand) }}yes{{ end }}
+{{- end }}
+
 {{/* The number of brokers in a pod whose ports are open. */}}
 {{- define "ottla.openBrokers" -}}
 {{ max .Values.broker.perPod .Values.broker.portsFor }}
@@ -95,7 +100,13 @@ imagePullPolicy: {{ . }}
 {{- $voters := add .Values.metadata.initialVoters .Values.metadata.addedVoters }}
 {{- $all := dict "OTTLA_CLUSTER_ID" .Values.clusterId "OTTLA_METADATA_NODES" (include "ottla.voters" (list . $voters)) }}
 {{- $own := include "ottla.variables" (list "OTTLA" .Values.settings) | fromYaml }}
-{{- $copies := get $own "OTTLA_DEFAULT_REPLICATION_FACTOR" | default (min 3 .Values.broker.replicas) | int }}
+{{- $pods := .Values.broker.replicas }}
+{{- if include "ottla.joins" . }}
+{{- /* No variable may depend on the number of pods, or growing would restart the first one. Its topics get three replicas by default. */}}
+{{- $pods = .Values.metadata.initialVoters }}
+{{- $_ := set $all "OTTLA_JOIN" (include "ottla.voters" (list . (max 3 $pods))) }}
+{{- end }}
+{{- $copies := get $own "OTTLA_DEFAULT_REPLICATION_FACTOR" | default (min 3 $pods) | int }}
 {{- /* Topics are refused until that many brokers have registered. They would get one replica otherwise. */}}
 {{- if gt $copies 1 }}{{ $_ := set $all "OTTLA_DEFAULT_REPLICATION_FACTOR" (toString $copies) }}{{ end }}
 {{- if gt $copies 2 }}{{ $_ := set $all "OTTLA_MIN_INSYNC_REPLICAS" "2" }}{{ end }}
@@ -105,7 +116,17 @@ imagePullPolicy: {{ . }}
 {{- end }}
 {{- /* The console calls the workers. */}}
 {{- if and .Values.security.secret .Values.connect.enabled .Values.connect.tls }}{{ $_ := set $all "NODE_EXTRA_CA_CERTS" "/etc/ottla/ca.pem" }}{{ end }}
+{{- /* Without logins, nodes reject other names with a dot, unless they end in .svc. */}}
+{{- $hosts := list (print .FullName "." .Release.Namespace) (get $own "OTTLA_HTTP_ALLOWED_HOSTS") }}
+{{- $_ := set $own "OTTLA_HTTP_ALLOWED_HOSTS" (compact $hosts | join ",") }}
 {{- mergeOverwrite $all $own | toYaml }}
+{{- end }}
+
+{{/* Those of them that are not secret. */}}
+{{- define "ottla.plainSettings" -}}
+{{- $plain := include "ottla.settings" . | fromYaml }}
+{{- range include "ottla.secretSettings" . | fromYaml | keys }}{{ $_ := unset $plain . }}{{ end }}
+{{- toYaml $plain }}
 {{- end }}
 
 {{/* Those of them that no ConfigMap may have, in base64. The pattern is for names that this version does not know. */}}
@@ -184,6 +205,11 @@ resources: {{ merge (deepCopy (last .)) (dict "requests" (pick (last .).limits "
 {{- $all := deepCopy ((first .).Values.commonLabels | default dict) }}
 {{- range rest . }}{{ $all = mergeOverwrite $all (fromYaml . | default dict) }}{{ end }}
 {{- with $all }}labels: {{ toJson . }}{{ end }}
+{{- end }}
+
+{{/* Takes the root and a protocol, for a port of a Service. Istio would take a port named grpc or http for plain text. */}}
+{{- define "ottla.appProtocol" -}}
+{{ if (first .).Values.security.secret }}, appProtocol: {{ last . }}{{ end }}
 {{- end }}
 
 {{/* Takes the values of a Service. Gives the end of its metadata, and the start of its spec. */}}

@@ -27,9 +27,6 @@
   {{- if lt $pods $voters }}
     {{- fail (printf "broker.replicas is %d, but these pods are also the %d initial voters. For a new cluster of one node, set metadata.initialVoters=1." $pods $voters) }}
   {{- end }}
-  {{- if and (gt $pods $voters) (not .Values.metadata.addVotersByHand) }}
-    {{- fail (printf "broker.replicas is %d, but only the %d initial voters would join by themselves. For a new cluster, set metadata.dedicated=true. For a running one, set metadata.addVotersByHand=true, omit --wait, and run the command that Helm prints." $pods $voters) }}
-  {{- end }}
 {{- end }}
 {{- $further := ternary 0 (sub $pods $voters | int) .Values.metadata.dedicated }}
 {{- if gt (int .Values.metadata.addedVoters) $further }}
@@ -76,7 +73,7 @@
   "BROKERS" "Use broker.perPod."
   "BROKER_RACK" "Use zones.enabled."
   "REMOTE_STORAGE_URL" "Use bucket.url."
-  "METADATA_NODES|CONTROLLER_QUORUM_VOTERS|(PROCESS_)?ROLES" "Use metadata.dedicated and metadata.initialVoters."
+  "METADATA_NODES|JOIN|CONTROLLER_QUORUM_VOTERS|(PROCESS_)?ROLES" "Use metadata.dedicated and metadata.initialVoters."
   "(NODE|BROKER)_ID|DATA_DIR|LOG_DIRS?|CONFIG" "The chart sets it for each pod."
   "(KAFKA|GRPC|PEER|HTTP)_PORT|BROKERS_PORT_STEP|(GRPC_)?(LISTENERS|ADVERTISED_.*)" "The Services depend on it. For clients outside of Kubernetes, use external.enabled."
   "OTTLA_.*" "Write the name of the setting, such as log.retention.ms, and not its variable."
@@ -98,6 +95,17 @@
   {{- /* If an earlier chart has accepted the name, the upgrade goes on. NOTES.txt names it. */}}
   {{- if not (or (hasKey $declared $variable) (hasKey $installed $variable) $.Values.allowUnknownSettings) }}
     {{- fail (printf "settings has %s, which is no setting of this version. Correct it by `ottla manual settings`, or remove it. To pass it to the nodes anyway, set allowUnknownSettings=true." (trimPrefix "OTTLA_" $variable | lower | replace "_" ".")) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The variables in a pod's specification override those of a Secret. */}}
+{{- define "ottla.checkSettingsSecret" }}
+{{- $name := .Values.settingsSecret | default .FullName }}
+{{- $stored := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
+{{- range $variable, $text := include "ottla.plainSettings" . | fromYaml }}
+  {{- if and (hasKey $stored $variable) (ne (get $stored $variable | b64dec) $text) }}
+    {{- fail (printf "The Secret %s has %s, which would have no effect, because the chart sets it to %s. Put the value that you want into the chart's values, and remove it from the Secret." $name $variable $text) }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -106,7 +106,7 @@ metadata:
 {{- include "ottla.serviceOptions" $own.service }}
   selector: {{- $labels | nindent 4 }}
   ports:
-    - { name: http, port: 8083, targetPort: http }
+    - { name: http, port: 8083, targetPort: http{{ if $own.tls }}{{ include "ottla.appProtocol" (list . "https") }}{{ end }} }
 {{- if .Values.networkPolicy.enabled }}
 ---
 # Only pods of this namespace reach the workers.

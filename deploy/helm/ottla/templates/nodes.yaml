@@ -25,7 +25,7 @@ spec:
     metadata:
       {{ include "ottla.labelsField" (list $ (toYaml $own.podLabels) $labels) }}
       annotations:
-        # Changed settings restart the pods.
+        # Changed secret settings restart the pods too.
         ottla/settings: {{ include "ottla.settings" . | sha256sum | quote }}
         {{- with $own.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
@@ -80,7 +80,6 @@ spec:
           args: [start{{ range $own.extraArgs }}, {{ include "ottla.text" . | quote }}{{ end }}]
           {{- end }}
           envFrom:
-            - configMapRef: { name: {{ .FullName }} }
             {{- if include "ottla.secretSettings" . }}
             - secretRef: { name: {{ .FullName }}-from-values }
             {{- end }}
@@ -88,6 +87,12 @@ spec:
                 name: {{ .Values.settingsSecret | default .FullName | quote }}
                 optional: {{ empty .Values.settingsSecret }}
           env:
+            {{- /* In a ConfigMap, a bad value would also reach the old pods when their containers restart. Kubernetes reads $$ as $. */}}
+            {{- $settings := include "ottla.plainSettings" . | fromYaml }}
+            {{- if .Values.security.secret }}{{ $settings = omit $settings "OTTLA_PROFILE" "OTTLA_BOOTSTRAP_SERVER" }}{{ end }}
+            {{- range $variable, $text := $settings }}
+            - { name: {{ quote $variable }}, value: {{ replace "$" "$$" $text | toJson }} }
+            {{- end }}
             - name: POD_NAME
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             - name: POD_NAMESPACE

@@ -5,16 +5,16 @@
 {{- include "ottla.checkConnect" . }}
 {{- include "ottla.checkName" . }}
 {{- include "ottla.checkChanges" . }}
-{{- $plain := include "ottla.settings" . | fromYaml }}
-{{- $secret := include "ottla.secretSettings" . | fromYaml }}
-{{- range keys $secret }}{{ $_ := unset $plain . }}{{ end -}}
+{{- include "ottla.checkSettingsSecret" . }}
+{{- $secret := include "ottla.secretSettings" . | fromYaml -}}
+# A copy of the settings in the pods' specification. The next upgrade compares its values with it, and pods of a chart before 0.8.0 read it.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .FullName }}
   namespace: {{ quote .Release.Namespace }}
   {{ include "ottla.labelsField" (list $) }}
-data: {{- toYaml $plain | nindent 2 }}
+data: {{- include "ottla.plainSettings" . | nindent 2 }}
 {{- if $secret }}
 ---
 apiVersion: v1

@@ -7,3 +7,12 @@ patches:
     path: files.yaml
   - target: { kind: ServiceMonitor }
     path: metrics.yaml
+  - path: protocols.yaml
+# All gRPC ports get the protocol, including those that other components have added.
+replacements:
+  - source: { kind: Service, name: ottla-nodes, fieldPath: 'spec.ports.[name=grpc].appProtocol' }
+    targets:
+      - select: { kind: Service }
+        reject: [{ name: ottla-connect }]
+        fieldPaths: ['spec.ports.[name=grpc].appProtocol']
+        options: { create: true }

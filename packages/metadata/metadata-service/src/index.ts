@@ -1,6 +1,6 @@
 export * from './at-most.ts';
 export * from './comparison/metadata-comparison.ts';
-export { enrol } from './identity/enrol.ts';
+export { enrol, findsMember } from './identity/enrol.ts';
 export { IdentityError, type NodeFacts } from './identity/facts.ts';
 export * from './identity/identity-loop.ts';
 export { OwnAddress } from './identity/own-address.ts';

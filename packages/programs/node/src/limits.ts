@@ -202,3 +202,6 @@ export const firstNodeWaitMs = 2_500;
 
 /** Milliseconds between two attempts of an empty node to get its ids from the nodes in `join`. */
 export const enrolRetryMs = 500;
+
+/** How often an empty first node asks the other nodes in `join` for its cluster. If none of them is a member, it creates the cluster. */
+export const laterMemberSearchesMax = 4;

@@ -1,8 +1,9 @@
 /** Gets the ids for an empty machine that is to join a cluster. It changes nothing: `decideIdentity` then treats it like any new node. */
 import type { RpcNetwork } from '@ottla/base';
-import { learnersService, PeerStanding } from '@ottla/rpc';
+import { type IntroduceResponse, learnersService, PeerStanding } from '@ottla/rpc';
 import { peerProbeMsMax } from '../limits.ts';
 import { isSameCluster } from '../probes/same-cluster.ts';
+import type { Probe } from './facts.ts';
 import { callPeer, probe } from './peer-calls.ts';
 import { faultOf } from './reasons.ts';
 
@@ -28,11 +29,7 @@ interface Enrolment {
 export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enrolment | string> {
   const { targets, address, clusterId: wanted } = options;
   const probes = await Promise.all(targets.map((target) => probe(rpc, undefined, target)));
-  const members = probes.flatMap(({ address: at, found }) =>
-    found?.standing === PeerStanding.member && (wanted ?? found.clusterId) === found.clusterId
-      ? [{ ...found, at }]
-      : [],
-  );
+  const members = membersAmong(probes, wanted);
   const member = members.find(({ leaderId }) => leaderId >= 0);
   if (member === undefined)
     return probes.map((one) => faultOf(one, wanted === undefined ? undefined : { clusterId: wanted })).join('; ');
@@ -47,4 +44,22 @@ export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enr
     channel.unary(learnersService.assignNodeId, { clusterId, address }, { deadlineMs: peerProbeMsMax }),
   );
   return typeof response === 'string' ? response : { ...found, nodeId: response.assignedId };
+}
+
+/** Whether one of the targets is a member of this cluster, or of any cluster if the id is undefined. It need not have a leader. */
+export async function findsMember(
+  rpc: RpcNetwork,
+  targets: readonly string[],
+  clusterId: string | undefined,
+): Promise<boolean> {
+  const probes = await Promise.all(targets.map((target) => probe(rpc, undefined, target)));
+  return membersAmong(probes, clusterId).length > 0;
+}
+
+function membersAmong(probes: readonly Probe[], wanted: string | undefined): (IntroduceResponse & { at: string })[] {
+  return probes.flatMap(({ address: at, found }) =>
+    found?.standing === PeerStanding.member && (wanted ?? found.clusterId) === found.clusterId
+      ? [{ ...found, at }]
+      : [],
+  );
 }

@@ -1,10 +1,10 @@
 /** Gives a starting node its identity: the one in its directory, one from the cluster that it joins, or a new one. */
 import { type Platform, wait } from '@ottla/base';
-import { enrol } from '@ottla/metadata-service';
+import { enrol, findsMember } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile } from '@ottla/raft-node';
-import { enrolRetryMs } from '../limits.ts';
+import { enrolRetryMs, laterMemberSearchesMax } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
-import { joinTargets } from '../settings/joining.ts';
+import { joinTargets, laterMembers } from '../settings/joining.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopbackAddress, localPeerAddress } from '../settings/peer-port.ts';
 import { mustAllowNewNode, mustNotBeClaimed, usePermission } from './directory-guards.ts';
@@ -24,7 +24,7 @@ export async function identityForStart(platform: Platform, context: EnrolmentCon
   await mustNotBeClaimed(files, directory);
   const stored = await readIdentity(files, directory);
   if (stored === undefined) await mustAllowNewNode(files, directory, settings);
-  const joining = needsEnrolment(settings, stored) ? await untilEnrolled(platform, context) : undefined;
+  const joining = needsEnrolment(settings, stored) ? await enrolment(platform, context) : undefined;
   // The ids of an earlier attempt, perhaps without `join`, were never used.
   if (stored !== undefined && joining !== undefined) await amendIdentity(files, directory, joining);
   const { nodeId, clusterId } = joining ?? settings;
@@ -37,17 +37,40 @@ export async function identityForStart(platform: Platform, context: EnrolmentCon
 }
 
 export function needsEnrolment(settings: NodeSettings, stored: NodeIdentity | undefined): boolean {
-  return joinTargets(settings).length > 0 && (stored === undefined || hasNoLog(stored));
+  const hasTargets = joinTargets(settings).length > 0 || laterMembers(settings).length > 0;
+  return hasTargets && (stored === undefined || hasNoLog(stored));
 }
 
 type Enrolled = Pick<NodeIdentity, 'nodeId' | 'clusterId' | 'peers' | 'wantsVote'>;
 
-/** Waits until a node in `join` runs and has a leader, so machines can start in any order. */
-export function untilEnrolled(
-  { rpc, timers }: Pick<Platform, 'rpc' | 'timers'>,
-  { settings, watch }: Pick<EnrolmentContext, 'settings' | 'watch'>,
+type Network = Pick<Platform, 'rpc' | 'timers'>;
+type Joiner = Pick<EnrolmentContext, 'settings' | 'watch'>;
+
+/**
+ * Undefined if the node is to create the cluster. The first node of a grown cluster asks the others, instead of only listening for their
+ * calls: a new pod has a new address, which they learn only when the old one has expired in the DNS cache.
+ */
+export async function enrolment(network: Network, joiner: Joiner): Promise<Enrolled | undefined> {
+  const { settings, watch } = joiner;
+  const others = laterMembers(settings);
+  if (others.length === 0) return untilEnrolled(network, joiner, joinTargets(settings));
+  const search = async (): Promise<boolean> => {
+    for (let count = 0; count < laterMemberSearchesMax && !watch.isGivenUp; count += 1) {
+      if (count > 0) await wait(network.timers, enrolRetryMs);
+      if (await findsMember(network.rpc, others, settings.clusterId)) return true;
+    }
+    return false;
+  };
+  const exists = await watch.waitFor(() => `this node is looking for its cluster at ${others.join(', ')}`, search());
+  return exists ? untilEnrolled(network, joiner, others) : undefined;
+}
+
+/** Waits until one of the targets runs and has a leader, so machines can start in any order. */
+function untilEnrolled(
+  { rpc, timers }: Network,
+  { settings, watch }: Joiner,
+  targets: readonly string[],
 ): Promise<Enrolled> {
-  const targets = joinTargets(settings);
   const address = localPeerAddress(settings);
   let fault = 'no response yet';
   const attempts = async (): Promise<Enrolled> => {

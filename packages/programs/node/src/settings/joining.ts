@@ -12,7 +12,7 @@ export const joinSettings: JoinSettingDeclarations = {
   join: {
     name: 'join',
     documentation:
-      'One or more running nodes of the cluster to join, each as `host` or `host:peer-port`. The node gets its ids from that cluster, becomes a voter if the cluster needs one, and never creates a cluster of its own. Unless you set `host`, it listens on the address from which it reaches these nodes.',
+      'One or more running nodes of the cluster to join, each as `host` or `host:peer-port`. The node gets its ids from that cluster, becomes a voter if the cluster needs one, and never creates a cluster of its own. Unless you set `host`, it listens on the address from which it reaches these nodes. All nodes can share one list: a node whose entry in `metadata.nodes` is also in this list remains an initial voter. If it is the only one, it creates the cluster unless another listed node is already a member.',
     kind: 'list',
     default: [],
     applies: 'restart',
@@ -42,12 +42,29 @@ const defaultPeerPort = 9094;
 
 interface JoiningSettings {
   readonly resolved: Parameters<typeof settingValue>[0];
+  readonly nodeId?: number | undefined;
   readonly hasStoredPeers?: boolean;
   readonly initialVoters: ReadonlyMap<number, string>;
 }
 
+/** The peer addresses through which the node joins. The pods of a StatefulSet share one list, and their initial voters must not wait for it. */
+export function joinTargets(settings: JoiningSettings): readonly string[] {
+  const listed = listedInJoin(settings);
+  return listed.some((address) => isOwnEntry(settings, address)) ? [] : listed;
+}
+
+/** For the only initial voter, the other addresses of a shared `join` list. These nodes have the cluster if it has lost its disk. */
+export function laterMembers(settings: JoiningSettings): readonly string[] {
+  if (settings.initialVoters.size !== 1 || joinTargets(settings).length > 0) return [];
+  return listedInJoin(settings).filter((address) => !isOwnEntry(settings, address));
+}
+
+function isOwnEntry({ nodeId, initialVoters }: JoiningSettings, address: string): boolean {
+  return nodeId !== undefined && initialVoters.get(nodeId) === address;
+}
+
 /** The peer addresses in `join`, each with its port. */
-export function joinTargets({ resolved }: Pick<JoiningSettings, 'resolved'>): readonly string[] {
+function listedInJoin({ resolved }: JoiningSettings): readonly string[] {
   return settingValue(resolved, joinSettings.join).map((item) => {
     // People copy items from `metadata.nodes`.
     const address = item.replace(/^\d+@/, '');
@@ -62,7 +79,7 @@ export function namesPeers(settings: JoiningSettings): boolean {
 }
 
 export function joinProblems(settings: JoiningSettings & { readonly peerPort: number }): readonly string[] {
-  const targets = joinTargets(settings);
+  const targets = listedInJoin(settings);
   const items = settingValue(settings.resolved, joinSettings.join);
   const problems = targets.flatMap((target, index) =>
     target.length <= peerAddressCharsMax && isPeerAddress(target)

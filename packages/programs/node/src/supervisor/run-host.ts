@@ -14,7 +14,7 @@ import { createGrpcNetwork } from '@ottla/rpc';
 import { freePorts } from '../cluster/free-ports.ts';
 import { HttpSecurity } from '../http/http-security.ts';
 import { securityWarnings, singleNodeWarnings } from '../node/cluster-warnings.ts';
-import { needsEnrolment, untilEnrolled } from '../node/enrolment.ts';
+import { enrolment, needsEnrolment } from '../node/enrolment.ts';
 import { defaultNodeId, type NodeIdentity, randomId } from '../node/identity.ts';
 import { openHttp } from '../node/node-status.ts';
 import { StartWatch } from '../node/start-watch.ts';
@@ -79,13 +79,13 @@ function loggerOf({ logLevel }: NodeSettings, json: boolean): FlushingLogger {
 type HostIds = Pick<NodeIdentity, 'nodeId' | 'clusterId'>;
 
 /** The ids of all brokers follow from that of the first one, so the supervisor asks for it. */
-async function enrolHost(settings: NodeSettings, { json }: StartOutput): Promise<HostIds> {
+async function enrolHost(settings: NodeSettings, { json }: StartOutput): Promise<HostIds | undefined> {
   const logger = loggerOf(settings, json);
   const tls = openNodeTls(settings, { logger, clock: nodeClock });
   const { rpc, workerPool } = createNodePlatform({ rpc: createGrpcNetwork, logger });
   const platform = { rpc: tls?.withPeerChannels(rpc) ?? rpc, timers: keepAliveTimers, logger };
   try {
-    return await untilEnrolled(platform, { settings, watch: new StartWatch(platform) });
+    return await enrolment(platform, { settings, watch: new StartWatch(platform) });
   } finally {
     tls?.close();
     await workerPool.close();

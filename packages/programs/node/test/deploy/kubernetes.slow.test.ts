@@ -157,8 +157,10 @@ it.skipIf(!hasKubectl)(
 );
 
 async function start(pods: readonly Pod[], files: readonly SettingSource[] = []): Promise<readonly Node[]> {
-  const free = await freePorts(local, pods.length * portsPerPod, createNodeRandomness());
-  const places = new Map(pods.map((pod, index) => [pod.name, free.slice(index * portsPerPod)]));
+  // The overlay `single` also lists the pods that it would have after growing.
+  const names = [...new Set([...pods.map(({ name }) => name), 'ottla-1', 'ottla-2'])];
+  const free = await freePorts(local, names.length * portsPerPod, createNodeRandomness());
+  const places = new Map(names.map((name, index) => [name, free.slice(index * portsPerPod)]));
   const settings = pods.map((pod) => settingsOf(pod, (text) => relocated(text, pod.name, places), files));
   return await Promise.all(settings.map((one) => startNodeWith(one, { memory: true, logger: silentLogger })));
 }
