@@ -11,5 +11,3 @@ configMapGenerator:
     literals:
       - OTTLA_CLUSTER_ID=kubernetes
       - OTTLA_METADATA_NODES=10@ottla-0.ottla-nodes:9094,11@ottla-1.ottla-nodes:9094,12@ottla-2.ottla-nodes:9094
-      # Without logins, nodes reject other names with a dot, unless they end in .svc.
-      - OTTLA_HTTP_ALLOWED_HOSTS=ottla.ottla

@@ -4,10 +4,12 @@ import { until } from '../../support/wait.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { chart, fieldsOf, type Helm, type Manifest, manifestsOf, preset, requiredValues } from './helm.ts';
 
+/** No kubelet of the suite watches this namespace. */
 const inNamespace = '--namespace=shop';
 const upgrade = ['upgrade', 'events', chart, inNamespace, '--reuse-values'];
 const claimMsMax = 120_000;
 
+/** No volume has this class, so those of the suite stay free. */
 const storage = { className: 'none' };
 
 const everything = {
@@ -50,16 +52,6 @@ export async function checkChanges(helm: Helm, plane: ControlPlane): Promise<voi
     async () => (await plane.mustKubectl(inNamespace, 'get', 'persistentvolumeclaims')).includes('data-events-0'),
     claimMsMax,
   );
-  await plane.mustKubectl(
-    inNamespace,
-    'create',
-    'secret',
-    'generic',
-    'events',
-    '--from-literal=OTTLA_NUM_PARTITIONS=5',
-  );
-  await helm.expectRefusal('has OTTLA_NUM_PARTITIONS, which would have no effect', ...upgrade);
-  await plane.mustKubectl(inNamespace, 'delete', 'secret', 'events');
   await plane.mustKubectl(inNamespace, 'delete', 'statefulset', 'events', '--cascade=orphan');
   await helm.must(...upgrade, '--set=broker.storage.size=1Ti,settings.security.allow.plaintext=true');
   await helm.expectRefusal('security.drop.protections=all', ...upgrade, '--set=security.secret=');

@@ -18,9 +18,12 @@ export function checkHost(
   const isOfThisMachine = /(^|\.)localhost$/.test(name);
   const isOfPrivateNetwork = !node.isOnLoopback && /^[\w-]+$|\.svc(\.cluster\.local)?$/.test(name);
   if (isAddress || isOfThisMachine || isOfPrivateNetwork || node.hostNames.includes(name)) return;
+  // SERVICE.NAMESPACE cannot be told from a public name: anyone could own ottla.dev.
+  const mayBeService = !node.isOnLoopback && /^[\w-]{1,63}\.[\w-]{1,63}$/.test(name);
+  const inKubernetes = mayBeService ? `for a Kubernetes Service, use "${name}.svc"; otherwise ` : '';
   throw new HttpError(
     403,
-    `the node does not answer to the name "${name.slice(0, 255)}"; use its address, or add the name to the setting http.allowed.hosts`,
+    `the node does not answer to the name "${name.slice(0, 255)}"; ${inKubernetes}use its address, or add the name to the setting http.allowed.hosts`,
   );
 }
 
