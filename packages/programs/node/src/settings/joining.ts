@@ -49,18 +49,23 @@ interface JoiningSettings {
 
 /** The peer addresses through which the node joins. The pods of a StatefulSet share one list, and their initial voters must not wait for it. */
 export function joinTargets(settings: JoiningSettings): readonly string[] {
-  const listed = listedInJoin(settings);
-  return listed.some((address) => isOwnEntry(settings, address)) ? [] : listed;
+  return ownIndexInJoin(settings) >= 0 ? [] : listedInJoin(settings);
 }
 
 /** For the only initial voter, the other addresses of a shared `join` list. These nodes have the cluster if it has lost its disk. */
 export function laterMembers(settings: JoiningSettings): readonly string[] {
   if (settings.initialVoters.size !== 1 || joinTargets(settings).length > 0) return [];
-  return listedInJoin(settings).filter((address) => !isOwnEntry(settings, address));
+  const ownIndex = ownIndexInJoin(settings);
+  return listedInJoin(settings).filter((_, index) => index !== ownIndex);
 }
 
-function isOwnEntry({ nodeId, initialVoters }: JoiningSettings, address: string): boolean {
-  return nodeId !== undefined && initialVoters.get(nodeId) === address;
+/** -1 unless the node is an initial voter that `join` lists. Its id is enough, because the two lists may spell its address differently. */
+function ownIndexInJoin(settings: JoiningSettings): number {
+  const { nodeId, initialVoters, resolved } = settings;
+  const address = nodeId === undefined ? undefined : initialVoters.get(nodeId);
+  if (address === undefined) return -1;
+  const byId = settingValue(resolved, joinSettings.join).findIndex((item) => item.startsWith(`${nodeId}@`));
+  return byId >= 0 ? byId : listedInJoin(settings).indexOf(address);
 }
 
 /** The peer addresses in `join`, each with its port. */
