@@ -30,7 +30,7 @@ service:
   annotations: {}
 
 # Those of docs/reference/settings.md, such as `log.retention.ms: 3d`. A change restarts the pods one by one.
-# Secret ones go into the Secret NAME-from-values, and the others into the specification of the pods.
+# Secret ones go into the Secret NAME-from-values, and the others into a ConfigMap.
 settings: {}
 # Accepts names in `settings` that this chart does not know, as for a newer image.
 allowUnknownSettings: false

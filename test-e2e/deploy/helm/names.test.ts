@@ -14,10 +14,19 @@ metadata:
 /** Without an API server, a dependency must choose its name. This is the choice for a new cluster. */
 const named = { nameOverride: 'ottla' };
 
-/** The fields that serve IPv6. */
-const intendedDifferences = /\.ipFamilyPolicy |env\[OTTLA_CONNECT_HOST\]\.value /;
-const comparable = (manifests: string): string[] =>
-  linesOf(manifests).filter((line) => !intendedDifferences.test(line));
+const intendedDifferences = [
+  // They serve IPv6 and Istio.
+  /\.ipFamilyPolicy |env\[OTTLA_CONNECT_HOST\]\.value |\.appProtocol /,
+  // Additional pods can join, which also changes the hash of the settings.
+  /\.OTTLA_JOIN |\.annotations\.ottla\/settings /,
+  /^ConfigMap\/[\w-]+\.metadata\.annotations\./,
+];
+
+/** The pods read a copy of the ConfigMap, whose name has a hash. */
+function comparable(manifests: string): string[] {
+  const lines = linesOf(manifests.replace(/-settings-[\da-f]{10}/g, ''));
+  return [...new Set(lines)].filter((line) => !intendedDifferences.some((pattern) => pattern.test(line)));
+}
 
 test.for([
   ['the required values', required],

@@ -159,23 +159,27 @@ test('added voters get into metadata.nodes, and leave the volumes as they are', 
   await expect(render(helm, grown(3))).rejects.toThrow('only 2 pods can have been added');
 });
 
-test('more pods change nothing in the first one, which has its settings in its own specification', async ({ helm }) => {
-  const settings = { 'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/', 'http.allowed.hosts': 'log.example.org' };
+test('more pods change nothing in the first one', async ({ helm }) => {
   const podWith = async (replicas: number): Promise<string[]> =>
-    (await render(helm, { broker: { replicas }, metadata: { initialVoters: 1 }, settings })).filter((line) =>
+    (await render(helm, { broker: { replicas }, metadata: { initialVoters: 1 } })).filter((line) =>
       line.startsWith(pod),
     );
 
-  const single = await podWith(1);
+  expect(await podWith(3)).toEqual(await podWith(1));
+});
 
-  expect(await podWith(3)).toEqual(single);
-  expect(single.filter((line) => line.includes('configMapRef'))).toEqual([]);
-  expect(single).toEqual(
-    expect.arrayContaining([
-      `${pod}.spec.containers[ottla].env[OTTLA_SSL_PRINCIPAL_MAPPING_RULES].value = "RULE:^CN=(.*)$$/$$1/"`,
-      `${pod}.spec.containers[ottla].env[OTTLA_HTTP_ALLOWED_HOSTS].value = "shop.ottla,log.example.org"`,
-    ]),
-  );
+test('the Secret of the user overrides the settings of the chart and of the values', async ({ helm }) => {
+  const settings = { 'log.retention.ms': '3d', 'mirror.secret.key': 'abc' };
+
+  const lines = await render(helm, { settings, settingsSecret: 'own' });
+
+  const found = (pattern: RegExp): string[] => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
+  expect(found(/envFrom.*\.name = "(.*)"/).join()).toMatch(/^shop-settings-\w+,shop-from-values,own$/);
+  expect(found(/env\[(OTTLA_\w+)\]\.name/)).toEqual(['OTTLA_NODE_ID', 'OTTLA_ADVERTISED_HOST']);
+});
+
+test('the chart allows no host name without a login, because anyone could own shop.dev', async ({ helm }) => {
+  expect((await render(helm, {}, '--namespace=dev')).join('\n')).not.toMatch(/ALLOWED_HOSTS|shop\.dev/);
 });
 
 test('with TLS, each port whose name suggests plain text to Istio declares its protocol', async ({ helm }) => {

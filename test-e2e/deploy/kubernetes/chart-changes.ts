@@ -4,12 +4,10 @@ import { until } from '../../support/wait.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { chart, fieldsOf, type Helm, type Manifest, manifestsOf, preset, requiredValues } from './helm.ts';
 
-/** No kubelet of the suite watches this namespace. */
 const inNamespace = '--namespace=shop';
 const upgrade = ['upgrade', 'events', chart, inNamespace, '--reuse-values'];
 const claimMsMax = 120_000;
 
-/** No volume has this class, so those of the suite stay free. */
 const storage = { className: 'none' };
 
 const everything = {

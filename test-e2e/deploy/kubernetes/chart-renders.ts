@@ -5,8 +5,8 @@ import { join, relative } from 'node:path';
 import { expect } from 'vitest';
 import { root } from '../../support/processes.ts';
 import type { ControlPlane } from './control-plane.ts';
-import { chart, fieldsOf, type Helm, type Manifest, manifestsOf, preset, requiredValues } from './helm.ts';
-import { type Container, namespace } from './objects.ts';
+import { chart, fieldsOf, type Helm, manifestsOf, preset, requiredValues } from './helm.ts';
+import { namespace } from './objects.ts';
 
 const template = ['template', 'ottla', chart, requiredValues];
 const external = '--set=external.enabled=true';
@@ -49,7 +49,7 @@ const pairs: readonly Pair[] = [
 const intendedDifferences = [
   // Several releases can share a namespace.
   /\.app\.kubernetes\.io\/instance = "ottla"$/,
-  /\.annotations\.ottla\//,
+  /\.annotations\.(ottla|argocd\.argoproj\.io)\//,
   // The overlays reserve the ports of ten pods.
   /^Service ottla-[3-9]-external/,
   // Kustomize copies this label of the selector, which Kubernetes gives to each claim anyway.
@@ -197,25 +197,11 @@ function kustomization(folder: string, { overlays, components = [] }: Pair): str
   return own;
 }
 
-/** Kustomize adds a hash to the name of a ConfigMap, and the chart adds the namespace to that of a ClusterRole. */
+/** Both add a hash to the name of a ConfigMap, and the chart adds the namespace to that of a ClusterRole. */
 function comparable(text: string): ReadonlySet<string> {
-  const plain = text.replace(/(name: ottla(?:-rack)?)-[a-z\d]{10}$/gm, '$1').replaceAll('-zones.ottla', '-zones');
-  const fields = withSettingsInPods(manifestsOf(plain)).flatMap((one) =>
-    fieldsOf(one, `${one.kind} ${one.metadata.name}`),
-  );
+  const plain = text
+    .replace(/(name: ottla(?:-rack)?)(?:-settings)?-[a-z\d]{10}$/gm, '$1')
+    .replaceAll('-zones.ottla', '-zones');
+  const fields = manifestsOf(plain).flatMap((one) => fieldsOf(one, `${one.kind} ${one.metadata.name}`));
   return new Set(fields.filter((field) => !intendedDifferences.some((pattern) => pattern.test(field))));
-}
-
-/** Old pods must keep their settings. Kustomize leaves them their ConfigMap. Helm would delete that, so the chart has the settings in the pods. */
-function withSettingsInPods(manifests: readonly Manifest[]): readonly Manifest[] {
-  const { data = {} } = manifests.find(({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === 'ottla') ?? {};
-  for (const { spec } of manifests.filter(({ kind }) => kind === 'StatefulSet')) {
-    const [container] = (spec as { template: { spec: { containers: [Required<Container>] } } }).template.spec
-      .containers;
-    const [first, ...envFrom] = container.envFrom;
-    const settings = Object.entries(data).map(([name, value]) => ({ name, value }));
-    if (first?.configMapRef?.name === 'ottla')
-      Object.assign(container, { envFrom, env: [...settings, ...container.env] });
-  }
-  return manifests;
 }

@@ -21,21 +21,40 @@ export function runBadSetting(cluster: KubernetesCluster, helm: Helm, image: Ima
   return withRelease(cluster, helm, { values: [imageFlag(image), helm.valuesFile({ settings })] }, async (upgrade) => {
     const clients = new Clients(pods, cluster.bootstrap);
     await clients.check();
-    // The image has no curl.
-    const get = 'fetch(process.argv[1]).then(async (response) => console.log(response.status, await response.text()))';
-    for (const host of ['ottla.ottla', 'ottla.ottla.svc'])
-      expectOutput(host, await pods.exec('ottla-0', 'node', '-e', get, `http://${host}:9095/subjects`), 0, /^200 \[]/);
+    await checkHostNames(cluster);
 
     pods.expectNextToFail('ottla-2');
     const retention = '--set=settings.log\\.retention\\.ms';
     await helm.must('upgrade', 'ottla', chart, '--reuse-values', `${retention}=3 dayz`);
     await cluster.until('ottla-2 rejects the setting', () => pods.output('ottla-2').includes('3 dayz'));
+    // After a second attempt, the settings of the old pods are two upgrades old.
+    pods.expectNextToFail('ottla-2');
+    await helm.must('upgrade', 'ottla', chart, '--reuse-values', `${retention}=3 daze`);
+    await cluster.until('ottla-2 rejects it again', () => pods.output('ottla-2').includes('3 daze'));
     await cluster.crash('ottla-0');
     await clients.check();
 
     await upgrade(`${retention}=3d`);
     await clients.check();
+
+    pods.expectNextToFail('ottla-2');
+    await helm.must('upgrade', 'ottla', chart, '--reuse-values', `${retention}=4 dayz`);
+    await cluster.until('ottla-2 rejects the next one', () => pods.output('ottla-2').includes('4 dayz'));
+    const kept = await cluster.kubectl('get', 'configmaps', '--output=name');
+    expect(kept.match(/ottla-settings-/g), 'the ConfigMaps that pods use').toHaveLength(2);
+    await helm.must('rollback', 'ottla');
+    await cluster.rolledOut();
+    await clients.check();
   });
+}
+
+/** The image has no curl. */
+async function checkHostNames({ pods }: KubernetesCluster): Promise<void> {
+  const script = 'fetch(process.argv[1]).then(async (response) => console.log(response.status, await response.text()))';
+  const get = (host: string) => pods.exec('ottla-0', 'node', '-e', script, `http://${host}:9095/subjects`);
+  expectOutput('a name that could be public', await get('ottla.ottla'), 0, /^403 .*use \W+ottla\.ottla\.svc/);
+  for (const host of ['ottla.ottla.svc', 'ottla.ottla.svc.cluster.local', 'ottla'])
+    expectOutput(host, await get(host), 0, /^200 \[]/);
 }
 
 export function runRestartDuringMove(cluster: KubernetesCluster, helm: Helm, image: Image): Promise<void> {

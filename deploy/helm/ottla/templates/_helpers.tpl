@@ -116,9 +116,6 @@ imagePullPolicy: {{ . }}
 {{- end }}
 {{- /* The console calls the workers. */}}
 {{- if and .Values.security.secret .Values.connect.enabled .Values.connect.tls }}{{ $_ := set $all "NODE_EXTRA_CA_CERTS" "/etc/ottla/ca.pem" }}{{ end }}
-{{- /* Without logins, nodes reject other names with a dot, unless they end in .svc. */}}
-{{- $hosts := list (print .FullName "." .Release.Namespace) (get $own "OTTLA_HTTP_ALLOWED_HOSTS") }}
-{{- $_ := set $own "OTTLA_HTTP_ALLOWED_HOSTS" (compact $hosts | join ",") }}
 {{- mergeOverwrite $all $own | toYaml }}
 {{- end }}
 
@@ -129,7 +126,47 @@ imagePullPolicy: {{ . }}
 {{- toYaml $plain }}
 {{- end }}
 
-{{/* Those of them that no ConfigMap may have, in base64. The pattern is for names that this version does not know. */}}
+{{/* The same, with the entries that a user has added to the ConfigMap NAME by hand. Pods of a chart before 0.8.0 got those too. */}}
+{{- define "ottla.podSettings" -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace .FullName }}
+{{- $added := dict }}
+{{- range dig "metadata" "managedFields" list $installed }}
+  {{- if hasPrefix "kubectl" (toString .manager) }}
+    {{- range dig "fieldsV1" "f:data" dict . | keys }}{{ $added = merge $added (pick $installed.data (trimPrefix "f:" .)) }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- include "ottla.plainSettings" . | fromYaml | mergeOverwrite $added | toYaml }}
+{{- end }}
+
+{{/* The ConfigMap that the pods read. Other settings get another name, so a bad value cannot reach an old pod whose container restarts. */}}
+{{- define "ottla.settingsMap" -}}
+{{ .FullName }}-settings-{{ include "ottla.podSettings" . | sha256sum | trunc 10 }}
+{{- end }}
+
+{{/* The data of each such ConfigMap that pods may need, by its name. Helm deletes those that an upgrade does not render again. */}}
+{{- define "ottla.settingsMaps" -}}
+{{- $current := include "ottla.settingsMap" . }}
+{{- $names := lookup "v1" "ConfigMap" .Release.Namespace .FullName | dig "metadata" "annotations" "ottla/settings-maps" "" | splitList "," }}
+{{- $inUse := list }}
+{{- range include "ottla.sets" . | fromYaml }}
+  {{- $set := lookup "apps/v1" "StatefulSet" $.Release.Namespace . }}
+  {{- $isObserved := eq (dig "status" "observedGeneration" 0 $set | int) (dig "metadata" "generation" -1 $set | int) }}
+  {{- $isUpdated := eq (dig "status" "updatedReplicas" 0 $set | int) (dig "status" "replicas" 0 $set | int) }}
+  {{- /* During an update, a pod may have any of them. An upgrade with the same settings changes nothing. */}}
+  {{- if and $isObserved $isUpdated (not (has $current $names)) }}
+    {{- range $names }}{{ if contains . (toJson $set.spec.template) }}{{ $inUse = append $inUse . }}{{ end }}{{ end }}
+  {{- else }}
+    {{- $inUse = $names }}
+  {{- end }}
+{{- end }}
+{{- $maps := dict }}
+{{- range $name := compact $inUse }}
+  {{- with lookup "v1" "ConfigMap" $.Release.Namespace $name }}{{ $_ := set $maps $name .data }}{{ end }}
+{{- end }}
+{{- set $maps $current (include "ottla.podSettings" . | fromYaml) | toYaml }}
+{{- end }}
+
+{{/* The variables that no ConfigMap may have, in base64. The pattern is for names that this version does not know. */}}
 {{- define "ottla.secretSettings" -}}
 {{- $declared := .Files.Get "files/settings.yaml" | fromYaml }}
 {{- range $variable, $text := include "ottla.settings" . | fromYaml }}

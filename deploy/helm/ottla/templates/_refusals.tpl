@@ -99,17 +99,6 @@
 {{- end }}
 {{- end }}
 
-{{/* The variables in a pod's specification override those of a Secret. */}}
-{{- define "ottla.checkSettingsSecret" }}
-{{- $name := .Values.settingsSecret | default .FullName }}
-{{- $stored := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
-{{- range $variable, $text := include "ottla.plainSettings" . | fromYaml }}
-  {{- if and (hasKey $stored $variable) (ne (get $stored $variable | b64dec) $text) }}
-    {{- fail (printf "The Secret %s has %s, which would have no effect, because the chart sets it to %s. Put the value that you want into the chart's values, and remove it from the Secret." $name $variable $text) }}
-  {{- end }}
-{{- end }}
-{{- end }}
-
 {{/* Refuses another name for an installed cluster, because the name of each volume claim contains it. */}}
 {{- define "ottla.checkName" }}
 {{- if and .Release.IsUpgrade (not (include "ottla.isInstalledAs" (list . .FullName))) }}

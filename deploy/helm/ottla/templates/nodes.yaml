@@ -79,7 +79,9 @@ spec:
           {{- if or $hasRack $own.extraArgs }}
           args: [start{{ range $own.extraArgs }}, {{ include "ottla.text" . | quote }}{{ end }}]
           {{- end }}
+          # A later source overrides an earlier one.
           envFrom:
+            - configMapRef: { name: {{ include "ottla.settingsMap" . }} }
             {{- if include "ottla.secretSettings" . }}
             - secretRef: { name: {{ .FullName }}-from-values }
             {{- end }}
@@ -87,12 +89,6 @@ spec:
                 name: {{ .Values.settingsSecret | default .FullName | quote }}
                 optional: {{ empty .Values.settingsSecret }}
           env:
-            {{- /* In a ConfigMap, a bad value would also reach the old pods when their containers restart. Kubernetes reads $$ as $. */}}
-            {{- $settings := include "ottla.plainSettings" . | fromYaml }}
-            {{- if .Values.security.secret }}{{ $settings = omit $settings "OTTLA_PROFILE" "OTTLA_BOOTSTRAP_SERVER" }}{{ end }}
-            {{- range $variable, $text := $settings }}
-            - { name: {{ quote $variable }}, value: {{ replace "$" "$$" $text | toJson }} }
-            {{- end }}
             - name: POD_NAME
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             - name: POD_NAMESPACE

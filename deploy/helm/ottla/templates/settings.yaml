@@ -5,16 +5,31 @@
 {{- include "ottla.checkConnect" . }}
 {{- include "ottla.checkName" . }}
 {{- include "ottla.checkChanges" . }}
-{{- include "ottla.checkSettingsSecret" . }}
+{{- $maps := include "ottla.settingsMaps" . | fromYaml }}
 {{- $secret := include "ottla.secretSettings" . | fromYaml -}}
-# A copy of the settings in the pods' specification. The next upgrade compares its values with it, and pods of a chart before 0.8.0 read it.
+# A copy of the newest settings. The next upgrade compares its values with it, and pods of a chart before 0.8.0 read it.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .FullName }}
   namespace: {{ quote .Release.Namespace }}
   {{ include "ottla.labelsField" (list $) }}
+  annotations:
+    ottla/settings-maps: {{ keys $maps | sortAlpha | join "," | quote }}
 data: {{- include "ottla.plainSettings" . | nindent 2 }}
+{{- range $name, $data := $maps }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
+  {{ include "ottla.labelsField" (list $) }}
+  annotations:
+    # Argo CD renders only the newest one. With this, it deletes the others after the pods have been updated.
+    argocd.argoproj.io/sync-options: PruneLast=true
+data: {{- toYaml $data | nindent 2 }}
+{{- end }}
 {{- if $secret }}
 ---
 apiVersion: v1
