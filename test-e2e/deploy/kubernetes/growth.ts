@@ -2,6 +2,7 @@
 import { Admin } from '@ottla/admin';
 import { Queue } from '@ottla/queue';
 import { expect } from 'vitest';
+import { expectExit } from '../../support/test.ts';
 import { sleep } from '../../support/wait.ts';
 import { type Helm, preset } from './helm.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
@@ -31,6 +32,11 @@ export async function runGrowth(cluster: KubernetesCluster, helm: Helm, image: I
       });
       expect(cluster.pods.named('ottla-0'), 'the first pod has restarted').toEqual(first);
 
+      const grown = cluster.pods.all();
+      await resizeClaims(cluster, '200Gi');
+      await upgrade('--set=broker.storage.size=200Gi');
+      expect(cluster.pods.all(), 'larger volumes have restarted a pod').toEqual(grown);
+
       await drainMachineOf(cluster, 'ottla-0');
       await servedBy(nodeIds);
 
@@ -42,6 +48,24 @@ export async function runGrowth(cluster: KubernetesCluster, helm: Helm, image: I
       }
     }),
   );
+}
+
+/** This overlay has no ports for clients outside. Its topic is from this version, so it gets its replicas without a command. */
+export function runOverlayGrowth(cluster: KubernetesCluster, image: Image): Promise<void> {
+  return cluster.with('single', image, async () => {
+    await cluster.ottla('topic', 'create', 'orders', '--partitions=1');
+    expectExit(await cluster.pods.exec('ottla-0', 'sh', '-c', 'echo first | ottla produce orders'));
+    const first = cluster.pods.named('ottla-0');
+
+    await cluster.kubectl('scale', 'statefulset/ottla', '--replicas=3');
+    await cluster.rolledOut();
+
+    await cluster.until('each node has the record', async () =>
+      /"inSyncReplicaIds":\s*\[(\s*1\d,?){3}\s*]/.test(await cluster.ottla('topic', 'describe', 'orders', '--json')),
+    );
+    expect(cluster.pods.named('ottla-0'), 'the first pod has restarted').toEqual(first);
+    expect(await cluster.ottla('consume', 'orders', '--from-beginning', '--exit-at-end')).toBe('first\n');
+  });
 }
 
 /** The queue has the default options, so its calls fail much sooner than those of the load. */
@@ -77,6 +101,15 @@ async function untilReplicated(cluster: KubernetesCluster): Promise<void> {
     );
     return isInSync && quorum?.members.filter(({ role }) => role === 'voter').length === nodeIds.length;
   });
+}
+
+/** Kubernetes accepts the new size, although no driver resizes a folder. */
+async function resizeClaims(cluster: KubernetesCluster, storage: string): Promise<void> {
+  const className = await cluster.kubectl('get', 'pvc/data-ottla-0', '--output=jsonpath={.spec.storageClassName}');
+  await cluster.kubectl('patch', 'storageclass', className, '--patch={"allowVolumeExpansion":true}');
+  const patch = JSON.stringify({ spec: { resources: { requests: { storage } } } });
+  for (const { name } of cluster.pods.all()) await cluster.kubectl('patch', 'pvc', `data-${name}`, '--patch', patch);
+  await cluster.kubectl('delete', 'statefulset', 'ottla', '--cascade=orphan');
 }
 
 async function drainMachineOf(cluster: KubernetesCluster, name: string): Promise<void> {

@@ -15,14 +15,12 @@ type Check = () => Promise<void>;
 export async function runSecure(
   cluster: KubernetesCluster,
   folder: string,
-  deploy: (check: Check) => Promise<void>,
+  deploy: (check: Check, directory: string) => Promise<void>,
 ): Promise<void> {
   const directory = join(mkdtempSync(join(folder, 'secure-')), 'security');
   const machines = cluster.machines.map(({ address }) => address);
   const service = ['ottla.ottla', 'ottla', 'ottla.ottla.svc', 'ottla.ottla.svc.cluster.local'];
   const hosts = [...service, '*.ottla-nodes.ottla.svc', ...machines].join();
-  const ottla = (...parameters: readonly string[]): Promise<Finished> =>
-    runToEnd([process.execPath, program, ...parameters]);
   const subjects = ['--node', '10-12', '--host', hosts, '--connect', 'ottla-connect,ottla-connect.ottla'];
   expectExit(await ottla('security', 'init', directory, ...subjects));
   await cluster.kubectl('delete', 'secret', 'ottla-security', '--ignore-not-found');
@@ -30,7 +28,7 @@ export async function runSecure(
   await cluster.kubectl('create', ...secret);
   const files = await cluster.kubectl('describe', 'secret', 'ottla-security');
   expect(files, 'the Secret has the key of the CA').not.toContain('ca.key');
-  await deploy(async () => {
+  const check: Check = async () => {
     await cluster.withHttpPort((address) =>
       checkSecured({
         directory,
@@ -41,5 +39,29 @@ export async function runSecure(
       }),
     );
     console.log('  secure: clients inside and outside have logged in');
-  });
+  };
+  await deploy(check, directory);
+}
+
+/** The steps of docs/operations/certificates.md. No pod restarts, and the administrator can log in after each step. */
+export async function replaceCa(cluster: KubernetesCluster, directory: string): Promise<void> {
+  const pods = cluster.pods.all();
+  const secret = ['secret', 'generic', 'ottla-security', '--from-file', directory];
+  for (const step of [1, 2, 3]) {
+    expectExit(await ottla('security', 'replace-ca', directory, `--step=${step}`));
+    const input = await cluster.kubectl('create', ...secret, '--dry-run=client', '-o', 'yaml');
+    expectExit(await runToEnd([...cluster.plane.command, 'replace', '-f', '-'], { input }));
+    // A kubelet updates the files of a changed pod immediately, and otherwise within about a minute.
+    await cluster.kubectl('annotate', 'pods', '--all', '--overwrite', `step=${step}`);
+    await cluster.until(`all nodes have the files of step ${step}`, () =>
+      pods.every(({ name }) => cluster.pods.output(name).split('tls.reloaded').length > step),
+    );
+    await cluster.ottla('topic', 'create', `step-${step}`);
+    expectExit(await ottla('topic', 'list', '--profile', directory, '--bootstrap-server', cluster.bootstrap.grpc));
+  }
+  expect(cluster.pods.all(), 'a new CA has restarted a pod').toEqual(pods);
+}
+
+function ottla(...parameters: readonly string[]): Promise<Finished> {
+  return runToEnd([process.execPath, program, ...parameters]);
 }
