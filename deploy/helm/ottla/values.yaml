@@ -74,6 +74,7 @@ metadata:
   # The voters at the first start: 1, 3 or 5. It cannot be changed later.
   initialVoters: 3
   # Without `dedicated`, each pod beyond the initial voters waits for `ottla cluster members add`. Below feature level 13, pods can join only that way.
+  # Set `addedVoters` before you turn it off: the defaults for replicas then follow the number of voters.
   addVotersByHand: false
   # If the cluster began with one voter: how many more pods vote now. Otherwise, the first pod can start a second cluster if it loses its volume while the others are down.
   addedVoters: 0

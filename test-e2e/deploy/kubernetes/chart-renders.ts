@@ -101,6 +101,19 @@ export async function checkRenders(helm: Helm, plane: ControlPlane, folder: stri
   await helm.must('lint', '--strict', chart, requiredValues, ...production);
 }
 
+export async function checkForeignServices(plane: ControlPlane, folder: string): Promise<void> {
+  const services = ['kafka', 'grpc'].map((name) => ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: `ottla-${name}`, namespace },
+    spec: { ports: [{ name, port: 9000 }] },
+  }));
+  const path = kustomization(folder, { overlays: ['small'], components: ['security'], values: [] }, ['own.json']);
+  writeFileSync(join(path, 'own.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items: services }));
+
+  expect(manifestsOf(await plane.mustKubectl('kustomize', path))).toEqual(expect.arrayContaining(services));
+}
+
 export async function checkRefusals(helm: Helm): Promise<void> {
   for (const [values, advice] of Object.entries(refusals))
     await helm.expectRefusal(advice, ...template, `--set=${values}`);
@@ -184,13 +197,13 @@ export async function checkUsualValues(helm: Helm): Promise<void> {
       .toHaveLength(count);
 }
 
-function kustomization(folder: string, { overlays, components = [] }: Pair): string {
+function kustomization(folder: string, { overlays, components = [] }: Pair, files: readonly string[] = []): string {
   const own = join(folder, 'compared');
   mkdirSync(own, { recursive: true });
   const base = relative(own, `${root}deploy/kubernetes`);
   const content = {
     namespace,
-    resources: overlays.map((name) => `${base}/overlays/${name}`),
+    resources: [...overlays.map((name) => `${base}/overlays/${name}`), ...files],
     components: components.map((name) => `${base}/components/${name}`),
   };
   writeFileSync(join(own, 'kustomization.yaml'), JSON.stringify(content));
@@ -200,7 +213,7 @@ function kustomization(folder: string, { overlays, components = [] }: Pair): str
 /** Both add a hash to the name of a ConfigMap, and the chart adds the namespace to that of a ClusterRole. */
 function comparable(text: string): ReadonlySet<string> {
   const plain = text
-    .replace(/(name: ottla(?:-rack)?)(?:-settings)?-[a-z\d]{10}$/gm, '$1')
+    .replace(/(name: ottla(?:-rack)?)(?:-settings)?-[a-z\d]{10}\b/g, '$1')
     .replaceAll('-zones.ottla', '-zones');
   const fields = manifestsOf(plain).flatMap((one) => fieldsOf(one, `${one.kind} ${one.metadata.name}`));
   return new Set(fields.filter((field) => !intendedDifferences.some((pattern) => pattern.test(field))));

@@ -41,3 +41,31 @@ export async function checkUpgrade(helm: Helm, plane: ControlPlane): Promise<voi
     await helm.expectRefusal(advice, ...upgrade, '--reuse-values', `--set=${change}`);
   await helm.must('uninstall', 'events', inNamespace);
 }
+
+/** A release of 0.7.0 that was grown by hand, and whose ConfigMap was edited. */
+export async function checkHandMadeChanges(helm: Helm, plane: ControlPlane): Promise<void> {
+  const inEdited = '--namespace=edited';
+  const get = (object: string, path: string) =>
+    plane.mustKubectl(inEdited, 'get', object, `--output=jsonpath={${path}}`);
+  const settingsOfPods = async () =>
+    get(`configmap/${await get('statefulset/events', '..configMapRef.name')}`, '.data');
+  const grown = '--set=metadata.initialVoters=1,metadata.addVotersByHand=true';
+  const released = await helm.releasedChart('135b1ef9');
+  await helm.must('install', 'events', released, inEdited, '--create-namespace', requiredValues, grown);
+  await plane.mustKubectl(inEdited, 'patch', 'configmap/events', '--patch={"data":{"OTTLA_HTTP_API":"on"}}');
+  const upgrade = ['upgrade', 'events', chart, inEdited, requiredValues, grown];
+
+  expect(await helm.must(...upgrade)).toMatch(/also get OTTLA_HTTP_API.*members add.*addedVoters=2/s);
+  expect(await settingsOfPods()).toContain('"OTTLA_HTTP_API":"on"');
+  await helm.must(...upgrade, '--set=settings.http.api=on');
+  for (const turn of ['first', 'second']) {
+    await helm.must(...upgrade);
+    expect(await settingsOfPods(), `the ${turn} upgrade without the setting`).not.toContain('OTTLA_HTTP_API');
+  }
+
+  const joining = [...upgrade, '--set=metadata.addVotersByHand=false'];
+  await helm.expectRefusal('Set metadata.addedVoters=2', ...joining);
+  await helm.must(...joining, '--set=metadata.addedVoters=2');
+  expect(await settingsOfPods()).toContain('"OTTLA_MIN_INSYNC_REPLICAS":"2"');
+  await helm.must('uninstall', 'events', inEdited);
+}

@@ -41,7 +41,10 @@ export class Helm {
   /** Runs `helm …` without the user's own cluster and settings. */
   run(...parameters: readonly string[]): Promise<Finished> {
     const home = join(this.#folder, 'helm');
+    // Variables such as HELM_KUBEAPISERVER would override the kubeconfig.
+    const inherited = Object.keys(process.env).filter((name) => name.startsWith('HELM_KUBE'));
     const env = {
+      ...Object.fromEntries(inherited.map((name) => [name, ''])),
       KUBECONFIG: this.#kubeconfig,
       HELM_NAMESPACE: namespace,
       HELM_CACHE_HOME: home,

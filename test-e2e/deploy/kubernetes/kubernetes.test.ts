@@ -1,8 +1,8 @@
 /** A real Kubernetes control plane accepts the manifests of deploy/kubernetes and the chart. No pods run. */
 import { checkAcceptance } from './acceptance.ts';
 import { checkChanges } from './chart-changes.ts';
-import { checkRefusals, checkRenders, checkSettings, checkUsualValues } from './chart-renders.ts';
-import { checkUpgrade } from './chart-upgrade.ts';
+import { checkForeignServices, checkRefusals, checkRenders, checkSettings, checkUsualValues } from './chart-renders.ts';
+import { checkHandMadeChanges, checkUpgrade } from './chart-upgrade.ts';
 import { testWithPlane as test } from './fixtures.ts';
 import { overlays } from './overlays.ts';
 
@@ -20,3 +20,8 @@ test('the chart refuses values that cannot work', ({ helm }) => checkRefusals(he
 test('the chart refuses harmful changes, with advice that works', ({ helm, plane }) => checkChanges(helm, plane));
 
 test('the values of 0.5.0 keep their meaning in an upgrade', ({ helm, plane }) => checkUpgrade(helm, plane));
+
+test('changes that were made by hand survive an upgrade', ({ helm, plane }) => checkHandMadeChanges(helm, plane));
+
+test('the security component leaves the Services of the user alone', ({ plane, folder }) =>
+  checkForeignServices(plane, folder));

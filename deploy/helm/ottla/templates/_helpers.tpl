@@ -103,7 +103,7 @@ imagePullPolicy: {{ . }}
 {{- $pods := .Values.broker.replicas }}
 {{- if include "ottla.joins" . }}
 {{- /* No variable may depend on the number of pods, or growing would restart the first one. Its topics get three replicas by default. */}}
-{{- $pods = .Values.metadata.initialVoters }}
+{{- $pods = $voters }}
 {{- $_ := set $all "OTTLA_JOIN" (include "ottla.voters" (list . (max 3 $pods))) }}
 {{- end }}
 {{- $copies := get $own "OTTLA_DEFAULT_REPLICATION_FACTOR" | default (min 3 $pods) | int }}
@@ -126,7 +126,13 @@ imagePullPolicy: {{ . }}
 {{- toYaml $plain }}
 {{- end }}
 
-{{/* The same, with the entries that a user has added to the ConfigMap NAME by hand. Pods of a chart before 0.8.0 got those too. */}}
+{{/* The plain variables that this release sets, or has ever set. */}}
+{{- define "ottla.ownVariables" -}}
+{{- $earlier := lookup "v1" "ConfigMap" .Release.Namespace .FullName | dig "metadata" "annotations" "ottla/own-variables" "" | splitList "," }}
+{{- include "ottla.plainSettings" . | fromYaml | keys | concat $earlier | compact | uniq | sortAlpha | join "," }}
+{{- end }}
+
+{{/* The plain settings, with the entries that a user has added to the ConfigMap NAME by hand. Pods of a chart before 0.8.0 got those too. */}}
 {{- define "ottla.podSettings" -}}
 {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace .FullName }}
 {{- $added := dict }}
@@ -135,6 +141,8 @@ imagePullPolicy: {{ . }}
     {{- range dig "fieldsV1" "f:data" dict . | keys }}{{ $added = merge $added (pick $installed.data (trimPrefix "f:" .)) }}{{ end }}
   {{- end }}
 {{- end }}
+{{- /* kubectl remains an owner of an entry that has moved to the values. Removing it there must end it. */}}
+{{- range include "ottla.ownVariables" . | splitList "," | concat (include "ottla.secretSettings" . | fromYaml | keys) }}{{ $_ := unset $added . }}{{ end }}
 {{- include "ottla.plainSettings" . | fromYaml | mergeOverwrite $added | toYaml }}
 {{- end }}
 

@@ -115,6 +115,12 @@
 
 {{/* Refuses changes that harm an installed cluster. `lookup` finds nothing in `helm template`. */}}
 {{- define "ottla.checkChanges" }}
+{{- $before := (lookup "v1" "ConfigMap" .Release.Namespace .FullName).data | default dict }}
+{{- $voters := add .Values.metadata.initialVoters .Values.metadata.addedVoters }}
+{{- $startsToJoin := and (include "ottla.joins" .) (not $before.OTTLA_JOIN) (lt $voters 3) (ge (int .Values.broker.replicas) 3) }}
+{{- if and $startsToJoin $before.OTTLA_MIN_INSYNC_REPLICAS (not (include "ottla.settings" . | fromYaml).OTTLA_MIN_INSYNC_REPLICAS) }}
+  {{- fail "Without metadata.addVotersByHand, the defaults for replicas follow the number of voters, and min.insync.replicas would drop to 1. Set metadata.addedVoters=2 too." }}
+{{- end }}
 {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .FullName) }}
   {{- include "ottla.checkIdentity" (list $ .) }}
 {{- end }}

@@ -15,6 +15,7 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   {{ include "ottla.labelsField" (list $) }}
   annotations:
+    ottla/own-variables: {{ include "ottla.ownVariables" . | quote }}
     ottla/settings-maps: {{ keys $maps | sortAlpha | join "," | quote }}
 data: {{- include "ottla.plainSettings" . | nindent 2 }}
 {{- range $name, $data := $maps }}

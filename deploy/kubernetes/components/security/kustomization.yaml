@@ -8,11 +8,16 @@ patches:
   - target: { kind: ServiceMonitor }
     path: metrics.yaml
   - path: protocols.yaml
-# All gRPC ports get the protocol, including those that other components have added.
+  # An overlay may have Services of its own. A replacement cannot select names by a pattern, so this marks ours.
+  - target: { kind: Service, name: 'ottla(-[0-9])?-external|ottla' }
+    patch: |
+      apiVersion: v1
+      kind: Service
+      metadata: { name: any, annotations: { ottla/protocol: tls } }
+# All their gRPC ports get the protocol, including those that other components have added.
 replacements:
   - source: { kind: Service, name: ottla-nodes, fieldPath: 'spec.ports.[name=grpc].appProtocol' }
     targets:
-      - select: { kind: Service }
-        reject: [{ name: ottla-connect }]
+      - select: { kind: Service, annotationSelector: ottla/protocol=tls }
         fieldPaths: ['spec.ports.[name=grpc].appProtocol']
         options: { create: true }

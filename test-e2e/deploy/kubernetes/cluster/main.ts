@@ -19,8 +19,7 @@ import { Kubectl } from '../kubectl.ts';
 import { findControlPlane, findHelm, findMachinePrograms } from '../programs.ts';
 
 const command = process.argv.slice(2);
-if (command.length === 0)
-  throw new Error('Name a command, as in: npm run with-kubernetes -- npm run e2e -- kubernetes/pods');
+if (command.length === 0) throw new Error('Name a command, as in: npm run with-kubernetes -- npm run e2e -- helm-pods');
 
 /** Another run may use the same Docker engine. */
 const repository = `localhost/ottla-${randomBytes(4).toString('hex')}`;

@@ -21,6 +21,10 @@ const readyMsMax = 900_000;
 const volumes = join(folder, 'volumes');
 const programs: ChildProcess[] = [];
 
+// Outside of new namespaces, the next lines would change the real machine.
+if (process.pid !== 1 || command === '')
+  throw new Error('This file is a part of `npm run with-kubernetes`. Run that instead.');
+
 // `ip netns` keeps its namespaces in /run.
 await shell(`mount -t tmpfs tmpfs /run
   ip link set lo up
