@@ -178,16 +178,15 @@ export class SiteClient {
     });
   }
 
-  /** They stop a new node at the address. A promoted site sends none, because an empty cluster there is about to become its standby. */
+  /** They can stop the node at the address. A promoted site sends none, because an empty cluster there is about to become its standby. */
   #lostPrimaryHeaders(): [string, string][] {
-    const { metadata, clock } = this.#context;
-    const image = metadata.image();
+    const image = this.#context.metadata.image();
     const { phase = '', point } = image.standby ?? {};
     const isStandby = ['following', 'drillStarting', 'drill', 'drillEnding'].includes(phase);
     if (!this.#isUnanswered || !isStandby || point === undefined || !hasCapability(image, 'emptyPrimaries')) return [];
     return [
       [lostPrimaryKeys.standbyId, encodeURI(image.cluster.clusterId)],
-      [lostPrimaryKeys.pointAgeMs, String(Math.round(clock.wallMs() - point.takenAtMs))],
+      [lostPrimaryKeys.wasOneNode, String(point.isOneNode === true)],
     ];
   }
 

@@ -86,8 +86,15 @@ export class Following {
       yield* changesBetween(from, image);
       yield* rangeChanges(site, cuts);
     }
+    const isOneNode = taken.isOneNode && hasCapability(context.metadata.image(), 'emptyPrimaries');
     await round.apply(changes(), {
-      point: { takenAtMs, generation, isFinal: closedVersion !== undefined, incomplete },
+      point: {
+        takenAtMs,
+        generation,
+        isFinal: closedVersion !== undefined,
+        incomplete,
+        ...(isOneNode && { isOneNode }),
+      },
     });
     this.#own = { version: round.version, image };
     if (closedVersion === undefined) return false;

@@ -444,6 +444,8 @@ export interface TakeSitePointResponse {
   readonly unknownTopicIds: readonly string[];
   /** Whether the primary has deleted more topics than it is sure to remember, so that it may have deleted the unknown ones too. */
   readonly mayHaveForgottenDeletions: boolean;
+  /** Whether all brokers of the primary are on one host. */
+  readonly isOneNode: boolean;
 }
 
 /** Encodes and decodes {@link TakeSitePointResponse}. */
@@ -454,6 +456,10 @@ export const TakeSitePointResponse: MessageCodec<TakeSitePointResponse> = {
 };
 
 export function writeTakeSitePointResponse(writer: ProtoWriter, message: TakeSitePointResponse): void {
+  if (message.isOneNode) {
+    writer.bool(message.isOneNode);
+    writer.tag(112);
+  }
   if (message.mayHaveForgottenDeletions) {
     writer.bool(message.mayHaveForgottenDeletions);
     writer.tag(104);
@@ -532,6 +538,7 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
   let serial: number = 0;
   const unknownTopicIds: string[] = [];
   let mayHaveForgottenDeletions: boolean = false;
+  let isOneNode: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -584,11 +591,14 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
       case 104:
         mayHaveForgottenDeletions = reader.bool();
         break;
+      case 112:
+        isOneNode = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds, mayHaveForgottenDeletions };
+  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds, mayHaveForgottenDeletions, isOneNode };
 }
 
 /** The message ReadSitePageRequest. */

@@ -61,6 +61,6 @@ export function isChangedClusterRefusal({ code, kafkaCode }: RpcError): boolean 
 export const lostPrimaryKeys = {
   /** The cluster id of the standby, encoded with `encodeURI`. */
   standbyId: 'ottla-standby-cluster',
-  /** The age of its newest point. */
-  pointAgeMs: 'ottla-standby-point-age-ms',
+  /** `true` if the primary had one node at the newest point. */
+  wasOneNode: 'ottla-primary-was-one-node',
 } as const;

@@ -74,6 +74,7 @@ function writeSite(site: Site, fields: FieldWriter): void {
   if (seen !== undefined) fields.flag(16, true).number(17, seen.serial).number(18, seen.generation);
   if (point === undefined) return;
   fields.flag(9, true).number(10, point.takenAtMs).flag(11, point.isFinal).orNone(12, point.generation);
+  if (point.isOneNode) fields.flag(19, true);
   for (const name of point.incomplete) fields.nested(13, new FieldWriter().text(1, name));
 }
 
@@ -85,6 +86,7 @@ function readSite(fields: FieldReader): Site {
     isFinal: fields.flag(11),
     generation: fields.orNone(12),
     incomplete: fields.nested(13).map((name) => name.text(1)),
+    ...(fields.flag(19) && { isOneNode: true }),
   };
   return {
     version: fields.number(2),

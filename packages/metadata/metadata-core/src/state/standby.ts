@@ -44,6 +44,8 @@ export interface StandbyPoint {
   readonly generation: number;
   /** The topics, or `wholeMetadata`, that this site had to change before the next point was complete. */
   readonly incomplete: readonly string[];
+  /** Whether all brokers of the primary were on one host. Missing below feature level 13. */
+  readonly isOneNode?: boolean | undefined;
 }
 
 /** No topic can have this name. */

@@ -406,7 +406,7 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
         leaderEpoch: 7,
         generation: 2 ** 51,
         other: { clusterId: 'east', addresses: 'a:1', connection: '{}' },
-        point: { takenAtMs: 2 ** 41, isFinal: true, generation: -1, incomplete: ['orders'] },
+        point: { takenAtMs: 2 ** 41, isFinal: true, generation: -1, incomplete: ['orders'], isOneNode: true },
       },
     },
   ],

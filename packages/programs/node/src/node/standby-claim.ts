@@ -32,10 +32,13 @@ export interface CalledCluster {
   readonly isProtected: boolean;
 }
 
-/** An old cluster may have replaced the primary too: an earlier start without the volume has left it below the mount point. */
-export function hasReplacedPrimary(cluster: CalledCluster, pointAgeMs: number): boolean {
+/**
+ * An old cluster may have replaced the primary too: an earlier start without the volume has left it below the mount point.
+ * A primary with several nodes may have given this address up. If it has not, its other nodes call too.
+ */
+export function hasReplacedPrimary(cluster: CalledCluster, wasOneNode: boolean): boolean {
   const { isFounder, voters, wasPaired, isProtected } = cluster;
-  return isFounder && voters <= 1 && !wasPaired && !isProtected && !Number.isNaN(pointAgeMs);
+  return isFounder && voters <= 1 && !wasPaired && !isProtected && wasOneNode;
 }
 
 interface StandbyCalls {
@@ -52,7 +55,7 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
     const standbyId = metadata.get(lostPrimaryKeys.standbyId)?.slice(0, 100);
     if (standbyId === undefined || isClaimed) return;
     const called = `standby cluster ${standbyId} (from ${peer}) calls this address as its primary`;
-    isClaimed = hasReplacedPrimary(clusterOf(node), Number(metadata.get(lostPrimaryKeys.pointAgeMs)));
+    isClaimed = hasReplacedPrimary(clusterOf(node), metadata.get(lostPrimaryKeys.wasOneNode) === 'true');
     if (!isClaimed) {
       lastCall = { peer, atMs: platform.clock.monotonicMs() };
       const message = `${called}, but is not paired with this cluster. If this node has lost its data directory, stop it, and bring the directory back or promote the standby`;

@@ -16,17 +16,17 @@ const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000
 const failureOf = (start: Promise<Node>): Promise<string> =>
   start.then((node) => node.failed.finally(() => node.stop())).then(String, String);
 
-test.each<[string, boolean, Partial<CalledCluster>, number]>([
-  ['a new node', true, {}, 5000],
-  ['a protected node', false, { isProtected: true }, 5000],
-  ['a restored or upgraded cluster', false, { isFounder: false }, 5000],
-  ['three voters', false, { voters: 3 }, 5000],
-  ['a site of another pair', false, { wasPaired: true }, 5000],
-  ['a new node without giving an age', false, {}, Number.NaN],
-])('a standby stops %s: %s', (_, stops, cluster, pointAgeMs) => {
+test.each<[string, boolean, Partial<CalledCluster>, boolean]>([
+  ['a new node', true, {}, true],
+  ['a protected node', false, { isProtected: true }, true],
+  ['a restored or upgraded cluster', false, { isFounder: false }, true],
+  ['three voters', false, { voters: 3 }, true],
+  ['a site of another pair', false, { wasPaired: true }, true],
+  ['a node at an address of a larger primary', false, {}, false],
+])('a standby stops %s: %s', (_, stops, cluster, wasOneNode) => {
   const fresh = { isFounder: true, voters: 1, wasPaired: false, isProtected: false };
 
-  expect(hasReplacedPrimary({ ...fresh, ...cluster }, pointAgeMs)).toBe(stops);
+  expect(hasReplacedPrimary({ ...fresh, ...cluster }, wasOneNode)).toBe(stops);
 });
 
 test('an empty primary and an older cluster at its address stop, and the advice works', async () => {
@@ -72,17 +72,24 @@ test('an empty primary and an older cluster at its address stop, and the advice 
   expect(await producer.send({ topic: 'new', value: 'x' })).toMatchObject({ offset: 0 });
 }, 180_000);
 
-test.each<[string, Record<string, string>]>([
-  ['ACLs', { 'super.users': 'User:ANONYMOUS' }],
-  ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }],
+test.each<[string, Record<string, string>, boolean]>([
+  ['ACLs', { 'super.users': 'User:ANONYMOUS' }, false],
+  ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }, false],
+  ['an address of a two-node primary', {}, true],
 ])(
   'a new node with %s keeps running, and doctor reports the caller',
-  async (_, settings) => {
-    const ports = { grpc: await freePort() };
+  async (_, settings, hasGrown) => {
+    const ports = { grpc: await freePort(), peer: await freePort() };
     await using west = await startNode({ memory: true });
     await using standby = new Admin({ bootstrapServers: west.grpcBootstrap });
     {
       await using east = await startNode({ memory: true, ports });
+      const joining = {
+        memory: true,
+        ports: { peer: await freePort() },
+        settings: { join: `127.0.0.1:${ports.peer}` },
+      };
+      await using _second = hasGrown ? await startNode(joining) : undefined;
       await using primary = new Admin({ bootstrapServers: east.grpcBootstrap });
       await standby.standby.pair(primary.standby, {
         primary: { servers: east.grpcBootstrap },

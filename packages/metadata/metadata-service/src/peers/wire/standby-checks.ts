@@ -15,7 +15,13 @@ type Change<Kind> = Extract<StandbyChange, { readonly kind: Kind }>;
 
 const other = fields<OtherSite>({ clusterId: text, addresses: text, connection: text });
 const topic = fields<StagedTopic>({ topicId: named, name: text, partitions: integer, replicationFactor: integer });
-const point = fields<StandbyPoint>({ takenAtMs: integer, isFinal: flag, generation: integer, incomplete: list(text) });
+const point = fields<StandbyPoint>({
+  takenAtMs: integer,
+  isFinal: flag,
+  generation: integer,
+  incomplete: list(text),
+  isOneNode: maybe(flag),
+});
 const seen = fields<SeenPrimary>({ serial: integer, generation: integer });
 const range = fields<SetAsideRange>({
   topic: text,
