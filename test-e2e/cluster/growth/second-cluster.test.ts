@@ -1,7 +1,9 @@
 /** The first node runs on the wrong directory while its cluster calls it. It stops with advice, which the test follows. */
-import { renameSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { program } from '../../support/node-process.ts';
+import { findVersion } from '../../support/programs/earlier-version.ts';
 import { type Machine, type Site, test } from './machines.ts';
 
 /** The flags of a secured node, and those of one that also admits plaintext. */
@@ -39,14 +41,51 @@ test('an older cluster below the mount point does not serve, and can go on at an
   await site.writeAndRead();
   const second = await hideBelowCluster(site, first);
 
-  await first.launch(...first.flags).says(/has a separate cluster.*another --peer-port.*delete \S+claimed/);
-  await first.exitsWith(/are kept/);
-  expect(first.output()).not.toContain('Ottla is ready');
+  for (let start = 1; start <= 2; start += 1) {
+    await first.launch(...first.flags).says(/has a separate cluster.*another --peer-port/);
+    await first.exitsWith(/are kept.*start the node again/);
+    expect(first.output()).not.toContain('Ottla is ready');
+  }
 
-  rmSync(join(first.directory, 'claimed'));
   await first.start(...first.flags, '--peer-port', String((await site.machine()).ports.peer));
   await second.kill();
   await site.writeAndRead();
+});
+
+test('a directory of 0.7.0 with the cluster id of its caller stops, and stays stopped', async ({ site, need }) => {
+  const first = await site.machine('127.0.0.2');
+  site.program = need(await findVersion('135b1ef9'));
+  await first.start('--host', first.host, '--cluster-id', 'fixed');
+  site.program = program;
+  const second = await hideBelowCluster(site, first, ['--cluster-id', 'fixed']);
+
+  await first.launch(...first.flags).exitsWith(/has a separate cluster/);
+
+  await second.kill();
+  await first.launch(...first.flags).says(/delete \S+claimed/);
+});
+
+test('doctor keeps reporting a caller that has the same ids and no leader', async ({ site }) => {
+  const first = await site.machine('127.0.0.2');
+  const second = await site.machine();
+  const third = await site.machine();
+  await first.start('--host', first.host);
+  const revert = await setAside(first);
+  cpSync(`${first.directory}-aside`, first.directory, { recursive: true });
+  await first.start(...first.flags);
+  await Promise.all([second, third].map((machine) => machine.start('--join', first.peer)));
+  await site.expectVoters(first, second, third);
+  await Promise.all([second.kill(), third.kill(), revert()]);
+  await first.start(...first.flags);
+  const doctor = async () => (await site.attempt('doctor', '--bootstrap-server', site.servers('grpc', [first]))).stdout;
+
+  second.launch(...second.flags);
+
+  await expect.poll(doctor).toContain('other cluster');
+  // The caller sends only one hello, which is kept for 3 seconds.
+  for (const endMs = Date.now() + 5_000; Date.now() < endMs; ) expect(await doctor()).toContain('other cluster');
+  await second.kill();
+  await expect.poll(doctor).not.toContain('other cluster');
 });
 
 test.for(['has', 'lacks'])(
@@ -64,7 +103,8 @@ test.for(['has', 'lacks'])(
     }
     const mount = await setAside(first);
 
-    await first.launch(...first.flags).says(/had another data directory/);
+    await first.launch(...first.flags).says(certificate === 'has' ? /had another data directory/ : /--join HOST/);
+    expect(readFileSync(join(first.directory, 'node.json'), 'utf8').includes(second.peer)).toBe(certificate === 'has');
 
     await mount();
     await first.start(...first.flags);
@@ -82,13 +122,14 @@ test('an empty first node that allows plaintext can be readmitted', async ({ sit
   await site.expectVoters(first, ...others);
   await first.destroy();
 
-  await first.launch(...first.flags, ...opened).says(/members readmit 1/);
+  await first.launch(...first.flags, ...opened).exitsWith(/--join HOST, and with its --node-id/);
+  await first
+    .launch(...first.flags, '--join', others.map(({ peer }) => peer).join(), '--node-id', '1')
+    .says(/members readmit 1/);
   const removal = await site.attempt('cluster', 'remove', '1', '--execute');
   expect(removal).toMatchObject({ code: 1, stderr: expect.stringContaining('members readmit 1') });
-  const readmitted = site.ottla('cluster', 'members', 'readmit', '1');
-  // As under systemd, the node is restarted whenever it exits.
-  await expect.poll(() => (first.isRunning ? first : first.launch(...first.flags)).output()).toContain('is ready');
-  await readmitted;
+  await site.ottla('cluster', 'members', 'readmit', '1');
+  await first.ready();
 
   await site.expectVoters(first, ...others);
   await site.writeAndRead();
@@ -109,7 +150,6 @@ test('only a caller with a certificate stops an established secured node that al
   await first.exitsWith(/has a separate cluster/);
 
   // The temporary node of docs/operations/split-cluster.md.
-  rmSync(join(first.directory, 'claimed'));
   await first.launch('--host', '127.0.0.1', '--peer-port', '0').exitsWith(/missing protections/);
   await first.start(...first.flags, '--set', 'security.drop.protections=all');
   await site.ottla('topic', 'list', '--bootstrap-server', `127.0.0.1:${first.ports.grpc}`);

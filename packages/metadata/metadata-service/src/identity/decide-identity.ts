@@ -37,18 +37,18 @@ import type {
 import * as reasons from './reasons.ts';
 
 export function decideIdentity(all: IdentityFacts): IdentityDecision {
-  const facts = { ...all, calls: callsThatCount(all) };
+  const facts = { ...all, calls: verifiedCalls(all) };
   const { node, log } = facts;
-  if (log.kind === 'running') return claimOn(facts, log.status.membership) ?? decideRunning(facts, log);
-  if (log.kind === 'stored') return claimOn(facts, log.membership) ?? decideStored(facts, log);
+  if (log.kind === 'running') return claimOn(all, log.status.membership) ?? decideRunning(facts, log);
+  if (log.kind === 'stored') return claimOn(all, log.membership) ?? decideStored(facts, log);
   if (node.initialVoters.length === 0) return decideNewMember(facts);
-  return node.initialVoters.length === 1 ? decideFirstNode(facts) : decideInitialVoter(facts);
+  return node.initialVoters.length === 1 ? decideFirstNode(all) : decideInitialVoter(facts);
 }
 
 /** The addresses whose responses the decision needs. A healthy node needs none. */
 export function addressesToProbe(facts: IdentityFacts): readonly string[] {
   const { node, log, handshakes } = facts;
-  const calls = callsThatCount(facts);
+  const calls = verifiedCalls(facts);
   const callers = calls.map(({ address }) => address);
   if (log.kind === 'none') {
     const isBootstrapping =
@@ -82,6 +82,19 @@ export function classifyCaller(node: NodeFacts, status: RaftStatus | undefined, 
   return node.isNew && node.bootstrapId === undefined && node.initialVoters.length === 1 ? 'foreign' : 'unknown';
 }
 
+/**
+ * The calls of unknown nodes whose responses still have both nodes as members. Their streams stay open, so they send no second hello.
+ * Such a node was removed while it was down, is left over from before a restore, or belongs to the cluster of a missing volume.
+ */
+export function lastingCalls(facts: IdentityFacts): readonly Call[] {
+  const { node, log } = facts;
+  if (log.kind !== 'running') return [];
+  const knowing = ownMembers(facts).filter((one) => [one.nodeId, node.nodeId].every((id) => one.members.includes(id)));
+  return verifiedCalls(facts)
+    .filter((call) => call.caller === 'unknown' && classifyCaller(node, log.status, call) === 'unknown')
+    .filter((call) => knowing.some(({ address }) => address === call.address));
+}
+
 /** Whether its own log has the node where it would ask to be. */
 export function isInPlace({ nodeId, address, joinsAs }: NodeFacts, { voters, learners, labels }: Membership): boolean {
   return voters.includes(nodeId) ? joinsAs !== 'broker' : learners.includes(nodeId) && labels.get(nodeId) === address;
@@ -91,19 +104,30 @@ export function committedPlaceOf({ commit, commitTerm, lastCommitTerm }: Introdu
   return { index: commit as LogIndex, term: Math.max(commitTerm, lastCommitTerm) as Term };
 }
 
+/** Only these may be probed, or stored as peers. A stored peer opens the peer port to callers without a certificate. */
+function verifiedCalls({ calls }: IdentityFacts): readonly Call[] {
+  return calls.filter(({ isUnverified }) => !isUnverified);
+}
+
 /**
  * Anyone can make an unverified call, so it must not stop an established cluster. But while a running cluster is being secured, the
  * peers of its empty first node may have no certificates yet.
  */
-function callsThatCount({ node, calls, elapsedMs }: IdentityFacts): readonly Call[] {
-  return node.isNew && elapsedMs <= claimableMs ? calls : calls.filter(({ isUnverified }) => !isUnverified);
+function callsThatStop(facts: IdentityFacts): readonly Call[] {
+  return isEstablished(facts) ? verifiedCalls(facts) : facts.calls;
+}
+
+function isEstablished({ node, elapsedMs }: IdentityFacts): boolean {
+  return !node.isNew || elapsedMs > claimableMs;
 }
 
 /** An empty node that would be the only voter may be the first node of a cluster that has grown. Its former peers call it every second. */
 function decideFirstNode(facts: IdentityFacts): IdentityDecision {
   const { node, probes } = facts;
-  const [call] = facts.calls;
-  if (call !== undefined) return reasons.called(call);
+  const [call] = verifiedCalls(facts);
+  if (call !== undefined) return { ...reasons.called(call), call };
+  const [unverified] = callsThatStop(facts);
+  if (unverified !== undefined) return reasons.called(unverified);
   const other = probes.find(({ found }) => found !== undefined && found.processId !== node.processId);
   if (other !== undefined) return reasons.addressOfOther(node, other.address);
   return stillListening(facts) ?? { kind: 'bootstrap' };
@@ -232,16 +256,26 @@ function decideRunning(facts: IdentityFacts, log: RunningLog): IdentityDecision 
  * start of a year ago may have left it below the mount point. The only voter cannot tell that from a reused address, so it stops.
  * Several voters need no such rule, because one wrong directory has no majority.
  */
-function claimOn({ node, calls }: IdentityFacts, membership: Membership): Refusal | undefined {
+function claimOn(facts: IdentityFacts, membership: Membership): Refusal | undefined {
+  const { node } = facts;
   if (membership.voters.length !== 1) return undefined;
-  for (const call of calls) {
-    if (call.caller !== 'foreign' || call.isGuess) continue;
-    // A restore keeps the cluster id, and leftover nodes still call. `forkOf` stops this node if they have a leader.
-    if (node.createdAtMs === undefined && call.clusterId === node.clusterId) continue;
+  const isFounder = node.createdAtMs !== undefined && node.joinedAt === undefined;
+  for (const call of strangersAmong(callsThatStop(facts))) {
+    if (call.isGuess) continue;
+    // Leftover nodes still call with the same cluster id after a restore or a removal. `forkOf` stops this node if they have a leader.
+    const mayBeLeftover = call.caller === 'unknown' || (!isFounder && call.clusterId === node.clusterId);
+    // Without a restore, no leftover node can have a bootstrap id that this cluster lacks.
+    const hasOtherId = call.bootstrapId !== undefined && call.bootstrapId !== node.bootstrapId;
+    if (mayBeLeftover && !(node.wasNeverRestored && hasOtherId)) continue;
     const isNewer = (node.createdAtMs ?? -1) > (call.directoryCreatedAtMs ?? -1);
     // Two clusters on the same machines call each other, and only the newer one stops.
     const isMutual = labelsOf(membership, membership.learners, node).includes(call.address);
-    if (isNewer || (isSoleVoter(membership, node) && !isMutual)) return reasons.claimed(call, isNewer);
+    if (!isNewer && (isMutual || !isSoleVoter(membership, node))) continue;
+    // One stray call must not keep an established node down, so it is not stored if the next start would refuse another such call.
+    // That start stops listening when a learner responds, and has only the ids in `node.json` to tell the clusters apart.
+    const isCheckedAgain =
+      node.listensAtRestart && membership.learners.length === 0 && !mayBeLeftover && !isSameCluster(node, call);
+    return { ...reasons.claimed(call, isNewer), call: isEstablished(facts) && isCheckedAgain ? undefined : call };
   }
   return undefined;
 }

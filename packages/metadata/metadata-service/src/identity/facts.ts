@@ -25,6 +25,8 @@ export interface NodeFacts extends ClusterIds {
   readonly directoryId: string;
   /** Missing if a restore or a version before 0.8.0 has created the directory. */
   readonly createdAtMs?: number | undefined;
+  /** Whether its metadata has been read, and shows no restore or recovery. */
+  readonly wasNeverRestored?: boolean;
   /** Whether the directory had no log before this start. */
   readonly isNew: boolean;
   /** The committed entry at which the node has joined a running cluster. */
@@ -44,6 +46,8 @@ export interface NodeFacts extends ClusterIds {
   readonly joinsAs?: 'broker' | 'standby' | 'voter' | undefined;
   /** How long it listens for former peers before it leads as the only voter. */
   readonly listenMs: number;
+  /** Whether `listenMs` is above 0 at its next start with these settings. */
+  readonly listensAtRestart?: boolean;
 }
 
 /** `stored`: the log is open, but the node does not take part in Raft yet. */
@@ -142,7 +146,7 @@ export interface Refusal {
   readonly kind: 'refuse';
   readonly code: RefusalCode;
   readonly reason: string;
-  /** The call that has shown it. The next start must know that, because the caller may be down then. */
+  /** The call that has shown it, if the next start must know of the refusal. The caller may be down then. */
   readonly call?: Call | undefined;
   readonly removal?: Removal;
 }

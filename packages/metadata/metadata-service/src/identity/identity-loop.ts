@@ -19,7 +19,14 @@ import {
 import type { BootstrapGate } from '../log/quorum-log.ts';
 import type { LogMember } from '../log/replicated-log.ts';
 import { type Removal, removalInLog } from '../probes/removal.ts';
-import { addressesToProbe, classifyCaller, committedPlaceOf, decideIdentity, isInPlace } from './decide-identity.ts';
+import {
+  addressesToProbe,
+  classifyCaller,
+  committedPlaceOf,
+  decideIdentity,
+  isInPlace,
+  lastingCalls,
+} from './decide-identity.ts';
 import {
   type Call,
   type Handshake,
@@ -105,9 +112,11 @@ export class IdentityLoop implements BootstrapGate {
     return this.#ahead && member()?.status().abstains ? behind(node(), this.#ahead) : undefined;
   }
 
-  /** A node of another cluster that has this address in its membership, and keeps calling. */
+  /** A node outside this cluster that has this address in its membership, and keeps calling. */
   get foreignCall(): Call | undefined {
-    return this.#facts().calls.find(({ caller, isGuess }) => caller === 'foreign' && !isGuess);
+    const facts = this.#facts();
+    const refused = facts.calls.filter(({ caller, isUnverified }) => caller === 'foreign' || isUnverified);
+    return [...refused, ...lastingCalls(facts)].find(({ isGuess }) => !isGuess);
   }
 
   /** Undefined if this node is a member, or never was one. */
@@ -245,8 +254,11 @@ export class IdentityLoop implements BootstrapGate {
   async #round(needsProbes: boolean): Promise<IdentityDecision> {
     const { platform, node } = this.#options;
     this.#wake = new AbortController();
-    if (needsProbes && !this.#isClosed) this.#probes = await this.#probeAll(this.#facts());
+    const before = this.#facts();
+    if (needsProbes && !this.#isClosed) this.#probes = await this.#probeAll(before);
     if (this.#isClosed) return stopped;
+    // A call may have expired during a slow probe.
+    for (const call of lastingCalls({ ...this.#facts(), calls: before.calls })) this.#noteCall(call);
     let decision = decideIdentity(this.#facts());
     if (decision.kind === 'join' && decision.request !== undefined) {
       this.#waitingFor ??= notJoined(node(), 'the metadata leader is being asked to add it');

@@ -64,18 +64,21 @@ export function replaced({ nodeId }: NodeFacts, leader: FoundMember): Refusal {
 }
 
 export function called(call: Call): Refusal {
-  const reason = `${callText(call)}, so this node creates no cluster of its own. Start it with its previous data directory. If that is lost, start it with --join ${call.address}, and without node.id and cluster.id. To create a new cluster here, first stop that one, or run \`ottla cluster remove ${call.to} --execute\` in it`;
-  return { ...refusal('called', reason), call };
+  const { text, address, to } = shown(call);
+  const ids = call.isUnverified ? 'with its --node-id' : 'without node.id and cluster.id';
+  const reason = `${text}, so this node creates no cluster of its own. Start it with its previous data directory. If that is lost, start it with --join ${address}, and ${ids}. To create a new cluster here, first stop that one, or run \`ottla cluster remove ${to} --execute\` in it`;
+  return refusal('called', reason);
 }
 
 export function claimed(call: Call, isNewer: boolean): Refusal {
+  const { text, address, to } = shown(call);
   const reason = [
-    `${callText(call)}, but this data directory has a ${isNewer ? 'newer, ' : ''}separate cluster.`,
+    `${text}, but this data directory has a ${isNewer ? 'newer, ' : ''}separate cluster.`,
     'If a volume is missing, mount it and start the node again.',
-    `If that volume is lost, move this directory away, and start the node with --join ${call.address}.`,
-    `If this is the right directory, the calls end when you give this node another --peer-port, shut the other cluster down, or run \`ottla cluster remove ${call.to} --execute\` in it`,
+    `If that volume is lost, move this directory away, and start the node with --join ${address}.`,
+    `If this is the right directory, the calls end when you give this node another --peer-port, shut the other cluster down, or run \`ottla cluster remove ${to} --execute\` in it`,
   ].join(' ');
-  return { ...refusal('claimed', reason), call };
+  return refusal('claimed', reason);
 }
 
 export function addressOfOther({ nodeId }: NodeFacts, address: string): Refusal {
@@ -159,8 +162,23 @@ function otherDirectoryText({ nodeId }: NodeFacts, evidence: string): string {
   ].join(' ');
 }
 
-function callText({ from, address, clusterId, to }: Call): string {
-  return `node ${from} of cluster ${clusterId}, at ${address}, calls this address as its node ${to}`;
+/** An unverified caller must not choose the address that the operator joins, or any part of a stored reason. */
+function shown({ from, address, clusterId, to, isUnverified }: Call): {
+  text: string;
+  address: string;
+  to: number | string;
+} {
+  if (isUnverified)
+    return {
+      text: 'a node without a certificate calls this address as a member of its cluster',
+      address: 'HOST',
+      to: 'ID',
+    };
+  return {
+    text: `node ${from} of cluster ${clusterId}, at ${address}, calls this address as its node ${to}`,
+    address,
+    to,
+  };
 }
 
 function refusal(code: Refusal['code'], reason: string): Refusal {

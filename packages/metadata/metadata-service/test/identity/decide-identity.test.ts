@@ -2,7 +2,7 @@
 import { type Membership, membershipOf, type NodeId, type Place, type RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding, type RaftHello } from '@ottla/rpc';
 import { expect, test } from 'vitest';
-import { addressesToProbe, classifyCaller, decideIdentity } from '../../src/identity/decide-identity.ts';
+import { addressesToProbe, classifyCaller, decideIdentity, lastingCalls } from '../../src/identity/decide-identity.ts';
 import type {
   Call,
   Handshake,
@@ -87,6 +87,9 @@ const learnerToo = { members: all };
 const withLearner = running(membership([1], [2]));
 const newer = { directoryCreatedAtMs: 3000 };
 const unverified = { isUnverified: true };
+const created = { ...accident, isNew: true };
+const joined = { ...accident, joinedAt: { index: 9, term: 1 } as Place };
+const original = { wasNeverRestored: true };
 const second = { bootstrapId: 'second' };
 
 // biome-ignore format: one row a line
@@ -157,6 +160,16 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['an unverified call after an hour', 'resume', { node: { ...accident, isNew: true }, log: alone, calls: [call(2, 'foreign', unverified)], elapsedMs: 3_600_000 }],
   ['an unverified call during a restart', 'resume', { node: accident, log: stored([1]), calls: [call(2, 'foreign', unverified)] }],
   ['an unverified call that reports a fork', 'resume', { log: alone, calls: [call(2, 'unknown', unverified)], probes: [peer(2, all)] }],
+  ['the same to a new cluster', 'resume', { node: { isNew: true }, log: alone, calls: [call(2, 'unknown', unverified)], probes: [peer(2, all)] }],
+  ['the last voter after a shrink, which a removed node calls', 'resume', { node: joined, log: alone, calls: [call(2, 'foreign')] }],
+  ['the same if its caller leads', 'refuse: forked', { node: joined, log: alone, calls: [call(2, 'foreign')], probes: [peer(2, all)] }],
+  ['the same if its caller has another cluster id', 'refuse: claimed', { node: joined, log: alone, calls: [call(2, 'foreign', { clusterId: 'b' })] }],
+  ['a learner of a restored node that a leftover node calls', 'resume', { node: joined, log: running(membership([2], [1])), calls: [call(3, 'foreign', member)] }],
+  ['a directory of 0.7.0 whose caller has its cluster id and no leader', 'resume', { node: original, log: alone, calls: [call(2, 'unknown')], probes: [peer(2, all, { leaderId: -1 })] }],
+  ['the same if its caller has a bootstrap id', 'refuse: claimed', { node: original, log: alone, calls: [call(2, 'unknown', member)] }],
+  ['the same if it has got another one', 'refuse: claimed', { node: { ...original, ...second }, log: alone, calls: [call(2, 'foreign', member)] }],
+  ['a node that was restored from a backup of 0.7.0', 'resume', { log: alone, calls: [call(2, 'unknown', member)] }],
+  ['an upgraded node that a removed node calls', 'resume', { node: { ...original, ...member }, log: alone, calls: [call(2, 'unknown', member), call(3, 'foreign')] }],
   ['a cluster that is named in wrong settings', 'resume', { node: accident, log: alone, calls: [call(2, 'foreign', { isGuess: true })] }],
   ['a restored node that a leftover node calls', 'resume', { node: second, log: alone, calls: [call(2, 'foreign')] }],
   ['three voters at a reused address', 'resume', { node: accident, log: running(membership(all)), calls: [call(7, 'foreign')] }],
@@ -181,9 +194,46 @@ test('a healthy node probes nobody', () => {
     );
 });
 
-test('an established node does not probe an unverified caller', () => {
-  for (const log of [alone, stored([1])])
-    expect(addressesToProbe(factsOf({ log, calls: [call(2, 'foreign', unverified)] }))).toEqual([]);
+test.each([accident, created])('no node probes an unverified caller (%#)', (node) => {
+  for (const log of [alone, stored([1]), { kind: 'none' } as const])
+    expect(addressesToProbe(factsOf({ node, log, calls: [call(2, 'foreign', unverified)] }))).toEqual([]);
+});
+
+test('a refusal repeats nothing that an unverified caller has said', () => {
+  const calls = [call(777, 'foreign', { ...unverified, clusterId: '777', to: 777 })];
+  for (const log of [alone, { kind: 'none' } as const])
+    expect(decideIdentity(factsOf({ node: created, log, calls }))).toMatchObject({
+      kind: 'refuse',
+      reason: expect.not.stringContaining('777'),
+    });
+});
+
+// biome-ignore format: one row a line
+test.each<[string, boolean, Situation]>([
+  ['an empty node', true, { node: created, log: { kind: 'none' } }],
+  ['an empty node with an unverified caller', false, { node: created, log: { kind: 'none' }, calls: [call(2, 'foreign', unverified)] }],
+  ['a new cluster', true, { node: created }],
+  ['a cluster in the second hour of its first start', false, { node: created, elapsedMs: 3_600_000 }],
+  ['a restarted cluster', false, {}],
+  ['a cluster that does not listen at its start', true, { node: { listensAtRestart: false } }],
+  ['an upgraded cluster with the id of its caller', true, { node: { ...original, createdAtMs: undefined } }],
+  ['a cluster with a learner', true, { log: running(membership([1], [3])) }],
+  ['a cluster whose caller has no bootstrap id', true, { calls: [call(2, 'foreign')] }],
+])('the refusal of %s is stored: %s', (_, isStored, situation) => {
+  const node = { ...accident, listensAtRestart: true, ...situation.node };
+  const decision = decideIdentity(factsOf({ log: alone, calls: [call(2, 'foreign', member)], ...situation, node }));
+  expect(decision.kind === 'refuse' ? decision.call !== undefined : decision.kind).toBe(isStored);
+});
+
+test.each<[string, boolean, Situation]>([
+  ['still has both as members', true, {}],
+  ['does not respond', false, { probes: [] }],
+  ['knows of its removal', false, { probes: [peer(2, [1])] }],
+  ['has removed this node', false, { probes: [peer(2, others)] }],
+  ['has joined since', false, { log: withLearner }],
+])('the call of an unknown node that %s lasts: %s', (_, lasts, situation) => {
+  const facts = factsOf({ log: alone, calls: [call(2, 'unknown')], probes: [peer(2, all)], ...situation });
+  expect(lastingCalls(facts)).toEqual(lasts ? facts.calls : []);
 });
 
 test.each<[string, Call['caller'], Partial<RaftHello>, Membership]>([

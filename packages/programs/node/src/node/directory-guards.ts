@@ -39,9 +39,14 @@ export async function mustNotBeClaimed(files: FileSystem, directory: string): Pr
   throw claimError(directory, new TextDecoder().decode(await files.readFile(path)).trim());
 }
 
-export function claimError(directory: string, reason: string): NodeError {
+export function claimError(
+  directory: string,
+  reason: string,
+  { isStored = true }: { isStored?: boolean } = {},
+): NodeError {
+  const lastStep = isStored ? `delete ${directory}/${claimName}` : 'start the node again';
   return new NodeError(
     'duplicateNode',
-    `${reason}. The records in ${directory} are kept; see "ottla manual recover-from-a-split-cluster". If you want to run this cluster after all, stop the calls of the other one, and delete ${directory}/${claimName}`,
+    `${reason}. The records in ${directory} are kept; see "ottla manual recover-from-a-split-cluster". If you want to run this cluster after all, stop the calls of the other one, and ${lastStep}`,
   );
 }

@@ -16,7 +16,8 @@ export async function afterRefusal(platform: Platform, node: RefusedNode, cause:
   const remember = (change: Parameters<typeof amendIdentity>[2]): Promise<boolean> =>
     isStored(platform, amendIdentity(platform.files, directory, change));
   const peers = call && [...new Set([call.address, ...(identity.peers ?? [])])];
-  if (code === 'claimed') return afterClaim(platform, directory, message);
+  if (code === 'claimed')
+    return call ? afterClaim(platform, directory, message) : claimError(directory, message, { isStored: false });
   if (code === 'forked' && peers !== undefined) await remember({ peers });
   if (code === 'called' && call !== undefined) {
     // The directory takes the ids by which it is called. It then returns like any member with an empty disk.

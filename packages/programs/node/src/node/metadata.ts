@@ -201,11 +201,12 @@ async function giveItsId(service: MetadataService, clusterId: string): Promise<v
 /** For the calls that `decideIdentity` lets pass, such as an unverified one. This may still be the wrong directory. */
 export function foreignCallFindings({ identityLoop: { foreignCall: call }, log }: NodeMetadata): NodeFinding[] {
   if (call === undefined || log.node.membership.voters.length > 1) return [];
+  const origin = call.caller === 'foreign' ? 'of another cluster' : 'from outside this cluster';
   return [
     {
       level: 'problem',
       check: 'other cluster',
-      found: `node ${call.from} of another cluster, at ${call.address}, calls this address as its node ${call.to}`,
+      found: `node ${call.from} ${origin}, at ${call.address}, calls this address as its node ${call.to}`,
       remedy:
         'if this node has started without its volume, stop it, and see "ottla manual recover-from-a-split-cluster"; otherwise stop that node, or remove this address from its cluster',
     },

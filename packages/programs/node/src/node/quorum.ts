@@ -63,6 +63,7 @@ export function makeQuorum(
     ...known,
     address: address.current,
     bootstrapId: image()?.cluster.bootstrapId ?? known.bootstrapId,
+    wasNeverRestored: image()?.cluster.clusterId === clusterId && image()?.generation.number === 0,
   });
   const local = usableLocalAddress(settings, known.address);
   const address = new OwnAddress({ platform, node: facts, configured: known.address, local });
@@ -171,7 +172,8 @@ function startFacts(options: QuorumOptions, processId: string): NodeFacts {
     initialVoters: mayBootstrap ? sortedInitialVoters(voters) : [],
     hints: [...new Set([...targets, ...settings.initialVoters.values(), ...peers])],
     joinsAs: joinsAs(options),
-    listenMs: listenMs(options),
+    listenMs: listenMs(options, initialised),
+    listensAtRestart: listenMs(options, true) > 0,
   };
 }
 
@@ -181,12 +183,11 @@ function joinsAs({ settings, identity }: QuorumOptions): NodeFacts['joinsAs'] {
   return identity.wantsVote || joinTargets(settings).length > 0 ? 'voter' : undefined;
 }
 
-function listenMs({ settings, identity, hostSecret }: QuorumOptions): number {
+function listenMs({ settings, hostSecret }: QuorumOptions, hasLog: boolean): number {
   if (hostSecret !== undefined) return 0;
   const given = settingValue(settings.resolved, nodeSettings.bootstrapWaitMs);
   // The directory may be a snapshot from before other nodes joined.
-  if (identity.initialised)
-    return namesPeers(settings) || (expectsPeers(settings) && given !== 0) ? soleVoterWaitMs : 0;
+  if (hasLog) return namesPeers(settings) || (expectsPeers(settings) && given !== 0) ? soleVoterWaitMs : 0;
   if (given >= 0) return given;
   return expectsPeers(settings) ? firstNodeWaitMs : 0;
 }
