@@ -61,7 +61,8 @@ export async function startKeycloak(home: string): Promise<Keycloak> {
   const child = spawn(join(home, 'bin/kc.sh'), ['start-dev', ...flags], { env, stdio: 'inherit' });
   const exited = once(child, 'exit');
   const close = async (): Promise<void> => {
-    child.kill('SIGKILL');
+    // kc.sh passes this signal on to Java, which would outlive a killed script.
+    child.kill('SIGTERM');
     await exited;
   };
   const isReady = (): Promise<string | undefined> => {
