@@ -52,7 +52,8 @@ function* namedPages({ paths, code, read }) {
   const named = /(?:"([A-Z][\w ]+)" in |(?<![\w/]))(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g;
   for (const path of code) {
     for (const [name, title, page, anchor] of read(path).matchAll(named)) {
-      const isHeading = (one) => !one || headingsOf(page).map(anchorOf).includes(one);
+      const isHeading = (one) =>
+        !one || headingsOf(page).map(anchorOf).includes(one) || read(page).includes(`<a id="${one}">`);
       if (!paths.has(page) || ![anchor, title && anchorOf(title)].every(isHeading))
         yield `${path}: names ${name}, which does not exist`;
     }

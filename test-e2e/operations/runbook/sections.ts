@@ -1,11 +1,11 @@
 /** Each section of the runbook and the pages on backups has a case, or a reason why it needs none. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { root } from '../../support/processes.ts';
 import type { Procedure } from './stage.ts';
 
 const pages = [
-  'runbook.md',
+  ...readdirSync(`${root}docs/operations`).filter((name) => name.startsWith('runbook')),
   'backup.md',
   'restore.md',
   'restore-secure.md',
@@ -18,6 +18,8 @@ const pages = [
 ];
 
 const withoutCase: Readonly<Record<string, string>> = {
+  'Find your symptom': 'the index',
+  'Run the commands': 'an explanation',
   Errors: 'a table for look-up, which links to the procedures',
   Alerts: 'a table for look-up, which links to the procedures',
   'A cloned or reverted directory': 'a table for look-up; the scenario mistakes of the simulator follows its advice',

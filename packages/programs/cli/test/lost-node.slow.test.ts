@@ -1,4 +1,4 @@
-/** Nodes that do not return are removed from the cluster, and their replicas are replaced, as docs/operations/runbook.md describes it. */
+/** Nodes that do not return are removed from the cluster, and their replicas are replaced, as docs/operations/runbook-nodes.md describes it. */
 import { Admin } from '@ottla/admin';
 import { type Cluster, startCluster } from '@ottla/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** Nodes are replaced by a new one with a single command, as docs/operations/runbook.md describes it. */
+/** Nodes are replaced by a new one with a single command, as docs/operations/runbook-nodes.md describes it. */
 import { Admin } from '@ottla/admin';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 export interface Topic {
-  /** `operations/runbook` for a page, and `operations/runbook#a-lost-node` for a section. */
+  /** `operations/runbook-nodes` for a page, and `operations/runbook-nodes#a-lost-node` for a section. */
   readonly name: string;
   readonly title: string;
   /** Markdown. */
@@ -27,8 +27,13 @@ export function readTopics(): readonly Topic[] {
 /** Takes the end of a name, a link as the pages have it, or a heading. A page with that name comes before headings. */
 export function topicsNamed(topics: readonly Topic[], typed: string): readonly Topic[] {
   const name = typed.replace(/^(\.\.?\/|docs\/)+|\.md(?=#|$)/g, '').toLowerCase();
-  const named = topics.filter((topic) => `/${topic.name}`.endsWith(`/${name}`));
+  const named = topics.filter((topic) => namesOf(topic).some((one) => `/${one}`.endsWith(`/${name}`)));
   return named.length > 0 ? named : topics.filter(({ title }) => anchorOf(title) === anchorOf(typed));
+}
+
+/** Installed alert rules link to `runbook.md#alerts`, so each section of the runbook also has a name below its index. */
+function namesOf({ name }: Topic): readonly string[] {
+  return [name, name.replace(/\/runbook-\w+#/, '/runbook#')];
 }
 
 export function anchorOf(title: string): string {

@@ -116,13 +116,11 @@ it('an alert fires if no node is left to be scraped', () => {
 });
 
 it('the runbook has an entry for each alert, to which the alert leads', () => {
-  const section = read('docs/operations/runbook.md').split('\n## Alerts\n')[1]?.split('\n## ')[0] ?? '';
+  const section = read('docs/operations/runbook-alerts.md').split('\n## Alerts\n')[1]?.split('\n## ')[0] ?? '';
   const entries = [...section.matchAll(/^\| `(\w+)` \| .+ \| .+ \|$/gm)].map(([, name]) => name);
 
   expect(entries).toEqual(rules.map(({ alert }) => alert));
-  expect(new Set(rules.map(({ annotations }) => annotations.runbook))).toEqual(
-    new Set(['docs/operations/runbook.md#alerts']),
-  );
+  expect(new Set(rules.map(({ annotations }) => annotations.runbook))).toEqual(new Set(['ottla manual alerts']));
 });
 
 function histogramOf(name: string): MetricDeclaration | undefined {
