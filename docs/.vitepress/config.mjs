@@ -1,7 +1,7 @@
 /** The site shows the pages as they are written for GitHub. `npm run docs` builds it, after `api.mjs` has written the API reference. */
 import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
-import { asOnGitHub } from './markdown.mjs';
+import { asOnGitHub, sitePathOf } from './markdown.mjs';
 import { repositoryOf } from './repository.mjs';
 import { apiPages, apiSidebars, manualSidebar } from './sidebar.mjs';
 
@@ -11,10 +11,10 @@ if (repository === undefined)
 
 export default defineConfig({
   title: 'Ottla',
-  description: 'A publish-subscribe commit log for Node that works with every Kafka client',
+  description: 'A Kafka-compatible event log and job queue, written in TypeScript',
   // GitHub Pages serves a project below its name.
   base: `${process.env.SITE_BASE ?? ''}/`.replace(/\/+$/, '/'),
-  rewrites: (path) => path.replace(/README\.md$/, 'index.md'),
+  rewrites: sitePathOf,
   ignoreDeadLinks: 'localhostLinks',
   cacheDir: 'node_modules/.cache/vitepress',
   // Otherwise each page would contain the sidebars.

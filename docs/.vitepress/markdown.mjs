@@ -18,6 +18,11 @@ export function asOnGitHub(parser, { repository, apiPages }) {
   });
 }
 
+/** A README is the index of its folder, except at the top, where `index.md` is the home page. */
+export function sitePathOf(path) {
+  return path.replace(/^README\.md/, 'contents.md').replace(/README\.md(?=#|$)/, 'index.md');
+}
+
 /** The path of a program follows its language. VitePress would take digits in it for lines to highlight. */
 function adaptBlock(token) {
   token.info = token.info.trim().split(' ')[0];
@@ -31,7 +36,7 @@ function adaptLinks(tokens, page, repository) {
     const href = token.type === 'link_open' ? token.attrGet('href') : '#';
     if (/^(\w+:|#|\/)/.test(href)) continue;
     const path = posix.join('docs', posix.dirname(page), href);
-    if (path.startsWith('docs/')) token.attrSet('href', href.replace(/README\.md(?=#|$)/, 'index.md'));
+    if (path.startsWith('docs/')) token.attrSet('href', `/${sitePathOf(path.slice('docs/'.length))}`);
     else if (repository !== undefined) token.attrSet('href', `${repository.url}/blob/${repository.revision}/${path}`);
     else {
       const end = tokens.slice(index).find(({ type }) => type === 'link_close');

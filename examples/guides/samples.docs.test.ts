@@ -1,5 +1,5 @@
 /**
- * Runs the samples of the README and the guides as a reader would: page by page, from the top, with the built package. A
+ * Runs the samples of the README, the home page and the guides as a reader would: page by page, from the top, with the built package. A
  * block `text` below a sample is its output, in which `…` stands for any part of a line. A block `ts` without a file is a
  * snippet, which `scripts/snippets.docs.test.mjs` compiles.
  */
@@ -25,7 +25,7 @@ const copies = join(root, 'examples/dist', `samples-${process.pid}`);
 /** These guides come last, because their schemas and queues would change the ids and lists that the others print. */
 const lastGuides = ['http.md', 'http-follow.md', 'apply.md', 'client.md'];
 const guides = [...readdirSync(join(root, 'docs/guides')).filter((name) => !lastGuides.includes(name)), ...lastGuides];
-const pages = ['README.md', ...guides.map((name) => `docs/guides/${name}`)];
+const pages = ['README.md', 'docs/index.md', ...guides.map((name) => `docs/guides/${name}`)];
 const runMsMax = 60_000;
 
 let node: Node;

@@ -10,6 +10,7 @@ export const versionPrefixes = {
   'deploy/docker/Dockerfile': /^ARG VERSION=/,
   'deploy/helm/ottla/Chart.yaml': /^(version|appVersion): /,
   'README.md': /to\/ottla\/ottla-/,
+  'docs/index.md': /to\/ottla\/ottla-/,
   'docs/guides/quick-start.md': /to\/ottla\/ottla-/,
   'docs/guides/kafka-image.md': /ottla:/,
   'docs/operations/monitor.md': /cluster tour {2}version /,
