@@ -2,6 +2,8 @@
 import { posix } from 'node:path';
 
 const readmeWordsMax = 1000;
+/** The site has room for this many characters on a desktop: see `docs/.vitepress/theme/style.css`. */
+const sampleColumnsMax = 120;
 
 /** Returns the problems of a repository, given the paths of its files and a function that reads one. */
 export function documentProblems(files, read) {
@@ -9,9 +11,8 @@ export function documentProblems(files, read) {
   const pages = files.filter((path) => path.endsWith('.md'));
   const code = files.filter((path) => /\.(tsx?|mjs|cjs|proto|py|sh|ya?ml)$/.test(path));
   const repository = { paths, pages, code, read };
-  return [lengths, contents, linkForms, namedPages, namedPaths, faults, marks, invariants, limits].flatMap((check) => [
-    ...check(repository),
-  ]);
+  const checks = [lengths, widths, contents, linkForms, namedPages, namedPaths, faults, marks, invariants, limits];
+  return checks.flatMap((check) => [...check(repository)]);
 }
 
 function withFolders(path) {
@@ -22,6 +23,18 @@ function withFolders(path) {
 function* lengths({ read }) {
   const words = read('README.md').match(/\S+/g)?.length ?? 0;
   if (words > readmeWordsMax) yield `README.md: ${words} words, at most ${readmeWordsMax}; move details to docs/`;
+}
+
+/** Programs and commands fit the page. Output is exempt, because it must stay as it is printed. */
+function* widths({ pages, read }) {
+  for (const page of pages.filter((path) => path.startsWith('docs/'))) {
+    for (const [, language, code] of read(page).matchAll(/^[ >]*```(\w*)[^\n]*\n(.*?)^[ >]*```/gms)) {
+      if (language === 'text' || language === 'mermaid') continue;
+      const commands = language === 'console' ? code.match(/^ *\$ (.*\\\n)*.*/gm)?.join('\n') : undefined;
+      for (const line of (commands ?? code).split('\n').filter(({ length }) => length > sampleColumnsMax))
+        yield `${page}: a line of a sample has ${line.length} characters, at most ${sampleColumnsMax}; break it: ${line.trim()}`;
+    }
+  }
 }
 
 /** The sidebar of the site comes from `docs/README.md`, so a page that is missing there cannot be found. */

@@ -90,7 +90,11 @@ function samplesOf(page: string): Sample[] {
 function isRunHere({ language, file, code }: Sample): boolean {
   if (file.startsWith('examples/nextjs/')) return false;
   if (language === 'ts') return !file.endsWith('.test.ts') && !code.includes("from 'pg'");
-  const lines = code.trim().split('\n');
+  // An indented line continues a command, unless it follows a pipe and so starts another one.
+  const lines = code
+    .trim()
+    .replace(/(?<!\|)\n +/g, ' ')
+    .split('\n');
   return (
     process.platform !== 'win32' &&
     lines.every((line) => /npx ottla (?!start|cluster|demo)|^curl .*127\.0\.0\.1:9095/.test(line))

@@ -1,4 +1,4 @@
-/** A test for vitest: an order survives the death of the node that stored it. A virtual clock lets no real time pass. */
+/** A Vitest test: an order survives the death of the node that stored it. A virtual clock lets no real time pass. */
 import { startCluster } from 'ottla';
 import { expect, test } from 'vitest';
 

@@ -22,7 +22,7 @@ const topic = 'checkouts';
 const chunk = { records: 30, pauseMs: 200 };
 
 test('the guide lists the jars that run here', () => {
-  const pattern = /<dependency><groupId>(.*)<\/groupId><artifactId>(.*)<\/artifactId><version>(.*)<\/version>/g;
+  const pattern = /<dependency>\s*<groupId>(.*)<\/groupId><artifactId>(.*)<\/artifactId><version>(.*)<\/version>/g;
   const listed = [...guideBlocks(page, 'xml').join().matchAll(pattern)].map((parts) => parts.slice(1).join(':'));
 
   expect(listed).toEqual(icebergArtifacts);

@@ -45,14 +45,19 @@ test.each([['a-lost-majority'], ['A', 'lost', 'majority'], ['docs/operations/run
   },
 );
 
-test.each(['alerts', 'docs/operations/runbook.md#alerts'])('%s, which alert rules name, prints their table', async (name) => {
-  expect((await ottla('manual', name)).out).toContain('| `OttlaNodeDown` |');
-});
+test.each(['alerts', 'docs/operations/runbook.md#alerts'])(
+  '%s, which alert rules name, prints their table',
+  async (name) => {
+    expect((await ottla('manual', name)).out).toContain('| `OttlaNodeDown` |');
+  },
+);
 
 test('the index of the runbook links to each of its sections, and has its anchor', async () => {
   const { out } = await ottla('manual', 'runbook');
   const sections = readTopics().flatMap(({ name }) => /runbook-\w+#.*/.exec(name) ?? []);
-  const listed = [...out.matchAll(/\((runbook-\w+)\.md#([\w-]+)\) <a id="\2">/g)].map(([, page, id]) => `${page}#${id}`);
+  const listed = [...out.matchAll(/\((runbook-\w+)\.md#([\w-]+)\) <a id="\2">/g)].map(
+    ([, page, id]) => `${page}#${id}`,
+  );
 
   expect(listed).toContain('runbook-nodes#a-lost-node');
   expect(listed.sort()).toEqual(sections.sort());
