@@ -266,9 +266,3 @@ export const voterAnswerMsMax = 1_000;
 
 /** Milliseconds for which the only voter waits at its start for the contact of a leader. A leader reconnects at least once a second. */
 export const soleVoterWaitMs = 1_500;
-
-/**
- * Raft ticks between two heartbeats of the metadata leader, so that five fit into the shortest election timeout. Heartbeats and their
- * responses are most of the messages between idle nodes.
- */
-export const heartbeatTicks = 2;

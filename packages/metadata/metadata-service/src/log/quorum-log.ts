@@ -6,7 +6,6 @@
  * all entries of earlier terms are applied too (Raft §8). INV-QLOG-2: after a refused proposal, all others are refused
  * until its promise has settled. It settles after all earlier proposals, so the next command is planned on their results.
  */
-
 import {
   assert,
   type KeyValueStore,
@@ -44,7 +43,6 @@ import {
   type StorageOpening,
   type StorageRefusal,
 } from '@ottla/raft-node';
-import { heartbeatTicks } from '../limits.ts';
 import { framePieces, unframePieces } from './framed-pieces.ts';
 import { readLegacyLog } from './legacy-log.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
@@ -217,7 +215,7 @@ export class QuorumLog implements ReplicatedLog {
     try {
       return new QuorumNode({
         platform,
-        raft: { heartbeatTicks, ...raft, id: storage.owner.nodeId, joinedAt: this.#options.joinedAt?.(), generation },
+        raft: { ...raft, id: storage.owner.nodeId, joinedAt: this.#options.joinedAt?.(), generation },
         opened,
         transport,
         directories: this.#options.directories,
