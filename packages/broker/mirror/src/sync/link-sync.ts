@@ -1,6 +1,6 @@
 import { ErrorCode, messageOf, SerialQueues, type Timer } from '@ottla/base';
 import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
-import { linkCoordinator, type MirrorLink, unknownLink } from '@ottla/metadata-core';
+import { linkCoordinator, type MirrorLink, topicsOfLink, unknownLink } from '@ottla/metadata-core';
 import { sourceConfigOf } from '../context.ts';
 import { choiceOf, choiceSetting, isFinished } from '../plans/choice.ts';
 import { blocker, MirrorError, type Notice, remark, warning } from '../plans/notices.ts';
@@ -203,7 +203,8 @@ export class LinkSync {
       if (isEnded?.() === true) throw new MirrorError('a promotion has ended this reading');
       return this.link;
     };
-    return { context: this.#context, ...this.connection, isCheck: false, outage: this.#outage, link };
+    const topicsAtStart = topicsOfLink(this.#context.metadata.image(), this.name);
+    return { context: this.#context, ...this.connection, isCheck: false, outage: this.#outage, topicsAtStart, link };
   }
 
   #failure(part: SyncPart, error: unknown): SyncResult {

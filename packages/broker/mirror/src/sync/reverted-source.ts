@@ -3,7 +3,7 @@
  * and an older `retention.ms` would delete the only copy of records. Only the records show the revert, so each part asks here before it
  * changes anything.
  */
-import { topicByName, topicsOfLink } from '@ottla/metadata-core';
+import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { hasDiverged } from '../core/stop-reasons.ts';
 import { sourceStartMsMax } from '../plans/limits.ts';
@@ -20,9 +20,15 @@ export async function whyNotFollowed(run: SyncRun, described?: readonly Partitio
   const { name } = link();
   // The copies are read first, so a source that only grows is never behind them.
   const copies = described ?? (await context.describeCopies(name));
-  const listed = (await listTopics(source)).filter((at) => {
-    const topic = topicByName(context.metadata.image(), at.name);
-    return topic?.mirror?.link === name && topic.mirror.phase === 'copying' && isCopyOf(topic, at.topicId);
+  const atSource = await listTopics(source);
+  const copying = new Map(
+    witnessesOf(run)
+      .filter(({ mirror }) => mirror.phase === 'copying')
+      .map((topic) => [topic.name, topic]),
+  );
+  const listed = atSource.filter((at) => {
+    const topic = copying.get(at.name);
+    return topic !== undefined && isCopyOf(topic, at.topicId);
   });
   const names = new Set(listed.map((topic) => topic.name));
   const compared = copies.filter(({ topic, endOffset }) => names.has(topic) && endOffset > 0);
@@ -30,12 +36,20 @@ export async function whyNotFollowed(run: SyncRun, described?: readonly Partitio
   const sourceEndOf = ({ topic, partition }: PartitionCopy): number | undefined =>
     ends.get(partitionKey(topic, partition));
   const shorter = compared.filter((copy) => (sourceEndOf(copy) ?? Infinity) < copy.endOffset).map(({ topic }) => topic);
-  const diverged = topicsOfLink(context.metadata.image(), name)
+  const diverged = witnessesOf(run)
     .filter(({ mirror }) => mirror.phase === 'stopped' && hasDiverged(mirror.reason))
     .map((topic) => topic.name);
-  if (shorter.length + diverged.length > 0) return revertedNotice(name, [...shorter, ...diverged].sort());
+  if (shorter.length + diverged.length > 0) return revertedNotice(name, [...new Set([...shorter, ...diverged])].sort());
   const unreported = compared.filter((copy) => sourceEndOf(copy) === undefined).length;
   return unreported === 0 ? undefined : whileStarting(run, unreported === compared.length);
+}
+
+/**
+ * The topics that can show a revert, as they were at the start of the run and as they are now. A forced promotion during the run would otherwise
+ * leave none to compare, and a plan from before it would grant a revoked permission again.
+ */
+function witnessesOf({ context, link, topicsAtStart = [] }: SyncRun): readonly LinkedTopic[] {
+  return [...topicsAtStart, ...topicsOfLink(context.metadata.image(), link().name)];
 }
 
 /** A source that has just started lists its ACLs before its partitions have leaders, and those that show a revert may be the last ones. */

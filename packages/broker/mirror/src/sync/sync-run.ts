@@ -1,6 +1,6 @@
 /** The input and the result of one part of a sync. Each part reads the source, plans, and performs the plan. */
 import type { SourceClient, SourceConfig } from '@ottla/kafka-source';
-import type { MirrorLink } from '@ottla/metadata-core';
+import type { LinkedTopic, MirrorLink } from '@ottla/metadata-core';
 import type { Notice } from '../plans/notices.ts';
 import type { SyncContext } from './sync-context.ts';
 
@@ -12,6 +12,8 @@ export interface SyncRun {
   readonly isCheck: boolean;
   /** The last time, on the monotonic clock, at which the source did not respond or had no leaders. Missing in a check. */
   readonly outage?: { lastMs: number };
+  /** The topics of the link when this run began. Missing in a check. */
+  readonly topicsAtStart?: readonly LinkedTopic[];
   /** The link as it is now. Throws if this broker may no longer sync it, so call it after each wait for the source. */
   readonly link: () => MirrorLink;
 }
