@@ -232,19 +232,15 @@ test('if the provider is unreachable, the log says how to use HTTPS_PROXY', asyn
 
 const supportsProxies = process.allowedNodeEnvironmentFlags.has('--use-env-proxy');
 
-test.runIf(supportsProxies)(
-  'a provider with a private CA is reached through HTTPS_PROXY',
-  async () => {
-    const { tunnels } = await startProxy();
-    vi.stubEnv('NODE_USE_ENV_PROXY', '1');
-    await using proxied = await startNode({ memory: true, settings });
+test('a provider with a private CA is reached through HTTPS_PROXY, if Node supports proxies', async () => {
+  const { tunnels } = await startProxy();
+  vi.stubEnv('NODE_USE_ENV_PROXY', '1');
+  await using proxied = await startNode({ memory: true, settings });
 
-    const response = await fetch(`http://127.0.0.1:${proxied.ports.http}/console/sign-in/start`, { method: 'POST' });
+  const response = await fetch(`http://127.0.0.1:${proxied.ports.http}/console/sign-in/start`, { method: 'POST' });
 
-    expect([response.status, tunnels]).toEqual([200, [issuer]]);
-  },
-  60_000,
-);
+  expect([response.status, tunnels]).toEqual([200, supportsProxies ? [issuer] : []]);
+}, 60_000);
 
 test.each([
   ['http.oidc.client.secret', 'hunter3', 'http.oidc.client.secret'],
