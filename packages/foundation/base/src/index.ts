@@ -21,7 +21,7 @@ export * from './fake-timers.ts';
 export * from './host-and-port.ts';
 export * from './ids.ts';
 export * from './job-id.ts';
-export { metricSeriesMax, workerTasksWaitingMax } from './limits.ts';
+export { metricSeriesMax, restartGraceMs, retryGraceMs, workerTasksWaitingMax } from './limits.ts';
 export * from './listen-on.ts';
 export * from './memory/buffer-pool.ts';
 export * from './memory/buffer-ref.ts';

@@ -28,3 +28,9 @@ export const backgroundStepsPerTurnMax = 64;
 
 /** Label combinations of one metric. Beyond it, new combinations are counted under `overflow` in all labels. */
 export const metricSeriesMax = 1000;
+
+/** The time that a node may take to start or restart. Until then, waiting for it is logged as `info`, and afterwards as a warning. */
+export const restartGraceMs = 60_000;
+
+/** The same for a connection or a request that is retried while a leader changes. */
+export const retryGraceMs = 10_000;

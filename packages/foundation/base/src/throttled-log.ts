@@ -13,6 +13,8 @@ const allOthers = 'others';
 interface Fault {
   readonly repeater: ThrottledRepeater;
   lastMs: number;
+  /** The end of the grace period. Undefined once the problem has been logged as a warning. */
+  warnsAtMs: number | undefined;
 }
 
 export class ThrottledLog {
@@ -25,14 +27,22 @@ export class ThrottledLog {
     this.#clock = clock;
   }
 
-  /** Reports an occurrence of the problem with this key. Logs a warning if one is due. */
-  warn(key: string, event: string, fields: LogFields): void {
+  /**
+   * Reports an occurrence of the problem with this key, and logs it if that is due. Pass `graceMs` if healthy operation has the same
+   * effect: the level is then `info` until the problem has lasted that long. Only the value of the first occurrence counts, because the
+   * failed retries after a planned stop look like those after a crash.
+   */
+  warn(key: string, event: string, fields: LogFields, graceMs = 0): void {
     const nowMs = this.#clock.monotonicMs();
-    const fault = this.#faultOf(key, nowMs);
+    const fault = this.#faultOf(key, nowMs, graceMs);
     fault.lastMs = nowMs;
+    if (fault.warnsAtMs !== undefined && nowMs >= fault.warnsAtMs) {
+      fault.warnsAtMs = undefined;
+      fault.repeater.reportNext();
+    }
     const reported = fault.repeater.happened(nowMs);
     if (reported === undefined) return;
-    this.#logger.warn(
+    this.#logger[fault.warnsAtMs === undefined ? 'warn' : 'info'](
       event,
       reported.count === 1 ? fields : { ...fields, count: reported.count, forMs: Math.round(reported.forMs) },
     );
@@ -50,12 +60,12 @@ export class ThrottledLog {
     this.#faults.delete(key);
   }
 
-  #faultOf(key: string, nowMs: number): Fault {
+  #faultOf(key: string, nowMs: number, graceMs: number): Fault {
     for (const [other, { lastMs }] of this.#faults) if (nowMs - lastMs > faultExpiryMs) this.#faults.delete(other);
     const name = this.#faults.has(key) || this.#faults.size < faultsTrackedMax ? key : allOthers;
     const known = this.#faults.get(name);
     if (known !== undefined) return known;
-    const fault: Fault = { repeater: new ThrottledRepeater(), lastMs: nowMs };
+    const fault: Fault = { repeater: new ThrottledRepeater(), lastMs: nowMs, warnsAtMs: nowMs + graceMs };
     this.#faults.set(name, fault);
     return fault;
   }

@@ -46,6 +46,11 @@ export class ThrottledRepeater {
     return { count: this.#count, forMs: nowMs - this.#beganAtMs };
   }
 
+  /** Ends the current interval, so that the next occurrence is reported. */
+  reportNext(): void {
+    this.#reportAtMs = -Infinity;
+  }
+
   /** The problem is solved. Returns what to report; undefined if there was none. */
   over(nowMs: number): Repetition | undefined {
     if (this.#beganAtMs === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** Log events of repeated problems. */
 import { expect, it } from 'vitest';
-import { type LogFields, type Logger, ThrottledLog } from '../src/index.ts';
+import { type LogFields, type Logger, silentLogger, ThrottledLog } from '../src/index.ts';
 
 function hearing() {
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
@@ -21,6 +21,20 @@ it('logs a problem once, repeats it with the number of attempts, and logs its en
     ['peer.unreachable', { peer: 2, count: 3, forMs: 1_000 }],
     ['peer.reachable', { peer: 2, count: 11, forMs: 5_500 }],
   ]);
+});
+
+it('warns of a problem with a grace period as soon as it has lasted that long, and of the next one at once', () => {
+  const { clock } = hearing();
+  const lines: string[] = [];
+  const at = (level: string) => () => void lines.push(`${level} ${clock.nowMs}`);
+  const log = new ThrottledLog({ ...silentLogger, info: at('info'), warn: at('warn') }, clock);
+
+  log.warn('2', 'peer.unreachable', {}, 3_000);
+  for (; clock.nowMs < 5_000; clock.nowMs += 500) log.warn('2', 'peer.unreachable', {});
+  log.forget('2');
+  log.warn('2', 'peer.unreachable', {});
+
+  expect(lines).toEqual(['info 0', 'info 1000', 'warn 3000', 'warn 5000']);
 });
 
 it('logs each problem separately', () => {

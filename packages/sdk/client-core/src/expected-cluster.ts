@@ -11,7 +11,7 @@
 import type { Logger } from '@ottla/base';
 import { expectedClusterKeys } from '@ottla/rpc';
 import { addressText, type ServerAddress } from './address.ts';
-import { addressesHeaderCharsMax } from './limits.ts';
+import { addressesHeaderCharsMax, switchGraceMs } from './limits.ts';
 
 /** The response of one address. */
 export interface SeenCluster {
@@ -30,6 +30,7 @@ export class ExpectedCluster {
   #primaryId: string | undefined;
   #lastMetadataId: string | undefined;
   #lastWarning = '';
+  #switchBeganMs = -Infinity;
 
   constructor(bootstrapServers: readonly ServerAddress[], logger: Logger) {
     this.#logger = logger;
@@ -75,6 +76,15 @@ export class ExpectedCluster {
     if (this.#metadata === undefined || this.#pairId !== undefined || clusterId === '') return;
     this.#warnIfSeveral([this.#lastMetadataId ?? clusterId, clusterId]);
     this.#lastMetadataId = clusterId;
+  }
+
+  /** A node that has served this client says that its site is no longer the primary. A lost site says nothing. */
+  sawSwitch(nowMs: number): void {
+    this.#switchBeganMs = nowMs;
+  }
+
+  isSwitching(nowMs: number): boolean {
+    return nowMs - this.#switchBeganMs < switchGraceMs;
   }
 
   #warnIfSeveral(clusterIds: readonly string[]): void {

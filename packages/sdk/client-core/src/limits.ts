@@ -93,3 +93,9 @@ export const addressesHeaderCharsMax = 1024;
 
 /** Milliseconds for which calls wait for the other bootstrap addresses after the first response, because one may lead to the real primary. */
 export const comparisonGraceMs = 500;
+
+/** After the primary site has given up its role, the effects of a switch are logged as `info` for this long, and then as warnings. */
+export const switchGraceMs = 30_000;
+
+/** The addresses of the primary site that a client remembers in order to recognize a switch. With more, it starts over. */
+export const primaryAddressesMax = 256;

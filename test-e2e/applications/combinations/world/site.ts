@@ -161,6 +161,12 @@ export class Machine {
     return putBack;
   }
 
+  /** The stopped node gets an empty disk. */
+  wipe(): void {
+    this.#disk = new VirtualDisk();
+    this.#stores = new VirtualKeyValueStores();
+  }
+
   /** The stopped node loses its metadata, and will start as the only voter. */
   loseMetadata(): void {
     this.#stores = new VirtualKeyValueStores();

@@ -16,6 +16,7 @@ import {
   RpcError,
   type RpcStream,
   type RpcStreamHandler,
+  retryGraceMs,
   ThrottledLog,
   type Timer,
 } from '@ottla/base';
@@ -128,7 +129,7 @@ export class LeaderStream implements ReplicaLink {
   brokersChanged(): void {
     if (this.#phase === 'waiting') this.#open();
     else if (this.#phase !== 'closed' && !isSameAddress(this.#address, this.#options.address()))
-      this.#fail(new RpcError('cancelled', 'a broker has registered again'));
+      this.#fail(new RpcError('cancelled', 'a broker has registered again'), retryGraceMs);
   }
 
   /** The free space of this broker has changed. */
@@ -250,10 +251,12 @@ export class LeaderStream implements ReplicaLink {
       },
       drained: () => undefined,
       ended: () => {
-        if (this.#stream === stream) this.#fail(new RpcError('unavailable', 'the leader ended the stream'));
+        if (this.#stream === stream)
+          this.#fail(new RpcError('unavailable', 'the leader ended the stream'), retryGraceMs);
       },
       failed: (error) => {
-        if (this.#stream === stream) this.#fail(error);
+        // A new stream also fails if the leader is still starting, or has already seen the next registration of this broker.
+        if (this.#stream === stream) this.#fail(error, this.#phase === 'opening' ? retryGraceMs : 0);
       },
     };
     const stream = this.#channel.open(replicationService.replicate, handler, { borrowsResponses: true });
@@ -304,10 +307,10 @@ export class LeaderStream implements ReplicaLink {
     for (const replica of this.#replicas.values()) replica.subscribe();
   }
 
-  #fail(error: RpcError): void {
+  #fail(error: RpcError, graceMs = 0): void {
     if (this.#phase === 'closed') return;
     this.#phase = 'waiting';
-    this.problems.warn('stream', 'replication.disconnected', { leader: this.to, reason: error.message });
+    this.problems.warn('stream', 'replication.disconnected', { leader: this.to, reason: error.message }, graceMs);
     this.#disconnect(error);
     this.#openLater();
   }

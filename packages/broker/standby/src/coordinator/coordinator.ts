@@ -1,5 +1,5 @@
 /** The work of one broker for its whole site. All that a successor needs is in the metadata. */
-import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
+import { messageOf, retryGraceMs, ThrottledLog, type Timer } from '@ottla/base';
 import type { DescribeOwnRoundResponse } from '@ottla/rpc';
 import type { Contact } from '../contact.ts';
 import type { StandbyContext } from '../context.ts';
@@ -58,7 +58,8 @@ export class Coordinator {
     const site = metadata.image().standby;
     const reason = site && (await this.#contact.exchange(site).then(() => undefined, messageOf));
     if (this.#isClosed) return;
-    if (reason !== undefined) this.#problems.warn('exchange', 'standby.other_site.unreachable', { reason });
+    if (reason === undefined) this.#problems.forget('exchange');
+    else this.#problems.warn('exchange', 'standby.other_site.unreachable', { reason }, retryGraceMs);
     this.#exchangeTimer = timers.after(exchangeIntervalMs, () => void this.#exchange());
   }
 
@@ -71,8 +72,9 @@ export class Coordinator {
     this.#problem = await this.#work(this.#round).then(() => '', messageOf);
     if (this.#isClosed) return;
     this.#failures = this.#problem === '' ? 0 : this.#failures + 1;
+    if (this.#failures === 0) this.#problems.forget('round');
     if (this.#failures > quietFailuresMax)
-      this.#problems.warn('round', 'standby.round.failed', { phase: site.phase, reason: this.#problem });
+      this.#problems.warn('round', 'standby.round.failed', { phase: site.phase, reason: this.#problem }, retryGraceMs);
     // One failure is ordinary: a leader has moved, or a log was compacted during its copy.
     const delayMs = this.#failures === 1 ? 0 : Math.max(0, dueMs - clock.monotonicMs());
     this.#roundTimer = timers.after(delayMs, () => void this.#runRound());

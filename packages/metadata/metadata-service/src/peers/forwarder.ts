@@ -23,6 +23,7 @@ import {
   type Randomness,
   type RpcError,
   type RpcNetwork,
+  retryGraceMs,
   ThrottledLog,
   type Timer,
   type Timers,
@@ -304,21 +305,18 @@ export class Forwarder {
         this.#retry();
       },
       ended: (request, result) => this.#onResult(request, result),
-      closed: (error, untouched) => this.#linkClosed(link, error, untouched),
+      closed: (error, untouched, inOrder) => this.#linkClosed(link, error, untouched, inOrder),
     });
     return link;
   }
 
-  #linkClosed(link: LeaderLink, error: RpcError, untouched: readonly LeaderRequest[]): void {
+  #linkClosed(link: LeaderLink, error: RpcError, untouched: readonly LeaderRequest[], inOrder: boolean): void {
     this.#retired.delete(link);
     for (const request of untouched) this.#wait(request);
     if (link !== this.#link) return;
     this.#link = undefined;
-    this.#log.warn(leaderConnection, 'metadata.leader_lost', {
-      leader: link.to,
-      code: error.code,
-      error: error.message,
-    });
+    const fields = { leader: link.to, code: error.code, error: error.message };
+    this.#log.warn(leaderConnection, 'metadata.leader_lost', fields, inOrder ? retryGraceMs : 0);
     assert(this.#pause === undefined, 'while a link exists, no reconnect is scheduled');
     this.#linkFailures += 1;
     const pauseMs = backoffMs(

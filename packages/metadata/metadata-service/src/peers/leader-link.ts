@@ -57,8 +57,8 @@ export interface LeaderLinkOptions {
   readonly opened: () => void;
   /** Called with the result of a request. */
   readonly ended: (request: LeaderRequest, result: Result) => void;
-  /** Called once when the link has ended, with the requests that had no effect. Not called after `close`. */
-  readonly closed: (error: RpcError, untouched: readonly LeaderRequest[]) => void;
+  /** Called once when the link has ended, with the requests that had no effect. `inOrder`: nothing has failed. Not called after `close`. */
+  readonly closed: (error: RpcError, untouched: readonly LeaderRequest[], inOrder: boolean) => void;
 }
 
 interface CommandInFlight {
@@ -217,7 +217,7 @@ export class LeaderLink {
   #closeRetired(): void {
     const reason = new RpcError('cancelled', 'another node leads');
     this.#abort(reason);
-    this.#options.closed(reason, []);
+    this.#options.closed(reason, [], true);
   }
 
   /** Pings the leader also without requests in flight, so that the next request finds a working connection. */
@@ -241,7 +241,7 @@ export class LeaderLink {
     if (inOrder) this.#inFlight.clear();
     const untouched = [...unanswered, ...this.#takeOutbox()];
     this.#release(error);
-    this.#options.closed(error, untouched);
+    this.#options.closed(error, untouched, inOrder);
   }
 
   #abort(reason: RpcError): void {

@@ -74,7 +74,9 @@ export class BootstrapResponder {
   async #evaluate(request: MeetRequest): Promise<MeetResponse> {
     const verdict = this.#otherInitialVoters(request) ?? this.#noMemory() ?? this.#otherDirectory(request);
     if (verdict === undefined) return await this.#remember(request);
-    this.#options.logger.warn('founding.refused', { from: request.from, reason: verdict.reason });
+    // This verdict tells a readmitted node to join. A node that is not readmitted reports the refusal itself.
+    const level = verdict.verdict === MeetVerdict.otherDirectory ? 'info' : 'warn';
+    this.#options.logger[level]('founding.refused', { from: request.from, reason: verdict.reason });
     return verdict;
   }
 

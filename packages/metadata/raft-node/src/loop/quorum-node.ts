@@ -230,7 +230,6 @@ export class QuorumNode {
 
   #peerChanged(peer: NodeId, state: PeerState): void {
     if (!this.#isRunning) return;
-    if (state === 'down') this.#options.platform.logger.warn('raft.peer_down', { peer });
     if (state === 'suspected') this.#input(() => this.#node.suspect(peer));
     this.#options.peerChanged?.(peer, state);
   }

@@ -37,8 +37,8 @@ export interface PeerLinkOptions {
   readonly dropped: () => void;
   /** The other node has accepted the stream. */
   readonly opened: () => void;
-  /** The stream has failed or could not be opened. The link tries again. */
-  readonly broken: (error: RpcError, wasOpen: boolean) => void;
+  /** The stream has failed or could not be opened. The link tries again. `isAnnounced`: the other node ended it in order to stop. */
+  readonly broken: (error: RpcError, wasOpen: boolean, isAnnounced: boolean) => void;
 }
 
 interface Queued {
@@ -151,7 +151,7 @@ export class PeerLink {
         this.#isFull = false;
         this.flush();
       },
-      ended: () => this.#onStreamFailure(stream, new RpcError('unavailable', 'the other node ended the stream')),
+      ended: () => this.#onStreamFailure(stream, new RpcError('unavailable', 'the other node ended the stream'), true),
       failed: (error) => this.#onStreamFailure(stream, error),
     });
     this.#stream = stream;
@@ -225,7 +225,7 @@ export class PeerLink {
   }
 
   /** Reports sent and waiting messages as dropped: sent ones may be lost, and waiting ones will be outdated. */
-  #onStreamFailure(stream: RpcStream<DeliverRequest>, error: RpcError): void {
+  #onStreamFailure(stream: RpcStream<DeliverRequest>, error: RpcError, isAnnounced = false): void {
     if (this.#stream !== stream || this.#phase === 'closed') return;
     this.#stream = undefined;
     this.#stopWaiting();
@@ -233,7 +233,7 @@ export class PeerLink {
     this.#phase = 'waiting';
     this.#queue = [];
     this.#queuedBytes = 0;
-    this.#options.broken(error, wasOpen);
+    this.#options.broken(error, wasOpen, isAnnounced);
     this.#options.dropped();
     const { timers, chance } = this.#options;
     this.#failures += 1;

@@ -10,6 +10,7 @@ import {
   type RpcRegistration,
   type RpcStream,
   type RpcStreamHandler,
+  restartGraceMs,
   serve,
   ThrottledLog,
 } from '@ottla/base';
@@ -147,7 +148,11 @@ export class RpcPeerTransport implements PeerTransport {
 
   #makeLink(to: NodeId, route: PeerRoute): PeerLink {
     const { platform, clusterId, id } = this.#options;
-    const detector = new FailureDetector((state) => this.#notifyLater((receiver) => receiver.peerChanged(to, state)));
+    let hasAnnouncedStop = false;
+    const detector = new FailureDetector((state) => {
+      if (state === 'down') platform.logger[hasAnnouncedStop ? 'info' : 'warn']('raft.peer_down', { peer: to });
+      this.#notifyLater((receiver) => receiver.peerChanged(to, state));
+    });
     return new PeerLink({
       connect: () => {
         assert(route.place !== undefined, 'a node with a route has an address');
@@ -166,14 +171,13 @@ export class RpcPeerTransport implements PeerTransport {
         this.#log.over(outgoingLogKey(to), 'peer.reachable', { peer: to, address: route.address });
         detector.opened(route.address);
       },
-      broken: (error, wasOpen) => {
+      broken: (error, wasOpen, isAnnounced) => {
         const { address } = route;
-        this.#log.warn(outgoingLogKey(to), 'peer.unreachable', {
-          peer: to,
-          address,
-          code: error.code,
-          error: error.message,
-        });
+        if (wasOpen) hasAnnouncedStop = isAnnounced;
+        // A node that this link has never reached may still be starting.
+        const isExpected = wasOpen ? isAnnounced : error.code === 'unavailable';
+        const fields = { peer: to, address, code: error.code, error: error.message };
+        this.#log.warn(outgoingLogKey(to), 'peer.unreachable', fields, isExpected ? restartGraceMs : 0);
         if (wasOpen) detector.lost();
         else {
           detector.failed(address, isConnectionRefused(error));

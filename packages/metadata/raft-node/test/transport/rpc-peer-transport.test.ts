@@ -456,14 +456,14 @@ test('the loss of a node is logged, repeated at growing intervals with the numbe
     await world.time.advance(1_000);
   }
   const names = events.map(([event, peer]) => `${event} ${String(peer)}`);
-  expect(new Set(names)).toEqual(new Set(['peer.unreachable 2']));
-  expect(events.length).toBe(4);
+  expect(new Set(names)).toEqual(new Set(['peer.unreachable 2', 'raft.peer_down 2']));
+  expect(events.length).toBe(5);
   expect(events[0]?.[2]).toBeUndefined();
-  expect(Number(events[3]?.[2])).toBeGreaterThan(60);
+  expect(Number(events[4]?.[2])).toBeGreaterThan(60);
 
   await end(world, 2);
   await world.time.advance(5_000);
-  expect(events.slice(4).map(([event]) => event)).toEqual(['peer.reachable']);
+  expect(events.slice(5).map(([event]) => event)).toEqual(['peer.reachable']);
 });
 
 test('a node of another cluster that connects repeatedly is logged a few times', async () => {

@@ -248,8 +248,9 @@ async function assemble(
   if (options.watchesVolumes === true) await volumes.start();
   const probed = probedDirectories(directory, resolved, volumes.hasOwnVolumeForLogs);
   const { sessionTimeoutMs } = brokerSettings(resolved);
+  const wasEmpty = made.facts().isNew && logs.topicIds.size === 0;
   const marker = hasOthers
-    ? await DirectoryMarker.open({ platform, nodeId, metadata, logs, logDirectory, sessionTimeoutMs })
+    ? await DirectoryMarker.open({ platform, nodeId, metadata, logs, logDirectory, sessionTimeoutMs, wasEmpty })
     : undefined;
   undo.add(async () => marker?.close());
   let kafkaListeners: readonly OpenListener[] = [];

@@ -1,5 +1,5 @@
 /** The reason for which a start waits, for operators, and whether the start was cancelled. */
-import { doubledMs, type Logger, type Timer, type Timers } from '@ottla/base';
+import { doubledMs, type Logger, restartGraceMs, type Timer, type Timers } from '@ottla/base';
 import { waitingLogMsFirst, waitingLogMsMax } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
 
@@ -58,9 +58,11 @@ export class StartWatch {
   #reportLater(): { cancel(): void } {
     const { timers, logger } = this.#options;
     let timer: Timer;
+    let forMs = 0;
     const next = (delayMs: number): void => {
       timer = timers.after(delayMs, () => {
-        logger.warn('node.waiting', { reason: this.#reason() });
+        forMs += delayMs;
+        logger[forMs < restartGraceMs ? 'info' : 'warn']('node.waiting', { reason: this.#reason(), forMs });
         next(doubledMs(delayMs, waitingLogMsMax, 2));
       });
     };

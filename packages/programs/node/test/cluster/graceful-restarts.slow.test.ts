@@ -1,8 +1,10 @@
 /** All nodes restart in turn while clients of the SDK work. The clock is virtual, so the waits do not depend on this machine. */
+
 import { Admin } from '@ottla/admin';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
+import { createRecordingLogger } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
@@ -13,10 +15,11 @@ const pauseMs = 100;
 const putMsMax = 100;
 const sendMsMax = 1_000;
 
-test('no client gets an error or waits for an election, and the group processes every record', async () => {
-  await using cluster = await startCluster({ brokers: 3, clock: 'virtual' });
+test('no client gets an error or waits for an election, nothing warns, and the group processes every record', async () => {
+  const logger = createRecordingLogger();
+  await using cluster = await startCluster({ brokers: 3, clock: 'virtual', logger });
   const { clock } = cluster;
-  const options = { bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform };
+  const options = { bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform, logger };
   const admin = new Admin(options);
   await clock.settle(admin.createTopics([{ name: 'orders', partitions }]));
   const [producer, coordination] = [new Producer(options), new Coordination(options)];
@@ -49,6 +52,7 @@ test('no client gets an error or waits for an election, and the group processes 
   expect(longest.putMs).toBeLessThan(putMsMax);
   expect(longest.sendMs).toBeLessThan(sendMsMax);
   expect(sent.filter((value) => !processed.has(value))).toEqual([]);
+  expect(logger.events.filter(({ level }) => level === 'warn' || level === 'error')).toEqual([]);
 });
 
 /** Repeats the work until `end`, which returns its longest duration. */

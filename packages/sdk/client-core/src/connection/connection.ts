@@ -72,6 +72,13 @@ export class Connection {
     return this.#closed;
   }
 
+  /** The log level for a failure that a planned switch of sites also causes, and from which the client recovers by itself. */
+  get interruptionLevel(): 'info' | 'warn' {
+    const isSwitching = this.expectedCluster.isSwitching(this.platform.clock.monotonicMs());
+    // A client with the addresses of only one site cannot follow the switch.
+    return isSwitching && this.channels.sites.asksForPrimary ? 'info' : 'warn';
+  }
+
   /** With the option `client`, that client closes `part`, which owns this connection. */
   closeWithClient(kind: PartKind, part: ClosablePart): void {
     this.#leaveClient = this.settings.shared?.adopt(kind, part);

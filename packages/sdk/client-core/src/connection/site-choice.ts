@@ -23,7 +23,7 @@ import {
 import { addressText, type ServerAddress } from '../address.ts';
 import type { ExpectedCluster, SeenCluster } from '../expected-cluster.ts';
 import { detach } from '../faults.ts';
-import { comparisonGraceMs, firstAnswerMsMax, onlyReachableSiteMs } from '../limits.ts';
+import { comparisonGraceMs, firstAnswerMsMax, onlyReachableSiteMs, primaryAddressesMax } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 
 /** The node belongs to a site that is not the primary, or to another cluster. The call has not begun there. */
@@ -63,6 +63,8 @@ export class SiteChoice {
   /** The addresses that did not respond in the last comparison. */
   #silent: readonly ServerAddress[] = [];
   #comparison: Promise<void> | undefined;
+  /** The addresses that have served a call as the primary since the last switch; at most `primaryAddressesMax`. */
+  readonly #primaryAddresses = new Set<string>();
 
   constructor(options: SiteChoiceOptions) {
     this.#options = options;
@@ -90,10 +92,15 @@ export class SiteChoice {
         const sent = expected.metadata;
         const metadata = new Map([...(options.metadata ?? []), ...Object.entries(sent ?? {})]);
         if (key !== undefined) metadata.set(key, '1');
+        let provesPrimary = key === primaryOnlyKey;
         return channel.open(
           method,
           {
-            message: (message, bufferRef) => handler.message(message, bufferRef),
+            message: (message, bufferRef) => {
+              if (provesPrimary) this.#servedAsPrimary(address);
+              provesPrimary = false;
+              handler.message(message, bufferRef);
+            },
             drained: () => handler.drained(),
             ended: () => handler.ended(),
             failed: (error) => handler.failed(this.#failed(error, key, address, sent !== expected.metadata)),
@@ -129,8 +136,17 @@ export class SiteChoice {
     }
     if (key === undefined || !isNotPrimaryRefusal(error)) return error;
     if (key === noDrillKey) return this.#refusedByDrill(error);
+    if (this.#primaryAddresses.has(addressText(address))) {
+      this.#primaryAddresses.clear();
+      this.#options.expected.sawSwitch(this.#options.platform.clock.monotonicMs());
+    }
     if (!this.#knowsBothSites && this.asksForPrimary) this.#beginComparison(error, address);
     return new NotPrimaryError(error);
+  }
+
+  #servedAsPrimary(address: ServerAddress): void {
+    if (this.#primaryAddresses.size >= primaryAddressesMax) this.#primaryAddresses.clear();
+    this.#primaryAddresses.add(addressText(address));
   }
 
   #keyFor(path: string): string | undefined {

@@ -340,8 +340,8 @@ export class Fetcher {
         .refresh()
         .then(() => this.#late.refreshed())
         .catch((error: unknown) => {
-          if (!this.#closed)
-            this.#parts.connection.platform.logger.warn('consumer.metadata.failed', { reason: String(error) });
+          const { platform, interruptionLevel } = this.#parts.connection;
+          if (!this.#closed) platform.logger[interruptionLevel]('consumer.metadata.failed', { reason: String(error) });
         })
         .then(() => {
           // Waits before the next metadata request, to avoid a fast loop.

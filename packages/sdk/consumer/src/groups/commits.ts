@@ -77,14 +77,16 @@ export class Commits {
    * Commits the finished records, with `enableAutoCommit`. A failure is only logged, because the next commit contains the same offsets.
    * Also waits for the commits of the application, so that they are stored before a partition moves. False: a later attempt may succeed.
    */
-  async finished(): Promise<boolean> {
+  async finished(isPeriodic = false): Promise<boolean> {
     try {
       await (this.#settings.enableAutoCommit ? this.commit() : this.#last);
       return true;
     } catch (thrown) {
       const about = { group: this.#settings.groupId, reason: messageOf(thrown) };
-      this.#parts.connection.platform.logger.warn('consumer.commit.failed', about);
-      return outcomeOf(thrown) !== 'failed';
+      const { platform, interruptionLevel } = this.#parts.connection;
+      const isFinal = outcomeOf(thrown) !== 'failed';
+      platform.logger[isPeriodic && !isFinal ? interruptionLevel : 'warn']('consumer.commit.failed', about);
+      return isFinal;
     }
   }
 
@@ -126,7 +128,7 @@ export class Commits {
   }
 
   #inBackground(): void {
-    if (this.#parts.member().mayCommit) detach(this.#parts.connection.platform.timers, this.finished());
+    if (this.#parts.member().mayCommit) detach(this.#parts.connection.platform.timers, this.finished(true));
   }
 
   #next(): void {

@@ -49,7 +49,10 @@ export class Membership {
         this.#step({ kind: 'answered', epoch: memberEpoch, assignment, partitions: partitions.flatMap(placesOf) }),
       disconnected: () => this.#step({ kind: 'disconnected' }),
       fenced: (reason) => {
-        platform.logger.warn('consumer.group.fenced', { group: settings.groupId, reason });
+        platform.logger[parts.connection.interruptionLevel]('consumer.group.fenced', {
+          group: settings.groupId,
+          reason,
+        });
         this.#step({ kind: 'fenced' });
       },
       refused: (error) => {

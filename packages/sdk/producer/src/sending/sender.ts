@@ -149,9 +149,9 @@ export class Sender {
 
   #refreshed(error: unknown): void {
     this.#refreshing = false;
+    const { isClosed, platform, interruptionLevel } = this.#connection;
     if (error === undefined) this.#late.refreshed();
-    else if (!this.#connection.isClosed)
-      this.#connection.platform.logger.warn('producer.metadata.failed', { reason: messageOf(error) });
+    else if (!isClosed) platform.logger[interruptionLevel]('producer.metadata.failed', { reason: messageOf(error) });
     if (isLoginRefused(error)) this.#events.cannotAdmit(error);
     this.#events.progressed();
     this.wake();

@@ -32,6 +32,8 @@ interface DirectoryMarkerOptions {
   readonly logs: Pick<LogManager, 'sizeBytes' | 'topicIds'>;
   readonly logDirectory: string;
   readonly sessionTimeoutMs: number;
+  /** The node has started without metadata and logs. It may create empty logs before it registers. */
+  readonly wasEmpty: boolean;
 }
 
 const fileName = 'mark';
@@ -84,7 +86,7 @@ export class DirectoryMarker {
     if (this.#wasBehind || !isBehindMark(this.#mark, image.brokers.get(nodeId)?.mark)) return this.#mark;
     this.#wasBehind = true;
     // A directory without logs is no copy. The event `log.missing` reports it.
-    if (logs.topicIds.size === 0) return this.#mark;
+    if (this.#options.wasEmpty || logs.topicIds.size === 0) return this.#mark;
     const topics = [...image.topics.values()]
       .filter(({ partitions }) => partitions.some((state) => completeReplicas(state).every((id) => id === nodeId)))
       .map(({ name }) => name);

@@ -11,8 +11,10 @@ import {
   outcome,
   type Platform,
   type ProtocolOutcome,
+  retryGraceMs,
   succeeded,
   success,
+  ThrottledLog,
   type Timer,
 } from '@ottla/base';
 import {
@@ -84,6 +86,8 @@ export class Registration {
   #pause: Timer | undefined;
   #failures = 0;
   #reported = '';
+  /** The failures since the last successful step. */
+  #problems: ThrottledLog | undefined;
   #whenIdle: ((result: ProtocolOutcome) => void)[] = [];
 
   constructor(options: RegistrationOptions) {
@@ -243,11 +247,12 @@ export class Registration {
   #take(done: Done): void {
     if (done.kind === 'done') {
       this.#reported = '';
+      this.#problems = undefined;
       this.#failures = 0;
       this.#isAwake = true;
       return;
     }
-    this.#notify(done.outcome);
+    this.#notify(done.outcome, done.kind === 'retry' ? retryGraceMs : 0);
     const isFinal = done.outcome.code === ErrorCode.KAFKA_STORAGE_ERROR;
     const isFirst = this.#state.aim === 'active' && !this.#state.wasRegistered;
     if (isFinal || (isFirst && done.kind === 'refused')) {
@@ -264,11 +269,11 @@ export class Registration {
     this.#pause = this.#options.platform.timers.after(pauseMs, () => this.#wake());
   }
 
-  /** Logs each reason for a failure once. */
-  #notify({ message }: ProtocolOutcome): void {
-    if (message === this.#reported) return;
+  #notify({ message }: ProtocolOutcome, graceMs: number): void {
+    const { logger, clock } = this.#options.platform;
     this.#reported = message;
-    this.#options.platform.logger.warn('broker.registration.waits', { reason: message });
+    this.#problems ??= new ThrottledLog(logger, clock);
+    this.#problems.warn(message, 'broker.registration.waits', { reason: message }, graceMs);
   }
 
   #do(step: WorkStep): Promise<Done> {
