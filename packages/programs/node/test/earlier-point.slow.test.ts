@@ -163,6 +163,71 @@ test('later records do not come back when both clusters take the bucket over in 
     });
 });
 
+/** The old cluster is running when a restore takes its bucket. It has stopped by the time the new one sweeps. */
+async function contestedTakeOver(): Promise<void> {
+  const replaced = async (admin: Admin): Promise<void> => {
+    await vi.waitFor(() => admin.raiseFeatureLevels(), 20_000);
+    await takeOver('new', points.earlier);
+    await vi.waitFor(() => expect(readdirSync(join(bucket, 'objections')).join()).toMatch(/^\d+$/), 20_000);
+  };
+  await using('old', replaced, { 'backup.interval.ms': 1000 });
+}
+
+async function bucketProblem(admin: Admin): Promise<string | undefined> {
+  return (await admin.storage.describe()).nodes[0]?.problem;
+}
+
+function untilContested(admin: Admin): Promise<void> {
+  return vi.waitFor(async () => expect(await bucketProblem(admin)).toMatch(/former owner.*storage take-over/), 20_000);
+}
+
+/** Each sweep deletes old claims, and the second one begins after the end of the first. */
+async function untilSwept(): Promise<void> {
+  for (let sweep = 0; sweep < 2; sweep += 1) {
+    const claims = () => readdirSync(join(bucket, 'claims'));
+    const before = claims();
+    await vi.waitFor(() => expect(claims().filter((name) => before.includes(name))).toEqual([]), 20_000);
+  }
+}
+
+test('a restored cluster deletes nothing of a former owner that was alive, which can take the bucket back', async () => {
+  await contestedTakeOver();
+  const before = objects('topics');
+
+  await using('new', untilContested);
+  await using('new', untilSwept, { 'remote.sweep.interval.ms': 100 });
+
+  expect(objects('topics')).toEqual(expect.arrayContaining(before));
+  expect((await listBackupPoints({ url })).map(({ id }) => id)).toContain(points.later);
+  await using('old', async (admin) => {
+    expect(await admin.storage.takeOver()).toBe(true);
+    expect(await uploadedEnds(admin)).toEqual([15, 6]);
+    expect(await admin.storage.takeOver()).toBe(false);
+  });
+});
+
+test('a replaced cluster below level 13 writes no objection', async () => {
+  await takeOver('new', points.earlier);
+
+  await using('old', (admin) => admin.storage.takeOver());
+
+  expect(readdirSync(bucket)).not.toContain('objections');
+});
+
+test('a restored cluster deletes again when the operator confirms its take-over', async () => {
+  await contestedTakeOver();
+
+  const confirm = async (admin: Admin): Promise<void> => {
+    await untilContested(admin);
+    // A claim of the frequent sweeps can come between the reading and the change.
+    expect(await vi.waitFor(() => admin.storage.takeOver(), 20_000)).toBe(true);
+
+    await vi.waitFor(() => expect(objects(laterTopicId)).toEqual([]), 20_000);
+    expect([await uploadedEnds(admin), await bucketProblem(admin)]).toEqual([[10], undefined]);
+  };
+  await using('new', confirm, { 'remote.sweep.interval.ms': 100 });
+});
+
 test('a lost manifest of the new cluster is not replaced by one with later records', async () => {
   const before = objects('manifests');
   await takeOver('new', points.earlier);

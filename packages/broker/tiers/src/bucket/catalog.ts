@@ -1,4 +1,4 @@
-/** The objects that are about the whole cluster: claims and backup points. */
+/** The objects that are about the whole cluster: claims, objections and backup points. */
 import { ObjectStoreError } from '@ottla/base';
 import { type BucketState, hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
 import { takeOverDistance } from '../limits.ts';
@@ -162,6 +162,19 @@ export async function writeClaim(bucket: Bucket, claim: Claim): Promise<void> {
   const { readable, newestNumber } = await readClaims(bucket);
   if (newestNumber !== claim.number || readable?.nonce !== claim.nonce)
     throw new ObjectStoreError('refused', `another claim on ${bucket.url} was written at the same time`);
+}
+
+/** A replaced cluster reports that it has run after this claim of its successor, so the take-over may have been a mistake. */
+export async function writeObjection(bucket: Bucket, { number }: Claim): Promise<void> {
+  await bucket.put(`objections/${numbered(number)}`, [bucket.encode({ number })]);
+}
+
+/**
+ * Whether a former owner has run since the last take-over. Only the next take-over ends an objection: an operator who notices the mistake
+ * may well stop the former owner first, and its records must outlast that.
+ */
+export async function hasObjection(bucket: Bucket, { era }: BucketState): Promise<boolean> {
+  return (await numbersIn(bucket, 'objections/')).some((number) => number >= era);
 }
 
 /** The oldest first. A point that is damaged or being deleted is left out. */

@@ -67,9 +67,9 @@ export function parsePartitionKey(key: string): PartitionObject | undefined {
   return { topicId: topicId as TopicId, partition: Number(partition), name, ...stamp };
 }
 
-/** The number of a claim, a point or a snapshot; undefined for a key that Ottla has not written. */
+/** The number of a claim, an objection, a point or a snapshot; undefined for a key that Ottla has not written. */
 export function numberInKey(key: string): number | undefined {
   const [, digits] =
-    /^(?:claims|points|snapshots)\/(\d{12})(?:-[0-9a-f]{32}\.(?:metadata|partitions))?$/.exec(key) ?? [];
+    /^(?:claims|objections|points|snapshots)\/(\d{12})(?:-[0-9a-f]{32}\.(?:metadata|partitions))?$/.exec(key) ?? [];
   return digits === undefined ? undefined : Number(digits);
 }

@@ -44,7 +44,10 @@ export class Coordinator {
     return {
       backupProblem:
         (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
-      sweepProblem: (isOn ? (this.#inspector?.problem ?? this.#ownership.damage?.sentence) : '') ?? '',
+      sweepProblem:
+        (isOn
+          ? (this.#inspector?.problem ?? this.#ownership.damage?.sentence ?? this.#inspector?.whyNoDeletions)
+          : '') ?? '',
       damage: isOn && this.#ownership.damage?.spoilsPoints === true ? this.#ownership.damage.sentence : '',
     };
   }
@@ -99,6 +102,7 @@ export class Coordinator {
       isCurrent: () => this.#inspector === inspector && this.#isCoordinator,
       requestPoint: () => void (this.#isPointRequested = true),
     });
+    void inspector.findObjection();
     return inspector;
   }
 
@@ -155,6 +159,7 @@ export class Coordinator {
   }
 
   #claim(): Promise<MetadataImage> {
+    void this.#inspector?.findObjection();
     return this.#ownership.claim(({ points }) =>
       keptPoints(points, expiryMs(this.#context.clock), this.#context.config()).map(
         (point) => this.#inspector?.withFinding(point) ?? point,

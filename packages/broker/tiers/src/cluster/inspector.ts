@@ -1,5 +1,6 @@
 import { Budget, messageOf } from '@ottla/base';
 import { hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
+import { hasObjection } from '../bucket/catalog.ts';
 import type { StorageContext } from '../context.ts';
 import { failurePauseMsMax } from '../limits.ts';
 import { assessDamage } from './damage.ts';
@@ -17,6 +18,9 @@ interface InspectorParts {
   readonly requestPoint: () => void;
 }
 
+const contested =
+  'nothing is deleted from the bucket, because its former owner has run since the take-over. Stop one of the two clusters for good, and run "ottla storage take-over --execute" against the other';
+
 /** Runs the sweeps and the proofs while this node is the coordinator, and collects their findings for its claims. */
 export class Inspector {
   readonly #context: StorageContext;
@@ -32,6 +36,8 @@ export class Inspector {
   #nextProofAtMs = 0;
   #sweepProblem: string | undefined;
   #proofProblem: string | undefined;
+  /** The era in which an objection was found. */
+  #contestedEra: number | undefined;
 
   constructor(context: StorageContext, parts: InspectorParts) {
     this.#context = context;
@@ -47,6 +53,12 @@ export class Inspector {
     return this.#sweepProblem ?? (this.#proves() ? this.#proofProblem : undefined);
   }
 
+  get whyNoDeletions(): string | undefined {
+    // A replaced cluster finds its own objection.
+    const isOwner = this.#parts.ownership.whyNotOwner === undefined;
+    return isOwner && this.#contestedEra === this.#context.metadata.image().bucket.era ? contested : undefined;
+  }
+
   /** Whether the metadata lacks findings. */
   get hasFindings(): boolean {
     return this.#context.metadata.image().bucket.points.some((point) => {
@@ -59,13 +71,22 @@ export class Inspector {
     return { ...point, ...this.#findings.get(point.id) };
   }
 
+  /** Lets the doctor report an objection before the next sweep. Never rejects: that sweep looks again, and reports a failure. */
+  async findObjection(): Promise<void> {
+    const { bucket, metadata } = this.#context;
+    const state = metadata.image().bucket;
+    if (await hasObjection(bucket, state).catch(() => false)) this.#contestedEra = state.era;
+  }
+
   /** Never rejects. */
   async sweep(image: MetadataImage): Promise<void> {
     const { bucket, rules, logger } = this.#context;
     const giveBack = await this.#turn.take(1);
     try {
-      const { deleted, unknown, suspects } = await sweep(bucket, image, rules);
+      const { deleted, unknown, suspects, isContested } = await sweep(bucket, image, rules);
       logger.info('remote.swept', { deleted, unknown });
+      this.#contestedEra = isContested ? image.bucket.era : undefined;
+      if (isContested) this.#warn('remote.sweep.problem', contested);
       await this.#assess(suspects);
       this.#sweepProblem = undefined;
     } catch (error) {

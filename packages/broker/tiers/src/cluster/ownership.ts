@@ -5,11 +5,13 @@ import {
   type Claim,
   type Claims,
   type Damage,
+  hasObjection,
   pointsInClaim,
   readClaims,
   stateAfterTakeOver,
   withDeletionsMarked,
   writeClaim,
+  writeObjection,
 } from '../bucket/catalog.ts';
 import { probeBucket } from '../bucket/probe.ts';
 import type { StorageContext } from '../context.ts';
@@ -35,6 +37,8 @@ export class Ownership {
   #claim: Claim | undefined;
   /** The last ones that were read. They outlast an outage of the bucket. */
   #claims: Claims | undefined;
+  /** The successor for which this process has written an objection. */
+  #objectedOwner: string | undefined;
   /** A finding that no claim has yet. */
   #swept: { readonly damage: Damage | undefined } | undefined;
 
@@ -108,6 +112,7 @@ export class Ownership {
       this.#failure = undefined;
       if (!(await metadata.caughtUp())) return false;
       this.#judge(claims, metadata.image());
+      await this.#objectIfReplaced(claims, metadata.image());
       return true;
     } catch (error) {
       this.#failure = messageOf(error);
@@ -133,11 +138,12 @@ export class Ownership {
     return this.#write(before, { ...before, version, owner, claim: version, points: points(before) });
   }
 
-  /** Resolves with false if the cluster is the owner already, and can continue all its archives. */
+  /** Resolves with false if the cluster is the uncontested owner already, and can continue all its archives. */
   async takeOver(): Promise<boolean> {
     const { bucket, metadata, randomness } = this.#context;
     if (!(await this.check())) throw new Error(this.#failure ?? 'the metadata has no leader');
-    if (this.verdict !== 'foreign' && !(await hasBrokenArchive(this.#context))) return false;
+    const isSoleOwner = this.verdict !== 'foreign' && !(await hasObjection(bucket, metadata.image().bucket));
+    if (isSoleOwner && !(await hasBrokenArchive(this.#context))) return false;
     const image = metadata.image();
     const { readable, newestPoint, isUnused } = await readClaims(bucket);
     const writer = readable ?? newestPoint;
@@ -152,6 +158,22 @@ export class Ownership {
     const points = hasCapability(image, 'topicRestores') ? await withDeletionsMarked(bucket, inherited) : inherited;
     await this.#write(before, { ...after, points, restored: before.restored });
     return true;
+  }
+
+  /** `image` must be newer than `claims`. Otherwise, a take-over by another node of this cluster would look like a successor. */
+  async #objectIfReplaced(claims: Claims, image: MetadataImage): Promise<void> {
+    const { bucket, problems } = this.#context;
+    const { readable, newestNumber } = claims;
+    if (readable?.number !== newestNumber || readable.owner === this.#objectedOwner) return;
+    const facts = { url: bucket.url, clusterId: image.cluster.clusterId, state: image.bucket, claims };
+    if (whyReplaced(facts) === undefined || !hasCapability(image, 'bucketObjections')) return;
+    try {
+      await writeObjection(bucket, readable);
+      this.#objectedOwner = readable.owner;
+    } catch (error) {
+      // The next check tries again. As a failure of this one, it would hide the take-over from the doctor.
+      if (!bucket.isClosed) problems.warn('objection', 'remote.objection.failed', { reason: messageOf(error) });
+    }
   }
 
   async #write(before: BucketState, after: BucketState): Promise<MetadataImage> {

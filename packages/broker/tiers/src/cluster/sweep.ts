@@ -7,15 +7,17 @@ import { forEachParallel } from '@ottla/base';
 import type { KeptPoint, MetadataImage } from '@ottla/metadata-core';
 import { type Manifest, objectBytesOf, type SegmentEntry } from '../archive/manifest.ts';
 import type { Bucket } from '../bucket/bucket.ts';
-import { readPoint, readPointContent, unlessLost } from '../bucket/catalog.ts';
+import { hasObjection, readPoint, readPointContent, unlessLost } from '../bucket/catalog.ts';
 import { nonceOf, parseKeptMark, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
 import { catalogGarbage, fateOf, isDeletedTopic } from '../core/garbage.ts';
-import { deletionsMax } from '../limits.ts';
+import { deletionsMax, uncheckedDeletionsMax } from '../limits.ts';
 import type { TierRules } from '../rules.ts';
 import { pointsFolder, Suspects } from './suspects.ts';
 
 interface SweepResult {
   deleted: number;
+  /** Whether a former owner may still need the objects. The sweep then deletes only claims. */
+  isContested: boolean;
   /** Objects of partitions about which the metadata says nothing, and those that a take-over has left out. */
   unknown: number;
   readonly suspects: Suspects;
@@ -37,7 +39,7 @@ class Sweep {
   readonly #bucket: Bucket;
   readonly #image: MetadataImage;
   readonly #rules: TierRules;
-  readonly #result: SweepResult = { deleted: 0, unknown: 0, suspects: new Suspects() };
+  readonly #result: SweepResult = { deleted: 0, isContested: false, unknown: 0, suspects: new Suspects() };
   /** The manifests that must stay, by folder. */
   readonly #roots = new Map<string, Set<string>>();
   /** False if the list of a point's partitions is lost. That point may need any object. */
@@ -45,6 +47,7 @@ class Sweep {
   /** The era of the highest `keptMarkKey`, by folder. */
   readonly #keptEras = new Map<string, number>();
   #garbage: string[] = [];
+  #deletedAtLastLook = 0;
 
   constructor(bucket: Bucket, image: MetadataImage, rules: TierRules) {
     this.#bucket = bucket;
@@ -53,10 +56,12 @@ class Sweep {
   }
 
   async run(): Promise<SweepResult> {
+    await this.#lookForObjection();
     // A point disappears before its objects do.
     await this.#sweepCatalog('points/');
     const snapshotBytes = await this.#sweepCatalog('snapshots/');
     await this.#sweepCatalog('claims/');
+    await this.#sweepCatalog('objections/');
     for (const point of this.#image.bucket.points) await this.#keepPoint(point, snapshotBytes);
     for (const [key, { manifest, era }] of this.#image.archives)
       if (era === this.#image.bucket.era) this.#keep(`topics/${key}/`, manifest);
@@ -164,8 +169,15 @@ class Sweep {
     this.#garbage.push(key);
   }
 
+  async #lookForObjection(): Promise<void> {
+    this.#result.isContested ||= await hasObjection(this.#bucket, this.#image.bucket);
+    this.#deletedAtLastLook = this.#result.deleted;
+  }
+
   async #deleteGarbage(): Promise<void> {
-    const keys = this.#garbage;
+    // The former owner may come back during a long sweep.
+    if (this.#result.deleted - this.#deletedAtLastLook >= uncheckedDeletionsMax) await this.#lookForObjection();
+    const keys = this.#garbage.filter((key) => !this.#result.isContested || key.startsWith('claims/'));
     this.#garbage = [];
     await forEachParallel(keys, deletionsMax, (key) => this.#bucket.delete(key));
     this.#result.deleted += keys.length;

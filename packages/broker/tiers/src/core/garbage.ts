@@ -7,15 +7,16 @@ import type { TierRules } from '../rules.ts';
 type Image = Pick<MetadataImage, 'topics' | 'deletedTopics' | 'archives' | 'bucket'>;
 
 /**
- * The keys of points, snapshots and claims that go; `keys` are in ascending order. Those from the sweep's claim on are newer than the
+ * The keys of points, snapshots, objections and claims that go; `keys` are in ascending order. Those from the sweep's claim on are newer than the
  * image. The claim before it stays too, so that the owner and the names of the points are still known if one claim is lost.
  */
-export function catalogGarbage(keys: readonly string[], { claim, points }: BucketState): string[] {
+export function catalogGarbage(keys: readonly string[], { claim, era, points }: BucketState): string[] {
   const earlier = keys.filter((key) => (numberInKey(key) ?? Infinity) < claim);
   const previousClaim = earlier.findLast((key) => key.startsWith('claims/'));
   return earlier.filter((key) => {
     if (key.startsWith('points/')) return !points.some(({ id }) => id === numberInKey(key));
     if (key.startsWith('snapshots/')) return !points.some(({ snapshot }) => key.includes(snapshot));
+    if (key.startsWith('objections/')) return (numberInKey(key) ?? era) < era;
     return key !== previousClaim;
   });
 }

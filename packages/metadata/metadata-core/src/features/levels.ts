@@ -72,6 +72,7 @@ const capabilities = {
   groupAcls: { level: 13, words: 'ACLs for groups of users' },
   jobIdPeriods: { level: 13, words: 'Debounced jobs and ids of jobs that stay taken for a period' },
   replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },
+  bucketObjections: { level: 13, words: 'Checks for a replaced cluster that still needs its bucket' },
   jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },
 } as const;
 

@@ -13,9 +13,6 @@ export function checkStorage(storage: StorageDescription, isStandby = false): re
 }
 
 function checkBucket({ url, nodes }: StorageDescription): Finding[] {
-  const remedy =
-    'while a node cannot use the bucket, tiered topics keep their new records on the disks, and the backup grows old';
-  const afterLoss = 'put the objects back, or wait until the points that need them expire; release those that are kept';
   const findings = nodes.flatMap(({ id, problem }): Finding[] =>
     problem === undefined
       ? []
@@ -25,11 +22,18 @@ function checkBucket({ url, nodes }: StorageDescription): Finding[] {
             check: 'bucket',
             node: id,
             found: problem,
-            remedy: problem.startsWith('objects of ') ? afterLoss : remedy,
+            remedy: bucketRemedy(problem),
           },
         ],
   );
   return findings.length > 0 ? findings : [fine('bucket', undefined, `${url} is usable`)];
+}
+
+function bucketRemedy(problem: string): string {
+  if (problem.startsWith('objects of '))
+    return 'put the objects back, or wait until the points that need them expire; release those that are kept';
+  if (problem.startsWith('nothing is deleted ')) return 'until then, the bucket keeps expired and deleted records too';
+  return 'while a node cannot use the bucket, tiered topics keep their new records on the disks, and the backup grows old';
 }
 
 function checkRestores({ restores }: StorageDescription): Finding[] {
