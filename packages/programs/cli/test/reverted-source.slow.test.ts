@@ -52,7 +52,7 @@ async function site(options: StartClusterOptions = {}) {
   return { cluster, admin, run, ok, write, change, state, registryUrl, registry };
 }
 
-async function linkWithRevertedSource() {
+async function linkWithRevertedSource({ isRefilled = false } = {}) {
   const root = await mkdtemp(join(tmpdir(), 'ottla-source-'));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   const dataDir = join(root, 'source');
@@ -79,6 +79,15 @@ async function linkWithRevertedSource() {
   });
 
   await source.cluster.kill(0);
+  if (isRefilled) {
+    // It has other ports, so the mirror never sees the shorter partition.
+    const unseen = await site({ dataDir: snapshot, settings });
+    for (const topic of ['orders', 'orders']) await unseen.write(topic);
+    await unseen.cluster.kill(0);
+    await eventually(async () =>
+      expect((await target.run('mirror status old')).out).toContain("PROBLEM: The source's broker"),
+    );
+  }
   await rm(dataDir, { recursive: true });
   await cp(snapshot, dataDir, { recursive: true });
   await source.cluster.restart(0);
@@ -105,6 +114,12 @@ test('offsets, configs and revoked rights stay, and a forced promotion keeps the
 
   expect((await target.run('doctor')).out).toContain('lacks copied records of orders');
   expect(await target.ok('mirror promote old --force')).toContain('delete the state.dir');
+
+  expect(await target.state()).toEqual(newer);
+});
+
+test('they stay too if producers have refilled the partition before the mirror sees it', { timeout }, async () => {
+  const { target } = await linkWithRevertedSource({ isRefilled: true });
 
   expect(await target.state()).toEqual(newer);
 });

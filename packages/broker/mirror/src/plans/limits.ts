@@ -37,6 +37,6 @@ export const configCheckMsMax = 3000;
 
 /**
  * For this many milliseconds after a failed sync, a mirror copies offsets, configs and new permissions only if all its
- * partitions have leaders at the source. Each failed sync restarts this period.
+ * partitions can be fetched from the source. Each failed sync restarts this period.
  */
 export const sourceStartMsMax = 30_000;

@@ -39,9 +39,17 @@ export async function whyNotFollowed(run: SyncRun, described?: readonly Partitio
   const diverged = witnessesOf(run)
     .filter(({ mirror }) => mirror.phase === 'stopped' && hasDiverged(mirror.reason))
     .map((topic) => topic.name);
+  // Producers may refill these partitions at any moment, and the wait below must then begin.
+  if (shorter.length > 0 && run.outage !== undefined) run.outage.lastMs = context.clock.monotonicMs();
   if (shorter.length + diverged.length > 0) return revertedNotice(name, [...new Set([...shorter, ...diverged])].sort());
   const unreported = compared.filter((copy) => sourceEndOf(copy) === undefined).length;
-  return unreported === 0 ? undefined : whileStarting(run, unreported === compared.length);
+  if (unreported > 0)
+    return whileStarting(run, unreported === compared.length, 'the leaders at the source report their records');
+  // A refilled partition is long enough. Only a fetch shows that it has other records, and a copy keeps its problem until one succeeds.
+  const unfetched = compared.filter(({ problem, sourceEndOffset }) => problem !== '' || sourceEndOffset < 0);
+  if (unfetched.length === 0) return undefined;
+  const keys = unfetched.map(({ topic, partition }) => partitionKey(topic, partition));
+  return whileStarting(run, false, `the mirror can fetch ${namesText(keys)} again`);
 }
 
 /**
@@ -53,15 +61,11 @@ function witnessesOf({ context, link, topicsAtStart = [] }: SyncRun): readonly L
 }
 
 /** A source that has just started lists its ACLs before its partitions have leaders, and those that show a revert may be the last ones. */
-function whileStarting({ context, outage }: SyncRun, hasNoLeaders: boolean): Notice | undefined {
+function whileStarting({ context, outage }: SyncRun, hasNoLeaders: boolean, awaited: string): Notice | undefined {
   const nowMs = context.clock.monotonicMs();
   if (hasNoLeaders && outage !== undefined) outage.lastMs = nowMs;
   if (outage === undefined || nowMs - outage.lastMs >= sourceStartMsMax) return undefined;
-  return blocker(
-    'source',
-    '',
-    'offsets, configs and new rights wait until the leaders at the source report their records',
-  );
+  return blocker('source', '', `offsets, configs and new rights wait until ${awaited}`);
 }
 
 function revertedNotice(link: string, topics: readonly string[]): Notice {

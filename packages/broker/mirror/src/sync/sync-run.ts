@@ -10,7 +10,7 @@ export interface SyncRun {
   readonly config: SourceConfig;
   /** If true, the link is not in the metadata, and nothing may be changed. */
   readonly isCheck: boolean;
-  /** The last time, on the monotonic clock, at which the source did not respond or had no leaders. Missing in a check. */
+  /** The last time, on the monotonic clock, at which the source did not respond, had no leaders, or was shorter than a copy. Missing in a check. */
   readonly outage?: { lastMs: number };
   /** The topics of the link when this run began. Missing in a check. */
   readonly topicsAtStart?: readonly LinkedTopic[];
