@@ -37,6 +37,7 @@ export async function describeCluster(parts: GrpcListenerParts, caller: Caller):
     identity: identityOf(image),
     ...(originClusterId !== undefined && { originClusterId }),
     ...(pairId !== undefined && { pairId }),
+    ...(image.standby?.phase.startsWith('drill') === true && { inDrill: true }),
   };
 }
 

@@ -5,6 +5,9 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin, type StandbyStatus } from '@ottla/admin';
+import { type Logger, silentLogger } from '@ottla/base';
+import { type ConnectOptions, runConnectors } from '@ottla/connect-worker';
+import { Coordination } from '@ottla/coordination';
 import { type StartClusterOptions, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
@@ -92,6 +95,68 @@ test('one node follows three, forgets a drill, and takes over with records, keys
   await new SchemaRegistry({ url: urls }).delete('real');
   expect(await west.registry().subjects()).toEqual(['late']);
   await east.nextPoint();
+});
+
+test('in a drill, a connector reaches its other system only with drill.enable', { timeout }, async () => {
+  const [east, west] = await Promise.all([site(), site()]);
+  await east.ok('topic create orders --partitions 1');
+  await west.ok(`standby pair --primary ${east.address}`);
+  await west.nextPoint();
+  await west.ok('standby drill start');
+  const calls: string[] = [];
+  const common = { doc: 'Notes its calls.', settings: {}, alterOffsets: async () => void calls.push('reset') };
+  const start = () => {
+    calls.push('start');
+    return { poll: async () => ({ records: [], done: true }), put: async () => undefined };
+  };
+  const rebuild = async () => {
+    calls.push('rebuild');
+    return [];
+  };
+  const plugins: ConnectOptions['plugins'] = [
+    { ...common, kind: 'source', name: 'reader', start },
+    { ...common, kind: 'sink', name: 'writer', start, rebuild },
+  ];
+  /** Resolves with the reason of the first failure of the task, if it has one. */
+  const run = async (
+    bootstrapServers: string,
+    config: Record<string, string>,
+    resetOffsets = false,
+  ): Promise<unknown> => {
+    const failed = new AbortController();
+    const logger: Logger = {
+      ...silentLogger,
+      warn: (event, fields) => {
+        if (event === 'connect.task.failed') failed.abort(fields?.['reason']);
+      },
+    };
+    await runConnectors([config], {
+      client: { bootstrapServers },
+      plugins,
+      resetOffsets,
+      logger,
+      signal: failed.signal,
+    });
+    return failed.signal.reason;
+  };
+  const source = { name: 'shop', 'connector.class': 'reader' };
+  const sink = { name: 'reports', 'connector.class': 'writer', topics: 'orders' };
+
+  for (const config of [source, sink]) {
+    expect(await run(west.address, config)).toContain('set drill.enable to true');
+    await expect(run(west.address, config, true)).rejects.toThrow('set drill.enable to true');
+  }
+  await using admin = new Admin({ bootstrapServers: west.address });
+  await using keys = new Coordination({ bootstrapServers: west.address });
+  const lifeId = (await admin.describeTopics(['orders']))[0]?.life.id;
+  const request = { id: '1', topic: 'orders', lifeId, offsets: [0], endOffsets: [0], state: 'requested', notes: [] };
+  await keys.put('/connect/connect/rebuilds/reports/orders', JSON.stringify(request));
+  expect(await run(west.address, sink)).toContain('set drill.enable to true');
+  expect(calls).toEqual([]);
+
+  await run(west.address, { ...source, 'drill.enable': 'true' }, true);
+  await run(east.address, source);
+  expect(calls).toEqual(['reset', 'start', 'start']);
 });
 
 test('a registry client with both sites uses only the primary, and one with only the standby uses that', {

@@ -16,6 +16,13 @@ export function callOfBroker(connection: Connection, { nodes }: ClusterDescripti
 export async function describeCluster(connection: Connection): Promise<ClusterDescription> {
   const response = await connection.callAny(clusterService.describeCluster, {}, 'describe the cluster');
   const nodes = response.nodes.map(({ id, host, port, rack }) => ({ id, host, port, rack: rack || undefined }));
-  const { clusterId, controllerId, version, originClusterId } = response;
-  return { clusterId, controllerId, nodes, version, ...(originClusterId !== undefined && { originClusterId }) };
+  const { clusterId, controllerId, version, originClusterId, inDrill } = response;
+  return {
+    clusterId,
+    controllerId,
+    nodes,
+    version,
+    ...(originClusterId !== undefined && { originClusterId }),
+    ...(inDrill === true && { inDrill }),
+  };
 }

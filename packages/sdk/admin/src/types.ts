@@ -109,6 +109,8 @@ export interface ClusterDescription {
    * this id when you store positions.
    */
   readonly originClusterId?: string;
+  /** Set if the cluster is a standby in a drill, whose end discards all writes. Nodes before version 0.8.0 never set it. */
+  readonly inDrill?: boolean;
   /** -1 if there is no controller. */
   readonly controllerId: number;
   readonly nodes: readonly NodeDescription[];

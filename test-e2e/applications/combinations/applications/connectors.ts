@@ -56,10 +56,12 @@ class Shop implements Installation {
       'database.dbname': 'postgres',
       'table.include.list': 'public.orders,public.customers',
       'topic.prefix': 'shop',
+      'drill.enable': 'true',
     };
     this.#sink = {
       name: 'reports',
       'connector.class': 'sql-sink',
+      'drill.enable': 'true',
       topics: `${topic},shop.public.customers`,
       'connection.url': `postgresql://postgres@127.0.0.1:${port}/postgres`,
       'table.name.format': 'copy_${source.table}',

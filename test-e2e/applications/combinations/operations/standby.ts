@@ -36,7 +36,7 @@ export const standbyOperations: readonly Operation[] = [
   },
   withStandby(
     'drill',
-    'Run the application against the standby between `standby drill start` and `standby drill end`, with its real database and stored positions. Then switch to the standby to check what it has kept.',
+    'Run the application against the standby between `standby drill start` and `standby drill end`, with its real database and stored positions. Connectors have `drill.enable`. Then switch to the standby to check what it has kept.',
     async (trial, { second, begin }) => {
       await trial.stop();
       await nextPoint(trial, second);

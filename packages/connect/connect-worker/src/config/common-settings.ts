@@ -31,6 +31,11 @@ const settings = {
     type: 'list',
     doc: 'The names of the predicates. Configure each one with `predicates.NAME.type` and its own settings.',
   },
+  'drill.enable': {
+    type: 'boolean',
+    default: false,
+    doc: 'Lets the connector run on a standby cluster during a drill. Set it only after you have pointed the connector at a test system.',
+  },
   'errors.tolerance': {
     type: 'enum',
     allowed: ['none', 'all'],

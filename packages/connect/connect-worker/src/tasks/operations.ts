@@ -12,6 +12,7 @@ import type { Pipeline } from '../config/pipeline.ts';
 import { deleteKeys, keyPathOf } from '../keys.ts';
 import { checkMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
+import { rejectInDrill } from './drill.ts';
 import { historyOf, missedWarningOf } from './missed-records.ts';
 import { Positions } from './positions.ts';
 import { traceOf, unlessAborted } from './task-run.ts';
@@ -104,6 +105,7 @@ export async function alterOffsets(
     await positions.fence(pipeline.taskCount);
   }
   const all = changes ?? (await readOffsets(runtime, pipeline)).map(({ partition }) => ({ partition, offset: null }));
+  await rejectInDrill(runtime, pipeline, ConnectConfigError);
   if (plugin.kind === 'source') {
     await ask((context) => plugin.alterOffsets?.(config, all, context));
     const records = all.map((one) => positions.recordOf(one));

@@ -19,6 +19,7 @@ import {
 import { jsonOf, type Key } from '@ottla/coordination';
 import { keyPathOf, keysBelow } from '../keys.ts';
 import type { Runtime } from '../runtime.ts';
+import { rejectInDrill } from './drill.ts';
 import type { Stages } from './stages.ts';
 import { codeOf, type TaskRun, traceOf } from './task-run.ts';
 import { offsetsOf, TopicReader } from './topic-reader.ts';
@@ -146,6 +147,7 @@ async function rebuild(
   if (!isSameLife || firsts.some(({ partition, offset }) => offset > startOf(partition)))
     throw new ConnectConfigError(`${topic} has lost records since the request. Repeat the command.`);
   const offsets = firsts.map((one) => ({ ...one, offset: startOf(one.partition) }));
+  await rejectInDrill(runtime, pipeline);
   const notes = await connector.rebuild(
     pipeline.config,
     { id, topic, offsets, records: (name, from = []) => recordsOf(run, stages, name, from) },

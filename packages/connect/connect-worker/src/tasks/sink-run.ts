@@ -17,6 +17,7 @@ import { Producer } from '@ottla/producer';
 import { deadLetterBytesMax, decodedRecordsPerTurn, rememberedSkipsMax, sinkCallMsMax } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
+import { rejectInDrill } from './drill.ts';
 import { historyOf, metadataOf, missedWarningOf, readEndOf, withGap } from './missed-records.ts';
 import { checkTombstones, type ReadPartition } from './missed-tombstones.ts';
 import { type Refills, serveRebuilds } from './rebuilds.ts';
@@ -44,6 +45,7 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
   // Clean-ups run in reverse, so the partitions go to another task only after this one has stopped writing.
   const consumers: Consumer[] = [];
   run.defer(() => consumers[0]?.close());
+  await rejectInDrill(runtime, pipeline);
   const sink = await connector.start(pipeline.config, {
     ...run.context,
     ...(await offsetScopeOf(runtime, pipeline)),

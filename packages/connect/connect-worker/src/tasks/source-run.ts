@@ -24,6 +24,7 @@ import {
   transactionOpenMsMax,
 } from '../limits.ts';
 import { BadRecords, sizeOf } from './bad-records.ts';
+import { rejectInDrill } from './drill.ts';
 import { KeyChanges } from './key-changes.ts';
 import { Positions } from './positions.ts';
 import { endOfTopicLike, followRequests, otherWritersLike, publishedLike, transformed } from './snapshots.ts';
@@ -72,6 +73,7 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
   const keyChanges = connector.takesSnapshots === true ? new KeyChanges() : undefined;
   const flow = new SourceFlow({ run, stages, bad, positions, producer, keyChanges }, known);
   const offsets = new Map(known.map(({ partition, offset }) => [sourcePartitionKey(partition), offset]));
+  await rejectInDrill(runtime, pipeline);
   run.context.signal.throwIfAborted();
   const source = await connector.start(pipeline.config, {
     ...run.context,

@@ -422,6 +422,8 @@ export interface DescribeClusterResponse {
    * in the header ottla-cluster-identity, any cluster but this one and its standby refuses the call with ABORTED.
    */
   readonly identity?: string | undefined;
+  /** Set if the cluster is a standby in a drill, whose end discards all writes. */
+  readonly inDrill?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link DescribeClusterResponse}. */
@@ -431,6 +433,10 @@ export const DescribeClusterResponse: MessageCodec<DescribeClusterResponse> = {
 };
 
 export function writeDescribeClusterResponse(writer: ProtoWriter, message: DescribeClusterResponse): void {
+  if (message.inDrill !== undefined) {
+    writer.bool(message.inDrill);
+    writer.tag(64);
+  }
   if (message.identity !== undefined) {
     writer.string(message.identity);
     writer.tag(58);
@@ -471,6 +477,7 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
   let originClusterId: string | undefined;
   let pairId: string | undefined;
   let identity: string | undefined;
+  let inDrill: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -499,11 +506,14 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
       case 58:
         identity = reader.string();
         break;
+      case 64:
+        inDrill = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, version, originClusterId, pairId, identity };
+  return { clusterId, controllerId, nodes, version, originClusterId, pairId, identity, inDrill };
 }
 
 /** The methods of the service ottla.v1.Cluster. */

@@ -85,7 +85,7 @@ export function addStandbyCommands(program: Command): void {
     changing(
       'startDrill',
       () =>
-        'the drill has begun; connectors and jobs that you run here act on the systems that they are configured for',
+        'the drill has begun; jobs that you run here, and connectors with drill.enable, act on the systems that they are configured for',
     ),
   );
   command('end', 'discard everything written during the drill, and resume copying from the primary', drill).action(

@@ -328,6 +328,10 @@ export interface RestTypes {
     readonly input: Record<string, never>;
     readonly answer: {
       readonly clusterId: string;
+      /** The id under which clients store their positions, if this cluster continues the data of another one. */
+      readonly originClusterId?: string;
+      /** Set if the cluster is a standby in a drill. */
+      readonly inDrill?: boolean;
       readonly controllerId: number;
       /** Of the node that answers. */
       readonly version: string;

@@ -20,6 +20,10 @@ const describeCluster: Operation = {
   summary: 'Lists the brokers that are in service, with their gRPC addresses.',
   answer: members({
     clusterId: text(),
+    'originClusterId?': text(
+      'The id under which clients store their positions, if this cluster continues the data of another one.',
+    ),
+    'inDrill?': flag('Set if the cluster is a standby in a drill.'),
     controllerId: integer(),
     version: text('Of the node that answers.'),
     nodes: list(members({ id: integer(), host: text(), port: integer(), 'rack?': text() })),
