@@ -60,6 +60,9 @@ export const replicaThrottleSamples = 11;
 export const replicaThrottleSampleMs = 1_000;
 /** The longest delay of throttled records, in milliseconds. Then the rates are checked again, because they may have changed. */
 export const replicaThrottleMsMax = 1_000;
+
+/** If the follower of a throttled move reads nothing for longer, the records of that time count as backlog, so that its return causes no burst. */
+export const movePauseMsMax = 10_000;
 /** Logs that a report to the balancer looks at in one turn of the event loop. */
 export const logsReportedPerTurnMax = 4_000;
 /** The reads for a move of the balancer are so small that its rate allows this many in a second. */

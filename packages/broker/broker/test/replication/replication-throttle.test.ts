@@ -100,3 +100,44 @@ test('the settings are looked up once, not for each read of a follower', async (
 
   expect(lookups()).toBe(before);
 });
+
+const mebibyte = 1024 * 1024;
+
+/** Brokers 2 and 3 copy a partition with a throttle of 2 MiB a second, while producers write 10 MiB a second. */
+async function busyPartition(isMoving: boolean) {
+  const { time, throttle, partition, set } = await setUp();
+  await set(4, '', 'leader.replication.throttled.rate', String(2 * mebibyte));
+  await set(2, 't', 'leader.replication.throttled.replicas', '*');
+  const state = { ...partition().state, ...(isMoving && { reassignment: { adding: [two, three], removing: [] } }) };
+  const busy = { ...partition(), state, log: { sizeBytes: 0 } };
+  /** The mebibytes per second that these followers get together in 44 seconds, which are four windows. */
+  const rateOf = async (followers: readonly BrokerId[]): Promise<number> => {
+    let sent = 0;
+    for (let tick = 0; tick < 440; tick += 1) {
+      await time.advance(100);
+      busy.log.sizeBytes += mebibyte;
+      for (const follower of followers)
+        for (; throttle.delayMs(busy, follower) === 0; sent += 1) throttle.sent(busy, follower, mebibyte);
+    }
+    return sent / 44;
+  };
+  await rateOf([two, three]);
+  return { rateOf };
+}
+
+test.each([
+  ['a move gains on its leader by a rate that is below the write rate', true, 2 * 10 + 2],
+  ['the rate includes new records if the partition does not move', false, 2],
+])('%s', async (_, isMoving, expected) => {
+  const { rateOf } = await busyPartition(isMoving);
+
+  expect(await rateOf([two, three])).toBeCloseTo(expected, 0);
+});
+
+test('the records that a new replica has missed while it was down are throttled', async () => {
+  const { rateOf } = await busyPartition(true);
+
+  await rateOf([]);
+
+  expect(await rateOf([three])).toBeCloseTo(10 + 2, -0.3);
+});

@@ -15,7 +15,8 @@ import { replicaReadBytes, replicaThrottleMsMax, replicaThrottleSampleMs, replic
 import type { Partition } from '../partition/partition.ts';
 import { isMovedTo } from './balancer-moves.ts';
 import { CopiedLeaders } from './copied-leaders.ts';
-import { type MovedPartition, MoveThrottle, moveReadBytes } from './move-throttle.ts';
+import { GrowthCredits, type MovedPartition } from './growth-credits.ts';
+import { MoveThrottle, moveReadBytes } from './move-throttle.ts';
 
 export interface ReplicationThrottleOptions {
   readonly nodeId: BrokerId;
@@ -44,6 +45,7 @@ export class ReplicationThrottle {
   readonly #followers = new Map<BrokerId, RateWindow>();
   readonly #leaders = new CopiedLeaders();
   readonly #moves = new MoveThrottle();
+  readonly #credits = new GrowthCredits();
   /** Rates by side and broker. */
   readonly #rates = new Map<string, number>();
   /** Throttled replicas by side and topic. */
@@ -67,14 +69,21 @@ export class ReplicationThrottle {
     let delayMs = isMovedTo(partition.state, follower)
       ? this.#moves.delayMs(partition, follower, this.#moveRate(), nowMs)
       : 0;
-    for (const { bytesPerSecond, sent } of this.#limitsOf(partition, follower))
-      delayMs = Math.max(delayMs, sent.throttleMs(bytesPerSecond, nowMs));
+    const limits = this.#limitsOf(partition, follower);
+    const creditBytes = isThrottledMove(partition, limits) ? this.#credits.creditBytes(partition, follower, nowMs) : 0;
+    if (creditBytes < replicaReadBytes)
+      for (const { bytesPerSecond, sent } of limits)
+        delayMs = Math.max(delayMs, sent.throttleMs(bytesPerSecond, nowMs));
     return Math.min(delayMs, replicaThrottleMsMax);
   }
 
   sent(partition: ThrottledPartition, follower: BrokerId, bytes: number): void {
     const nowMs = this.#options.nowMs();
-    for (const { sent } of this.#limitsOf(partition, follower)) sent.record(bytes, nowMs);
+    const limits = this.#limitsOf(partition, follower);
+    const countedBytes = isThrottledMove(partition, limits)
+      ? this.#credits.spend(partition, follower, bytes, nowMs)
+      : bytes;
+    for (const { sent } of limits) sent.record(countedBytes, nowMs);
     if (!isMovedTo(partition.state, follower)) return;
     const followerBytesPerSecond = this.#moveRate(follower) / this.#leaders.countFor(follower, this.#options.nodeId);
     this.#moves.sent(partition, follower, { bytes, bytesPerSecond: this.#moveRate(), followerBytesPerSecond, nowMs });
@@ -120,6 +129,11 @@ export class ReplicationThrottle {
   #windowOf(follower: BrokerId): RateWindow {
     return known(this.#followers, follower, () => new RateWindow(shape));
   }
+}
+
+/** Not only for new replicas: a move that lowers the replication factor waits for old ones that lag. */
+function isThrottledMove({ state }: ThrottledPartition, limits: readonly Limit[]): boolean {
+  return limits.length > 0 && state.reassignment !== undefined;
 }
 
 function known<Key, Value>(values: Map<Key, Value>, key: Key, make: () => Value): Value {

@@ -38,7 +38,7 @@ function rateOn(side: ReplicationSide, whose: string): NumberSetting {
   return {
     kind: 'long',
     name: `${side}.replication.throttled.rate`,
-    documentation: `The maximum number of bytes per second that a broker ${side === 'leader' ? 'sends' : 'receives'} ${whose}. The limit applies to the replicas listed in ${side}.replication.throttled.replicas.`,
+    documentation: `The maximum number of bytes per second that a broker ${side === 'leader' ? 'sends' : 'receives'} ${whose}. The limit applies to the replicas listed in ${side}.replication.throttled.replicas. Records that are written to a partition while it is being moved do not count.`,
     default: longUnbounded,
     min: 1,
     applies: 'dynamic',

@@ -96,6 +96,34 @@ test.each([
   expect(acknowledged.filter((value) => !stored.includes(value))).toEqual([]);
 });
 
+test('a move by hand ends while producers write faster than its throttle', async () => {
+  const cluster = await startScripted(1, { wireMs: [5, 20] });
+  const topicId = await cluster.createTopic('t', { replicas: [1] });
+  const set = (type: number, name: string, config: string, value: string) => {
+    const changes = [{ name: `leader.replication.throttled.${config}`, operation: 'set', value } as const];
+    return cluster.submit({
+      kind: 'incrementalAlterConfigs',
+      resources: [{ type, name, changes }],
+      validateOnly: false,
+    });
+  };
+  await set(4, '', 'rate', '1000');
+  await set(2, 't', 'replicas', '*');
+  await cluster.produce('t', values);
+  const producer = cluster.producer({ acks: 1 });
+
+  const partitions = [{ topic: 't', partition: 0, replicas: [1, 2] as BrokerId[] }];
+  await cluster.submit({ kind: 'reassignPartitions', partitions, allowReplicationFactorChange: true });
+  // At this rate, the backlog of 40 kB needs 40 seconds.
+  const { time } = cluster.control;
+  const deadlineMs = time.elapsedMs + 45_000;
+  while (time.elapsedMs < deadlineMs && cluster.state(topicId).isr.length < 2)
+    await cluster.settle(producer.send({ topic: 't', partition: 0, value: '.'.repeat(5000) }));
+
+  expect(cluster.state(topicId).isr).toEqual([1, 2]);
+  await cluster.settle(producer.close());
+}, 120_000);
+
 test('a run of the scenario repairs, and finds nothing wrong', async () => {
   const { violations, summary } = await balancerScenario.run(1, {});
 

@@ -9,7 +9,7 @@ import type { OngoingReassignment } from '../types.ts';
 export interface MoveOptions extends AbortOptions {
   /**
    * The bytes per second that each node may send and receive for the moves. A cluster has one rate, so concurrent
-   * throttled calls share the lowest. Default: no limit.
+   * throttled calls share the lowest. Records that are written during a move do not count. Default: no limit.
    */
   readonly throttleBytesPerSecond?: number | undefined;
   /** Called with the progress, and with each problem that delays the moves. */
