@@ -2,6 +2,7 @@
 import { Admin, type Finding } from '@ottla/admin';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { freePort } from '../../node/test/support/free-port.ts';
 import { ottla } from './typed.ts';
 
 let cluster: Cluster;
@@ -73,6 +74,23 @@ it('an advertised address that leads to another node is a problem', async () => 
   const { out } = await ottla('doctor', '--bootstrap-server', node.grpcBootstrap);
 
   expect(out).toMatch(new RegExp(`^PROBLEM +gRPC address +1 +${other.grpcBootstrap}.*the address of node 7$`, 'm'));
+});
+
+it('a broker that lacks a listener of another one is a warning', async () => {
+  await using first = await startCluster({ brokers: 1 });
+  const settings = {
+    'node.id': 2,
+    'cluster.id': first.clusterId,
+    roles: 'broker',
+    'metadata.nodes': `1@127.0.0.1:${first.nodes[0]?.ports.peer}`,
+    'peer.port': await freePort(),
+    listeners: `INSIDE://:${await freePort()},OUTSIDE://:${await freePort()}`,
+  };
+  await using second = await startNode({ memory: true, settings });
+  const { out } = await ottla('doctor', '--bootstrap-server', second.grpcBootstrap);
+
+  expect(out).toMatch(/^WARNING +listeners +2 +OUTSIDE is missing on node 1,/m);
+  expect(out).not.toContain('INSIDE is missing');
 });
 
 it('a lost node is a problem with a remedy, and the exit code 1', async () => {

@@ -17,6 +17,7 @@ import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
 import type { ClusterService } from './cluster-service.ts';
 import { flawFindings } from './flaw-findings.ts';
+import { listenerFindings } from './listener-findings.ts';
 import type { MayDescribe, NodeFinding } from './node-finding.ts';
 import { formerReplicaFindings, orphanFindings } from './orphan-findings.ts';
 
@@ -135,6 +136,7 @@ export class DiagnosisService {
         ...this.#flaws(caller),
         ...this.#context.limits.findings(),
         ...this.#openCluster(),
+        ...listenerFindings([...metadata.image().brokers.values()], nodeId),
         ...formerReplicaFindings(logManager.logs.values(), metadata.image(), nodeId, logDirectory),
         ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),
       ],
