@@ -1,7 +1,7 @@
 /** A MariaDB or MySQL server as a child process, on the loopback interface, with a new directory and a binary log. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, join } from 'node:path';
 import mysql from 'mysql2/promise';
@@ -98,6 +98,21 @@ export class MySql {
     if (this.#server?.kill('SIGTERM') === true) await once(this.#server, 'close');
     this.#options = options;
     await this.start();
+  }
+
+  /** Copies the files of the running server, like a snapshot of its disk. The result restarts the server from that copy. */
+  backUp(): () => Promise<void> {
+    const data = join(this.#folder, 'data');
+    const backup = mkdtempSync(join(this.#folder, 'backup-'));
+    this.#server?.kill('SIGSTOP');
+    cpSync(data, backup, { recursive: true });
+    this.#server?.kill('SIGCONT');
+    return async () => {
+      await this.crash();
+      rmSync(data, { recursive: true });
+      cpSync(backup, data, { recursive: true });
+      await this.start();
+    };
   }
 
   async crash(): Promise<void> {

@@ -65,7 +65,9 @@ test.each([1, heldTransactionBytesMax])('rows of %i bytes that were rolled back 
   expect(again !== undefined).toBe(bytes > 1);
   expect(timesOf(again ? [...first, ...through(new Commits(again.undone), log)] : first)).toEqual([1, 3]);
   expect(timesOf(through(new Commits(), [boundary, rows(1), statement('ROLLBACK'), boundary]))).toEqual([]);
-  expect(timesOf(through(new Commits(), [boundary, rows(1), { kind: 'file', file: 'next', position: 4 }]))).toEqual([]);
+  expect(
+    timesOf(through(new Commits(), [boundary, rows(1), { kind: 'file', file: 'next', createdMs: 0, position: 4 }])),
+  ).toEqual([]);
 });
 
 test.each([

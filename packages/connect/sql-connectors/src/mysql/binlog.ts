@@ -3,11 +3,12 @@
 import { ConnectConfigError, type PluginContext } from '@ottla/connect';
 import { codeOf, type TableName } from '../database.ts';
 import { Inbox } from '../inbox.ts';
+import { connectMsMax } from '../limits.ts';
 import { startOver } from '../source/change-log.ts';
 import { Commits, type Committed, type Undone } from './commits.ts';
 import { MySql } from './database.ts';
 import type { Gtids } from './gtids.ts';
-import { LogEvents } from './log-events.ts';
+import { type FileEntry, LogEvents } from './log-events.ts';
 
 export interface BinlogStart {
   /** A place in this server's log, or the transactions that were read from another server. */
@@ -49,6 +50,33 @@ export async function openBinlog(database: MySql, start: BinlogStart, context: P
   } catch (error) {
     await connection.close();
     throw error;
+  }
+}
+
+/**
+ * The name of a file and the time of its creation. A restored server uses names and positions again, and even GTIDs. But it begins a
+ * new file when it starts, so its new writes are in files with other ids.
+ */
+export function fileIdOf({ file, createdMs }: FileEntry): string {
+  return `${file}@${createdMs / 1_000}`;
+}
+
+/** No statement shows when a file was created. */
+export async function readFileId(database: MySql, file: string, context: PluginContext): Promise<string> {
+  // A reader with the id 0 displaces no other, and the server does not keep it waiting at the end of the log.
+  const start = { from: { file, pos: 4 }, undone: undefined, serverId: 0, rowsMax: 1, isCaptured: () => false };
+  const binlog = await openBinlog(database, start, context);
+  try {
+    const endMs = context.clock.monotonicMs() + connectMsMax;
+    while (context.clock.monotonicMs() < endMs) {
+      const entry = (await binlog.inbox.take()).find((one) => one.kind === 'file');
+      if (entry !== undefined) return fileIdOf(entry);
+    }
+    throw new Error(
+      `The server has not sent the binary log ${file} in time. Check its load, and connect without a proxy.`,
+    );
+  } finally {
+    await binlog.close();
   }
 }
 

@@ -1,17 +1,27 @@
 /** Whether a server has everything that the source has published, so that it can continue there. Each function throws if not. */
-import { ConnectConfigError, type JsonObject } from '@ottla/connect';
+import { ConnectConfigError, type JsonObject, type PluginContext } from '@ottla/connect';
 import { LostHistory, startOver } from '../source/change-log.ts';
+import { readFileId } from './binlog.ts';
 import type { MySql } from './database.ts';
 
-/** For an offset of this server. */
-export async function requirePlace(database: MySql, { file, pos }: JsonObject): Promise<void> {
+/** For an offset of this server. Resolves with the id of its file. */
+export async function requirePlace(database: MySql, offset: JsonObject, context: PluginContext): Promise<string> {
+  const { file, pos, changes = 0, file_id: storedId } = offset;
   const [, size] = (await database.query('show binary logs')).find(([name]) => name === file) ?? [];
   if (size === undefined)
     throw new LostHistory(
       `The server has removed the binary log ${JSON.stringify(file)}, so changes are missing. ${startOver}`,
     );
-  if (Number(size) < Number(pos))
+  // A partly published transaction begins at the position, so the file must go on behind it.
+  if (Number(size) < Number(pos) + (Number(changes) > 0 ? 1 : 0))
     throw new LostHistory(`The binary log ends before the stored position, as after a restore. ${startOver}`);
+  const fileId = await readFileId(database, file as string, context);
+  // Offsets from before 0.8.0 have no id. An offset that an operator has set to another file may still have the id of the former one.
+  if (typeof storedId === 'string' && storedId.startsWith(`${file as string}@`) && storedId !== fileId)
+    throw new LostHistory(
+      `The binary log ${JSON.stringify(file)} was created again since the source read it, as after a restore. ${startOver}`,
+    );
+  return fileId;
 }
 
 /** For an offset of another server. `gtid` is that of a transaction which is partly published. */

@@ -18,8 +18,16 @@ export interface RowsEntry {
   readonly timeMs: number;
 }
 
+/** The following entries are in this file, from `position` on. */
+export interface FileEntry {
+  readonly kind: 'file';
+  readonly file: string;
+  readonly position: number;
+  readonly createdMs: number;
+}
+
 export type BinlogEntry =
-  | { readonly kind: 'file'; readonly file: string; readonly position: number }
+  | FileEntry
   /** Between two transactions. `gtid` is that of the next one, or empty if that has none or a tag. `isEnd`: the last one has ended here. */
   | { readonly kind: 'boundary'; readonly position: number; readonly gtid?: string; readonly isEnd?: true }
   /** `isLenient`: it ran without a strict `sql_mode`. */
@@ -61,6 +69,8 @@ export class LogEvents {
   /** By the bytes of their events, so that a table is the same object while it keeps its columns. */
   readonly #known = new Map<string, LoggedTable>();
   #checksumBytes: number;
+  /** Set from a rotation until the description of its file. The server also sends both when a reader starts in the middle of a file. */
+  #rotation: Pick<FileEntry, 'file' | 'position'> | undefined;
   /** Where the last event ends in its file. */
   end = 0;
 
@@ -85,7 +95,13 @@ export class LogEvents {
         return isLast ? [statement, { kind: 'boundary', position: end, isEnd: true }] : [statement];
       }
       case 4:
-        return [{ kind: 'file', position: Number(body.long()), file: body.rest().toString() }];
+        this.#rotation = { position: Number(body.long()), file: body.rest().toString() };
+        return [];
+      case 15: {
+        const rotation = this.#rotation;
+        this.#rotation = undefined;
+        return rotation === undefined ? [] : [{ kind: 'file', ...rotation, createdMs: timeMs }];
+      }
       case 16:
         return [{ kind: 'boundary', position: end, isEnd: true }];
       case 19:

@@ -6,7 +6,7 @@ import { batchBytesMax, lockWaitSecondsMax } from '../limits.ts';
 import { type Change, type ChangeLog, type Gap, type LogPosition, type SnapshotPoint } from '../source/change-log.ts';
 import { commonSource } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
-import { type Binlog, openBinlog } from './binlog.ts';
+import { type Binlog, fileIdOf, openBinlog, readFileId } from './binlog.ts';
 import { MySqlCatalog } from './catalog.ts';
 import type { Committed, Undone } from './commits.ts';
 import { requirePlace, requireTransactions } from './continuation.ts';
@@ -55,6 +55,8 @@ export class MySqlLog implements ChangeLog {
   #lastChangeAt = -1n;
   /** The name of the files without their number. */
   #stem = '';
+  /** The id of the file that `position` is in. Unset if the source does not follow the log. */
+  #fileId: string | undefined;
   /** The server's own id. Files and positions mean nothing on another server. */
   #origin = 0;
   #uuid = '';
@@ -175,6 +177,7 @@ export class MySqlLog implements ChangeLog {
           this.#transaction.changes += entry.rows;
           break;
         case 'file':
+          this.#fileId = fileIdOf(entry);
           this.#reach(this.#atOf(entry.file, entry.position), undefined);
           break;
         case 'boundary':
@@ -200,6 +203,7 @@ export class MySqlLog implements ChangeLog {
     return (
       this.#moved ?? {
         ...{ ...this.#placeOf(at), changes, server_id: this.#origin },
+        ...(this.#fileId !== undefined && { file_id: this.#fileId }),
         ...(this.#moves > 0n && { moves: Number(this.#moves) }),
         ...(this.#gtids !== undefined && { gtids: this.#gtids.toString() }),
         ...(changes > 0 && this.#partialGtid !== null && { gtid: this.#partialGtid }),
@@ -216,7 +220,8 @@ export class MySqlLog implements ChangeLog {
   async #continueAt(offset: JsonObject): Promise<void> {
     const { file, pos, changes = 0, server_id: origin = this.#origin, moves = 0, gtids, gtid } = offset;
     const executed = typeof gtids === 'string' ? gtids : undefined;
-    await (origin === this.#origin ? requirePlace : requireTransactions)(this.database, offset);
+    if (origin === this.#origin) this.#fileId = await requirePlace(this.database, offset, this.#context);
+    else await requireTransactions(this.database, offset);
     this.#isNew = false;
     this.#moves = BigInt(Number(moves) + (origin === this.#origin ? 0 : 1));
     this.#partialGtid = typeof gtid === 'string' ? gtid : null;
@@ -234,6 +239,8 @@ export class MySqlLog implements ChangeLog {
 
   async #startAt(position: LogPosition, executed: string | undefined): Promise<void> {
     const { file, pos } = this.#placeOf(position.at);
+    if (this.#fileId?.startsWith(`${file}@`) !== true)
+      this.#fileId = await readFileId(this.database, file, this.#context);
     const isAsked = executed === undefined && this.database.isMariaDb;
     const text = isAsked ? (await this.database.query('select binlog_gtid_pos(?, ?)', [file, pos]))[0]?.[0] : executed;
     this.#gtids = typeof text === 'string' && !Gtids.hasTags(text) ? new Gtids(text) : undefined;
