@@ -16,12 +16,14 @@ import { lossCases } from './loss-cases.ts';
 import { pipelineCases } from './pipeline-cases.ts';
 import { repairCases } from './repair-cases.ts';
 import { replayCases } from './replay-cases.ts';
+import { mysqlRestoreCases } from './restore-cases.ts';
 import { findServer, type Server, type System, startServer } from './servers.ts';
 import { poolerCases, sinkCases } from './sink-cases.ts';
 import { postgresSinkKeyCases, sinkKeyCases } from './sink-key-cases.ts';
 import { sinkWorkerCases } from './sink-worker-cases.ts';
 import { mysqlCases, postgresCases } from './system-cases.ts';
 import { type Cases, Trial } from './trial.ts';
+import { unseenCommitCases } from './unseen-commit-cases.ts';
 
 /** The cases of a database share its server, so they run one after another. Those of another database run beside them. */
 export function describeConnectors(system: System): void {
@@ -69,7 +71,14 @@ function casesOf(isPostgres: boolean): Cases {
     ...sinkKeyCases,
     ...(isPostgres && { ...poolerCases, ...postgresSinkKeyCases, ...sinkWorkerCases }),
     ...(isPostgres
-      ? { ...postgresCases, ...postgresFaultCases, ...postgresAdviceCases, ...guideCases, ...replayCases }
-      : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases }),
+      ? {
+          ...postgresCases,
+          ...postgresFaultCases,
+          ...postgresAdviceCases,
+          ...guideCases,
+          ...replayCases,
+          ...unseenCommitCases,
+        }
+      : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases, ...mysqlRestoreCases }),
   };
 }

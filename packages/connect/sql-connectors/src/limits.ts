@@ -4,6 +4,8 @@
 export const batchBytesMax: number = 2 * 1024 * 1024;
 /** A `poll` without new rows returns after this time. */
 export const quietMsMax = 500;
+/** The wait for a logged commit to become visible, before its large values are read. Then its table counts as differing from its topic. */
+export const unseenCommitMsMax = 5_000;
 /** Then a connection attempt fails. */
 export const connectMsMax = 15_000;
 /** An idle connection is probed by TCP after this time, so that a vanished server fails the task. */

@@ -1,8 +1,9 @@
 /** PostgreSQL's changes, from a logical replication slot. A position has the LSN of its transaction's commit record. */
 
+import { doubledMs } from '@ottla/base';
 import type { Field, JsonObject, PluginContext, Struct } from '@ottla/connect';
 import { type CatalogTable, columnsNamed, nameKeyOf, type TableName } from '../database.ts';
-import { copyRetryMs, slotWaitMsMax } from '../limits.ts';
+import { copyRetryMs, slotWaitMsMax, unseenCommitMsMax } from '../limits.ts';
 import {
   type Change,
   type ChangeLog,
@@ -196,7 +197,7 @@ export class PostgresLog implements ChangeLog {
   }
 
   complete(changes: Change[]): Promise<Change[]> {
-    return readUnchangedValues(this.database, changes);
+    return readUnchangedValues(this.database, changes, (incomplete) => this.#waitUntilVisible(incomplete));
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
@@ -234,6 +235,23 @@ export class PostgresLog implements ChangeLog {
     if (await haveEnded()) return;
     this.#context.logger.info('the snapshot waits for open transactions that have written its tables');
     while (!(await haveEnded())) await this.#context.sleep(copyRetryMs);
+  }
+
+  /**
+   * While a commit waits for a synchronous standby, a query finds its rows as they were before. The wait has an end, because the
+   * server may count this source as that standby.
+   */
+  async #waitUntilVisible(changes: readonly Change[]): Promise<void> {
+    const { clock } = this.#context;
+    const endMs = clock.monotonicMs() + unseenCommitMsMax;
+    const idOf = ({ source }: Change): number => Number(source['txId']);
+    for (let step = 1; clock.monotonicMs() < endMs; step++) {
+      if (await this.access.sees(changes.map(idOf))) return;
+      await this.#context.sleep(doubledMs(1, copyRetryMs, step));
+    }
+    const reason = 'had a slow commit, and may have large values';
+    for (const change of changes)
+      if (!(await this.access.sees([idOf(change)]))) this.gaps.push({ tables: [change.table], at: change.at, reason });
   }
 
   /** Changes share LSNs, as the rows of a `COPY` do. So they are counted, and a restart skips that many. */

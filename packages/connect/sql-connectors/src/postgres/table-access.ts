@@ -101,8 +101,12 @@ export class PostgresAccess implements TableAccess {
   }
 
   /** A transaction is in the log before others can see it. It holds the lock on its id until they can. */
+  async sees(ids: readonly number[]): Promise<boolean> {
+    return ids.length === 0 || (await this.#database.query(runningQuery, [[...ids]])).length === 0;
+  }
+
   async #seesLog(): Promise<boolean> {
-    if (this.#recent.length > 0 && (await this.#database.query(runningQuery, [this.#recent])).length > 0) return false;
+    if (!(await this.sees(this.#recent))) return false;
     this.#recent = [];
     return true;
   }

@@ -14,17 +14,18 @@ import { obstacleOf } from './row-security.ts';
 /** The table or the column was dropped or renamed after the change, the key has another type, or the user lacks a right. */
 const gone = ['42P01', '42703', '22P02', '42501'];
 
-export async function readUnchangedValues(database: Postgres, changes: Change[]): Promise<Change[]> {
+/** `beforeRead` gets the changes whose values are about to be read. */
+export async function readUnchangedValues(
+  database: Postgres,
+  changes: Change[],
+  beforeRead: (incomplete: readonly Change[]) => Promise<void>,
+): Promise<Change[]> {
   if (!changes.some(({ after }) => after?.includes(undefined))) return changes;
+  await beforeRead(changes.filter((change) => columnsToRead(change).length > 0));
   for (const [place, change] of changes.entries()) {
     const { table, after } = change;
-    if (after?.includes(undefined) !== true || table.key.length === 0) continue;
-    const isMoved = changesKey(change);
-    const missing = table.columns.filter(
-      ({ type }, index) =>
-        after[index] === undefined && type !== undefined && (isMoved || markOf(type.schema) === null),
-    );
-    if (missing.length === 0) continue;
+    const missing = columnsToRead(change);
+    if (after === undefined || missing.length === 0) continue;
     const key = columnsNamed(table, table.key);
     const list = (columns: readonly Column[]): string => columns.map(({ name }) => database.quote(name)).join();
     const condition = `(${list(key)}) = (${key.map((_, index) => database.parameter(index)).join()})`;
@@ -49,4 +50,13 @@ export async function readUnchangedValues(database: Postgres, changes: Change[])
     changes[place] = { ...change, after: filled };
   }
   return changes;
+}
+
+function columnsToRead(change: Change): Column[] {
+  const { table, after } = change;
+  if (after?.includes(undefined) !== true || table.key.length === 0) return [];
+  const isMoved = changesKey(change);
+  return table.columns.filter(
+    ({ type }, index) => after[index] === undefined && type !== undefined && (isMoved || markOf(type.schema) === null),
+  );
 }
