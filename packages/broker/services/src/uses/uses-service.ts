@@ -24,6 +24,9 @@ import { submit } from '../submit.ts';
 
 type UsesContext = Pick<QueuesOptions, 'metadata' | 'defaults' | 'admission' | 'groups' | 'peers'>;
 
+/** The relays of all outboxes note here which rows they have published. The name is fixed, so they need not declare it. */
+const outboxTopic = 'ottla-outbox';
+
 const refused = (problem: ProtocolOutcome): Submitted<never> => ({ ok: false, outcome: problem });
 const noLeader = outcome(
   ErrorCode.NOT_CONTROLLER,
@@ -155,6 +158,7 @@ export class UsesService {
       const state = topicByName(image, topic);
       if (state?.mirror !== undefined && isMirror(state))
         yield { topic, kind: 'link', name: state.mirror.link, role: 'owns' };
+      else if (state !== undefined && topic === outboxTopic) yield { topic, kind: 'outbox', name: '', role: 'owns' };
     }
   }
 }

@@ -100,9 +100,9 @@ export function readListUsesResponse(reader: ProtoReader): ListUsesResponse {
 /** The message TopicUse. */
 export interface TopicUse {
   readonly topic: string;
-  /** "queue", "schedule", "keyIndex", "link", "streams" or "connector". Later versions may add kinds. */
+  /** "queue", "schedule", "keyIndex", "link", "streams", "connector" or "outbox". Later versions may add kinds. */
   readonly kind: string;
-  /** Empty for the key index, and if the caller may not see the name. */
+  /** Empty for the key index and the outbox, and if the caller may not see the name. */
   readonly name: string;
   /** "reads", "writes" or "owns". An owner decides on the records and configs of the topic. */
   readonly role: string;

@@ -97,6 +97,23 @@ test('the state of an application is spared unless the command has --force', asy
   });
 });
 
+test('the topic of the outbox is spared unless the command has --force', async () => {
+  await run('topic create ottla-outbox --config cleanup.policy=compact --config key.index.enable=true');
+
+  for (const command of [
+    'topic delete ottla-outbox',
+    'topic restore ottla-outbox --replace',
+    'config set topic ottla-outbox cleanup.policy=delete retention.ms=1h',
+    'config unset topic ottla-outbox key.index.enable',
+  ])
+    expect(await run(command), command).toMatchObject({ code: 1, err: expect.stringContaining('--force, the outbox') });
+  expect((await apply({}, '--prune', 'ottla-', '--delete-topics')).out).toContain('stays, because the outbox owns it');
+
+  expect(await run('config set topic ottla-outbox segment.ms=1h')).toMatchObject({ code: 0, err: '' });
+  expect(await run('topic delete ottla-outbox --force')).toMatchObject({ code: 0 });
+  expect(await admin.uses.list(['ottla-outbox'])).toEqual({ uses: [] });
+});
+
 test('the command that apply advises makes the refused change', async () => {
   await application('c');
   const topics = { 'c.state': { partitions: 2, configs: { 'cleanup.policy': 'compact,delete' } } };

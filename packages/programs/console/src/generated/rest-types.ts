@@ -1380,8 +1380,8 @@ export interface RestTypes {
     readonly answer: {
       readonly uses: ReadonlyArray<{
         readonly topic: string;
-        readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector';
-        /** Empty for the key index, and if the user may not see it. */
+        readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector' | 'outbox';
+        /** Empty for the key index and the outbox, and if the user may not see it. */
         readonly name: string;
         readonly role: 'reads' | 'writes' | 'owns';
         /** Such as `queue emails`. */
@@ -1450,8 +1450,8 @@ export interface RestTypes {
       readonly consequences: ReadonlyArray<{
         readonly use: {
           readonly topic: string;
-          readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector';
-          /** Empty for the key index, and if the user may not see it. */
+          readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector' | 'outbox';
+          /** Empty for the key index and the outbox, and if the user may not see it. */
           readonly name: string;
           readonly role: 'reads' | 'writes' | 'owns';
         };

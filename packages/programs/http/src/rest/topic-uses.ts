@@ -5,8 +5,8 @@ import { choice, flag, list, members, type Operation, text } from './operation.t
 
 const use = {
   topic: text(),
-  kind: choice(['queue', 'schedule', 'keyIndex', 'link', 'streams', 'connector']),
-  name: text('Empty for the key index, and if the user may not see it.'),
+  kind: choice(['queue', 'schedule', 'keyIndex', 'link', 'streams', 'connector', 'outbox']),
+  name: text('Empty for the key index and the outbox, and if the user may not see it.'),
   role: choice(['reads', 'writes', 'owns']),
 };
 const incomplete = { 'incompleteBecause?': text('Why some may be missing.') };

@@ -31,6 +31,7 @@ const nouns: Readonly<Record<string, string>> = { link: 'mirror', streams: 'stre
 /** Such as `queue emails`. */
 export function titleOfUse({ kind, name }: Pick<TopicUse, 'kind' | 'name'>): string {
   if (kind === 'keyIndex') return 'the key index';
+  if (kind === 'outbox') return 'the outbox';
   return name === '' ? `a ${nouns[kind] ?? kind}` : `${nouns[kind] ?? kind} ${name}`;
 }
 
@@ -50,6 +51,8 @@ function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
       return ofSchedule;
     case 'keyIndex':
       return ofKeyIndex;
+    case 'outbox':
+      return ofOutbox;
     case 'link':
       return ofLink(name);
     case 'streams':
@@ -107,6 +110,16 @@ const ofKeyIndex: Sentences = {
   expire: 'loses the beginnings of histories to retention, so a state that is computed from a history becomes wrong',
   compact: 'keeps only the last record of each key, and no history',
   dropIndex: 'is removed, so reads by key and conditional appends fail',
+};
+
+const repeatsRows = 'forgets which rows it has published, and repeats those that are still in its table';
+
+const ofOutbox: Sentences = {
+  delete: `${repeatsRows}; first let the table become empty, and stop the relays`,
+  replace: repeatsRows,
+  deleteRecords: repeatsRows,
+  expire: `${repeatsRows}, if its relays are stopped for longer than the retention`,
+  dropIndex: 'can publish no more rows',
 };
 
 function ofLink(name: string): Sentences {

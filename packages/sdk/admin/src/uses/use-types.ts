@@ -1,8 +1,8 @@
 /** A part of the cluster or an application that depends on a topic. Consumer groups and plain producers are not included. */
 export interface TopicUse {
   readonly topic: string;
-  readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector';
-  /** Empty for the key index, and if the user may not see the name. */
+  readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector' | 'outbox';
+  /** Empty for the key index and the outbox, and if the user may not see the name. */
   readonly name: string;
   /**
    * An owner controls the records and configs, as an application does for its changelog. A queue `writes` its
