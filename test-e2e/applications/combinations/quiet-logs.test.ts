@@ -154,7 +154,7 @@ async function startLoad(...sites: [Site, ...Site[]]) {
     }
   };
   const writing = write();
-  const working = Promise.all([writing, reading]).catch((error: Error) => world.fail(error));
+  const working = Promise.all([writing, reading]).catch((error: unknown) => world.fail(error as Error));
   const progress = async (): Promise<void> => {
     const { records, jobs } = done;
     while (done.records < records + 10 || done.jobs < jobs + 10) await world.pass(130);
