@@ -1,4 +1,5 @@
 /** The steps of docs/operations/cluster.md with the installed package, while kcat, the SDK and a queue are at work. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { runToEnd } from '../../support/processes.ts';
 import { findKcat } from '../../support/requirements.ts';
 import { expectExit } from '../../support/test.ts';
 import { sleep } from '../../support/wait.ts';
+import { unexpectedWarnings } from '../../support/warnings.ts';
 import { type Site, test } from './machines.ts';
 
 type Sdk = typeof clientPackage;
@@ -29,6 +31,7 @@ test('one node grows to three in three commands, and each machine is replaced in
 
   await Promise.all([b, c].map((machine) => machine.start('--join', a.peer)));
   await site.expectVoters(a, b, c);
+  expect.soft(unexpectedWarnings([a, b, c].map((machine) => machine.output()).join('\n'))).toEqual([]);
 
   const members = new Set([a, b, c]);
   for (const lost of [a, b, c]) {

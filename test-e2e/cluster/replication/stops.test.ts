@@ -1,6 +1,6 @@
 /**
  * Graceful stops under load: SIGTERM, a start, and the next node, on three nodes with replicated topics and on one node alone. No
- * acknowledged record is lost, the SDK returns no error, and each process ends within the grace period of the manifests.
+ * acknowledged record is lost, the SDK returns no error, no node logs a warning, and each process ends within the grace period of the manifests.
  */
 
 import { expect } from 'vitest';
@@ -31,4 +31,6 @@ for (const nodes of [3, 1])
     console.log(`    slowest batch of KafkaJS: ${spread(restarts.map(({ kafkaMs }) => kafkaMs))}`);
     for (const one of restarts) expectGraceful(one, nodes === 1);
     expect(await load.finish()).toEqual([]);
+    await Promise.all(cluster.members.map((member) => cluster.stop(member)));
+    expect(cluster.warnings()).toEqual([]);
   });

@@ -8,6 +8,8 @@ import { SlowDisks } from '../../support/cluster/slow-disk.ts';
 import { type Procedure, type Stage, untilInSync } from './stage.ts';
 
 const withoutSpare = 'A lost node without a spare machine';
+/** The other nodes may notice a killed node late. */
+const ofCrash = /ECONNREFUSED|ECONNRESET|Connection dropped|raft\.peer_down/;
 
 export const lostNodes: readonly Procedure[] = [
   [
@@ -34,8 +36,10 @@ export const lostNodes: readonly Procedure[] = [
 async function readmit(stage: Stage, member: Member): Promise<void> {
   await stage.cluster.wipe(member);
   expect(await stage.refusalOf(member)).toContain('ottla cluster members readmit');
+  const sinceMs = Date.now();
   await stage.readmit(member);
   await untilInSync(member);
+  expect(stage.cluster.warnings(sinceMs, ofCrash)).toEqual([]);
 }
 
 async function readmitWithLoss(stage: Stage): Promise<void> {

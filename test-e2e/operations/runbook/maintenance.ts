@@ -35,12 +35,14 @@ async function closeSession({ cluster }: Stage): Promise<void> {
 }
 
 async function restartInTurn({ cluster }: Stage): Promise<void> {
+  const sinceMs = Date.now();
   for (const member of cluster.members) {
     await cluster.mustCli('cluster', 'snapshot');
     expect(await cluster.stop(member), `the exit code of node ${member.id}`).toEqual(0);
     await cluster.start(member);
     await untilInSync(member);
   }
+  expect(cluster.warnings(sinceMs)).toEqual([]);
 }
 
 async function addAndRemove(stage: Stage): Promise<void> {

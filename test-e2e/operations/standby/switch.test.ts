@@ -63,6 +63,7 @@ test('running applications follow a switch and the way back', async ({
 
   for (const application of applications) application.stopWriting();
   for (const application of applications) await expectExactResults(east, application);
+  expect([...east.warnings(), ...west.warnings()]).toEqual([]);
 });
 
 async function expectBehaviours(

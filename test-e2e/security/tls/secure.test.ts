@@ -43,6 +43,8 @@ test('a cluster is secured, renews its certificates and replaces its CA without 
   console.log('  all ports require TLS');
   environment = secured;
   await restartAll(cluster, () => load.served());
+  // A restarted node tries TLS first, which the nodes that have no certificate yet report.
+  expect.soft(cluster.warnings(0, /this port has none/)).toEqual([]);
   const { code, stderr } = await cluster.cli('topic', 'list');
   expect.soft(code, 'the exit code of a command in plain text').toBe(1);
   expect.soft(stderr).toContain('requires TLS');

@@ -2,6 +2,7 @@
  * Nodes that form one cluster: real processes on the loopback interface, each with a proxy in front of its peer
  * listener.
  */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
@@ -9,6 +10,7 @@ import { type Ports, type RunningNode, startNodeProcess } from '../node-process.
 import { portsOfNode } from '../ports.ts';
 import type { Finished } from '../processes.ts';
 import { until } from '../wait.ts';
+import { unexpectedWarnings } from '../warnings.ts';
 import { Cut } from './cut.ts';
 import { Deployment, runOttla } from './deployment.ts';
 
@@ -59,6 +61,8 @@ export class RealCluster extends Deployment {
   readonly #options: ClusterOptions;
   /** The last process of each member, also after its end. */
   readonly #processes = new Map<number, RunningNode>();
+  /** The output of every process so far. */
+  readonly #outputs: (() => string)[] = [];
   #initialVoters: readonly Member[] = [];
 
   private constructor(options: ClusterOptions) {
@@ -115,6 +119,7 @@ export class RealCluster extends Deployment {
       stopTimeoutMs: graceMs,
     });
     this.#processes.set(member.id, member.node);
+    this.#outputs.push(member.node.output.bind(member.node));
   }
 
   directoryOf({ id }: Member): string {
@@ -209,6 +214,13 @@ export class RealCluster extends Deployment {
   /** Runs `ottla …` with the address of this node. */
   cliAt(asked: Member, ...parameters: readonly string[]): Promise<Finished> {
     return runOttla([...parameters, '--bootstrap-server', this.bootstrap(asked), ...this.clientFlags]);
+  }
+
+  /** See `unexpectedWarnings`. */
+  warnings(sinceMs = 0, expected?: RegExp): string[] {
+    const warnings = unexpectedWarnings(this.#outputs.map((output) => output()).join('\n'), sinceMs, expected);
+    // A node rightly reports that its listed address is that of the proxy.
+    return warnings.filter((line) => this.#options.withoutProxies === true || !line.includes('cluster.other_port'));
   }
 
   override lastOutput(): string {
