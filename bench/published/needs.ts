@@ -7,6 +7,7 @@ import { findSeaweedFs } from '../../test-e2e/support/programs/seaweedfs.ts';
 import { type Found, findKcat } from '../../test-e2e/support/requirements.ts';
 import { findReplayer } from '../deployed/replayer.ts';
 import { asError } from '../lib/as-error.ts';
+import { findFleet } from '../many-services/fleet.ts';
 import { findNats } from '../peers/nats-stream.ts';
 import type { Need } from '../report/sets.ts';
 import { findJavaClient } from '../versus/java-client.ts';
@@ -18,6 +19,7 @@ const finders: Readonly<Record<Need, () => Promise<Found<string>>>> = {
   javaTools: () => findJavaClient('PerformanceTools'),
   replayer: findReplayer,
   openLoop: findOpenLoop,
+  fleet: findFleet,
   redis: () =>
     Promise.resolve(
       hasProgram('redis-server') ? { found: 'redis-server' } : { missing: 'redis-server is not installed' },

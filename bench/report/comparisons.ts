@@ -111,6 +111,18 @@ function production(label: string, unit: string, cell: Omit<Cell, 'column'>, rat
   };
 }
 
+function manyServices(load: string): Comparison {
+  const cell = { table: `Many small services, ${load}`, row: 'CPU, % of a core' };
+  return {
+    label: `many small services: CPU, ${load}`,
+    scenario: 'kafka-many-services',
+    unit: '% of a core',
+    ottla: { ...cell, column: 'Ottla' },
+    peer: { ...cell, column: 'Kafka' },
+    ratio: measure(`CPU, ${load}`),
+  };
+}
+
 const productionRows: readonly Comparison[] = [
   production(
     'CPU per record',
@@ -141,6 +153,12 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
       'At the highest rate, the brokers and the clients compete for the same cores.',
     peerName: 'Kafka',
     rows: productionRows,
+  },
+  {
+    heading: 'Many small services',
+    text: 'Three nodes serve 40 producers of single records and 80 consumer groups. CPU is that of all three nodes, and only Ottla syncs. Lower is better.',
+    peerName: 'Kafka',
+    rows: ['idle', '100 records/s'].map(manyServices),
   },
   {
     heading: 'Writing to one node',

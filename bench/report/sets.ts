@@ -2,7 +2,17 @@
 
 /** A program that a set needs. `published/needs.ts` finds or installs it. */
 export type Need =
-  'kafka' | 'kcat' | 'javaTools' | 'replayer' | 'openLoop' | 'redis' | 'nats' | 'rdKafka' | 'mirrorMaker' | 'seaweedFs';
+  | 'kafka'
+  | 'kcat'
+  | 'javaTools'
+  | 'replayer'
+  | 'openLoop'
+  | 'fleet'
+  | 'redis'
+  | 'nats'
+  | 'rdKafka'
+  | 'mirrorMaker'
+  | 'seaweedFs';
 
 export interface PublishedSet {
   /** The name of its scenario, of its file in `bench/figures`, and of its section in `tables.md`. */
@@ -27,17 +37,17 @@ export const publishedSets: readonly PublishedSet[] = [
     name: 'kafka-production',
     question: 'What does a cluster cost with three replicas, TLS, logins, ACLs and zstd?',
     scenario: [...threeNodes, 'production'],
-    sizes: [],
+    sizes: threePairs,
     needs: ['kafka', 'javaTools'],
-    seconds: 300,
+    seconds: 265,
   },
   {
     name: 'kafka',
     question: 'How fast is one partition written and read, and how much memory does a node need?',
     scenario: [...oneNode, 'throughput', '--only', '1024 B'],
-    sizes: ['--gigabytes', '1.5'],
+    sizes: [...threePairs, '--gigabytes', '1.5'],
     needs: ['kafka', 'kcat'],
-    seconds: 173,
+    seconds: 130,
   },
   {
     name: 'kafka-many-partitions',
@@ -51,17 +61,17 @@ export const publishedSets: readonly PublishedSet[] = [
     name: 'kafka-cluster-stall',
     question: 'How long does a producer wait when a leader dies?',
     scenario: [...threeNodes, 'stall'],
-    sizes: [],
+    sizes: threePairs,
     needs: ['kafka', 'openLoop'],
-    seconds: 173,
+    seconds: 125,
   },
   {
     name: 'kafka-deployed',
     question: 'How fast are compressed and encrypted batches written, and what do the codecs and TLS cost?',
     scenario: [...oneNode, 'deployed'],
-    sizes: ['--seconds', '0.8'],
+    sizes: [...threePairs, '--seconds', '0.8'],
     needs: ['kafka', 'javaTools', 'replayer'],
-    seconds: 300,
+    seconds: 215,
   },
   {
     name: 'kafka-reads',
@@ -78,6 +88,14 @@ export const publishedSets: readonly PublishedSet[] = [
     sizes: threePairs,
     needs: ['kafka', 'openLoop'],
     seconds: 374,
+  },
+  {
+    name: 'kafka-many-services',
+    question: 'What do three nodes cost under many small services, when idle and under a light load?',
+    scenario: [...threeNodes, 'many-services'],
+    sizes: threePairs,
+    needs: ['kafka', 'fleet'],
+    seconds: 265,
   },
   {
     name: 'kafka-isolation',
@@ -133,7 +151,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['application'],
     sizes: threePairs,
     needs: [],
-    seconds: 120,
+    seconds: 93,
   },
   {
     name: 'keys',

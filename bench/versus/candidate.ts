@@ -49,7 +49,8 @@ export async function makeTopic(
   partitions = 1,
 ): Promise<void> {
   const all = { 'file.delete.delay.ms': String(deleteDelayMs), ...configs };
-  await createTopic(`127.0.0.1:${port}`, topic, partitions, all);
+  // The wait of KafkaJS throws if it asks a Kafka broker that has not heard of the topic yet.
+  await createTopic(`127.0.0.1:${port}`, topic, partitions, all, { waitForLeaders: false });
   // If Kafka refuses the first batch of a partition and accepts the second one, its Java producer repeats the first one for two minutes.
   await until(
     `all partitions of ${topic} have their logs`,

@@ -31,10 +31,11 @@ export function createTopic(
   topic: string,
   partitions: number,
   configs: Readonly<Record<string, string>> = {},
+  { waitForLeaders = true } = {},
 ): Promise<boolean> {
   const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
   return withAdmin(bootstrap, (admin) =>
-    admin.createTopics({ topics: [{ topic, numPartitions: partitions, configEntries }], waitForLeaders: true }),
+    admin.createTopics({ topics: [{ topic, numPartitions: partitions, configEntries }], waitForLeaders }),
   );
 }
 
