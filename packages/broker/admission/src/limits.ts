@@ -50,3 +50,5 @@ export const quotaClientIdCharsMax = 256;
 export const throttleMsMax = 300_000;
 /** Characters of the user's groups in the message of a denial. Above: it has only their number. */
 export const deniedGroupsCharsMax = 200;
+/** Characters of the allowed requests that a node remembers for all users with groups. Above: it forgets them, and reads the ACLs again. */
+export const memberRightsCharsMax = 500_000;

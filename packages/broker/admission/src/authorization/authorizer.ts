@@ -13,6 +13,7 @@ import {
   type MetadataImage,
 } from '@ottla/metadata-core';
 import { deniedGroupsCharsMax } from '../limits.ts';
+import { MemberRights } from './member-rights.ts';
 import type { AuthorizerSettings } from './settings.ts';
 
 /** The node itself, which may do everything. No login yields this principal, because it is compared by identity. */
@@ -42,6 +43,7 @@ export class Authorizer {
   readonly #listeners = new Set<() => void>();
   /** By the groups of a login, so that its requests share one set. */
   readonly #groupPrincipals = new WeakMap<readonly string[], ReadonlySet<string>>();
+  readonly #memberRights = new MemberRights();
   #image: MetadataImage = emptyImage;
   /** The last allowed question. The partitions of a request, and the requests of a connection, mostly name one topic. */
   #allowed: { readonly requester: Requester; readonly operation: Operation; readonly resource: Resource } | undefined;
@@ -62,6 +64,7 @@ export class Authorizer {
     if (acls.length === 0) return;
     this.#acls.apply(acls);
     this.#allowed = undefined;
+    this.#memberRights.forget();
     if (this.isEnforced) for (const listener of [...this.#listeners]) listener();
   }
 
@@ -78,9 +81,15 @@ export class Authorizer {
     const isSameResource = last?.resource.name === resource.name && last.resource.kind === resource.kind;
     const isSameRequester = last?.requester.principal === requester.principal && last.requester.host === requester.host;
     if (isSameResource && isSameRequester && last.operation === operation) return true;
-    if (!this.allows(this.groundOf(requester, operation, resource))) return false;
+    if (!this.#decide(requester, operation, resource)) return false;
     this.#allowed = { requester, operation, resource };
     return true;
+  }
+
+  #decide(requester: Requester, operation: Operation, resource: Resource): boolean {
+    const decide = (): boolean => this.allows(this.groundOf(requester, operation, resource));
+    if (requester.principal.groups === undefined) return decide();
+    return this.#memberRights.permits(requester, operation, resource, decide);
   }
 
   /** Whether the caller may perform the operation on at least one resource of a kind. A refusal is not reported. */

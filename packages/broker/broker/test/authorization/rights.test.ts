@@ -67,6 +67,31 @@ test('without metadata only super users have rights, and below the feature level
   expect(authorizer.denial(alice, 'alter', clusterResource).message).toContain('ottla cluster upgrade');
 });
 
+test('a right of a group holds only for its login, host, operation and resource, and ends with its rule', async () => {
+  const { authorizer } = rig.node.broker.admission;
+  const loginWith = (groups: string[]): Caller => ({ ...alice, principal: { ...alice.principal, groups } });
+  const member = loginWith(['sales']);
+  const orders = { kind: 'topic', name: 'sales-orders' } as const;
+  const rule = aclOf('write topic', {
+    principal: 'Group:sales',
+    host: member.host,
+    resourceName: 'sales-',
+    ...prefixed,
+  });
+  await grant(rig, rule);
+
+  for (const name of [orders.name, 'sales-offers', orders.name])
+    expect(authorizer.permits(member, 'write', { ...orders, name })).toBe(true);
+  expect(authorizer.permits(loginWith([]), 'write', orders)).toBe(false);
+  expect(authorizer.permits({ ...member, host: '10.0.0.2' }, 'write', orders)).toBe(false);
+  expect(authorizer.permits(member, 'delete', orders)).toBe(false);
+  expect(authorizer.permits(member, 'write', { ...orders, kind: 'transactionalId' })).toBe(false);
+  expect(authorizer.permits(member, 'write', { ...orders, name: 'wages' })).toBe(false);
+
+  await revoke(rig, rule);
+  expect(authorizer.permits(member, 'write', orders)).toBe(false);
+});
+
 test('FAULT-148 a producer id gives no right to write, and a request stores only its allowed topics', async () => {
   await Promise.all([topic('mine'), topic('theirs')]);
   await grant(
