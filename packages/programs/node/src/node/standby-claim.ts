@@ -3,12 +3,13 @@
  * node cannot verify the caller. Anyone who reaches the port could make the same call, so it never stops a cluster with logins
  * or ACLs. Without those, the caller could as well delete every topic.
  */
-import { type Platform, type RpcCallInfo, ThrottledLog } from '@ottla/base';
+import { type Platform, type RpcCallInfo, settingValue, ThrottledLog } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import { pairIdOf } from '@ottla/metadata-core';
 import { lostPrimaryKeys } from '@ottla/rpc';
 import { unknownStandbyShownMs } from '../limits.ts';
 import type { NodeError } from '../node-error.ts';
+import { joinSettings, joinTargets } from '../settings/joining.ts';
 import { configuredProtections } from '../settings/listener-protections.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { NodeIdentity } from './identity.ts';
@@ -65,7 +66,7 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
     const reason = `${called}, but this data directory has a separate cluster, so the node takes no more writes. Start it with the primary's data directory. If that is lost, run "ottla standby promote" on the standby, whose calls then no longer stop this node. If this is the right directory, the calls also end when you give this node another --grpc-port`;
     void afterClaim(platform, node.directory, reason).then(node.halt);
   };
-  const findings = (): NodeFinding[] => {
+  const callerFindings = (): NodeFinding[] => {
     if (lastCall === undefined || platform.clock.monotonicMs() - lastCall.atMs > unknownStandbyShownMs) return [];
     const found = `an unverified caller at ${lastCall.peer} says that it is the standby of this address, but is not paired with this cluster`;
     const remedy =
@@ -73,7 +74,21 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
     // Scripts stop at a problem, and anyone can cause this row.
     return [{ level: 'warning', check: 'unknown standby', found, remedy }];
   };
-  return { onUnknownSite, findings };
+  const isOnDisk = platform.files.isVolatile !== true;
+  return { onUnknownSite, findings: () => [...callerFindings(), ...(isOnDisk ? unguardedPrimary(node) : [])] };
+}
+
+/** Warns while the node still has its volume, because no call can stop it afterwards. */
+function unguardedPrimary(node: CalledNode): NodeFinding[] {
+  const { settings, made } = node;
+  const { voters, isProtected } = clusterOf(node);
+  const neverBootstraps =
+    settingValue(settings.resolved, joinSettings.dataDirRequired) || joinTargets(settings).length > 0;
+  const isSoleVoter = voters === 1 && made.log.node.membership.voters[0] === node.identity.nodeId;
+  if (made.service.image().standby?.phase !== 'primary' || !isSoleVoter || !isProtected || neverBootstraps) return [];
+  const found =
+    'if this primary ever starts without its volume, it accepts writes as a new cluster, and its standby cannot stop it';
+  return [{ level: 'warning', check: 'missing volume', found, remedy: 'restart the node with data.dir.required=true' }];
 }
 
 function clusterOf({ identity: { createdAtMs }, made, settings }: CalledNode): CalledCluster {

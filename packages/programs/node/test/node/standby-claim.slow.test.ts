@@ -72,6 +72,32 @@ test('an empty primary and an older cluster at its address stop, and the advice 
   expect(await producer.send({ topic: 'new', value: 'x' })).toMatchObject({ offset: 0 });
 }, 180_000);
 
+test('doctor warns a protected one-node primary in advance, and the advice works', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'ottla-claim-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const ports = { grpc: await freePort() };
+  const startOn = (name: string, more = {}) =>
+    startNode({ dataDir: join(root, name), ports, settings: { 'super.users': 'User:ANONYMOUS', ...more } });
+  await using west = await startNode({ memory: true, settings: { 'super.users': 'User:ANONYMOUS' } });
+  await using standby = new Admin({ bootstrapServers: west.grpcBootstrap });
+  await using primary = new Admin({ bootstrapServers: `127.0.0.1:${ports.grpc}` });
+  const advice = async (): Promise<string> => (await primary.diagnose()).map(({ remedy }) => remedy).join();
+  {
+    await using east = await startOn('volume');
+    expect(await advice()).not.toContain('data.dir.required');
+    await standby.standby.pair(primary.standby, {
+      primary: { servers: east.grpcBootstrap },
+      standby: { servers: west.grpcBootstrap },
+    });
+    expect(await advice()).toContain('data.dir.required=true');
+  }
+
+  const required = { 'data.dir.required': 'true' };
+  await expect(startOn('empty', required)).rejects.toThrow('check that its volume is mounted');
+  await using _returned = await startOn('volume', required);
+  expect(await advice()).not.toContain('data.dir.required');
+}, 180_000);
+
 test.each<[string, Record<string, string>, boolean]>([
   ['ACLs', { 'super.users': 'User:ANONYMOUS' }, false],
   ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }, false],
