@@ -7,6 +7,8 @@ import {
   HeadObjectCommand,
   PutBucketLifecycleConfigurationCommand,
 } from '@aws-sdk/client-s3';
+import { Admin } from '@ottla/admin';
+import { startNodeProcess } from '../../support/node-process.ts';
 import { root } from '../../support/processes.ts';
 import type { Minio } from '../../support/programs/minio.ts';
 import { checkStoreContract } from '../../support/store-contract.ts';
@@ -30,8 +32,7 @@ export async function checkOptions(minio: Minio): Promise<void> {
   const { bucket: Bucket, client, env } = minio;
   const url = minio.url('ottla');
   const original = join(minio.folder, 'options');
-  const [, rule = ''] = /```json\n(.*?)```/s.exec(readFileSync(`${root}docs/operations/s3.md`, 'utf8')) ?? [];
-  const LifecycleConfiguration = JSON.parse(rule) as BucketLifecycleConfiguration;
+  const LifecycleConfiguration = rulesOfGuide();
   await client.send(new PutBucketLifecycleConfigurationCommand({ Bucket, LifecycleConfiguration }));
 
   match((await restore(env, url.replace(/&ca-file.*/, ''), '--list')).stderr, /add &ca-file=PATH/);
@@ -48,6 +49,37 @@ export async function checkOptions(minio: Minio): Promise<void> {
   const { code, stderr } = await restore(env, url, '--data-dir', `${original}-new`);
   equal(code, 0, stderr);
   await mustBeEqual(original, `${original}-new`, 8);
+}
+
+export async function checkExpiryRule(minio: Minio): Promise<void> {
+  const env = { ...minio.env, OTTLA_REMOTE_STORAGE_URL: minio.url('ottla/expiry'), OTTLA_BACKUP_ENABLE: 'true' };
+  const node = await startNodeProcess({ dataDir: join(minio.folder, 'expiry'), env });
+  try {
+    await using admin = new Admin({ bootstrapServers: `127.0.0.1:${node.ports.grpc}` });
+    const findingWith = async (LifecycleConfiguration: BucketLifecycleConfiguration): Promise<string> => {
+      await minio.client.send(
+        new PutBucketLifecycleConfigurationCommand({ Bucket: minio.bucket, LifecycleConfiguration }),
+      );
+      await admin.storage.backUp();
+      const { level, found, remedy } = (await admin.diagnose()).find(({ check }) => check === 'bucket') ?? {};
+      return `${level}: ${found}; ${remedy}`;
+    };
+    const rule = { ID: 'tidy', Status: 'Enabled', Expiration: { Days: 30 } } as const;
+
+    match(
+      await findingWith({ Rules: [{ ...rule, Filter: { Prefix: '' } }] }),
+      /^problem: the lifecycle rule "tidy" .*; remove the rule/,
+    );
+    match(await findingWith({ Rules: [{ ...rule, Filter: { Prefix: 'logs/' } }] }), /^ok: /);
+    match(await findingWith(rulesOfGuide()), /^ok: /);
+  } finally {
+    await node.stop();
+  }
+}
+
+function rulesOfGuide(): BucketLifecycleConfiguration {
+  const [, rules = ''] = /```json\n(.*?)```/s.exec(readFileSync(`${root}docs/operations/s3.md`, 'utf8')) ?? [];
+  return JSON.parse(rules) as BucketLifecycleConfiguration;
 }
 
 /** An empty, a short and a missing segment are skipped on request. An archived one never is. */

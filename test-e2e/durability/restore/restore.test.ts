@@ -8,7 +8,7 @@ import { test as base } from '../../support/test.ts';
 import { checkKills, checkSlowLink } from './bad-link.ts';
 import { FaultyProxy } from './faulty-proxy.ts';
 import { checkKafkaClient, checkLevel9, checkProofs } from './points.ts';
-import { checkContract, checkLosses, checkOptions } from './provider.ts';
+import { checkContract, checkExpiryRule, checkLosses, checkOptions } from './provider.ts';
 
 const test = base.extend<{ server: Found<Minio>; minio: Minio; proxy: FaultyProxy }>({
   server: [
@@ -33,6 +33,8 @@ test('the store keeps its contract, also without checksums and conditional write
   checkContract(minio, proxy));
 
 test('the options and the advice of the guide for S3 work', ({ minio }) => checkOptions(minio));
+
+test('doctor reports a lifecycle rule that will delete the backup', ({ minio }) => checkExpiryRule(minio));
 
 test('lost segments are skipped on request, and an archived one never is', ({ minio, proxy }) =>
   checkLosses(minio, proxy));

@@ -53,6 +53,7 @@ const endedBy = (signal: CancelSignal | undefined): { abortSignal?: AbortSignal 
 /** Objects in S3, or in a compatible server. */
 export class S3Store implements ObjectStore {
   readonly url: string;
+  expiryRule: string | undefined;
   readonly #client: S3Client;
   readonly #options: S3Options;
   readonly #requests = new RequestQueue(s3RequestsMax);
@@ -115,7 +116,9 @@ export class S3Store implements ObjectStore {
     return this.#request('read', key, { signal, progressed }, async (object, moved) => {
       try {
         const command = new GetObjectCommand({ ...object, Range });
-        const { Body, ContentLength } = await this.#client.send(command, endedBy(signal));
+        const { Body, ContentLength, Expiration = '' } = await this.#client.send(command, endedBy(signal));
+        // Unlike the rules themselves, this header needs no further permission. Directory buckets fill it with "NotImplemented".
+        this.expiryRule = /rule-id="([^"]*)"/.exec(Expiration)?.[1];
         moved();
         return await bytesOf(Body as Readable, ContentLength, moved);
       } catch (error) {

@@ -242,6 +242,8 @@ export class NodeStorage implements RemoteStorage {
     if (problem === undefined) problems.over('bucket', 'remote.bucket.usable');
     else if (verdict !== 'unclaimed' && !bucket.isClosed)
       problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
+    if (bucket.expiryProblem !== undefined)
+      problems.warn('expiry', 'remote.bucket.expires', { reason: bucket.expiryProblem, hint: 'remove that rule' });
   }
 
   #serve(): void {

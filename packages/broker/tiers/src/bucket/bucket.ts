@@ -68,6 +68,13 @@ export class Bucket {
     });
   }
 
+  /** Set while the provider announces that it will delete our objects. */
+  get expiryProblem(): string | undefined {
+    const rule = this.#store.expiryRule;
+    if (rule === undefined) return undefined;
+    return `the lifecycle rule "${rule}" will delete objects in ${this.url} that backups and tiered topics still need`;
+  }
+
   get isClosed(): boolean {
     return this.#closed.signal.aborted;
   }

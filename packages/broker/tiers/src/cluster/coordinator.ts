@@ -46,7 +46,10 @@ export class Coordinator {
         (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
       sweepProblem:
         (isOn
-          ? (this.#inspector?.problem ?? this.#ownership.damage?.sentence ?? this.#inspector?.whyNoDeletions)
+          ? (this.#inspector?.problem ??
+            this.#ownership.damage?.sentence ??
+            this.#context.bucket.expiryProblem ??
+            this.#inspector?.whyNoDeletions)
           : '') ?? '',
       damage: isOn && this.#ownership.damage?.spoilsPoints === true ? this.#ownership.damage.sentence : '',
     };

@@ -11,6 +11,8 @@ import type { CancelSignal } from '../budget.ts';
 export interface ObjectStore {
   /** The place of the objects, for messages. It contains no secret. */
   readonly url: string;
+  /** The id of the provider's lifecycle rule that will delete the object which was read last. */
+  readonly expiryRule?: string | undefined;
   /** Stores the parts as one object, durably. They must not be changed until the promise settles. */
   put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void>;
   /** The same, but throws `alreadyExists` and changes nothing if the key has an object. */

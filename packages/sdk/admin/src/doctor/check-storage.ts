@@ -32,6 +32,8 @@ function checkBucket({ url, nodes }: StorageDescription): Finding[] {
 function bucketRemedy(problem: string): string {
   if (problem.startsWith('objects of '))
     return 'put the objects back, or wait until the points that need them expire; release those that are kept';
+  if (problem.startsWith('the lifecycle rule '))
+    return 'remove the rule, or limit it to other prefixes or to noncurrent versions';
   if (problem.startsWith('nothing is deleted ')) return 'until then, the bucket keeps expired and deleted records too';
   return 'while a node cannot use the bucket, tiered topics keep their new records on the disks, and the backup grows old';
 }
