@@ -53,11 +53,10 @@ test('the preset of the chart has its settings for three brokers without a bucke
   const template = deployed('helm/ottla/templates/_helpers.tpl')
     .replace(/with \.Values\.bucket\.url.*?\{\{- end/s, '')
     .replace('(toString $copies)', '"3"');
+  // The simulator has its own addresses.
+  const { join: _, ...settings } = settingsIn(template, /set \$all "OTTLA_(\w+)" "?([^" ]+)/g);
 
-  expect(presets.chart).toEqual({
-    metadataNodes: 0,
-    settings: settingsIn(template, /set \$all "OTTLA_(\w+)" "?([^" ]+)/g),
-  });
+  expect(presets.chart).toEqual({ metadataNodes: 0, settings });
   for (const line of ['  replicas: 3', '  dedicated: false', 'settings: {}'])
     expect(values.split('\n')).toContain(line);
 });
