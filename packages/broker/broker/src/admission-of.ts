@@ -9,10 +9,11 @@ export function admissionOf(options: BrokerOptions, settings: BrokerSettings): A
   const audit = new AuditLog(platform, login.isSecured);
   const ports = { clock: platform.clock, timers: platform.timers, randomness: platform.randomness.stream('logins') };
   const passwords = new Passwords({ ...ports, hashing: login.hashing, metadata });
+  const logins = loginSettings(options.settings);
   const authenticator = new Authenticator({
     ...ports,
     ...login,
-    settings: loginSettings(options.settings),
+    settings: logins,
     passwords,
     audit,
   });
@@ -22,6 +23,9 @@ export function admissionOf(options: BrokerOptions, settings: BrokerSettings): A
     openCalls: new OpenCalls({ ...ports, endOf: (principal) => authenticator.endOf(principal) }),
     authorizer: new Authorizer({
       ...authorizerSettings(options.settings),
+      groupPrefixes: logins.issuers
+        .filter(({ groupClaims }) => groupClaims.length > 0)
+        .map(({ userPrefix }) => userPrefix),
       refused: (caller, operation, resource) => audit.refused(caller, { operation, resource }),
     }),
     connectionsMax: connectionsAllowed(settings.connectionsMax, options.handlesMax),

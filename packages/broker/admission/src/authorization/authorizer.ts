@@ -31,6 +31,7 @@ export type Requester = Pick<Caller, 'principal' | 'host'>;
 export type Ground = Acl | 'notEnforced' | 'superUser' | 'noMetadata' | 'noAcls' | 'noMatch';
 
 export interface AuthorizerOptions extends AuthorizerSettings {
+  readonly groupPrefixes?: readonly string[];
   /** Called for each refusal, but not for items that a listing omits. */
   readonly refused: (caller: Caller, operation: Operation, resource: Resource) => void;
 }
@@ -56,6 +57,11 @@ export class Authorizer {
   /** Whether all users may use a resource that has no ACL. */
   get allowsWithoutAcls(): boolean {
     return this.#options.allowsWithoutAcls;
+  }
+
+  /** The name prefixes of the issuers whose tokens have groups. */
+  get groupPrefixes(): readonly string[] {
+    return this.#options.groupPrefixes ?? [];
   }
 
   /** Follows the metadata. Before the first call, only super users have rights. */

@@ -45,8 +45,16 @@ const sharedOperations: ReadonlySet<number> = new Set([
   AclOperation.describeConfigs,
 ]);
 
-/** No step of the plan gives a right that the source denies. */
-export function planAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl[]): AclsPlan {
+/** No step of the plan gives a right that the source denies. `groupPrefixes` are those of the issuers whose tokens have groups here. */
+export function planAcls(
+  image: MetadataImage,
+  link: MirrorLink,
+  listed: readonly Acl[],
+  groupPrefixes: readonly string[] = [],
+): AclsPlan {
+  const source = listed.map(
+    (acl) => localGroupRules(acl, groupPrefixes).find((rule) => image.acls.has(aclKey(rule))) ?? acl,
+  );
   const notices: Notice[] = [];
   const promoted = promotedTopics(image, link);
   const hasEnded = isFinished(image, link);
@@ -54,7 +62,7 @@ export function planAcls(image: MetadataImage, link: MirrorLink, source: readonl
   const owned = ownedKeys.flatMap((key) => image.acls.get(key) ?? []);
   const needed = withDenials(chosenAcls(image, link, source), owned, source);
   const wanted = needed.filter((acl) => {
-    const notice = whyNotCopied(image, acl);
+    const notice = whyNotCopied(image, acl, groupPrefixes);
     if (notice !== undefined) notices.push(notice);
     return notice === undefined;
   });
@@ -63,7 +71,9 @@ export function planAcls(image: MetadataImage, link: MirrorLink, source: readonl
   const surplus = owned.filter((acl) => !atSource.has(aclKey(acl)));
   const frozen = new Set([...missing, ...surplus].filter((acl) => hasEnded || isFrozen(acl, promoted)));
   const omittedRestrictions = [
-    ...needed.filter((acl) => isDenial(acl) && (frozen.has(acl) || whyNotCopied(image, acl) !== undefined)),
+    ...needed.filter(
+      (acl) => isDenial(acl) && (frozen.has(acl) || whyNotCopied(image, acl, groupPrefixes) !== undefined),
+    ),
     ...surplus.filter((acl) => !isDenial(acl) && frozen.has(acl)),
   ];
   const unsafe = unsafeChanges(missing, surplus, omittedRestrictions).filter((acl) => !frozen.has(acl));
@@ -192,7 +202,17 @@ function chosenAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl
   });
 }
 
-function whyNotCopied(image: MetadataImage, acl: Acl): Notice | undefined {
+/** The forms of a rule for a group that can match a token in this cluster. A denial in any other form would deny nothing. */
+function localGroupRules(acl: Acl, groupPrefixes: readonly string[]): Acl[] {
+  if (!acl.principal.startsWith('Group:')) return [];
+  if (groupPrefixes.some((prefix) => prefix !== '' && acl.principal.startsWith(`Group:${prefix}`))) return [acl];
+  return groupPrefixes.map((prefix) => ({
+    ...acl,
+    principal: `Group:${prefix}${acl.principal.slice('Group:'.length)}`,
+  }));
+}
+
+function whyNotCopied(image: MetadataImage, acl: Acl, groupPrefixes: readonly string[]): Notice | undefined {
   const notice = (kind: typeof remark, reason: string): Notice =>
     kind('acl', acl.principal, `${aclText(acl)} is not copied: ${reason}`);
   const isOfCluster = acl.resourceType === AclResourceType.cluster && acl.permission === AclPermission.allow;
@@ -203,10 +223,14 @@ function whyNotCopied(image: MetadataImage, acl: Acl): Notice | undefined {
     return isDenial(acl)
       ? notice(blocker, `${problem} Replace it at the source, or add --no-acls`)
       : notice(remark, problem);
-  // Each cluster has its own token issuers. By creating the same rule here, the operator confirms that the group is the same.
-  if (!acl.principal.startsWith('Group:') || image.acls.has(aclKey(acl))) return undefined;
+  if (!acl.principal.startsWith('Group:')) return undefined;
+  const rules = localGroupRules(acl, groupPrefixes);
+  // Each cluster has its own token issuers. By creating the rule here, the operator confirms that the group is the same.
+  if (rules.some((rule) => image.acls.has(aclKey(rule)))) return undefined;
   const reason =
-    'a group of that name may have other members in this cluster. If it has the same ones, create the rule here with';
+    rules.length === 0
+      ? 'users have no groups in this cluster. Set sasl.oauthbearer.groups.claim.names, and create the rule here with'
+      : `a group of that name may have other members in this cluster. If it has the same ones, create the rule here for ${rules.map(({ principal }) => principal).join(' or ')} with`;
   return isDenial(acl)
     ? notice(blocker, `${reason} "ottla acl grant --deny". Otherwise replace it at the source, or add --no-acls`)
     : notice(warning, `${reason} "ottla acl grant"`);

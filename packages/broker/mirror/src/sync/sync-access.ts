@@ -75,7 +75,7 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
         ({ resourceType, resourceName, pattern, principal, host, operation, permission }) as Acl,
     ),
   );
-  const plan = planAcls(context.metadata.image(), link(), acls);
+  const plan = planAcls(context.metadata.image(), link(), acls, context.services.acls.groupPrefixes);
   const notices = [...plan.notices];
   const held =
     plan.create.length + plan.remove.length === 0

@@ -26,8 +26,8 @@ const acl = (type: keyof typeof AclResourceType, resourceName: string, more: Par
 });
 const prefixed = { pattern: AclPattern.prefixed };
 
-function sync(target: Target, source: readonly Acl[]): AclsPlan {
-  const plan = planAcls(target.image, target.link, source);
+function sync(target: Target, source: readonly Acl[], groupPrefixes = ['']): AclsPlan {
+  const plan = planAcls(target.image, target.link, source, groupPrefixes);
   target.note(plan.create.map((one) => Note.acl + aclKey(one)));
   target.run({ kind: 'createAcls', acls: plan.create });
   target.run({ kind: 'deleteAcls', filters: plan.remove });
@@ -101,6 +101,23 @@ test('control of the cluster is not copied, and a denial that cannot be copied b
   ];
 
   expect(sync(new Target(), source)).toMatchObject({ create: [], notices: [{ blocks: false }, { blocks: true }] });
+});
+
+test('a denial for a group counts only in a form that can match a token here', () => {
+  const target = new Target();
+  const denial = acl('topic', 't', { principal: 'Group:interns', permission: AclPermission.deny });
+  const ofAll = acl('topic', 't', { principal: 'User:*' });
+  const heldBack = (advice: string) => ({
+    create: [],
+    notices: [{ blocks: true, message: expect.stringContaining(advice) }, { warns: true }],
+  });
+
+  target.run({ kind: 'createAcls', acls: [denial] });
+  expect(sync(target, [denial, ofAll], [])).toMatchObject(heldBack('groups.claim.names'));
+  expect(sync(target, [denial, ofAll], ['sso:'])).toMatchObject(heldBack('for Group:sso:interns'));
+
+  target.run({ kind: 'createAcls', acls: [{ ...denial, principal: 'Group:sso:interns' }] });
+  expect(sync(target, [denial, ofAll], ['sso:'])).toMatchObject({ create: [ofAll], notices: [] });
 });
 
 test('rules for groups of users are reported until the operator creates them, and again when the source revokes them', () => {

@@ -41,6 +41,10 @@ export class AclsService {
     return this.#context.admission.authorizer.allowsWithoutAcls;
   }
 
+  get groupPrefixes(): readonly string[] {
+    return this.#context.admission.authorizer.groupPrefixes;
+  }
+
   /** The ACLs that match, in the order of their keys. Without a metadata leader, those that this node knows. */
   async list(caller: Caller, query: AclQuery): Promise<readonly Acl[] | ProtocolOutcome> {
     return (await this.#readRefusal(caller)) ?? findAcls(this.#context.metadata.image(), query);
