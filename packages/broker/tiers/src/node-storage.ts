@@ -242,8 +242,8 @@ export class NodeStorage implements RemoteStorage {
     if (problem === undefined) problems.over('bucket', 'remote.bucket.usable');
     else if (verdict !== 'unclaimed' && !bucket.isClosed)
       problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
-    if (bucket.expiryProblem !== undefined)
-      problems.warn('expiry', 'remote.bucket.expires', { reason: bucket.expiryProblem, hint: 'remove that rule' });
+    if (bucket.expiryProblem === undefined) problems.over('expiry', 'remote.bucket.expiry_ended');
+    else problems.warn('expiry', 'remote.bucket.expires', { reason: bucket.expiryProblem, hint: 'remove that rule' });
   }
 
   #serve(): void {
