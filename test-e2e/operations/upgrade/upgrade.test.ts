@@ -16,6 +16,7 @@ import { findVersion, releases } from '../../support/programs/earlier-version.ts
 import { isSmall } from '../../support/settings.ts';
 import { expectExit, test } from '../../support/test.ts';
 import { DamagedReplica } from '../runbook/damaged-replica.ts';
+import { withReleasedApplication } from './released-application.ts';
 
 interface Release {
   readonly program: string;
@@ -36,8 +37,11 @@ async function upgrade(cluster: RealCluster, release: Release): Promise<void> {
   await writeWith(release.program, cluster, 'before');
   const choice = { rate: 100, hasGroup: true };
   const load = release.replicates ? await ReplicatedLoad.started('upgraded', cluster.members, choice) : undefined;
-  await replaceNodes(cluster, release, load);
-  console.log((await cluster.mustCli('cluster', 'upgrade', '--execute')).trim().replaceAll(/^/gm, '  | '));
+  const change = async (): Promise<void> => {
+    await replaceNodes(cluster, release, load);
+    console.log((await cluster.mustCli('cluster', 'upgrade', '--execute')).trim().replaceAll(/^/gm, '  | '));
+  };
+  await (release.isLast && !isSmall ? withReleasedApplication(release.program, cluster.bootstrap(), change) : change());
   const levels = await withAdmin(cluster, (admin) => admin.raiseFeatureLevels({ validateOnly: true }));
   expect(
     levels.filter(({ level, highest }) => level < highest),
