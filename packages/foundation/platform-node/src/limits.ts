@@ -142,3 +142,5 @@ export const plausibleBlockBytesMax: number = 64 * 1024;
 
 /** Fake timers that do not fire within this real time count as stopped, and the calls that wait for them reject. Tests time out after 5 s. */
 export const fakeTimersWaitMsMax = 1_000;
+/** Milliseconds between two checks for HTTP/2 connections with TLS that were reset during a write. */
+export const failedWriteCheckMs = 1_000;
