@@ -10,6 +10,7 @@ import {
   isBytes,
   objectArgument,
   shown,
+  snapshotOf,
   textArgument,
 } from '@ottla/client-core';
 import { jobsService, type ScheduleOptions, schedulesService } from '@ottla/rpc';
@@ -157,7 +158,7 @@ function describedOptions(
 }
 
 function bytesOf(name: string, value: unknown): Uint8Array | undefined {
-  if (value === undefined || isBytes(value)) return value;
+  if (value === undefined || isBytes(value)) return snapshotOf(value);
   if (typeof value === 'string') return new TextEncoder().encode(value);
   throw new InvalidOptionError(`the ${name} of the schedule is ${shown(value)}; it must be text or bytes`);
 }

@@ -12,6 +12,7 @@ import {
   type SerializerContext,
   serdes,
   shown,
+  snapshotOf,
 } from '@ottla/client-core';
 import type { KeyedRecord, NewKeyedRecord } from '@ottla/rpc';
 import { textBlockBytes } from './limits.ts';
@@ -69,7 +70,7 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
       bytes =
         serde.serializeWith === undefined ? serde.serialize(value, topic) : serde.serializeWith(value, topic, context);
     return {
-      value: wireBytes('its serialized value', bytes),
+      value: wireBytes('its serialized value', isBytes(value) ? snapshotOf(bytes) : bytes),
       headers: context.headers.map((header) => ({
         key: header.key,
         value: wireBytes(`header ${header.key}`, header.value),
@@ -129,7 +130,7 @@ function headersOf(input: unknown): SerializerContext['headers'] {
     if (!Array.isArray(pair) || typeof pair[0] !== 'string')
       throw new TypeError('a header is no pair of a name and a value');
     const [key, value] = pair as [string, string | Uint8Array | null];
-    return { key, value: typeof value === 'string' ? bytesOfText(value) : value };
+    return { key, value: typeof value === 'string' ? bytesOfText(value) : snapshotOf(value) };
   });
 }
 

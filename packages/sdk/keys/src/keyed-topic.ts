@@ -16,6 +16,7 @@ import {
   type Serde,
   serdes,
   shown,
+  snapshotOf,
   textArgument,
   timeoutArgument,
   transactionalWriterOf,
@@ -253,8 +254,9 @@ export class KeyedTopic<Value = unknown> {
     const deduplicateMs = update === undefined ? deduplicateMsOf(options) : update.deduplicateMs;
     const { name } = this.#link;
     const loading = this.#serde.loadToSerialize?.(name, 'value');
+    const held = loading === undefined ? given : snapshotOf(given);
     if (loading !== undefined) await loaded(loading, name);
-    const records = given.map((record) => encodeRecord(this.#serde, name, record));
+    const records = held.map((record) => encodeRecord(this.#serde, name, record));
     const count = this.#link.partitionCount();
     const known = this.#reader.known(key, options, typeof count === 'number' ? count : await count);
     const partition = known ?? (await this.#reader.locate(key, options)).partition;

@@ -16,7 +16,7 @@ import { type HeadersInput, type ProducerRecord, type Receipt, receiptKey } from
 export interface PreparedRecord {
   readonly topic: string;
   readonly partition: number | undefined;
-  readonly record: NewRecord;
+  record: NewRecord;
   readonly receipt?: Receipt | undefined;
   /** After its abort, the record is not added to a batch any more. */
   readonly signal?: AbortSignal | undefined;
@@ -73,6 +73,16 @@ export function prepare<Key, Value>(
   const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
   return { topic, partition, record, receipt: input[receiptKey], signal };
+}
+
+/** For a record that has to wait. Its bytes may be those of the application, which can reuse them as soon as `send` returns. */
+export function copyBytes(prepared: PreparedRecord): void {
+  const { key, value, timestampMs, headers = noHeaders } = prepared.record;
+  const copied =
+    headers.length === 0
+      ? headers
+      : headers.map((one) => ({ key: one.key, value: one.value && Buffer.from(one.value) }));
+  prepared.record = { key: key && Buffer.from(key), value: value && Buffer.from(value), timestampMs, headers: copied };
 }
 
 /** The default serializer: strings are encoded as UTF-8, bytes stay unchanged. */

@@ -300,7 +300,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   async #close(timeoutMs: number): Promise<void> {
     const { timers } = this.#connection.platform;
     await within(timers, timeoutMs, this.#transactions?.finish() ?? this.flush(), () => undefined);
-    const error = new ClosedError('the producer was closed before the record was stored', { outcome: 'unknown' });
+    const error = new ClosedError('the producer was closed before the record was acknowledged', { outcome: 'unknown' });
     const unsent = new ClosedError('the producer was closed before the record was sent');
     this.#loads?.close(unsent);
     this.#admission.close(unsent);

@@ -8,10 +8,10 @@ import {
   type ClientPlatform,
   detach,
   errorOfLoad,
-  isBytes,
   type OttlaClientError,
   type RecordPart,
   type Serializer,
+  snapshotOf,
   TimedOutError,
 } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
@@ -77,7 +77,7 @@ export class SerializerLoads {
     reject: (error: unknown) => void,
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
-    const copies = copyOf(records, new Map()) as readonly Given[];
+    const copies = snapshotOf(records);
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
     const waiting: Waiting = { proceed: () => proceed(copies), reject, topics, timer };
     this.#waiting.add(waiting);
@@ -197,26 +197,4 @@ function loadOf(serializer: Serializer<never>, topic: string, part: RecordPart):
   } catch (thrown) {
     return Promise.reject(errorOfLoad(thrown, topic));
   }
-}
-
-/** Copies plain data. Instances of other classes are shared, because a copy would lose their methods or private fields. */
-function copyOf(value: unknown, copies: Map<object, unknown>): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (copies.has(value)) return copies.get(value);
-  if (isBytes(value)) return Uint8Array.prototype.slice.call(value);
-  if (value instanceof Date) return new Date(value);
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === Map.prototype) {
-    const map = new Map<unknown, unknown>();
-    copies.set(value, map);
-    for (const [key, member] of value as Map<unknown, unknown>) map.set(key, copyOf(member, copies));
-    return map;
-  }
-  const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
-  if (!isPlain && !Array.isArray(value)) return value;
-  // The spread keeps a property named `__proto__` as data.
-  const copy = (Array.isArray(value) ? [...(value as unknown[])] : { ...value }) as Record<string, unknown>;
-  copies.set(value, copy);
-  for (const name of Object.keys(copy)) copy[name] = copyOf(copy[name], copies);
-  return copy;
 }

@@ -3,9 +3,11 @@ import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
 import {
   type Deserializer,
   InvalidOptionError,
+  isBytes,
   RejectJobError,
   SerializationError,
   type Serializer,
+  snapshotOf,
 } from '@ottla/client-core';
 import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
@@ -61,7 +63,8 @@ export function encodeJob(
 }
 
 /** The serializer may add headers. */
-function serialize(topic: AnyTopic, part: 'key' | 'value', value: unknown, headers: Header[]): Uint8Array | null {
+function serialize(topic: AnyTopic, part: 'key' | 'value', given: unknown, headers: Header[]): Uint8Array | null {
+  const value = isBytes(given) ? snapshotOf(given) : given;
   const serializer = topic[part];
   return serializer.serializeWith === undefined
     ? serializer.serialize(value, topic.name)

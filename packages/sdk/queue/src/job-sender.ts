@@ -13,6 +13,7 @@ import {
   optionalWriterOf,
   RequestFailedError,
   resolveClientOptions,
+  snapshotOf,
   within,
 } from '@ottla/client-core';
 import { Producer } from '@ottla/producer';
@@ -110,9 +111,10 @@ export class JobSender {
     const checked = jobs.map((job) => {
       const dueMs = dueMsOf(job, nowMs);
       delayMs = Math.max(delayMs, (dueMs ?? nowMs) - nowMs);
-      return { job, customId: job.customId, headers: headersOf(job, dueMs) };
+      const content = this.#canSerialize ? job : snapshotOf({ data: job.data, key: job.key });
+      return { content, customId: job.customId, headers: headersOf(job, dueMs) };
     });
-    const encode = (): JobRecord[] => checked.map(({ job, headers }) => encodeJob(topic, job, headers, nowMs));
+    const encode = (): JobRecord[] => checked.map(({ content, headers }) => encodeJob(topic, content, headers, nowMs));
     // The caller may change its objects as soon as this call returns.
     const records = this.#canSerialize ? encode() : undefined;
     this.#prepared ??= this.#prepare();

@@ -14,6 +14,7 @@ import {
   outboxQueueKey,
   resolveClientOptions,
   type SharedResources,
+  snapshotOf,
   textArgument,
 } from '@ottla/client-core';
 import { type AnyTopic, encodeJob } from './job-codec.ts';
@@ -93,9 +94,12 @@ export class OutboxJobs {
     if (options.ids === true)
       throw new InvalidOptionError('a job with db gets its id after the commit; leave out ids, and give it a customId');
     const nowMs = platform.clock.wallMs();
-    const checked = jobs.map((job) => ({ job, headers: headersOf(job, dueMsOf(job, nowMs)) }));
+    const checked = jobs.map((job) => ({
+      content: this.#canSerialize ? job : snapshotOf({ data: job.data, key: job.key }),
+      headers: headersOf(job, dueMsOf(job, nowMs)),
+    }));
     if (!this.#canSerialize) await this.#loadSchemas();
-    const records = checked.map(({ job, headers }) => encodeJob(topic, job, headers, nowMs));
+    const records = checked.map(({ content, headers }) => encodeJob(topic, content, headers, nowMs));
     const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
     await sender.producer.sendMany(records, sending);
   }

@@ -1,7 +1,8 @@
 /** Keys and values without a serde, and objects that several branches get. */
+import { serdes } from '@ottla/client-core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyValue, plainOutput } from '../src/encoding/codec.ts';
+import { anyValue, codecOf, plainOutput } from '../src/encoding/codec.ts';
 import { InternalKeys } from '../src/encoding/keys.ts';
 import { jsonTopic, TestDriver, Topology } from '../src/index.ts';
 import { textsOf } from './texts.ts';
@@ -132,4 +133,13 @@ test('branches do not see the changes of each other', () => {
     'a={"email":"e","tags":["a"]}',
     'a=2',
   ]);
+});
+
+test('a function may reuse a buffer that it has stored or emitted', () => {
+  const buffer = Uint8Array.of(1);
+
+  const encoded = [plainOutput, codecOf(serdes.bytes, 'out', 'value')].map((codec) => codec.encode(buffer));
+  buffer.fill(9);
+
+  expect(encoded).toEqual([Uint8Array.of(1), Uint8Array.of(1)]);
 });

@@ -1,6 +1,6 @@
 /** Codecs: serdes as the operators use them, and the defaults for data without a serde. */
 import { deserialize, serialize } from 'node:v8';
-import { isBytes, type Serde, serdes, shown } from '@ottla/client-core';
+import { isBytes, type Serde, serdes, shown, snapshotOf } from '@ottla/client-core';
 import {
   binaryOf,
   binaryOfText,
@@ -48,7 +48,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
       serde.serializeWith === undefined
         ? serde.serialize(value, topic)
         : serde.serializeWith(value, topic, { part, headers });
-    if (bytes === null || isBytes(bytes)) return bytes;
+    if (bytes === null || isBytes(bytes)) return bytes === value ? snapshotOf(bytes) : bytes;
     throw new TypeError(`the serializer of ${topic} returned ${shown(bytes)}; it must return bytes or null`);
   };
   const decode = (bytes: Uint8Array | null, headers: readonly Header[] = []): unknown =>
@@ -117,7 +117,7 @@ export const plainOutput: Codec = {
   ...anyValue,
   encode: (value) => {
     if (typeof value === 'string') return bytesOfText(value);
-    if (isBytes(value)) return value;
+    if (isBytes(value)) return snapshotOf(value);
     if (typeof value === 'bigint') return bytesOfText(String(value));
     const bytes = jsonBytesOf(value, 'visible');
     if (bytes !== undefined) return bytes;
