@@ -7,7 +7,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Admin } from '@ottla/admin';
 import { silentLogger, type Timers } from '@ottla/base';
@@ -41,7 +41,10 @@ async function held(): Promise<Held> {
   return {
     resources: process.getActiveResourcesInfo().toSorted(),
     files: process.platform === 'linux' ? (await readdir('/proc/self/fd')).length : 0,
-    heapBytes: process.memoryUsage().heapUsed,
+    // The compiler fills these spaces for hundreds of starts, at a pace that depends on the load of the machine.
+    heapBytes: getHeapSpaceStatistics()
+      .filter(({ space_name }) => !/^(code|trusted)_/.test(space_name))
+      .reduce((sum, { space_used_size }) => sum + space_used_size, 0),
   };
 }
 

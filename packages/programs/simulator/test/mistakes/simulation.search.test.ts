@@ -1,9 +1,10 @@
 /** Each protection against a mistake keeps the records, and the simulator notices if it is taken away. */
 import { expect, test } from 'vitest';
+import { clusterSeedsToFindPlant } from '../../src/limits.ts';
 import { mistakePlants } from '../../src/mistakes/plants.ts';
 import { simulateMistakes } from '../../src/mistakes/simulate-mistakes.ts';
 
-const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
+const seeds = Array.from({ length: clusterSeedsToFindPlant }, (_, index) => index + 1);
 
 test.each(mistakePlants)(
   'a run fails with the planted bug $name, and passes without it',
@@ -20,5 +21,5 @@ test.each(mistakePlants)(
     expect(seed).toBeDefined();
     expect((await simulateMistakes({ seed: seed ?? 0, story })).violations).toEqual([]);
   },
-  120_000,
+  600_000,
 );
