@@ -203,19 +203,6 @@ describe('with --join', () => {
     await machine.start(...machine.flags);
   });
 
-  test('nodes that share their settings need the permission only to create the cluster', async ({ site }) => {
-    const [first, second] = [await site.machine('127.0.0.2'), await site.machine('127.0.0.3')];
-    const lists = ['--metadata-nodes', `1@${first.peer}`, '--join', `1@${first.peer},2@${second.peer}`];
-    const shared = [...lists, '--cluster-id', 'shop', '--data-dir-required', 'true'];
-
-    await first.launch(...shared, '--host', first.host, '--node-id', '1').exitsWith(/touch /);
-    writeFileSync(join(first.directory, 'new-node'), '');
-    await first.start(...first.flags);
-    await second.start(...shared, '--host', second.host, '--node-id', '2');
-
-    await site.writeAndRead();
-  });
-
   test('a secured cluster admits only a node with its certificate', async ({ site, folder }) => {
     const secure = join(folder, 'secure');
     await site.ottla('security', 'init', secure);

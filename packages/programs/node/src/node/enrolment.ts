@@ -23,11 +23,8 @@ export async function identityForStart(platform: Platform, context: EnrolmentCon
   const { settings, directory } = context;
   await mustNotBeClaimed(files, directory);
   const stored = await readIdentity(files, directory);
-  // The pods of a StatefulSet share their settings, and nobody can create a file in one that has exited. So they may join without it.
-  const sharesSettings = settings.initialVoters.size > 0;
-  if (stored === undefined && !sharesSettings) await mustAllowNewNode(files, directory, settings);
+  if (stored === undefined) await mustAllowNewNode(files, directory, settings);
   const joining = needsEnrolment(settings, stored) ? await enrolment(platform, context) : undefined;
-  if (stored === undefined && joining === undefined) await mustAllowNewNode(files, directory, settings);
   // The ids of an earlier attempt, perhaps without `join`, were never used.
   if (stored !== undefined && joining !== undefined) await amendIdentity(files, directory, joining);
   const { nodeId, clusterId } = joining ?? settings;

@@ -9,7 +9,7 @@ import { pairIdOf } from '@ottla/metadata-core';
 import { lostPrimaryKeys } from '@ottla/rpc';
 import { unknownStandbyShownMs } from '../limits.ts';
 import type { NodeError } from '../node-error.ts';
-import { joinSettings, joinTargets } from '../settings/joining.ts';
+import { joinSettings, joinTargets, laterMembers } from '../settings/joining.ts';
 import { configuredProtections } from '../settings/listener-protections.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { NodeIdentity } from './identity.ts';
@@ -88,7 +88,12 @@ function unguardedPrimary(node: CalledNode): NodeFinding[] {
   if (made.service.image().standby?.phase !== 'primary' || !isSoleVoter || !isProtected || neverBootstraps) return [];
   const found =
     'if this primary ever starts without its volume, it accepts writes as a new cluster, and its standby cannot stop it';
-  return [{ level: 'warning', check: 'missing volume', found, remedy: 'restart the node with data.dir.required=true' }];
+  // Pods share their settings, so with that one, no further pod could start.
+  const remedy =
+    laterMembers(settings).length > 0
+      ? 'grow the primary to three nodes'
+      : 'restart the node with data.dir.required=true';
+  return [{ level: 'warning', check: 'missing volume', found, remedy }];
 }
 
 function clusterOf({ identity: { createdAtMs }, made, settings }: CalledNode): CalledCluster {

@@ -20,7 +20,7 @@ export const joinSettings: JoinSettingDeclarations = {
   dataDirRequired: {
     name: 'data.dir.required',
     documentation:
-      'Whether the node refuses to start with an empty data directory, for example because a volume is not mounted. To allow the first start, create a file named `new-node` in the directory. The node deletes that file. With both `metadata.nodes` and `join`, as in the Helm chart, a node needs the file only to create a cluster.',
+      'Whether the node refuses to start with an empty data directory, for example because a volume is not mounted. To allow the first start, create a file named `new-node` in the directory. The node deletes that file.',
     kind: 'boolean',
     default: false,
     applies: 'restart',
