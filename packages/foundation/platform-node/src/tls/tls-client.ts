@@ -36,7 +36,7 @@ export function createTlsClient(options: TlsClientOptions): TlsClient {
       try {
         const secured = await handshake(socket, options.servername ?? host, loaded.context, options);
         explainEarlyEnd(secured, () => `${head}: ${refusedClientFault(loaded.certificate)}`);
-        if (options.protocols === undefined) closeAfterFailedWrite(secured);
+        if (options.protocols?.includes('h2') ?? true) closeAfterFailedWrite(secured);
         return secured;
       } catch (error) {
         socket.destroy();
