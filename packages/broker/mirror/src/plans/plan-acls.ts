@@ -52,9 +52,7 @@ export function planAcls(
   listed: readonly Acl[],
   groupPrefixes: readonly string[] = [],
 ): AclsPlan {
-  const source = listed.map(
-    (acl) => localGroupRules(acl, groupPrefixes).find((rule) => image.acls.has(aclKey(rule))) ?? acl,
-  );
+  const source = listed.map((acl) => confirmingRule(image, acl, groupPrefixes) ?? acl);
   const notices: Notice[] = [];
   const promoted = promotedTopics(image, link);
   const hasEnded = isFinished(image, link);
@@ -212,6 +210,13 @@ function localGroupRules(acl: Acl, groupPrefixes: readonly string[]): Acl[] {
   }));
 }
 
+/** The operator's own rule for a group of the source. Its members may log in through any issuer, so a denial needs all forms. */
+function confirmingRule(image: MetadataImage, acl: Acl, groupPrefixes: readonly string[]): Acl | undefined {
+  const rules = localGroupRules(acl, groupPrefixes);
+  const existing = rules.filter((rule) => image.acls.has(aclKey(rule)));
+  return isDenial(acl) && existing.length < rules.length ? undefined : existing[0];
+}
+
 function whyNotCopied(image: MetadataImage, acl: Acl, groupPrefixes: readonly string[]): Notice | undefined {
   const notice = (kind: typeof remark, reason: string): Notice =>
     kind('acl', acl.principal, `${aclText(acl)} is not copied: ${reason}`);
@@ -226,11 +231,11 @@ function whyNotCopied(image: MetadataImage, acl: Acl, groupPrefixes: readonly st
   if (!acl.principal.startsWith('Group:')) return undefined;
   const rules = localGroupRules(acl, groupPrefixes);
   // Each cluster has its own token issuers. By creating the rule here, the operator confirms that the group is the same.
-  if (rules.some((rule) => image.acls.has(aclKey(rule)))) return undefined;
+  if (confirmingRule(image, acl, groupPrefixes) !== undefined) return undefined;
   const reason =
     rules.length === 0
       ? 'users have no groups in this cluster. Set sasl.oauthbearer.groups.claim.names, and create the rule here with'
-      : `a group of that name may have other members in this cluster. If it has the same ones, create the rule here for ${rules.map(({ principal }) => principal).join(' or ')} with`;
+      : `a group of that name may have other members in this cluster. If it has the same ones, create the rule here for ${rules.map(({ principal }) => principal).join(isDenial(acl) ? ' and ' : ' or ')} with`;
   return isDenial(acl)
     ? notice(blocker, `${reason} "ottla acl grant --deny". Otherwise replace it at the source, or add --no-acls`)
     : notice(warning, `${reason} "ottla acl grant"`);

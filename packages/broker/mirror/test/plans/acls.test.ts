@@ -115,6 +115,7 @@ test('a denial for a group counts only in a form that can match a token here', (
   target.run({ kind: 'createAcls', acls: [denial] });
   expect(sync(target, [denial, ofAll], [])).toMatchObject(heldBack('groups.claim.names'));
   expect(sync(target, [denial, ofAll], ['sso:'])).toMatchObject(heldBack('for Group:sso:interns'));
+  expect(sync(target, [denial, ofAll], ['', 'sso:'])).toMatchObject(heldBack('Group:interns and Group:sso:interns'));
 
   target.run({ kind: 'createAcls', acls: [{ ...denial, principal: 'Group:sso:interns' }] });
   expect(sync(target, [denial, ofAll], ['sso:'])).toMatchObject({ create: [ofAll], notices: [] });
