@@ -19,9 +19,13 @@ export function unexpectedWarnings(output: string, sinceMs = 0, expected?: RegEx
       atMs: Date.parse(time!),
     }),
   );
-  const timeouts = warnings.filter(({ line }) => timeout.test(line));
+  const timeouts = warnings.filter(({ line, atMs }) => atMs >= sinceMs && timeout.test(line));
   return warnings
     .filter(({ line, atMs }) => atMs >= sinceMs && !lasting.test(line) && expected?.test(line) !== true)
-    .filter(({ atMs }) => timeouts.every((other) => Math.abs(atMs - other.atMs) > effectsMs))
+    .filter(
+      ({ line, atMs }) =>
+        (line.startsWith('{"level":"error"') && !timeout.test(line)) ||
+        timeouts.every((other) => Math.abs(atMs - other.atMs) > effectsMs),
+    )
     .map(({ line }) => line);
 }

@@ -37,7 +37,7 @@ export class GroupNotices {
     const debug = (event: string, fields: LogFields = {}): void => {
       if (event === 'consumer.group.disconnected') this.#reason = String(fields['reason']);
     };
-    this.logger = { debug, info: () => undefined, warn, error: warn, child: () => this.logger };
+    this.logger = { debug, info: warn, warn, error: warn, child: () => this.logger };
   }
 
   /** Reports that the member has not joined yet. `generation` is 0 until then. */
