@@ -40,7 +40,7 @@ export * from './send-http.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';
 export type * from './shared-resources.ts';
-export { snapshotOf } from './snapshot.ts';
+export { ownOutput, snapshotOf } from './snapshot.ts';
 export { type TlsOptions, tlsRequestOptions, withTls } from './tls-options.ts';
 export type { TracedSpan } from './traced-span.ts';
 export * from './tracing.ts';

@@ -1,4 +1,11 @@
 import { isBytes } from './arguments.ts';
+import { serdes } from './serialization/serdes.ts';
+
+/** The result of a serializer, for use later. Another serializer than these may return a view of its input, or reuse one buffer. */
+export function ownOutput<Output>(serializer: object, output: Output): Output {
+  if (serializer === serdes.json || serializer === serdes.string || !isBytes(output)) return output;
+  return Uint8Array.prototype.slice.call(output) as Output;
+}
 
 /** For a call that needs an argument later: the application may change its objects and reuse its buffers as soon as the call returns. */
 export function snapshotOf<Value>(value: Value): Value {

@@ -60,3 +60,31 @@ test('a coordination key has the bytes of its call', async () => {
 
   expect((await settle(coordination.get('/reused')))?.value[0]).toBe(1);
 });
+
+test('a serializer may write each value into the same buffer', async () => {
+  const scratch = new Uint8Array(1);
+  const serde = {
+    serialize: (value: number) => scratch.fill(value),
+    deserialize: (bytes: Uint8Array | null) => bytes?.[0] ?? 0,
+  };
+  const place = { topic: 'scratch', partition: 0 };
+  const producer = kept(new Producer({ ...online(), valueSerializer: serde }));
+  const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', valueDeserializer: serde }));
+  const topic = kept(new KeyedTopic('orders', { ...online(), serde }));
+  const queue = kept(
+    new Queue({ name: 'scratch-jobs', key: serdes.string, value: serde }, { ...online(), partitions: 1 }),
+  );
+
+  const [id] = await settle(
+    Promise.all([
+      queue.add(1),
+      topic.append('scratch', [{ value: 2 }], { expected: null }),
+      producer.sendMany([3, 4].map((value) => ({ ...place, value }))),
+    ]),
+  );
+
+  consumer.assign([place]);
+  expect((await settle(queue.getJob(id)))?.data).toBe(1);
+  expect((await settle(topic.last('scratch')))?.value).toBe(2);
+  expect((await settle(consumer.poll(10_000))).map(({ value }) => value)).toEqual([3, 4]);
+});

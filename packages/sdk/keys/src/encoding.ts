@@ -7,6 +7,7 @@ import {
   InvalidOptionError,
   integerArgument,
   isBytes,
+  ownOutput,
   type Serde,
   SerializationError,
   type SerializerContext,
@@ -70,7 +71,7 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
       bytes =
         serde.serializeWith === undefined ? serde.serialize(value, topic) : serde.serializeWith(value, topic, context);
     return {
-      value: wireBytes('its serialized value', isBytes(value) ? snapshotOf(bytes) : bytes),
+      value: wireBytes('its serialized value', ownOutput(serde, bytes)),
       headers: context.headers.map((header) => ({
         key: header.key,
         value: wireBytes(`header ${header.key}`, header.value),

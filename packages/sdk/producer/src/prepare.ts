@@ -6,6 +6,7 @@ import {
   SerializationError,
   type Serializer,
   type SerializerContext,
+  serdes,
   shown,
 } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
@@ -26,6 +27,7 @@ export interface Preparing<Key, Value> {
   readonly keySerializer: Serializer<Key>;
   readonly valueSerializer: Serializer<Value>;
   readonly recordBytesMax: number;
+  readonly hasCustomSerializer?: boolean;
 }
 
 const encoder = new TextEncoder();
@@ -73,6 +75,24 @@ export function prepare<Key, Value>(
   const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
   return { topic, partition, record, receipt: input[receiptKey], signal };
+}
+
+/** All records are serialized before the first enters a batch, and a custom serializer may write each into the same buffer. */
+export function prepareAll<Key, Value>(
+  inputs: readonly ProducerRecord<Key, Value>[],
+  nowMs: number,
+  how: Preparing<Key, Value>,
+  signal?: AbortSignal,
+): PreparedRecord[] {
+  return inputs.map((input) => {
+    const prepared = prepare(input, nowMs, how, signal);
+    if (how.hasCustomSerializer === true) copyBytes(prepared);
+    return prepared;
+  });
+}
+
+export function isCustomSerializer(serializer: object | undefined): boolean {
+  return serializer !== undefined && !Object.values<object>(serdes).includes(serializer);
 }
 
 /** For a record that has to wait. Its bytes may be those of the application, which can reuse them as soon as `send` returns. */

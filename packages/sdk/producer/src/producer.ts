@@ -30,7 +30,15 @@ import { producerOptionNames } from './option-names.ts';
 import { type ProducerOptions, type ProducerSettings, resolveProducerOptions } from './options.ts';
 import { OutboxSends, type SendOptions } from './outbox-sends.ts';
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
-import { type PreparedRecord, type Preparing, packingSerializer, plainSerializer, prepare } from './prepare.ts';
+import {
+  isCustomSerializer,
+  type PreparedRecord,
+  type Preparing,
+  packingSerializer,
+  plainSerializer,
+  prepare,
+  prepareAll,
+} from './prepare.ts';
 import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
 import { SendChecks } from './send-checks.ts';
 import { Sender } from './sending/sender.ts';
@@ -112,6 +120,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       keySerializer: options.keySerializer ?? plain,
       valueSerializer: options.valueSerializer ?? plain,
       recordBytesMax: settings.maxRequestSize,
+      hasCustomSerializer: [options.keySerializer, options.valueSerializer].some(isCustomSerializer),
     };
     if (options.keySerializer?.loadToSerialize !== undefined || options.valueSerializer?.loadToSerialize !== undefined)
       this.#loads = new SerializerLoads(this.#preparing, settings, platform);
@@ -244,7 +253,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       const nowMs = this.#beginWrite(options);
       for (const record of records) this.#checks.record(record);
       const offer = (all: typeof records): void => {
-        const prepared = all.map((record) => prepare(record, nowMs, this.#preparing, options?.signal));
+        const prepared = prepareAll(all, nowMs, this.#preparing, options?.signal);
         const owner = new GroupOwner(prepared.length, resolve);
         if (this.#outbox.takes(options)) resolve(this.#outbox.sendMany(prepared, options));
         else for (const record of prepared) this.#admission.offer(record, owner);

@@ -3,11 +3,10 @@ import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
 import {
   type Deserializer,
   InvalidOptionError,
-  isBytes,
+  ownOutput,
   RejectJobError,
   SerializationError,
   type Serializer,
-  snapshotOf,
 } from '@ottla/client-core';
 import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
@@ -63,12 +62,13 @@ export function encodeJob(
 }
 
 /** The serializer may add headers. */
-function serialize(topic: AnyTopic, part: 'key' | 'value', given: unknown, headers: Header[]): Uint8Array | null {
-  const value = isBytes(given) ? snapshotOf(given) : given;
+function serialize(topic: AnyTopic, part: 'key' | 'value', value: unknown, headers: Header[]): Uint8Array | null {
   const serializer = topic[part];
-  return serializer.serializeWith === undefined
-    ? serializer.serialize(value, topic.name)
-    : serializer.serializeWith(value, topic.name, { part, headers });
+  const bytes =
+    serializer.serializeWith === undefined
+      ? serializer.serialize(value, topic.name)
+      : serializer.serializeWith(value, topic.name, { part, headers });
+  return ownOutput(serializer, bytes);
 }
 
 /** Undefined if the deserializers need no schemas. */

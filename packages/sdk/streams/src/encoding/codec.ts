@@ -1,6 +1,6 @@
 /** Codecs: serdes as the operators use them, and the defaults for data without a serde. */
 import { deserialize, serialize } from 'node:v8';
-import { isBytes, type Serde, serdes, shown, snapshotOf } from '@ottla/client-core';
+import { isBytes, ownOutput, type Serde, serdes, shown, snapshotOf } from '@ottla/client-core';
 import {
   binaryOf,
   binaryOfText,
@@ -48,7 +48,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
       serde.serializeWith === undefined
         ? serde.serialize(value, topic)
         : serde.serializeWith(value, topic, { part, headers });
-    if (bytes === null || isBytes(bytes)) return bytes === value ? snapshotOf(bytes) : bytes;
+    if (bytes === null || isBytes(bytes)) return ownOutput(serde, bytes);
     throw new TypeError(`the serializer of ${topic} returned ${shown(bytes)}; it must return bytes or null`);
   };
   const decode = (bytes: Uint8Array | null, headers: readonly Header[] = []): unknown =>
