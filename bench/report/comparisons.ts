@@ -156,7 +156,7 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
   },
   {
     heading: 'Many small services',
-    text: 'Three nodes serve 40 producers of single records and 80 consumer groups. CPU is that of all three nodes, and only Ottla syncs. Lower is better.',
+    text: 'Three nodes serve 40 producers of single records and 80 consumer groups. CPU is that of all three nodes, and only Ottla syncs. Lower is better. On two cores, Java is still compiling Kafka after the warm-up. That work is not counted, but Kafka may get cheaper later.',
     peerName: 'Kafka',
     rows: ['idle', '100 records/s'].map(manyServices),
   },
