@@ -28,9 +28,11 @@ export const mistakePlants: readonly (Plant & { readonly story: Story })[] = [
     mistake: 'a copy of a broker gets its place while the original runs',
     story: { layout: 'brokers', minInsyncReplicas: 2, mistakes: ['clone'] },
     metadataPlanner: ignoringMarks,
-    // All processes look the same.
+    // All processes of another node look the same. The first node must still recognise itself, or no cluster starts.
     rpc: withUnary((channel) => async (method, request, options) => {
       const response = await channel.unary(method, request, options);
+      const { nodeId } = response as { readonly nodeId?: number };
+      if (nodeId !== undefined && nodeId === (request as { readonly nodeId?: number }).nodeId) return response;
       return method.path.includes('.Introduction/') ? { ...response, processId: '', address: '' } : response;
     }),
   },
