@@ -237,6 +237,12 @@ export const peerProbeMsMax = 2_000;
 /** Milliseconds between two checks whether other nodes reach the own peer port. */
 export const peerCheckMs = 3_000;
 
+/** Successful checks in a row after which they become rarer. A wrong address shows right after the start, and a flapping port keeps failing. */
+export const peerCheckSuccessesMin = 10;
+
+/** Milliseconds between two checks from then on. Each opens two connections, which is a noticeable part of an idle node's work. */
+export const peerCheckSettledMs = 15_000;
+
 /** Failed checks in a row after which the node is not ready. A single one may have met a pause of the process. */
 export const peerCheckFailuresMax = 3;
 

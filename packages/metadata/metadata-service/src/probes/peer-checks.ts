@@ -17,7 +17,14 @@ import {
 import { hasCapability, hostOf, type MetadataImage } from '@ottla/metadata-core';
 import { peerPlaceOf, unreachedText } from '@ottla/raft-node';
 import { introductionService, serveUnary } from '@ottla/rpc';
-import { introductionBytesMax, peerCheckFailuresMax, peerCheckMs, peerProbeMsMax } from '../limits.ts';
+import {
+  introductionBytesMax,
+  peerCheckFailuresMax,
+  peerCheckMs,
+  peerCheckSettledMs,
+  peerCheckSuccessesMin,
+  peerProbeMsMax,
+} from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 
 interface PeerChecksOptions {
@@ -53,6 +60,8 @@ export class PeerChecks {
   #timer: Timer | undefined;
   #isStopped = false;
   #checks = 0;
+  /** In a row. */
+  #successes = 0;
   /** In a row. `#unreachableBecause` is set if and only if there are at least `peerCheckFailuresMax`. */
   #failures = 0;
   #unreachableBecause: string | undefined;
@@ -90,7 +99,8 @@ export class PeerChecks {
 
   /** Starts the periodic check of the own port. */
   begin(): void {
-    this.#timer = this.#options.platform.timers.after(peerCheckMs, () => {
+    const delayMs = this.#successes < peerCheckSuccessesMin ? peerCheckMs : peerCheckSettledMs;
+    this.#timer = this.#options.platform.timers.after(delayMs, () => {
       void this.#askOthers().then((reports) => {
         if (this.#isStopped) return;
         this.#judge(reports);
@@ -122,7 +132,9 @@ export class PeerChecks {
   #judge(reports: readonly PeerProbe[]): void {
     const { logger } = this.#options.platform;
     const [first] = reports;
-    if (first === undefined || reports.some(({ fault }) => fault === '')) {
+    const isReached = reports.some(({ fault }) => fault === '');
+    this.#successes = isReached ? this.#successes + 1 : 0;
+    if (first === undefined || isReached) {
       if (this.#unreachableBecause !== undefined) logger.info('peer.port_reachable');
       this.#failures = 0;
       this.#unreachableBecause = undefined;
