@@ -1,4 +1,4 @@
-import { ErrorCode, errorByCode, type Platform, RpcError, succeeded } from '@ottla/base';
+import { ErrorCode, errorByCode, type Platform, type RpcCallInfo, RpcError, succeeded } from '@ottla/base';
 import type { SourceSecurity } from '@ottla/kafka-source';
 import {
   type EnterPhase,
@@ -15,6 +15,8 @@ import type { StandbyRules } from './core/judge-point.ts';
 export interface StandbyContext extends StandbyParts, Omit<Platform, 'clock'> {
   readonly security: SourceSecurity;
   readonly rules: StandbyRules;
+  /** A text by which this node recognizes the caller even without its data directory. */
+  readonly pairProofFor?: (call: RpcCallInfo) => string;
 }
 
 /** An error that a repetition would not change. */

@@ -13,11 +13,10 @@ import {
 } from '@ottla/base';
 import { connectionSettings, openSource, type StoredSource, sealSource } from '@ottla/kafka-source';
 import { hasCapability, type OtherSite } from '@ottla/metadata-core';
-import { lostPrimaryKeys, type PairSiteRequest, type SiteReport, sitesService } from '@ottla/rpc';
+import { lostPrimaryKeys, type PairSiteRequest, pairSecretKey, type SiteReport, sitesService } from '@ottla/rpc';
 import { refusal, type StandbyContext } from './context.ts';
 import { exchangeMsMax, secretCharsMin, siteCallMsMax, siteMessageBytesMax, siteSilenceMsMax } from './limits.ts';
 
-const secretHeader = 'ottla-pair-secret';
 /** The connection is stored like that of a link, with this name, and with the secret in one of the encrypted settings. */
 const linkName = '(standby)';
 const secretSetting = 'bearer.auth.token';
@@ -66,7 +65,7 @@ export class SiteClient {
     const { hashing } = this.#context.security;
     const hash = (text: string): Uint8Array => hashing.hash('sha256', Buffer.from(text));
     try {
-      return hashing.isEqual(hash(metadata.get(secretHeader) ?? ''), hash(this.#current().secret));
+      return hashing.isEqual(hash(metadata.get(pairSecretKey) ?? ''), hash(this.#current().secret));
     } catch {
       // This node knows no secret. Its own calls report why.
       return false;
@@ -172,7 +171,7 @@ export class SiteClient {
           ),
         );
       };
-      void call(channel, { deadlineMs, metadata: new Map([[secretHeader, secret], ...this.#lostPrimaryHeaders()]) })
+      void call(channel, { deadlineMs, metadata: new Map([[pairSecretKey, secret], ...this.#lostPrimaryHeaders()]) })
         .then(resolve, failed)
         .finally(() => this.#pending.delete(reject));
     });
@@ -187,6 +186,7 @@ export class SiteClient {
     return [
       [lostPrimaryKeys.standbyId, encodeURI(image.cluster.clusterId)],
       [lostPrimaryKeys.wasOneNode, String(point.isOneNode === true)],
+      [lostPrimaryKeys.proof, point.pairProof ?? ''],
     ];
   }
 

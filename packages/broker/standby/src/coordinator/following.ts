@@ -68,7 +68,7 @@ export class Following {
     }
     const takenAtMs = Math.floor(context.clock.wallMs());
     const taken = await this.#take(round);
-    const { cuts, generation, closedVersion, incomplete } = taken;
+    const { cuts, generation, closedVersion, incomplete, pairProof } = taken;
     const { image } = this.#taken;
     const judged = context.rules.judgePoint(site, context.metadata.image().topics, taken);
     if (judged.kind === 'follow') logUnknownTopics(round, taken);
@@ -94,6 +94,7 @@ export class Following {
         isFinal: closedVersion !== undefined,
         incomplete,
         ...(isOneNode && { isOneNode }),
+        ...(isOneNode && pairProof !== '' && { pairProof }),
       },
     });
     this.#own = { version: round.version, image };

@@ -60,6 +60,7 @@ export class Points {
       cuts,
       nodes,
       isOneNode: new Set([...image.brokers.keys()].map((broker) => hostOf(image, broker))).size === 1,
+      pairProof: this.#context.pairProofFor?.(call) ?? '',
       highestLeaderEpoch: highestLeaderEpoch(image),
       generation: site.generation,
       incomplete,

@@ -446,6 +446,8 @@ export interface TakeSitePointResponse {
   readonly mayHaveForgottenDeletions: boolean;
   /** Whether all brokers of the primary are on one host. */
   readonly isOneNode: boolean;
+  /** Lets this node recognize the standby even without its data directory. Empty if its settings have no key. */
+  readonly pairProof: string;
 }
 
 /** Encodes and decodes {@link TakeSitePointResponse}. */
@@ -456,6 +458,10 @@ export const TakeSitePointResponse: MessageCodec<TakeSitePointResponse> = {
 };
 
 export function writeTakeSitePointResponse(writer: ProtoWriter, message: TakeSitePointResponse): void {
+  if (message.pairProof !== '') {
+    writer.string(message.pairProof);
+    writer.tag(122);
+  }
   if (message.isOneNode) {
     writer.bool(message.isOneNode);
     writer.tag(112);
@@ -539,6 +545,7 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
   const unknownTopicIds: string[] = [];
   let mayHaveForgottenDeletions: boolean = false;
   let isOneNode: boolean = false;
+  let pairProof: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -594,11 +601,14 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
       case 112:
         isOneNode = reader.bool();
         break;
+      case 122:
+        pairProof = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds, mayHaveForgottenDeletions, isOneNode };
+  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds, mayHaveForgottenDeletions, isOneNode, pairProof };
 }
 
 /** The message ReadSitePageRequest. */

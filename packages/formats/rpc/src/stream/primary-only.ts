@@ -54,6 +54,9 @@ export function isChangedClusterRefusal({ code, kafkaCode }: RpcError): boolean 
   return code === 'aborted' && kafkaCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
 }
 
+/** The metadata key for the secret that both sites of a pair share. */
+export const pairSecretKey = 'ottla-pair-secret';
+
 /**
  * The metadata keys of a standby that has data of its primary, and does not reach it. A primary that has restarted empty has lost the
  * secret of the pair, and reads no message of the call.
@@ -63,4 +66,6 @@ export const lostPrimaryKeys = {
   standbyId: 'ottla-standby-cluster',
   /** `true` if the primary had one node at the newest point. */
   wasOneNode: 'ottla-primary-was-one-node',
+  /** `TakeSitePointResponse.pairProof` of the newest point. */
+  proof: 'ottla-pair-proof',
 } as const;

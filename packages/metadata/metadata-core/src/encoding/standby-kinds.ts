@@ -75,6 +75,7 @@ function writeSite(site: Site, fields: FieldWriter): void {
   if (point === undefined) return;
   fields.flag(9, true).number(10, point.takenAtMs).flag(11, point.isFinal).orNone(12, point.generation);
   if (point.isOneNode) fields.flag(19, true);
+  if (point.pairProof !== undefined) fields.text(20, point.pairProof);
   for (const name of point.incomplete) fields.nested(13, new FieldWriter().text(1, name));
 }
 
@@ -87,6 +88,7 @@ function readSite(fields: FieldReader): Site {
     generation: fields.orNone(12),
     incomplete: fields.nested(13).map((name) => name.text(1)),
     ...(fields.flag(19) && { isOneNode: true }),
+    ...(fields.text(20) !== '' && { pairProof: fields.text(20) }),
   };
   return {
     version: fields.number(2),

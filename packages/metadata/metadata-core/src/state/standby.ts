@@ -46,6 +46,8 @@ export interface StandbyPoint {
   readonly incomplete: readonly string[];
   /** Whether all brokers of the primary were on one host. Missing below feature level 13. */
   readonly isOneNode?: boolean | undefined;
+  /** Lets such a primary recognize this site even without its data directory. */
+  readonly pairProof?: string | undefined;
 }
 
 /** No topic can have this name. */

@@ -264,7 +264,7 @@ async function assemble(
     replicationRules: options.replicationRules,
     remoteStorage,
     mirroring: options.mirroring ?? mirroringOf(platform, settings),
-    standby: options.standby ?? standbyOf({ ...platform, rpc: options.rpcToOtherSite ?? platform.rpc }, settings),
+    standby: options.standby ?? standbyOf({ ...platform, rpc: options.rpcToOtherSite ?? platform.rpc }, options),
     schemaWorkers: options.schemaWorkers,
     nodeId,
     registers: isBroker(settings),

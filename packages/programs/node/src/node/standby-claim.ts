@@ -1,23 +1,21 @@
 /**
- * Stops a one-node primary that has restarted without its volume, when its standby calls. The secret of the pair was on that volume, so the
- * node cannot verify the caller. Anyone who reaches the port could make the same call, so it never stops a cluster with logins
- * or ACLs. Without those, the caller could as well delete every topic.
+ * Stops a one-node primary that has restarted without its volume, when its standby calls. Anyone who reaches the port could make
+ * such a call, so a cluster with logins or ACLs requires a proof. Without those, the caller could as well delete every topic.
  */
 import { type Platform, type RpcCallInfo, settingValue, ThrottledLog } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
-import { pairIdOf } from '@ottla/metadata-core';
+import { hasCapability, pairIdOf } from '@ottla/metadata-core';
 import { lostPrimaryKeys } from '@ottla/rpc';
 import { unknownStandbyShownMs } from '../limits.ts';
 import type { NodeError } from '../node-error.ts';
-import { joinSettings, joinTargets, laterMembers } from '../settings/joining.ts';
+import { joinSettings, joinTargets } from '../settings/joining.ts';
 import { configuredProtections } from '../settings/listener-protections.ts';
-import type { NodeSettings } from '../settings/node-settings.ts';
 import type { NodeIdentity } from './identity.ts';
 import { afterClaim } from './identity-errors.ts';
 import type { NodeMetadata } from './metadata.ts';
+import { canVerifyStandby, hasPairProof, type KeyedNode } from './pair-proof.ts';
 
-interface CalledNode {
-  readonly settings: NodeSettings;
+interface CalledNode extends KeyedNode {
   readonly directory: string;
   readonly identity: NodeIdentity;
   readonly made: NodeMetadata;
@@ -33,13 +31,18 @@ export interface CalledCluster {
   readonly isProtected: boolean;
 }
 
+export interface StandbyClaim {
+  readonly wasOneNode: boolean;
+  readonly hasProof: boolean;
+}
+
 /**
  * An old cluster may have replaced the primary too: an earlier start without the volume has left it below the mount point.
  * A primary with several nodes may have given this address up. If it has not, its other nodes call too.
  */
-export function hasReplacedPrimary(cluster: CalledCluster, wasOneNode: boolean): boolean {
+export function hasReplacedPrimary(cluster: CalledCluster, { wasOneNode, hasProof }: StandbyClaim): boolean {
   const { isFounder, voters, wasPaired, isProtected } = cluster;
-  return isFounder && voters <= 1 && !wasPaired && !isProtected && wasOneNode;
+  return isFounder && voters <= 1 && !wasPaired && (hasProof || !isProtected) && wasOneNode;
 }
 
 interface StandbyCalls {
@@ -52,11 +55,13 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
   const log = new ThrottledLog(platform.logger, platform.clock);
   let isClaimed = false;
   let lastCall: { readonly peer: string; readonly atMs: number } | undefined;
-  const onUnknownSite = ({ metadata, peer }: RpcCallInfo): void => {
+  const onUnknownSite = (call: RpcCallInfo): void => {
+    const { metadata, peer } = call;
     const standbyId = metadata.get(lostPrimaryKeys.standbyId)?.slice(0, 100);
     if (standbyId === undefined || isClaimed) return;
     const called = `standby cluster ${standbyId} (from ${peer}) calls this address as its primary`;
-    isClaimed = hasReplacedPrimary(clusterOf(node), metadata.get(lostPrimaryKeys.wasOneNode) === 'true');
+    const wasOneNode = metadata.get(lostPrimaryKeys.wasOneNode) === 'true';
+    isClaimed = hasReplacedPrimary(clusterOf(node), { wasOneNode, hasProof: hasPairProof(node, call) });
     if (!isClaimed) {
       lastCall = { peer, atMs: platform.clock.monotonicMs() };
       const message = `${called}, but is not paired with this cluster. If this node has lost its data directory, stop it, and bring the directory back or promote the standby`;
@@ -85,14 +90,14 @@ function unguardedPrimary(node: CalledNode): NodeFinding[] {
   const neverBootstraps =
     settingValue(settings.resolved, joinSettings.dataDirRequired) || joinTargets(settings).length > 0;
   const isSoleVoter = voters === 1 && made.log.node.membership.voters[0] === node.identity.nodeId;
-  if (made.service.image().standby?.phase !== 'primary' || !isSoleVoter || !isProtected || neverBootstraps) return [];
+  const hasLevel = hasCapability(made.service.image(), 'emptyPrimaries');
+  const isGuarded = !isProtected || neverBootstraps || (hasLevel && canVerifyStandby(node));
+  if (made.service.image().standby?.phase !== 'primary' || !isSoleVoter || isGuarded) return [];
   const found =
     'if this primary ever starts without its volume, it accepts writes as a new cluster, and its standby cannot stop it';
-  // Pods share their settings, so with that one, no further pod could start.
-  const remedy =
-    laterMembers(settings).length > 0
-      ? 'grow the primary to three nodes'
-      : 'restart the node with data.dir.required=true';
+  const remedy = hasLevel
+    ? 'restart the node with mirror.secret.key, so that it can verify its standby; `openssl rand -hex 32` makes a key'
+    : 'run "ottla cluster upgrade --execute" on the standby, and then on this cluster';
   return [{ level: 'warning', check: 'missing volume', found, remedy }];
 }
 

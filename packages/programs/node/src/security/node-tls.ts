@@ -38,6 +38,8 @@ export interface NodeTls {
   followHosts(inMetadata: HostLookup): void;
   /** The end of the current certificate, in milliseconds since the epoch. */
   validUntilMs(): number;
+  /** The key of the current certificate, as unencrypted PEM. */
+  privateKey(): string;
   close(): void;
 }
 
@@ -95,6 +97,7 @@ export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): Node
       hostOf = inMetadata;
     },
     validUntilMs: () => Date.parse(files.current.certificate.validTo),
+    privateKey: () => files.current.options.key as string,
     close: () => files.close(),
   };
 }

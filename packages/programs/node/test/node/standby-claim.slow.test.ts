@@ -7,10 +7,18 @@ import { Producer } from '@ottla/producer';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
 import { type CalledCluster, hasReplacedPrimary } from '../../src/node/standby-claim.ts';
-import { Log } from '../security/tls-rig.ts';
+import { Authority, Files, Log } from '../security/tls-rig.ts';
 import { freePort } from '../support/free-port.ts';
 
 const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000, interval: 100 });
+
+const acls = { 'super.users': 'User:ANONYMOUS' };
+const secretKey = (digit: string) => ({ 'mirror.secret.key': digit.repeat(64) });
+
+async function nextPoint({ standby }: Admin): Promise<void> {
+  const nowMs = Date.now();
+  await eventually(async () => expect((await standby.status()).pointTakenAtMs).toBeGreaterThan(nowMs));
+}
 
 /** The call may arrive before the start is complete. */
 const failureOf = (start: Promise<Node>): Promise<string> =>
@@ -26,7 +34,10 @@ test.each<[string, boolean, Partial<CalledCluster>, boolean]>([
 ])('a standby stops %s: %s', (_, stops, cluster, wasOneNode) => {
   const fresh = { isFounder: true, voters: 1, wasPaired: false, isProtected: false };
 
-  expect(hasReplacedPrimary({ ...fresh, ...cluster }, wasOneNode)).toBe(stops);
+  expect(hasReplacedPrimary({ ...fresh, ...cluster }, { wasOneNode, hasProof: false })).toBe(stops);
+  expect(hasReplacedPrimary({ ...fresh, ...cluster }, { wasOneNode, hasProof: true })).toBe(
+    stops || cluster.isProtected === true,
+  );
 });
 
 test('an empty primary and an older cluster at its address stop, and the advice works', async () => {
@@ -39,8 +50,7 @@ test('an empty primary and an older cluster at its address stop, and the advice 
   const writeAndCopy = async (): Promise<number> => {
     await using producer = new Producer({ bootstrapServers: `127.0.0.1:${grpc}` });
     const { offset } = await producer.send({ topic: 'orders', partition: 0, value: 'x' });
-    const nowMs = Date.now();
-    await eventually(async () => expect((await admin.standby.status()).pointTakenAtMs).toBeGreaterThan(nowMs));
+    await nextPoint(admin);
     return offset;
   };
   await (await startOn('older')).stop();
@@ -72,34 +82,81 @@ test('an empty primary and an older cluster at its address stop, and the advice 
   expect(await producer.send({ topic: 'new', value: 'x' })).toMatchObject({ offset: 0 });
 }, 180_000);
 
-test('doctor warns a protected one-node primary in advance, and the advice works', async () => {
+test('doctor warns a protected one-node primary without a key, and the advice works', async () => {
   const root = mkdtempSync(join(tmpdir(), 'ottla-claim-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const ports = { grpc: await freePort() };
   const startOn = (name: string, more = {}) =>
-    startNode({ dataDir: join(root, name), ports, settings: { 'super.users': 'User:ANONYMOUS', ...more } });
-  await using west = await startNode({ memory: true, settings: { 'super.users': 'User:ANONYMOUS' } });
+    startNode({ dataDir: join(root, name), ports, settings: { ...acls, ...more } });
+  await using west = await startNode({ memory: true, settings: acls });
   await using standby = new Admin({ bootstrapServers: west.grpcBootstrap });
   await using primary = new Admin({ bootstrapServers: `127.0.0.1:${ports.grpc}` });
   const advice = async (): Promise<string> => (await primary.diagnose()).map(({ remedy }) => remedy).join();
   {
     await using east = await startOn('volume');
-    expect(await advice()).not.toContain('data.dir.required');
+    expect(await advice()).not.toContain('mirror.secret.key');
     await standby.standby.pair(primary.standby, {
       primary: { servers: east.grpcBootstrap },
       standby: { servers: west.grpcBootstrap },
     });
-    expect(await advice()).toContain('data.dir.required=true');
+    expect(await advice()).toContain('mirror.secret.key');
+  }
+  for (const guard of [{ 'data.dir.required': 'true' }, secretKey('a')]) {
+    await using _returned = await startOn('volume', guard);
+    expect(await advice()).not.toContain('mirror.secret.key');
+    await nextPoint(standby);
   }
 
-  const required = { 'data.dir.required': 'true' };
-  await expect(startOn('empty', required)).rejects.toThrow('check that its volume is mounted');
-  await using _returned = await startOn('volume', required);
-  expect(await advice()).not.toContain('data.dir.required');
+  expect(await failureOf(startOn('empty', secretKey('a')))).toContain('calls this address as its primary');
+
+  await using _unpaired = await startOn('volume', secretKey('a'));
+  await primary.standby.unpair({ force: true });
+  await eventually(async () => expect(await advice()).toContain('if this node has lost its data directory'));
 }, 180_000);
 
+test.each([
+  ['its certificate', {}, false],
+  ['mirror.secret.key, after a renewal of its certificate', secretKey('a'), true],
+])(
+  'an empty primary with TLS, logins and ACLs recognizes a restarted standby by %s',
+  async (_, more, isRenewed) => {
+    const [files, authority] = [new Files(), await Authority.create()];
+    onTestFinished(() => files.remove());
+    const sasl = { mechanism: 'SCRAM-SHA-512', username: 'admin', password: 'a long first password' } as const;
+    const settings = {
+      ...more,
+      'super.users': 'User:admin',
+      'admin.password.file': files.write('password', sasl.password),
+      'security.protocol': 'SASL_SSL',
+      'ssl.keystore.location': files.write('node.pem', await authority.node(1)),
+      'ssl.truststore.location': files.write('ca.pem', authority.pem),
+    };
+    const ports = { grpc: await freePort() };
+    const startEast = () => startNode({ memory: true, ports, settings });
+    const startWest = () => startNode({ dataDir: join(files.directory, 'west'), settings });
+    {
+      const tls = { ca: authority.pem };
+      await using east = await startEast();
+      await using west = await startWest();
+      await using primary = new Admin({ bootstrapServers: east.grpcBootstrap, tls, sasl });
+      await using standby = new Admin({ bootstrapServers: west.grpcBootstrap, tls, sasl });
+      await standby.standby.pair(primary.standby, {
+        primary: { servers: east.grpcBootstrap, tls },
+        standby: { servers: west.grpcBootstrap, tls },
+      });
+      await nextPoint(standby);
+    }
+    if (isRenewed) files.write('node.pem', await authority.node(1));
+    await using _west = await startWest();
+
+    expect(await failureOf(startEast())).toContain('calls this address as its primary');
+  },
+  180_000,
+);
+
 test.each<[string, Record<string, string>, boolean]>([
-  ['ACLs', { 'super.users': 'User:ANONYMOUS' }, false],
+  ['ACLs and no key', acls, false],
+  ['ACLs and another key', { ...acls, ...secretKey('b') }, false],
   ['logins on one port', { 'http.security.protocol': 'SASL_PLAINTEXT' }, false],
   ['an address of a two-node primary', {}, true],
 ])(
@@ -109,11 +166,11 @@ test.each<[string, Record<string, string>, boolean]>([
     await using west = await startNode({ memory: true });
     await using standby = new Admin({ bootstrapServers: west.grpcBootstrap });
     {
-      await using east = await startNode({ memory: true, ports });
+      await using east = await startNode({ memory: true, ports, settings: secretKey('a') });
       const joining = {
         memory: true,
         ports: { peer: await freePort() },
-        settings: { join: `127.0.0.1:${ports.peer}` },
+        settings: { ...secretKey('a'), join: `127.0.0.1:${ports.peer}` },
       };
       await using _second = hasGrown ? await startNode(joining) : undefined;
       await using primary = new Admin({ bootstrapServers: east.grpcBootstrap });

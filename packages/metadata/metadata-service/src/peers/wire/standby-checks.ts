@@ -21,6 +21,7 @@ const point = fields<StandbyPoint>({
   generation: integer,
   incomplete: list(text),
   isOneNode: maybe(flag),
+  pairProof: maybe(text),
 });
 const seen = fields<SeenPrimary>({ serial: integer, generation: integer });
 const range = fields<SetAsideRange>({
