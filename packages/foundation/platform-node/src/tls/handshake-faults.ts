@@ -46,7 +46,8 @@ export function clientFault(error: unknown, trust: string): string {
   }
   if (notTls.test(messageOf(error)))
     return 'the port answers in plain text; connect without TLS, or use a port with TLS';
-  if (code === 'ECONNRESET') return 'the node closed the connection during the handshake; the port probably has no TLS';
+  if (code === 'ECONNRESET')
+    return 'the connection was closed during the handshake; either the port has no TLS, or the network or the node cut the connection';
   if (code.includes('PROTOCOL_VERSION')) return 'the node accepts no TLS version of this client';
   if (code.startsWith('ERR_') || /^E[A-Z]+$/.test(code) || code === '') return reasonOf(error);
   return `the node's certificate ${certificateFault(code, trust)}`;

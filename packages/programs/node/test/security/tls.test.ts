@@ -197,7 +197,9 @@ test('TLS on the ports of a node without it is named by both sides', async () =>
   const own = new Log();
   await using open = await startNode({ memory: true, logger: own.logger });
 
-  await expect(createTopic(open, { ca })).rejects.toThrow(/answers in plain text|probably has no TLS/);
+  await expect(createTopic(open, { ca })).rejects.toThrow(
+    /answers in plain text|either the port has no TLS, or the network/,
+  );
   await expect(askKafka(open, { ca })).rejects.toThrow();
   await expect(http(`https://127.0.0.1:${open.ports.http}/livez`, { ca })).rejects.toThrow();
 

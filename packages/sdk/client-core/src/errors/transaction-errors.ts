@@ -35,8 +35,8 @@ export class TransactionFailedError extends OttlaClientError<'transactionFailed'
 }
 
 /**
- * Another producer has taken over the `transactionalId`, or the id has expired. Close this producer. `outcome` is
- * `unknown` if its last commit may have succeeded.
+ * Another producer has taken over the `transactionalId`, or the id has expired or was lost in a forced promotion or a restore.
+ * Close this producer. `outcome` is `unknown` if its last commit may have succeeded.
  */
 export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
   static override readonly ottlaName: string = 'ProducerFencedError';
@@ -44,7 +44,7 @@ export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
   readonly transactionalId: string;
 
   constructor(transactionalId: string, outcome: FailureOutcome) {
-    const message = `another producer has taken the transactionalId ${transactionalId}, or the id has expired (transactional.id.expiration.ms); close this one, and give producers that run at the same time different ids`;
+    const message = `another producer has taken the transactionalId ${transactionalId}, the id has expired (transactional.id.expiration.ms), or the cluster has lost it in a forced promotion of a standby or a restore; close this one, and give producers that run at the same time different ids`;
     super('producerFenced', message, { kafkaError: 'PRODUCER_FENCED', outcome });
     this.transactionalId = transactionalId;
   }
