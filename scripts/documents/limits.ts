@@ -143,7 +143,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'SDKs and tests': {
     'sdk/client': 'callsPerConnectionMax sharedCallsPerPartMax partsBeforeWarningMax closeStepMsMin',
-    'sdk/client-core': 'sharedInFlightBytesMax spanLinksMax',
+    'sdk/client-core': 'sharedInFlightBytesMax spanLinksMax instanceMembersMax',
     'sdk/producer': 'idempotentInFlightMax pooledTransactionsMax commitVisibilityMsMax closeTimeoutMsDefault',
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',

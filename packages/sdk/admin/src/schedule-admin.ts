@@ -9,8 +9,8 @@ import {
   InvalidOptionError,
   isBytes,
   objectArgument,
+  ownBytes,
   shown,
-  snapshotOf,
   textArgument,
 } from '@ottla/client-core';
 import { jobsService, type ScheduleOptions, schedulesService } from '@ottla/rpc';
@@ -158,7 +158,7 @@ function describedOptions(
 }
 
 function bytesOf(name: string, value: unknown): Uint8Array | undefined {
-  if (value === undefined || isBytes(value)) return snapshotOf(value);
+  if (value === undefined || isBytes(value)) return ownBytes(value);
   if (typeof value === 'string') return new TextEncoder().encode(value);
   throw new InvalidOptionError(`the ${name} of the schedule is ${shown(value)}; it must be text or bytes`);
 }

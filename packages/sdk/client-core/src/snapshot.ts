@@ -1,35 +1,153 @@
-import { isBytes } from './arguments.ts';
-import { serdes } from './serialization/serdes.ts';
+/** Keeps a value for a serializer that is still loading. The application may change its objects as soon as its call returns. */
+import { instanceMembersMax } from './limits.ts';
 
-/** The result of a serializer, for use later. Another serializer than these may return a view of its input, or reuse one buffer. */
-export function ownOutput<Output>(serializer: object, output: Output): Output {
-  if (serializer === serdes.json || serializer === serdes.string || !isBytes(output)) return output;
-  return Uint8Array.prototype.slice.call(output) as Output;
+interface Saved {
+  /** A shallow copy from the time of the call. */
+  readonly copy: object;
+  readonly parents: object[];
+  /** Shared by all objects below one class instance, which may refer to much more than its data. */
+  readonly budget: { members: number } | undefined;
 }
 
-/** For a call that needs an argument later: the application may change its objects and reuse its buffers as soon as the call returns. */
-export function snapshotOf<Value>(value: Value): Value {
-  return copyOf(value, new Map()) as Value;
+/**
+ * Returns a function that gives the value as it is now. Call that once, and serialize its result without an `await` between.
+ *
+ * Only objects that have changed by then, and those that contain them, are replaced by copies. The others stay themselves, because a
+ * serializer may depend on their identity or on state that no copy has.
+ */
+export function snapshotOf<Value extends object>(value: Value): () => Value {
+  const saved = new Map<object, Saved>();
+  save(saved, value, undefined);
+  // This loop and the one over `changed` also visit the entries that they add.
+  for (const [parent, { copy }] of saved) for (const member of membersOf(copy)) save(saved, member, parent);
+  return () => {
+    const changed = new Map<unknown, Saved>([...saved].filter(([original, { copy }]) => !isSame(original, copy)));
+    for (const { parents } of changed.values()) for (const one of parents) changed.set(one, saved.get(one) as Saved);
+    const restored = (member: unknown): unknown => changed.get(member)?.copy ?? member;
+    for (const [original, { copy }] of changed) complete(copy, original as object, restored);
+    return restored(value) as Value;
+  };
 }
 
-/** Copies plain data. Instances of other classes are shared, because a copy would lose their methods or private fields. */
-function copyOf(value: unknown, copies: Map<object, unknown>): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (copies.has(value)) return copies.get(value);
-  if (isBytes(value)) return Uint8Array.prototype.slice.call(value);
-  if (value instanceof Date) return new Date(value);
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === Map.prototype) {
-    const map = new Map<unknown, unknown>();
-    copies.set(value, map);
-    for (const [key, member] of value as Map<unknown, unknown>) map.set(key, copyOf(member, copies));
-    return map;
+function save(saved: Map<object, Saved>, value: unknown, parent: object | undefined): void {
+  if (typeof value !== 'object' || value === null) return;
+  try {
+    if (!saved.has(value)) {
+      const prototype = Object.getPrototypeOf(value) as object | null;
+      if (hasPrivateState(prototype)) return;
+      const isInstance = kindOf(value) === 'Object' && prototype !== null && Object.getPrototypeOf(prototype) !== null;
+      const budget =
+        (parent && saved.get(parent)?.budget) ?? (isInstance ? { members: instanceMembersMax } : undefined);
+      if (budget !== undefined) {
+        const size = sizeOf(value);
+        if (size > budget.members) return;
+        budget.members -= size;
+      }
+      const copy = shallowCopyOf(value);
+      if (copy !== undefined) saved.set(value, { copy, parents: [], budget });
+    }
+    if (parent !== undefined) saved.get(value)?.parents.push(parent);
+  } catch {
+    // A getter has thrown. The serializer reports that if it needs the member.
   }
-  const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
-  if (!isPlain && !Array.isArray(value)) return value;
-  // The spread keeps a property named `__proto__` as data.
-  const copy = (Array.isArray(value) ? [...(value as unknown[])] : { ...value }) as Record<string, unknown>;
-  copies.set(value, copy);
-  for (const name of Object.keys(copy)) copy[name] = copyOf(copy[name], copies);
-  return copy;
+}
+
+const privateStates = new WeakMap<object, boolean>();
+
+/** Only the source of a class shows its private fields, or the `WeakMap` that a compiler makes of them. Its methods would fail on a copy. */
+function hasPrivateState(prototype: object | null): boolean {
+  if (prototype === null) return false;
+  let has = privateStates.get(prototype);
+  if (has === undefined) {
+    has =
+      /\.#|(?:\.[gs]et|private\w*)\(this[,)]/i.test(String(prototype.constructor)) ||
+      hasPrivateState(Object.getPrototypeOf(prototype) as object | null);
+    privateStates.set(prototype, has);
+  }
+  return has;
+}
+
+/** Unlike `instanceof`, this also works for values of another realm, as under Jest. */
+function kindOf(value: object): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
+
+function shallowCopyOf(value: object): object | undefined {
+  switch (kindOf(value)) {
+    case 'Object':
+      // The spread keeps a property named `__proto__` as data.
+      return { ...value };
+    case 'Array':
+      return [...(value as unknown[])];
+    case 'Map':
+      return new Map(value as Map<unknown, unknown>);
+    case 'Set':
+      return new Set(value as Set<unknown>);
+    case 'Date':
+      return new Date(value as Date);
+    case 'ArrayBuffer':
+    case 'SharedArrayBuffer':
+      return (value as ArrayBuffer).slice(0);
+    case 'DataView':
+      return new DataView((bytesIn(value) as Uint8Array).slice().buffer);
+    default:
+      // All typed arrays share this method. The `slice` of a Buffer would not copy.
+      return ArrayBuffer.isView(value) ? Uint8Array.prototype.slice.call(value) : undefined;
+  }
+}
+
+function bytesIn(value: object): Uint8Array | undefined {
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  return kindOf(value).endsWith('ArrayBuffer') ? new Uint8Array(value as ArrayBuffer) : undefined;
+}
+
+function sizeOf(value: object): number {
+  if (Array.isArray(value)) return value.length;
+  return kindOf(value) === 'Object' ? Object.keys(value).length : ((value as { size?: number }).size ?? 0);
+}
+
+/** Names and values in one list. */
+function membersOf(value: object): readonly unknown[] {
+  if (Array.isArray(value)) return value;
+  const kind = kindOf(value);
+  if (kind === 'Object') return [...Object.keys(value), ...Object.values(value as Record<string, unknown>)];
+  if (kind === 'Map' || kind === 'Set') return [...(value as Set<unknown>).entries()].flat();
+  return kind === 'Date' ? [(value as Date).getTime()] : [];
+}
+
+function isSame(original: object, copy: object): boolean {
+  try {
+    const bytes = bytesIn(copy);
+    if (bytes !== undefined) return Buffer.compare(bytes, bytesIn(original) as Uint8Array) === 0;
+    const before = membersOf(copy);
+    const now = membersOf(original);
+    return before.length === now.length && before.every((member, index) => Object.is(member, now[index]));
+  } catch {
+    // The original can no longer be read, for example because its memory was transferred to a worker.
+    return false;
+  }
+}
+
+/** Gives a shallow copy its restored members, and the class and hidden properties of its original. */
+function complete(copy: object, original: object, restored: (member: unknown) => unknown): void {
+  if (bytesIn(copy) !== undefined) return;
+  if (copy instanceof Map || copy instanceof Set) {
+    const entries = [...(copy as Set<unknown>).entries()];
+    copy.clear();
+    for (const [key, member] of entries) {
+      if (copy instanceof Map) copy.set(restored(key), restored(member));
+      else copy.add(restored(member));
+    }
+  }
+  const fields = copy as Record<string, unknown>;
+  for (const name of Object.keys(fields)) fields[name] = restored(fields[name]);
+  const isCollection = kindOf(copy) !== 'Object';
+  for (const name of Reflect.ownKeys(original)) {
+    if (Object.hasOwn(copy, name)) continue;
+    const property = Object.getOwnPropertyDescriptor(original, name) as PropertyDescriptor;
+    // Other missing properties were added after the call.
+    if (isCollection ? !/^\d+$/.test(String(name)) : property.enumerable === false)
+      Object.defineProperty(copy, name, property);
+  }
+  Object.setPrototypeOf(copy, Object.getPrototypeOf(original) as object | null);
 }

@@ -1,4 +1,5 @@
 /** An application may reuse a buffer or an object as soon as a call returns, also if that call still waits for metadata or a schema. */
+import type { Serde } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
 import { KeyedTopic, serdes } from '@ottla/keys';
@@ -87,4 +88,79 @@ test('a serializer may write each value into the same buffer', async () => {
   expect((await settle(queue.getJob(id)))?.data).toBe(1);
   expect((await settle(topic.last('scratch')))?.value).toBe(2);
   expect((await settle(consumer.poll(10_000))).map(({ value }) => value)).toEqual([3, 4]);
+});
+
+test('a serializer may write keys, values and headers into the same buffer', async () => {
+  const scratch = new Uint8Array(1);
+  const serde: Serde<number> = {
+    serialize: () => null,
+    serializeWith: (value, _topic, { part, headers }) => {
+      headers.push({ key: part, value: scratch });
+      return scratch.fill(value);
+    },
+    deserialize: () => 0,
+    deserializeWith: (bytes, _topic, { part, headers }) =>
+      Number(`${bytes?.[0]}${headers.find(({ key }) => key === part)?.value?.[0]}`),
+  };
+  const place = { topic: 'headers', partition: 0 };
+  const producer = kept(new Producer({ ...online(), keySerializer: serde, valueSerializer: serde }));
+  const consumer = kept(
+    new Consumer({ ...online(), autoOffsetReset: 'earliest', keyDeserializer: serde, valueDeserializer: serde }),
+  );
+  const topic = kept(new KeyedTopic('orders', { ...online(), serde }));
+  const queue = kept(new Queue({ name: 'header-jobs', key: serde, value: serde }, { ...online(), partitions: 1 }));
+
+  const [id] = await settle(
+    Promise.all([
+      queue.add(2, { key: 1 }),
+      topic.append('headers', [{ value: 3 }], { expected: null }),
+      producer.send({ ...place, key: 4, value: 5 }),
+    ]),
+  );
+
+  consumer.assign([place]);
+  const job = await settle(queue.getJob(id));
+  const appended = await settle(topic.last('headers'));
+  const [sent] = await settle(consumer.poll(10_000));
+  expect([job?.key, job?.data, appended?.value, sent?.key, sent?.value]).toEqual([11, 22, 33, 44, 55]);
+});
+
+test('a class instance may change while its schema loads', async () => {
+  class Reading {
+    count = 1;
+    readonly samples = Float32Array.of(1);
+  }
+  const serde = { ...serdes.json, loadToSerialize: () => Promise.resolve() };
+  const place = { topic: 'readings', partition: 0 };
+  const producer = kept(new Producer({ ...online(), valueSerializer: serde }));
+  const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', valueDeserializer: serde }));
+  const topic = kept(new KeyedTopic('orders', { ...online(), serde }));
+  const queue = kept(new Queue({ name: 'reading-jobs', key: serde, value: serde }, { ...online(), partitions: 1 }));
+  const value = new Reading();
+
+  const calls = Promise.all([
+    queue.add(value),
+    topic.append('reading', [{ value }], { expected: null }),
+    producer.send({ ...place, value }),
+  ]);
+  value.count = 9;
+  value.samples.fill(9);
+  const [id] = await settle(calls);
+
+  consumer.assign([place]);
+  const job = await settle(queue.getJob(id));
+  const appended = await settle(topic.last('reading'));
+  const [sent] = await settle(consumer.poll(10_000));
+  const expected = { count: 1, samples: { 0: 1 } };
+  expect([job?.data, appended?.value, sent?.value]).toEqual([expected, expected, expected]);
+});
+
+test('an append has the condition of its call', async () => {
+  const topic = kept(new KeyedTopic('orders', online()));
+  const options: { expected: number | null } = { expected: 7 };
+
+  const appending = topic.append('condition', [{ value: 'paid' }], options);
+  options.expected = null;
+
+  await expect(settle(appending)).rejects.toMatchObject({ name: 'ConflictError' });
 });

@@ -7,13 +7,13 @@ import {
   InvalidOptionError,
   integerArgument,
   isBytes,
-  ownOutput,
+  ownBytes,
   type Serde,
   SerializationError,
   type SerializerContext,
   serdes,
+  serializeToOwnBytes,
   shown,
-  snapshotOf,
 } from '@ottla/client-core';
 import type { KeyedRecord, NewKeyedRecord } from '@ottla/rpc';
 import { textBlockBytes } from './limits.ts';
@@ -67,11 +67,9 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
     const context: SerializerContext = { part: 'value', headers: headersOf(record.headers) };
     let bytes: Uint8Array | null = null;
     if (typeof value === 'string' && Object.is(serde, serdes.string)) bytes = bytesOfText(value);
-    else if (value !== null)
-      bytes =
-        serde.serializeWith === undefined ? serde.serialize(value, topic) : serde.serializeWith(value, topic, context);
+    else if (value !== null) bytes = serializeToOwnBytes(serde, value, topic, context);
     return {
-      value: wireBytes('its serialized value', ownOutput(serde, bytes)),
+      value: wireBytes('its serialized value', bytes),
       headers: context.headers.map((header) => ({
         key: header.key,
         value: wireBytes(`header ${header.key}`, header.value),
@@ -131,7 +129,7 @@ function headersOf(input: unknown): SerializerContext['headers'] {
     if (!Array.isArray(pair) || typeof pair[0] !== 'string')
       throw new TypeError('a header is no pair of a name and a value');
     const [key, value] = pair as [string, string | Uint8Array | null];
-    return { key, value: typeof value === 'string' ? bytesOfText(value) : snapshotOf(value) };
+    return { key, value: typeof value === 'string' ? bytesOfText(value) : ownBytes(value) };
   });
 }
 

@@ -147,7 +147,10 @@ export class KeyedTopic<Value = unknown> {
   append(key: Key, records: readonly NewKeyRecord<Value>[], options: AppendOptions): Promise<Appended> {
     return this.#write(options, appendNames, () => {
       checkAppend(records, options);
-      return this.#append(bytesOfKey(key), records, options);
+      // The caller may change its options as soon as this call returns.
+      const { expected, lifeId, id, deduplicate, partition, transaction, signal } = options;
+      const own = { expected, lifeId, id, deduplicate, partition, transaction, signal };
+      return this.#append(bytesOfKey(key), records, own satisfies Record<keyof AppendOptions, unknown>);
     });
   }
 
@@ -176,6 +179,8 @@ export class KeyedTopic<Value = unknown> {
       const turn = options.transaction && new KeyTurn(this.#link, transactionalWriterOf(options.transaction), bytes);
       // The update searches the history for its id, so the broker need not.
       const deduplicateMs = options.id === undefined ? undefined : 0;
+      const { id, partition, skipDeleted, onDeleted, transaction, signal } = options;
+      const own = { id, partition, skipDeleted, onDeleted, transaction, signal };
       const run = (): Promise<Appended | undefined> =>
         updateKey(
           {
@@ -187,7 +192,7 @@ export class KeyedTopic<Value = unknown> {
             append: (records, condition) => this.#append(bytes, records, condition, { deduplicateMs, turn }),
           },
           decide,
-          options,
+          own satisfies Record<keyof UpdateOptions, unknown>,
         );
       return turn?.run(run) ?? run();
     });
@@ -254,9 +259,9 @@ export class KeyedTopic<Value = unknown> {
     const deduplicateMs = update === undefined ? deduplicateMsOf(options) : update.deduplicateMs;
     const { name } = this.#link;
     const loading = this.#serde.loadToSerialize?.(name, 'value');
-    const held = loading === undefined ? given : snapshotOf(given);
+    const snapshot = loading === undefined ? undefined : snapshotOf(given);
     if (loading !== undefined) await loaded(loading, name);
-    const records = held.map((record) => encodeRecord(this.#serde, name, record));
+    const records = (snapshot?.() ?? given).map((record) => encodeRecord(this.#serde, name, record));
     const count = this.#link.partitionCount();
     const known = this.#reader.known(key, options, typeof count === 'number' ? count : await count);
     const partition = known ?? (await this.#reader.locate(key, options)).partition;

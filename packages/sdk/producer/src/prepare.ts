@@ -7,6 +7,7 @@ import {
   type Serializer,
   type SerializerContext,
   serdes,
+  serializeToOwnBytes,
   shown,
 } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
@@ -93,6 +94,21 @@ export function prepareAll<Key, Value>(
 
 export function isCustomSerializer(serializer: object | undefined): boolean {
   return serializer !== undefined && !Object.values<object>(serdes).includes(serializer);
+}
+
+/** The key is serialized first, and a custom serializer may write the value into the same buffer. */
+export function keySerializerBeside<Key>(
+  keys: Serializer<Key> | undefined,
+  values: object | undefined,
+): Serializer<Key> | undefined {
+  if (!keys || !isCustomSerializer(keys) || !isCustomSerializer(values)) return keys;
+  const serialize = (key: Key, topic: string, context: SerializerContext = keyAlone): Uint8Array | null =>
+    serializeToOwnBytes(keys, key, topic, context);
+  return {
+    serialize,
+    ...(keys.serializeWith !== undefined && { serializeWith: serialize }),
+    loadToSerialize: (topic, part) => keys.loadToSerialize?.(topic, part),
+  };
 }
 
 /** For a record that has to wait. Its bytes may be those of the application, which can reuse them as soon as `send` returns. */

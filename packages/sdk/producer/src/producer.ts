@@ -32,6 +32,7 @@ import { OutboxSends, type SendOptions } from './outbox-sends.ts';
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
 import {
   isCustomSerializer,
+  keySerializerBeside,
   type PreparedRecord,
   type Preparing,
   packingSerializer,
@@ -117,7 +118,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     // A partitioner of the user sees the bytes, and may expect that they fill their `buffer`.
     const plain = options.partitioner === undefined ? packingSerializer() : plainSerializer;
     this.#preparing = {
-      keySerializer: options.keySerializer ?? plain,
+      keySerializer: keySerializerBeside(options.keySerializer, options.valueSerializer) ?? plain,
       valueSerializer: options.valueSerializer ?? plain,
       recordBytesMax: settings.maxRequestSize,
       hasCustomSerializer: [options.keySerializer, options.valueSerializer].some(isCustomSerializer),

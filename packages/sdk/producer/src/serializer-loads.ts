@@ -70,16 +70,16 @@ export class SerializerLoads {
     return mustWait;
   }
 
-  /** `proceed` gets copies, because the application may change its objects as soon as `send` has returned. */
+  /** `proceed` gets the records as they are now, because the application may change its objects as soon as `send` has returned. */
   hold<Given extends AnyRecord>(
     records: readonly Given[],
     proceed: (records: readonly Given[]) => void,
     reject: (error: unknown) => void,
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
-    const copies = snapshotOf(records);
+    const snapshot = snapshotOf(records);
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
-    const waiting: Waiting = { proceed: () => proceed(copies), reject, topics, timer };
+    const waiting: Waiting = { proceed: () => proceed(snapshot()), reject, topics, timer };
     this.#waiting.add(waiting);
     for (const topic of topics) this.#counts.set(topic, (this.#counts.get(topic) ?? 0) + 1);
   }

@@ -3,10 +3,10 @@ import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
 import {
   type Deserializer,
   InvalidOptionError,
-  ownOutput,
   RejectJobError,
   SerializationError,
   type Serializer,
+  serializeToOwnBytes,
 } from '@ottla/client-core';
 import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
@@ -63,12 +63,7 @@ export function encodeJob(
 
 /** The serializer may add headers. */
 function serialize(topic: AnyTopic, part: 'key' | 'value', value: unknown, headers: Header[]): Uint8Array | null {
-  const serializer = topic[part];
-  const bytes =
-    serializer.serializeWith === undefined
-      ? serializer.serialize(value, topic.name)
-      : serializer.serializeWith(value, topic.name, { part, headers });
-  return ownOutput(serializer, bytes);
+  return serializeToOwnBytes(topic[part], value, topic.name, { part, headers });
 }
 
 /** Undefined if the deserializers need no schemas. */

@@ -95,11 +95,12 @@ export class OutboxJobs {
       throw new InvalidOptionError('a job with db gets its id after the commit; leave out ids, and give it a customId');
     const nowMs = platform.clock.wallMs();
     const checked = jobs.map((job) => ({
-      content: this.#canSerialize ? job : snapshotOf({ data: job.data, key: job.key }),
+      job,
+      snapshot: this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key }),
       headers: headersOf(job, dueMsOf(job, nowMs)),
     }));
     if (!this.#canSerialize) await this.#loadSchemas();
-    const records = checked.map(({ content, headers }) => encodeJob(topic, content, headers, nowMs));
+    const records = checked.map(({ job, snapshot, headers }) => encodeJob(topic, snapshot?.() ?? job, headers, nowMs));
     const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
     await sender.producer.sendMany(records, sending);
   }
