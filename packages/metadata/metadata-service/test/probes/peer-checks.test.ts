@@ -1,5 +1,6 @@
 /** How often a node has its peer port checked. */
 import { emptyImage } from '@ottla/metadata-core';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createVirtualPlatform } from '@ottla/platform-virtual';
 import { createMemoryRpc, introductionService, serveUnary } from '@ottla/rpc';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,7 +8,12 @@ import type { ReplicatedLog } from '../../src/log/replicated-log.ts';
 import { PeerChecks } from '../../src/probes/peer-checks.ts';
 
 test('checks become rarer while they succeed, and frequent again after a failure', async () => {
-  const platform = createVirtualPlatform(1, { host: 'node', rpc: ({ timers }) => createMemoryRpc({ timers }) });
+  const platform = createVirtualPlatform(1, {
+    host: 'node',
+    rpc: ({ timers }) => createMemoryRpc({ timers }),
+    compression: createNodeCompression(),
+    crc32c: nodeCrc32c,
+  });
   const { time } = platform;
   const seconds: number[] = [];
   let fault = '';
@@ -15,7 +21,8 @@ test('checks become rarer while they succeed, and frequent again after a failure
     seconds.push(Math.round(time.elapsedMs / 1000));
     return Promise.resolve({ fault, address: '', processId: '' });
   });
-  await time.settle(platform.rpc.listen({ host: 'node', port: 2, messageBytesMax: 1024 }, [peer]));
+  const limits = { messageBytesMax: 1024, streamsPerConnectionMax: 8, connectionsMax: 8 };
+  await time.settle(platform.rpc.listen({ host: 'node', port: 2, healthAndReflection: false, ...limits }, [peer]));
   const log = {
     member: { status: () => ({ membership: { labels: new Map([[2, 'node:2']]) } }) },
   } as unknown as ReplicatedLog;
