@@ -68,7 +68,7 @@ export function watchStandbyCalls(platform: Platform, node: CalledNode): Standby
       log.warn('caller', 'standby.unknown_caller', { message });
       return;
     }
-    const reason = `${called}, but this data directory has a separate cluster, so the node takes no more writes. Start it with the primary's data directory. If that is lost, run "ottla standby promote" on the standby, whose calls then no longer stop this node. If this is the right directory, the calls also end when you give this node another --grpc-port`;
+    const reason = `${called}, but this data directory has a separate cluster, so the node takes no more writes. Check that the primary's volume is mounted, and start the node again. If the volume is lost, run "ottla standby promote" and "ottla standby unpair" on the standby; then start this node with another, empty directory, and pair it as the new standby. If this is the right directory, the calls also end when you give this node another --grpc-port`;
     void afterClaim(platform, node.directory, reason).then(node.halt);
   };
   const callerFindings = (): NodeFinding[] => {

@@ -76,10 +76,20 @@ test('an empty primary and an older cluster at its address stop, and the advice 
 
   await admin.standby.promote();
   rmSync(join(root, 'empty', 'claimed'));
-  await using wanted = await startOn('empty');
+  const wanted = await startOn('empty');
   await eventually(async () => expect((await admin.standby.status()).problems.join()).toContain('is not paired'));
   await using producer = new Producer({ bootstrapServers: wanted.grpcBootstrap });
   expect(await producer.send({ topic: 'new', value: 'x' })).toMatchObject({ offset: 0 });
+  await wanted.stop();
+
+  await admin.standby.unpair();
+  await using next = await startOn('another');
+  await using nextAdmin = new Admin({ bootstrapServers: next.grpcBootstrap });
+  await nextAdmin.standby.pair(admin.standby, {
+    primary: { servers: west.grpcBootstrap },
+    standby: { servers: next.grpcBootstrap },
+  });
+  await nextPoint(nextAdmin);
 }, 180_000);
 
 test('doctor warns a protected one-node primary without a key, and the advice works', async () => {
