@@ -58,6 +58,21 @@ for (let seed = firstSeed; seed < firstSeed + sized(5, 1); seed += 1)
     });
   });
 
+test('a rolling restart of a primary and of its standby logs no warning', async () => {
+  const warnings = await warningsOf(firstSeed, async (east) => {
+    const west = await standbyOf(east, 3);
+    await using load = await startLoad(east, west);
+    for (const machine of [...east.machines, ...west.machines]) {
+      await machine.stop();
+      await east.world.pass(awayMs);
+      await machine.start();
+      await load.progress();
+    }
+  });
+
+  expect(warnings).toEqual([]);
+});
+
 test('a crash warns at once, and a stopped node after a minute', async () => {
   await warningsOf(firstSeed, async ({ world, machines: [leader] }) => {
     await world.pass(1_000);
@@ -90,6 +105,28 @@ test('the loss of the primary site warns at the standby and in the clients', asy
 
   for (const event of ['standby.other_site.unreachable', 'consumer.metadata.failed', 'consumer.group.fenced'])
     expect(warnings.join()).toContain(event);
+});
+
+test('short interruptions between the sites warn once they add up', async () => {
+  await warningsOf(firstSeed, async (east) => {
+    const { world } = east;
+    await standbyOf(east, 1);
+    const interrupt = async (times: number): Promise<void> => {
+      for (let turn = 0; turn < times; turn += 1) {
+        for (const { host } of east.machines) world.network.stall(host, 'west-1');
+        world.links.stalled();
+        await world.pass(7_000);
+        world.network.heal();
+        world.links.heal();
+        await world.pass(5_000);
+      }
+    };
+
+    await interrupt(3);
+    expect(world.timeline).toEqual([]);
+    await interrupt(5);
+    expect(world.timeline.join()).toMatch(/west-1: standby\.other_site\.unreachable .* interruptions=/);
+  });
 });
 
 /** Starts three nodes some seconds apart, runs the procedure, and stops them. Returns the warnings and errors of nodes and clients. */

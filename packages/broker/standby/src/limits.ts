@@ -43,6 +43,10 @@ export const setAsideListedMax = 1000;
 export const secretCharsMin = 32;
 /** Rounds that may fail one after the other before the status and the log name the reason. */
 export const quietFailuresMax = 2;
+/** Milliseconds that short interruptions may add up to within `interruptionWindowMs`. Then further ones are logged as warnings at once. */
+export const interruptedMsMax = 30_000;
+/** Milliseconds for which an interruption counts after its end. */
+export const interruptionWindowMs = 600_000;
 /** Records of metadata that one step of background work compares and encodes. */
 export const recordsPerStep = 64;
 /** Bytes of a log that a returning site copies again to get back its oldest records. For a larger one, the status names them. */

@@ -1,9 +1,16 @@
 /** The work of one broker for its whole site. All that a successor needs is in the metadata. */
-import { messageOf, retryGraceMs, ThrottledLog, type Timer } from '@ottla/base';
+import { type LogFields, messageOf, retryGraceMs, ThrottledLog, type Timer } from '@ottla/base';
 import type { DescribeOwnRoundResponse } from '@ottla/rpc';
 import type { Contact } from '../contact.ts';
 import type { StandbyContext } from '../context.ts';
-import { closedMsMax, exchangeIntervalMs, pointIntervalMs, quietFailuresMax } from '../limits.ts';
+import {
+  closedMsMax,
+  exchangeIntervalMs,
+  interruptedMsMax,
+  interruptionWindowMs,
+  pointIntervalMs,
+  quietFailuresMax,
+} from '../limits.ts';
 import type { SiteClient } from '../site-client.ts';
 import { Following } from './following.ts';
 import { Round } from './round.ts';
@@ -17,7 +24,8 @@ export class Coordinator {
   readonly #client: SiteClient;
   readonly #contact: Contact;
   readonly #following: Following;
-  readonly #problems: ThrottledLog;
+  readonly #exchangeLog: InterruptionLog;
+  readonly #roundLog: InterruptionLog;
   #roundTimer: Timer;
   #exchangeTimer: Timer;
   #round: Round | undefined;
@@ -31,7 +39,8 @@ export class Coordinator {
     this.#client = client;
     this.#contact = contact;
     this.#following = new Following(client);
-    this.#problems = new ThrottledLog(context.logger, context.clock);
+    this.#exchangeLog = new InterruptionLog(context, 'standby.other_site.unreachable');
+    this.#roundLog = new InterruptionLog(context, 'standby.round.failed');
     this.beganMs = context.clock.monotonicMs();
     this.#roundTimer = context.timers.after(0, () => void this.#runRound());
     this.#exchangeTimer = context.timers.after(0, () => void this.#exchange());
@@ -54,12 +63,13 @@ export class Coordinator {
   }
 
   async #exchange(): Promise<void> {
-    const { metadata, timers } = this.#context;
+    const { metadata, clock, timers } = this.#context;
+    const startMs = clock.monotonicMs();
     const site = metadata.image().standby;
     const reason = site && (await this.#contact.exchange(site).then(() => undefined, messageOf));
     if (this.#isClosed) return;
-    if (reason === undefined) this.#problems.forget('exchange');
-    else this.#problems.warn('exchange', 'standby.other_site.unreachable', { reason }, retryGraceMs);
+    if (reason === undefined) this.#exchangeLog.succeeded(startMs);
+    else this.#exchangeLog.failed(startMs, { reason });
     this.#exchangeTimer = timers.after(exchangeIntervalMs, () => void this.#exchange());
   }
 
@@ -67,14 +77,14 @@ export class Coordinator {
     const { metadata, clock, timers } = this.#context;
     const site = metadata.image().standby;
     if (site === undefined) return;
-    const dueMs = clock.monotonicMs() + pointIntervalMs;
+    const startMs = clock.monotonicMs();
+    const dueMs = startMs + pointIntervalMs;
     this.#round = new Round(this.#context, site, () => !this.#isClosed);
     this.#problem = await this.#work(this.#round).then(() => '', messageOf);
     if (this.#isClosed) return;
     this.#failures = this.#problem === '' ? 0 : this.#failures + 1;
-    if (this.#failures === 0) this.#problems.forget('round');
-    if (this.#failures > quietFailuresMax)
-      this.#problems.warn('round', 'standby.round.failed', { phase: site.phase, reason: this.#problem }, retryGraceMs);
+    if (this.#failures === 0) this.#roundLog.succeeded(startMs);
+    if (this.#failures > quietFailuresMax) this.#roundLog.failed(startMs, { phase: site.phase, reason: this.#problem });
     // One failure is ordinary: a leader has moved, or a log was compacted during its copy.
     const delayMs = this.#failures === 1 ? 0 : Math.max(0, dueMs - clock.monotonicMs());
     this.#roundTimer = timers.after(delayMs, () => void this.#runRound());
@@ -105,5 +115,36 @@ export class Coordinator {
       case 'drill':
         return;
     }
+  }
+}
+
+/** Logs failed attempts as warnings if one interruption lasts, or if short ones add up. `startMs` is the monotonic start of an attempt. */
+class InterruptionLog {
+  readonly #log: ThrottledLog;
+  readonly #event: string;
+  #ended: { readonly endMs: number; readonly durationMs: number }[] = [];
+  /** Set from a failure until the next success. */
+  #sinceMs: number | undefined;
+
+  constructor({ logger, clock }: StandbyContext, event: string) {
+    this.#log = new ThrottledLog(logger, clock);
+    this.#event = event;
+  }
+
+  failed(startMs: number, fields: LogFields): void {
+    this.#log.warn('lasting', this.#event, fields, retryGraceMs);
+    if (this.#sinceMs !== undefined) return;
+    this.#sinceMs = startMs;
+    this.#ended = this.#ended.filter(({ endMs }) => startMs - endMs < interruptionWindowMs);
+    if (this.#ended.reduce((sum, { durationMs }) => sum + durationMs, 0) > interruptedMsMax)
+      this.#log.warn('repeated', this.#event, { ...fields, interruptions: this.#ended.length + 1 });
+  }
+
+  succeeded(startMs: number): void {
+    if (this.#sinceMs === undefined) return;
+    // A long outage has had its own warning, and must not turn the next restart into one.
+    this.#ended.push({ endMs: startMs, durationMs: Math.min(retryGraceMs, startMs - this.#sinceMs) });
+    this.#sinceMs = undefined;
+    this.#log.forget('lasting');
   }
 }
