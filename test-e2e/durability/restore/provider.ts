@@ -8,10 +8,12 @@ import {
   PutBucketLifecycleConfigurationCommand,
 } from '@aws-sdk/client-s3';
 import { Admin } from '@ottla/admin';
+import { Producer } from '@ottla/producer';
 import { startNodeProcess } from '../../support/node-process.ts';
 import { root } from '../../support/processes.ts';
 import type { Minio } from '../../support/programs/minio.ts';
 import { checkStoreContract } from '../../support/store-contract.ts';
+import { until } from '../../support/wait.ts';
 import { backUp, mustBeEqual, restore } from './backed-up.ts';
 import type { FaultyProxy } from './faulty-proxy.ts';
 
@@ -53,24 +55,36 @@ export async function checkOptions(minio: Minio): Promise<void> {
 
 export async function checkExpiryRule(minio: Minio): Promise<void> {
   const env = { ...minio.env, OTTLA_REMOTE_STORAGE_URL: minio.url('ottla/expiry'), OTTLA_BACKUP_ENABLE: 'true' };
-  const node = await startNodeProcess({ dataDir: join(minio.folder, 'expiry'), env });
+  const node = await startNodeProcess({
+    dataDir: join(minio.folder, 'expiry'),
+    env: { ...env, OTTLA_BACKUP_INTERVAL_MS: '2000' },
+  });
   try {
     await using admin = new Admin({ bootstrapServers: `127.0.0.1:${node.ports.grpc}` });
-    const findingWith = async (LifecycleConfiguration: BucketLifecycleConfiguration): Promise<string> => {
-      await minio.client.send(
-        new PutBucketLifecycleConfigurationCommand({ Bucket: minio.bucket, LifecycleConfiguration }),
-      );
-      await admin.storage.backUp();
+    await using producer = new Producer({ bootstrapServers: `127.0.0.1:${node.ports.grpc}` });
+    await admin.createTopics([{ name: 'orders', partitions: 1 }]);
+    const finding = async (): Promise<string> => {
       const { level, found, remedy } = (await admin.diagnose()).find(({ check }) => check === 'bucket') ?? {};
       return `${level}: ${found}; ${remedy}`;
     };
-    const rule = { ID: 'tidy', Status: 'Enabled', Expiration: { Days: 30 } } as const;
+    const setRules = (LifecycleConfiguration: BucketLifecycleConfiguration): Promise<unknown> =>
+      minio.client.send(new PutBucketLifecycleConfigurationCommand({ Bucket: minio.bucket, LifecycleConfiguration }));
+    const findingWith = async (rules: BucketLifecycleConfiguration): Promise<string> => {
+      await setRules(rules);
+      await producer.send({ topic: 'orders', value: 'x' });
+      await admin.storage.backUp();
+      return finding();
+    };
+    const expiring = (Prefix: string): BucketLifecycleConfiguration => ({
+      Rules: [{ ID: 'tidy', Status: 'Enabled', Expiration: { Days: 30 }, Filter: { Prefix } }],
+    });
 
-    match(
-      await findingWith({ Rules: [{ ...rule, Filter: { Prefix: '' } }] }),
-      /^problem: the lifecycle rule "tidy" .*; remove the rule/,
-    );
-    match(await findingWith({ Rules: [{ ...rule, Filter: { Prefix: 'logs/' } }] }), /^ok: /);
+    for (const prefix of ['', 'ottla/expiry/topics/', 'ottla/expiry/snapshots/']) {
+      match(await findingWith(expiring(prefix)), /^problem: the lifecycle rule "tidy" .*; remove the rule/);
+      await setRules(expiring('logs/'));
+      await until('the finding ends without further records', async () => (await finding()).startsWith('ok: '));
+    }
+    match(await findingWith(expiring('logs/')), /^ok: /);
     match(await findingWith(rulesOfGuide()), /^ok: /);
   } finally {
     await node.stop();

@@ -53,7 +53,7 @@ const endedBy = (signal: CancelSignal | undefined): { abortSignal?: AbortSignal 
 /** Objects in S3, or in a compatible server. */
 export class S3Store implements ObjectStore {
   readonly url: string;
-  expiryRule: string | undefined;
+  expiry: ObjectStore['expiry'];
   readonly #client: S3Client;
   readonly #options: S3Options;
   readonly #requests = new RequestQueue(s3RequestsMax);
@@ -116,12 +116,13 @@ export class S3Store implements ObjectStore {
     return this.#request('read', key, { signal, progressed }, async (object, moved) => {
       try {
         const command = new GetObjectCommand({ ...object, Range });
-        const { Body, ContentLength, Expiration = '' } = await this.#client.send(command, endedBy(signal));
-        // Unlike the rules themselves, this header needs no further permission. Directory buckets fill it with "NotImplemented".
-        this.expiryRule = /rule-id="([^"]*)"/.exec(Expiration)?.[1];
+        const { Body, ContentLength, Expiration } = await this.#client.send(command, endedBy(signal));
+        this.#noteExpiry(key, Expiration);
         moved();
         return await bytesOf(Body as Readable, ContentLength, moved);
       } catch (error) {
+        // An archived, deleted or empty object would never show that its rule was removed.
+        if ([403, 404, 416].includes(s3StatusOf(error) ?? 0)) this.#noteExpiry(key, undefined);
         // The object ends before the range.
         if (s3StatusOf(error) === 416) return new Uint8Array(0);
         throw error;
@@ -179,7 +180,8 @@ export class S3Store implements ObjectStore {
           IfNoneMatch,
         });
         if (IfNoneMatch !== undefined) closeConnectionAfter(command);
-        await this.#client.send(command, endedBy(watch.signal));
+        const { Expiration } = await this.#client.send(command, endedBy(watch.signal));
+        this.#noteExpiry(key, Expiration);
         this.#checksum = checksum;
       };
       if (this.#checksum !== undefined) return send(this.#checksum);
@@ -188,6 +190,13 @@ export class S3Store implements ObjectStore {
         return send('md5');
       });
     });
+  }
+
+  /** Unlike the rules themselves, this header needs no further permission. Directory buckets fill it with "NotImplemented". */
+  #noteExpiry(key: string, header: string | undefined): void {
+    const rule = /rule-id="([^"]*)"/.exec(header ?? '')?.[1];
+    if (rule !== undefined) this.expiry = { key, rule };
+    else if (key === this.expiry?.key) this.expiry = undefined;
   }
 
   async #request<Result>(

@@ -242,6 +242,7 @@ export class NodeStorage implements RemoteStorage {
     if (problem === undefined) problems.over('bucket', 'remote.bucket.usable');
     else if (verdict !== 'unclaimed' && !bucket.isClosed)
       problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
+    if (problem === undefined && bucket.expiryProblem !== undefined) await bucket.checkExpiry();
     if (bucket.expiryProblem === undefined) problems.over('expiry', 'remote.bucket.expiry_ended');
     else problems.warn('expiry', 'remote.bucket.expires', { reason: bucket.expiryProblem, hint: 'remove that rule' });
   }

@@ -70,9 +70,15 @@ export class Bucket {
 
   /** Set while the provider announces that it will delete our objects. */
   get expiryProblem(): string | undefined {
-    const rule = this.#store.expiryRule;
+    const rule = this.#store.expiry?.rule;
     if (rule === undefined) return undefined;
     return `the lifecycle rule "${rule}" will delete objects in ${this.url} that backups and tiered topics still need`;
+  }
+
+  /** Reads a byte of the object behind `expiryProblem`, which ends if its rule was removed. After a failure, the next call tries again. */
+  async checkExpiry(): Promise<void> {
+    const key = this.#store.expiry?.key;
+    if (key !== undefined) await this.#get(key, { position: 0, length: 1 }, (bytes) => bytes).catch(() => undefined);
   }
 
   get isClosed(): boolean {

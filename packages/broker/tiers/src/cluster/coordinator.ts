@@ -50,7 +50,7 @@ export class Coordinator {
             this.#ownership.damage?.sentence ??
             this.#context.bucket.expiryProblem ??
             this.#inspector?.whyNoDeletions)
-          : '') ?? '',
+          : this.#context.bucket.expiryProblem) ?? '',
       damage: isOn && this.#ownership.damage?.spoilsPoints === true ? this.#ownership.damage.sentence : '',
     };
   }

@@ -11,8 +11,11 @@ import type { CancelSignal } from '../budget.ts';
 export interface ObjectStore {
   /** The place of the objects, for messages. It contains no secret. */
   readonly url: string;
-  /** The id of the provider's lifecycle rule that will delete the object which was read last. */
-  readonly expiryRule?: string | undefined;
+  /**
+   * The last object for which the provider has announced a deletion, and the id of that lifecycle rule. A rule may have a filter, so
+   * only another request for the same key can unset this.
+   */
+  readonly expiry?: { readonly key: string; readonly rule: string } | undefined;
   /** Stores the parts as one object, durably. They must not be changed until the promise settles. */
   put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void>;
   /** The same, but throws `alreadyExists` and changes nothing if the key has an object. */
