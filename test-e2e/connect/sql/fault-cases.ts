@@ -436,6 +436,17 @@ export const mysqlFaultCases: Cases = {
         60_000,
       );
       await replica.query('stop replica');
+      // This one is ahead of the replica only by the snapshot of a later table.
+      const copying = movedSource(trial, { 'table.include.list': `${trial.from}.items,${trial.to}.later` });
+      await copying.source.start();
+      await copying.source.readUntil(1);
+      await copying.source.stop();
+      await trial.run('create table TO.later (id int primary key); insert into TO.later values (1)');
+      await copying.source.start();
+      await copying.source.readUntil(2);
+      await copying.source.stop();
+      copying.moveTo(replica.port);
+      await rejects(copying.source.start(), /lacks transactions that were published/);
       await trial.run("insert into FROM.items values (1, '')");
       await trial.run(`insert into FROM.items select n, repeat('x', 500) from ${trial.server.numbers(2, 500)}`);
       await source.readUntil(10);
@@ -455,6 +466,8 @@ export const mysqlFaultCases: Cases = {
       );
       await primary.crash();
       await replica.query(`stop replica; insert into ${trial.from}.items values (501, '')`);
+      await copying.source.start();
+      await copying.source.stop();
       for (const count of [300, 502]) {
         await source.start();
         await source.readUntil(count);

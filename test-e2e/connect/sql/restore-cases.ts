@@ -5,7 +5,7 @@ import type { MySql } from '../../support/programs/mysql.ts';
 import { until } from '../../support/wait.ts';
 import { itemsOf } from './advice.ts';
 import { Server } from './servers.ts';
-import { type Cases, Trial } from './trial.ts';
+import { type Cases, healing, Trial } from './trial.ts';
 
 const items = 'create table FROM.items (id int primary key, text text); insert into FROM.items (id) values (1)';
 
@@ -56,6 +56,45 @@ export const mysqlRestoreCases: Cases = {
       await restore();
 
       await rejects(source.start(), /ends before the stored position/);
+    }),
+
+  'restore: a log that ends between the stored position and a later snapshot is refused': (outer) =>
+    onOwnServer(outer, async (trial, server) => {
+      const source = await trial.withMarks('');
+      await source.stop();
+      await trial.run(items);
+      const restore = server.backUp();
+      await trial.run('insert into FROM.items (id) values (2)');
+      await source.start();
+      await source.readUntil(() => idsOf(source).includes(2));
+      await source.stop();
+
+      await restore();
+
+      await rejects(source.start(), /lacks changes that a snapshot has published/);
+    }),
+
+  'restore: a log that ends between the stored position and a copied chunk is refused': (outer) =>
+    onOwnServer(outer, async (trial, server) => {
+      const rows = `${items}; insert into FROM.items (id) select n from ${trial.server.numbers(2, 50)}`;
+      const source = await trial.withMarks(rows, {
+        ...healing,
+        'max.batch.size': '10',
+        'snapshot.auto.rows.per.second': '1000000',
+      });
+      const hasState = (state: number): boolean => itemsOf(source).some(({ after }) => after?.['state'] === state);
+      await trial.run('alter table FROM.items add state int default 1');
+      await source.readUntil(() => hasState(1));
+      // These keep the reader of the log behind the copy.
+      for (let id = 100; id < 200; id += 1) await trial.run(`insert into FROM.marks values (${id})`);
+      const restore = server.backUp();
+      await trial.run('update FROM.items set state = 2');
+      await source.readUntil(() => hasState(2));
+      await source.stop();
+
+      await restore();
+
+      await rejects(source.start(), /lacks changes that a snapshot has published/);
     }),
 
   'restore: a restart, a crash, a purge, a complete backup and an older or edited offset raise no alarm': (outer) =>

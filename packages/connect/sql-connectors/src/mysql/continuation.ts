@@ -24,6 +24,17 @@ export async function requirePlace(database: MySql, offset: JsonObject, context:
   return fileId;
 }
 
+/** For the end of this server's log at the time when rows were last copied. */
+export async function requireCopied(database: MySql, end: JsonObject, context: PluginContext): Promise<void> {
+  await requirePlace(database, end, context).catch((cause: unknown) => {
+    if (!(cause instanceof LostHistory)) throw cause;
+    throw new LostHistory(
+      `The binary log lacks changes that a snapshot has published, as after a restore. ${startOver}`,
+      { cause },
+    );
+  });
+}
+
 /** For an offset of another server. `gtid` is that of a transaction which is partly published. */
 export async function requireTransactions(database: MySql, { gtids, gtid }: JsonObject): Promise<void> {
   if (typeof gtids !== 'string')

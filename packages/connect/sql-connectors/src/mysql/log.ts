@@ -9,7 +9,7 @@ import type { Filter } from '../source/filter.ts';
 import { type Binlog, fileIdOf, openBinlog, readFileId } from './binlog.ts';
 import { MySqlCatalog } from './catalog.ts';
 import type { Committed, Undone } from './commits.ts';
-import { requirePlace, requireTransactions } from './continuation.ts';
+import { requireCopied, requirePlace, requireTransactions } from './continuation.ts';
 import { MySql, systemDatabases } from './database.ts';
 import { sourceFields, withRow } from './event-source.ts';
 import { Gtids } from './gtids.ts';
@@ -57,6 +57,11 @@ export class MySqlLog implements ChangeLog {
   #stem = '';
   /** The id of the file that `position` is in. Unset if the source does not follow the log. */
   #fileId: string | undefined;
+  /**
+   * The end of the log when rows were last copied. A server that is restored to a time between `position` and this end lacks
+   * published rows. So offsets have it as `copied_at`, until `position` reaches it.
+   */
+  #copied: { readonly at: bigint; readonly offset: JsonObject } | undefined;
   /** The server's own id. Files and positions mean nothing on another server. */
   #origin = 0;
   #uuid = '';
@@ -76,8 +81,12 @@ export class MySqlLog implements ChangeLog {
     this.#context = context;
     this.catalog = new MySqlCatalog(database, options.filter, options.follows);
     this.#tables = new LogTables(database, this.catalog.shapes);
-    this.access = new MySqlAccess(database);
+    this.access = new MySqlAccess(database, () => this.#noteCopy());
     this.isSnapshotCostly = !database.isMariaDb;
+  }
+
+  get copiedAt(): bigint | undefined {
+    return this.#copied?.at;
   }
 
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
@@ -99,6 +108,12 @@ export class MySqlLog implements ChangeLog {
   }
 
   async beginSnapshot(tables: readonly TableName[]): Promise<SnapshotPoint> {
+    const point = await this.#beginTransaction(tables);
+    if (point.at > this.position.at) await this.#noteCopy();
+    return point;
+  }
+
+  async #beginTransaction(tables: readonly TableName[]): Promise<SnapshotPoint> {
     const { database } = this;
     // MySQL logs a transaction before others can see it, so writers must pause. MariaDB knows the position of a snapshot.
     const locker =
@@ -200,15 +215,14 @@ export class MySqlLog implements ChangeLog {
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
-    return (
-      this.#moved ?? {
-        ...{ ...this.#placeOf(at), changes, server_id: this.#origin },
-        ...(this.#fileId !== undefined && { file_id: this.#fileId }),
-        ...(this.#moves > 0n && { moves: Number(this.#moves) }),
-        ...(this.#gtids !== undefined && { gtids: this.#gtids.toString() }),
-        ...(changes > 0 && this.#partialGtid !== null && { gtid: this.#partialGtid }),
-      }
-    );
+    const offset = this.#moved ?? {
+      ...{ ...this.#placeOf(at), changes, server_id: this.#origin },
+      ...(this.#fileId !== undefined && { file_id: this.#fileId }),
+      ...(this.#moves > 0n && { moves: Number(this.#moves) }),
+      ...(this.#gtids !== undefined && { gtids: this.#gtids.toString() }),
+      ...(changes > 0 && this.#partialGtid !== null && { gtid: this.#partialGtid }),
+    };
+    return this.#copied !== undefined && this.#copied.at > at ? { ...offset, copied_at: this.#copied.offset } : offset;
   }
 
   async close(): Promise<void> {
@@ -222,8 +236,10 @@ export class MySqlLog implements ChangeLog {
     const executed = typeof gtids === 'string' ? gtids : undefined;
     if (origin === this.#origin) this.#fileId = await requirePlace(this.database, offset, this.#context);
     else await requireTransactions(this.database, offset);
+    const copied = await this.#checkedCopy(offset, origin === this.#origin);
     this.#isNew = false;
     this.#moves = BigInt(Number(moves) + (origin === this.#origin ? 0 : 1));
+    this.#copied = copied && { at: this.#atOfOffset(copied), offset: copied };
     this.#partialGtid = typeof gtid === 'string' ? gtid : null;
     if (origin === this.#origin)
       return this.#startAt({ at: this.#atOf(file as string, Number(pos)), changes: Number(changes) }, executed);
@@ -235,6 +251,30 @@ export class MySqlLog implements ChangeLog {
         ? BigInt(Number(moves)) << moveShift
         : this.#atOf(file as string, Number(pos)) - (1n << moveShift);
     this.position = { at: this.#moves << moveShift, changes: 0 };
+  }
+
+  /** Throws if the server lacks copied rows. Returns `copied_at` if it is still ahead in the log of this server. */
+  async #checkedCopy(offset: JsonObject, isSameServer: boolean): Promise<JsonObject | undefined> {
+    const copied = offset['copied_at'] as JsonObject | null | undefined;
+    if (typeof copied?.['file'] !== 'string') return undefined;
+    if (!isSameServer && copied['gtids'] !== undefined) await requireTransactions(this.database, copied);
+    // An operator may have moved the offset past it.
+    if (!isSameServer || this.#atOfOffset(copied) <= this.#atOfOffset(offset)) return undefined;
+    await requireCopied(this.database, copied, this.#context);
+    return copied;
+  }
+
+  async #noteCopy(): Promise<void> {
+    const { database } = this;
+    const { at, executed } = await this.#end();
+    if (at <= this.position.at || at === this.#copied?.at) return;
+    const { file, pos } = this.#placeOf(at);
+    const known = [this.#fileId, this.#copied?.offset['file_id']].find(
+      (id) => typeof id === 'string' && id.startsWith(`${file}@`),
+    );
+    const fileId = known ?? (await readFileId(database, file, this.#context));
+    const gtids = database.isMariaDb ? (await database.query('select @@gtid_binlog_pos'))[0]?.[0] : executed;
+    this.#copied = { at, offset: { file, pos, file_id: fileId, ...(typeof gtids === 'string' && { gtids }) } };
   }
 
   async #startAt(position: LogPosition, executed: string | undefined): Promise<void> {
@@ -346,6 +386,10 @@ export class MySqlLog implements ChangeLog {
     const common = commonSource(this.connector, this.#options.server, schema, BigInt(timeMs) * 1_000n, isSnapshot);
     const origin = { server_id: this.#origin, gtid: this.#transaction.gtid, ...this.#placeOf(at) };
     return { ...common, table: name, ...origin, row: 0, thread: null, query: null };
+  }
+
+  #atOfOffset({ file, pos }: JsonObject): bigint {
+    return this.#atOf(file as string, Number(pos));
   }
 
   #atOf(file: string, position: number): bigint {

@@ -11,8 +11,11 @@ const denied = [1044, 1142, 1143];
 
 export class MySqlAccess implements TableAccess {
   readonly #database: MySql;
+  readonly #afterRead: (() => Promise<void>) | undefined;
 
-  constructor(database: MySql) {
+  /** `afterRead` runs before `readCurrent` returns rows. */
+  constructor(database: MySql, afterRead?: () => Promise<void>) {
+    this.#afterRead = afterRead;
     this.#database = database;
   }
 
@@ -32,7 +35,9 @@ export class MySqlAccess implements TableAccess {
     const database = this.#database;
     await database.query('set transaction isolation level read committed');
     const text = `${query} ${database.isMariaDb ? 'lock in share mode' : 'for share'} nowait`;
-    return unless(locked, database.scan({ text, values }, Infinity).collect(bytesOf, bytesMax));
+    const rows = await unless(locked, database.scan({ text, values }, Infinity).collect(bytesOf, bytesMax));
+    if (rows !== undefined) await this.#afterRead?.();
+    return rows;
   }
 
   /** A migration between two queries of the work makes the second one fail. */

@@ -113,6 +113,8 @@ export interface ChangeLog {
   readonly sourceFields: readonly Field[];
   /** Everything before it was returned by `read`. */
   readonly position: LogPosition;
+  /** Copied rows may have the changes up to here. It is a part of `offsetOf`, so a new value must be stored with those rows. */
+  readonly copiedAt?: bigint | undefined;
   /** What `read` has met. The caller removes them. */
   readonly gaps: Gap[];
   /** Set after `prepare` if the offset is that of another server: its `at` there. */

@@ -41,7 +41,9 @@ export class ChangeSource implements SourceTask {
   readonly #commits: { isDone: boolean }[] = [];
   /** The log is not read while it is set. */
   #snapshot: Snapshot | undefined;
-  #reported: { readonly position: LogPosition; readonly atMs: number } | undefined;
+  #reported:
+    | { readonly position: LogPosition; readonly copiedAt: bigint | undefined; readonly atMs: number }
+    | undefined;
 
   private constructor(config: ChangeConfig, parts: SourceParts) {
     const { filter, log, context } = parts;
@@ -225,14 +227,14 @@ export class ChangeSource implements SourceTask {
   /** In batches without content, the position of the log is reported once in each heartbeat interval, if it has moved. */
   #positionToReport(hasContent: boolean): LogPosition | undefined {
     const { log, config, context } = this.#parts;
-    const { position } = log;
+    const { position, copiedAt } = log;
     const last = this.#reported;
     const atMs = context.clock.monotonicMs();
-    if (last !== undefined) {
+    if (last !== undefined && copiedAt === last.copiedAt) {
       const hasMoved = position.at !== last.position.at || position.changes !== last.position.changes;
       if (!hasMoved || (!hasContent && atMs - last.atMs < config['heartbeat.interval.ms'])) return undefined;
     }
-    this.#reported = { position, atMs };
+    this.#reported = { position, copiedAt, atMs };
     return position;
   }
 }
