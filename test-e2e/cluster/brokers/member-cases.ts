@@ -49,8 +49,11 @@ export async function otherNodes(host: Host): Promise<void> {
   }
   await host.mustStop();
 
-  // The directory knows its peers, so the host does not close its peer ports again.
-  await host.startWith(2);
+  // Without its volume and these flags, the host would close its peer ports again, and miss the calls of the others.
+  const refusal = await host.startWith(2).then(() => 'it has started', String);
+  const advised = /add (--join \S+) to its flags/.exec(refusal)?.[1];
+  assert.ok(advised, refusal);
+  await host.startWith(2, { flags: advised.split(' ') });
   const channel = network.channel({ host: host.address, port: host.process.ports.peer, messageBytesMax: 65_536 });
   const { members } = await channel.unary(introductionService.introduce, {}).finally(() => channel.close());
   assert.deepEqual(members, [1, 2, 100_001, 200_001]);
