@@ -28,7 +28,11 @@ export async function holdsManyReaders({ cluster, producer, sitePort }: Stage): 
   const writeToAll = (value: string) =>
     Promise.all(readers.map(({ key }) => producer.send({ topic, key, value: `${value} ${key}` })));
   const untilAll = (what: string, holds: (reader: Reader) => boolean) =>
-    until(`all readers ${what}`, () => readers.every(holds), waitMs);
+    until(`all readers ${what}`, () => readers.every(holds), waitMs).catch((error: unknown) => {
+      const late = readers.filter((reader) => !holds(reader));
+      const states = [...new Set(late.map(({ state }) => state))].slice(0, 5).join('; ');
+      throw new Error(`${String(error)}, except for ${late.length}: ${states}`);
+    });
   // Another node issues the tokens. So the first one starts the process of its routes for the readers, and all of that process counts.
   while (readers.length < count) {
     const keys = Array.from({ length: 20 }, (_, index) => `account-${readers.length + index}`);
@@ -81,6 +85,8 @@ class Reader {
   readonly values: string[] = [];
   isIdle = false;
   requests = 0;
+  /** The last response or error, for the message of a failure. */
+  state = 'no response';
   readonly #headers: Record<string, string>;
   #retryMs = 3_000;
   #url: string | undefined;
@@ -116,9 +122,12 @@ class Reader {
       headers: this.#headers,
       agent: false,
     })
-      .on('response', (response) => response.setEncoding('utf8').on('data', receive))
+      .on('response', (response) => {
+        this.state = `status ${response.statusCode}`;
+        response.setEncoding('utf8').on('data', receive);
+      })
       // `close` follows.
-      .on('error', () => undefined)
+      .on('error', ({ message }) => (this.state = message))
       .on('close', () => setTimeout(() => this.#connect(), this.#retryMs));
   }
 
