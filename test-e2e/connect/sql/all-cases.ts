@@ -13,6 +13,7 @@ import { guideCases } from './guide-cases.ts';
 import { healingCases, postgresHealingCases } from './healing-cases.ts';
 import { compareHistories } from './histories/comparison.ts';
 import { lossCases } from './loss-cases.ts';
+import { lostCopyCases } from './lost-copy-cases.ts';
 import { pipelineCases } from './pipeline-cases.ts';
 import { repairCases } from './repair-cases.ts';
 import { replayCases } from './replay-cases.ts';
@@ -77,6 +78,7 @@ function casesOf(isPostgres: boolean): Cases {
           ...postgresAdviceCases,
           ...guideCases,
           ...replayCases,
+          ...lostCopyCases,
           ...unseenCommitCases,
         }
       : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases, ...mysqlRestoreCases }),

@@ -10,7 +10,7 @@ import { type Config, Server } from './servers.ts';
 import { type Cases, Trial } from './trial.ts';
 
 /** A source whose next start may be on another server. */
-function movedSource(trial: Trial, config: Config): { source: SourceHarness; moveTo(port: number): void } {
+export function movedSource(trial: Trial, config: Config): { source: SourceHarness; moveTo(port: number): void } {
   const raw = { ...trial.server.source(trial.from), 'heartbeat.interval.ms': '0', ...config };
   return {
     source: trial.sourceOf(trial.server.sourceName, raw),

@@ -84,3 +84,5 @@ export const droppedColumnsMax = 100;
 export const convertedBytesMax: number = 256 * 1024;
 /** Other sources of one topic that a snapshot tells apart. If more connectors write the topic, it deletes keys only with `--force`. */
 export const otherSourcesMax = 10_000;
+/** PostgreSQL's recovery may drop this much of a partly flushed log record. If more is missing before a copy, the server counts as restored. */
+export const partlyFlushedBytesMax: number = 1024 * 1024;

@@ -16,6 +16,7 @@ import {
 } from '../source/change-log.ts';
 import { commonSource } from '../source/events.ts';
 import { type CatalogOptions, PostgresCatalog } from './catalog.ts';
+import { Copies } from './copies.ts';
 import type { Postgres } from './database.ts';
 import { sourceFields, sourceOf } from './event-source.ts';
 import { diverged, History, markOf } from './history.ts';
@@ -58,6 +59,7 @@ export class PostgresLog implements ChangeLog {
   position: LogPosition = { at: 0n, changes: 0 };
   readonly #options: LogOptions;
   readonly #context: PluginContext;
+  readonly #copies: Copies;
   /** Undefined for a table that is not captured. */
   readonly #relations = new Map<number, LoggedTable | undefined>();
   readonly #descriptions = new Map<number, Description>();
@@ -75,13 +77,18 @@ export class PostgresLog implements ChangeLog {
   constructor(database: Postgres, options: LogOptions, context: PluginContext) {
     this.database = database;
     this.catalog = new PostgresCatalog(database, options);
-    this.access = new PostgresAccess(database, this.catalog);
+    this.#copies = new Copies(database);
+    this.access = new PostgresAccess(database, this.catalog, this.#copies);
     this.#options = options;
     this.#context = context;
   }
 
   get isSnapshotCostly(): boolean {
     return this.access.isStandby;
+  }
+
+  get copiedAt(): bigint | undefined {
+    return this.#copies.lastAt;
   }
 
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
@@ -122,6 +129,7 @@ export class PostgresLog implements ChangeLog {
       }
       const [[pid] = []] = await database.query('select pg_backend_pid()');
       await this.#createSlot(`ottla_snapshot_${Number(pid)}`, 'TEMPORARY');
+      await this.#copies.note();
     }
     const exported = this.#exported;
     await database.query(beginReading);
@@ -168,6 +176,7 @@ export class PostgresLog implements ChangeLog {
           this.#addRow(message, changes);
           break;
         case 'begin': {
+          this.#copies.check(message);
           const common = this.#commonSource(message.timeMicros, false);
           this.#transaction = { at: message.commitLsn, common, xid: message.xid, changes: 0, mark: markOf(message) };
           this.access.sawTransaction(message.xid);
@@ -201,7 +210,12 @@ export class PostgresLog implements ChangeLog {
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
-    return { lsn: formatLsn(at), changes, ...(this.#last !== undefined && { last: this.#last }) };
+    return {
+      lsn: formatLsn(at),
+      changes,
+      ...(this.#last !== undefined && { last: this.#last }),
+      ...this.#copies.offsetOf(at),
+    };
   }
 
   /** The slot keeps a transaction whose commit record begins at the confirmed LSN. */
@@ -214,7 +228,8 @@ export class PostgresLog implements ChangeLog {
     if (this.catalog.database !== this.database) await this.catalog.database.close();
   }
 
-  async #continueAt({ lsn, changes = 0, last }: JsonObject, slot: Slot | undefined): Promise<void> {
+  async #continueAt(offset: JsonObject, slot: Slot | undefined): Promise<void> {
+    const { lsn, changes = 0, last } = offset;
     const [at, name] = [parseLsn(lsn as string), this.#options.slot];
     if (slot === undefined)
       throw new LostHistory(`The replication slot ${name} is gone, so changes are missing. ${startOver}`);
@@ -224,6 +239,7 @@ export class PostgresLog implements ChangeLog {
         `The slot ${name} is ahead of the connector; another reader has taken changes. ${startOver}`,
       );
     if (parseLsn(String((await this.database.query(`select ${logEnd}`))[0]?.[0])) < at) throw diverged();
+    await this.#copies.load(offset, at);
     this.position = { at, changes: Number(changes) };
     this.#last = typeof last === 'string' ? last : undefined;
     if (this.#last !== undefined) this.#history = new History(at, this.#last, confirmed);

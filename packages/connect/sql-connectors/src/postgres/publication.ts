@@ -36,6 +36,8 @@ export interface Slot {
 
 export const logEnd =
   'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end';
+export const flushedEnd =
+  'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
 const serverQuery = `select current_setting('server_version_num'), current_setting('wal_level'),
   current_setting('max_replication_slots')::int - (select count(*) from pg_replication_slots),
   (select rolsuper or rolreplication from pg_roles where rolname = current_user)
@@ -244,7 +246,5 @@ function error(message: string): Finding {
 
 /** The place of the next insert may lie after the header of a page, which no keep-alive reaches on an idle server. */
 export async function flushedEndOf(database: Postgres): Promise<bigint> {
-  const query =
-    'select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
-  return parseLsn(String((await database.query(query))[0]?.[0]));
+  return parseLsn(String((await database.query(`select ${flushedEnd}`))[0]?.[0]));
 }

@@ -3,6 +3,7 @@ import { ConnectConfigError } from '@ottla/connect';
 import { bytesOf, codeOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { recentTransactionsMax } from '../limits.ts';
 import type { SnapshotPoint, TableAccess } from '../source/change-log.ts';
+import type { Copies } from './copies.ts';
 import type { Postgres } from './database.ts';
 import { parseLsn } from './pgoutput.ts';
 import { obstacleOf } from './row-security.ts';
@@ -26,12 +27,14 @@ export class PostgresAccess implements TableAccess {
   isStandby = false;
   readonly #database: Postgres;
   readonly #catalog: { readonly database: Postgres };
+  readonly #copies: Copies;
   /** The ids of the last transactions that were read from the log. */
   #recent: number[] = [];
 
-  constructor(database: Postgres, catalog: { readonly database: Postgres }) {
+  constructor(database: Postgres, catalog: { readonly database: Postgres }, copies: Copies) {
     this.#database = database;
     this.#catalog = catalog;
+    this.#copies = copies;
   }
 
   sawTransaction(id: number): void {
@@ -44,7 +47,9 @@ export class PostgresAccess implements TableAccess {
 
   async readCurrent(text: string, values: readonly Raw[], bytesMax: number = Infinity): Promise<Raw[][] | undefined> {
     if (!(await this.#seesLog())) return undefined;
-    return this.#database.scan({ text, values }, Infinity).collect(bytesOf, bytesMax);
+    const rows = await this.#database.scan({ text, values }, Infinity).collect(bytesOf, bytesMax);
+    await this.#copies.note();
+    return rows;
   }
 
   /** The lock keeps the columns and the policies of the table as they are. */
@@ -84,7 +89,10 @@ export class PostgresAccess implements TableAccess {
     );
     await this.#database.query('savepoint unlocked');
     const ids = (String(snapshot).match(/\d+/g) ?? []).map((id) => Number(BigInt.asUintN(32, BigInt(id))));
-    return { at: parseLsn(String(lsn)), unseen: { from: ids[1] ?? 0, ids: ids.slice(2) } };
+    const at = parseLsn(String(lsn));
+    const { at: flushedAt, timeMs } = await this.#copies.note();
+    const later = flushedAt < at && { later: { at: String(flushedAt), timeMs } };
+    return { at, unseen: { from: ids[1] ?? 0, ids: ids.slice(2), ...later } };
   }
 
   /** Releases the locks on the table before, because the server has room for only some thousands. */

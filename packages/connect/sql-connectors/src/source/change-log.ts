@@ -61,8 +61,18 @@ export class LostHistory extends ConnectConfigError {}
 /** A snapshot sees the transactions before `at`, except the `unseen` ones: those with these `ids`, and with ids from `from` on. */
 export interface SnapshotPoint {
   readonly at: bigint;
-  readonly unseen?: { readonly from: number; readonly ids: readonly number[] } | undefined;
+  readonly unseen?: Unseen | undefined;
 }
+
+type Unseen = {
+  readonly from: number;
+  readonly ids: readonly number[];
+  /**
+   * The log was flushed only up to `at`. After a crash, new transactions may get the places and ids that followed, so only a commit
+   * after `timeMs` tells that the snapshot has not seen them.
+   */
+  readonly later?: { readonly at: string; readonly timeMs: number };
+};
 
 /** What earlier reviews have left. */
 export interface Watched {

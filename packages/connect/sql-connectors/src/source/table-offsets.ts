@@ -68,6 +68,9 @@ export class TableOffsets {
 export function hasSeen({ at, unseen }: SnapshotPoint, change: Pick<Change, 'at' | 'source'>): boolean {
   if (change.at >= at) return false;
   if (unseen === undefined) return true;
+  const { later } = unseen;
+  if (later !== undefined && Number(change.source['ts_ms']) > later.timeMs && change.at >= BigInt(later.at))
+    return false;
   const id = Number(change.source['txId']);
   // The ids have 32 bits and wrap around, so 5 comes after 4,294,967,290.
   return ((id - unseen.from) | 0) < 0 && !unseen.ids.includes(id);
