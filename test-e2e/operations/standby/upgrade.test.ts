@@ -41,6 +41,8 @@ for (const first of ['standby', 'primary'])
       await site.mustCli('cluster', 'upgrade', '--execute');
     }
     await switchAndReturn();
+    // A switch returns before the former primary has learned the new era.
+    await write(east, west);
 
     for (const site of [east, west]) expect(await statusOf(site)).toMatchObject({ era: 4, setAsideFiles: [] });
   });
