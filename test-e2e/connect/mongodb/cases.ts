@@ -252,6 +252,9 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
         await harness.readUntil(1);
       }
       for (const harness of stopped) await harness.stop();
+      // This event leaves the oplog too, which must not look like a restore.
+      await copy.from.updateOne({ _id: 1 }, { $set: { n: 1 } });
+      await copy.source.readUntil(2);
       const passed = (await client.db('from').command({ hello: 1 }))['operationTime'] as Timestamp;
       // A token begins with its time.
       const tokenTime = (): bigint => {
@@ -273,7 +276,7 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       await copy.source.stop();
       await copy.from.insertOne({ _id: 2 });
       await copy.source.start();
-      await copy.expectEqualAfter(2);
+      await copy.expectEqualAfter(3);
       const [strict, lenient] = stopped as [SourceHarness, SourceHarness];
       try {
         await Promise.all([strict.start(), lenient.start()]);

@@ -1,7 +1,7 @@
 /** A replica set of one MongoDB server as a child process, on the loopback interface, with a new directory. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MongoClient } from 'mongodb';
@@ -27,6 +27,7 @@ export class Mongodb {
   readonly uri: string;
   readonly client: MongoClient;
   readonly #folder = mkdtempSync(join(tmpdir(), 'ottla-mongodb-'));
+  readonly #backup = `${this.#folder}-backup`;
   readonly #program: string;
   readonly #port: number;
   #server: ChildProcess | undefined;
@@ -91,6 +92,21 @@ export class Mongodb {
     if (this.#server?.kill('SIGKILL') === true) await once(this.#server, 'close');
   }
 
+  /** Copies the files while the server is down. Its restart is an election, as in a failover. */
+  async backUp(): Promise<void> {
+    await this.kill();
+    cpSync(this.#folder, this.#backup, { recursive: true });
+    await this.start();
+  }
+
+  /** Replaces the files with those of `backUp`. */
+  async restore(): Promise<void> {
+    await this.kill();
+    rmSync(this.#folder, { recursive: true });
+    renameSync(this.#backup, this.#folder);
+    await this.start();
+  }
+
   /** The documents as bytes, in the order of their ids. */
   rawDocuments(database: string, collection: string): AsyncIterable<Uint8Array> & { toArray(): Promise<Uint8Array[]> } {
     return this.client
@@ -102,6 +118,6 @@ export class Mongodb {
   async close(): Promise<void> {
     await this.client.close();
     await this.kill();
-    rmSync(this.#folder, { recursive: true, force: true });
+    for (const folder of [this.#folder, this.#backup]) rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -1,7 +1,7 @@
 /** The collections that a source reads, and the change stream of them. */
 import { messageOf } from '@ottla/base';
 import { ConnectConfigError, type JsonObject } from '@ottla/connect';
-import type { ChangeStream, ChangeStreamOptions, Document, MongoClient } from 'mongodb';
+import type { ChangeStream, ChangeStreamOptions, Document, MongoClient, Timestamp } from 'mongodb';
 import { RE2JS } from 're2js';
 import { type Change, changeProjection, type Namespace, operations, rawFields } from './events.ts';
 import { changeWaitMs } from './limits.ts';
@@ -44,10 +44,15 @@ export class Capture {
       });
   }
 
+  /** Empty for the whole deployment. */
+  get target(): string {
+    return this.#config['capture.target'] ?? '';
+  }
+
   /** The settings that choose the collections. */
   get choice(): JsonObject {
     const chosen = this.#filters.map(({ setting }): [string, string[]] => [setting, [...this.#config[setting]]]);
-    return { 'capture.target': this.#config['capture.target'] ?? '', ...Object.fromEntries(chosen) };
+    return { 'capture.target': this.target, ...Object.fromEntries(chosen) };
   }
 
   /** The capture with an earlier `choice`. */
@@ -94,7 +99,6 @@ export class Capture {
   /** The server filters, so changes of other collections cost no transfer, and still advance the token (C7). */
   watch(client: MongoClient, start: ChangeStreamOptions, splits = false): ChangeStream<Document, Change> {
     const config = this.#config;
-    const { db, coll } = this.#target;
     const wanted = Object.entries(operations).filter(([, op]) => !config['skipped.operations'].includes(op));
     const conditions = this.#filters.map(({ regex, ofDatabase, includes }) => ({
       $eq: [
@@ -124,10 +128,28 @@ export class Capture {
       ...(config['capture.mode'].includes('update_full') && { fullDocument: full }),
       ...(config['capture.mode'].includes('pre_image') && { fullDocumentBeforeChange: 'whenAvailable' }),
     };
-    if (db === '') return client.watch<Document, Change>(pipeline, options);
+    return this.#open(client, pipeline, options);
+  }
+
+  /** The times of all events of the target, whatever the filters say. It needs the same privileges as `watch`. */
+  watchTimes(
+    client: MongoClient,
+    startAtOperationTime: Timestamp,
+  ): ChangeStream<Document, Pick<Change, 'clusterTime'>> {
+    const options = { startAtOperationTime, batchSize: 1, maxAwaitTimeMS: changeWaitMs };
+    return this.#open(client, [{ $project: { clusterTime: 1 } }], options);
+  }
+
+  #open<Event extends Document>(
+    client: MongoClient,
+    pipeline: Document[],
+    options: ChangeStreamOptions,
+  ): ChangeStream<Document, Event> {
+    const { db, coll } = this.#target;
+    if (db === '') return client.watch<Document, Event>(pipeline, options);
     return coll === ''
-      ? client.db(db).watch<Document, Change>(pipeline, options)
-      : client.db(db).collection(coll).watch<Document, Change>(pipeline, options);
+      ? client.db(db).watch<Document, Event>(pipeline, options)
+      : client.db(db).collection(coll).watch<Document, Event>(pipeline, options);
   }
 
   #passes(name: string, isDatabase: boolean): boolean {

@@ -9,7 +9,7 @@ export const changeWaitMs = 200;
 /** The pause between two reads of the change stream during a snapshot. They keep its position within the oplog. */
 export const snapshotStreamPauseMs = 5_000;
 
-/** The time for finding the primary, unless the connection string has another. The task then fails and starts again. */
+/** The time for finding the primary, unless the connection string has another, and for finding the last published event. The task then fails and starts again. */
 export const serverWaitMs = 10_000;
 
 /** The collections whose topics and schemas a source remembers. With more, it starts anew. */

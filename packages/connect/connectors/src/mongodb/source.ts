@@ -21,6 +21,7 @@ import { bsonOfText } from './bson-values.ts';
 import { Capture, nameOf, structuralChanges } from './capture.ts';
 import { type Connection, codeOf, connectSource, explained, operationTimeOf } from './client.ts';
 import { type Change, Events, type Namespace, Topics } from './events.ts';
+import { isEventLost, type LastEvent, lastEventOf } from './last-event.ts';
 import { batchBytesMax, snapshotStreamPauseMs } from './limits.ts';
 import { type SourceConfig, sourceSettings } from './settings.ts';
 
@@ -29,6 +30,7 @@ type Offset = {
   readonly resume_token: string | null;
   readonly sec: number;
   readonly ord: number;
+  readonly last_event: LastEvent | null;
 };
 
 /** A collection that is not fully copied. */
@@ -38,8 +40,20 @@ interface Uncopied {
   afterId: string | null;
 }
 
-/** `ChangeStreamHistoryLost` and `ChangeStreamFatalError`. */
-const lostHistoryCodes: readonly unknown[] = [286, 280];
+/** For `ChangeStreamHistoryLost` and `ChangeStreamFatalError`. */
+const lostPositionReasons = new Map<unknown, string>([
+  [
+    286,
+    "MongoDB's oplog does not have the changes behind the stored position any more. Deletions in the gap are missed. A larger oplog prevents this.",
+  ],
+  [
+    280,
+    'MongoDB cannot find the event at the stored position. The database may have been restored from a backup, or changed settings exclude that event. Documents that are gone stay in their topics.',
+  ],
+]);
+
+const restoredReason =
+  'MongoDB is missing a change that the source has already published, so it was probably restored from a backup. Documents that are gone stay in their topics.';
 
 /** `BSONObjectTooLarge`. */
 const tooLargeCode = 10_334;
@@ -75,7 +89,7 @@ export async function startSource(config: SourceConfig, context: SourceContext):
 }
 
 function offsetAt({ t, i }: Timestamp): Offset {
-  return { resume_token: null, sec: t, ord: i };
+  return { resume_token: null, sec: t, ord: i, last_event: null };
 }
 
 function offsetOf(stored: JsonObject): Offset {
@@ -85,7 +99,7 @@ function offsetOf(stored: JsonObject): Offset {
     throw new ConnectConfigError(
       'The stored offset needs a hexadecimal resume_token, or the numbers sec and ord. Correct or delete it.',
     );
-  return { resume_token: token, sec, ord };
+  return { resume_token: token, sec, ord, last_event: lastEventOf(stored) };
 }
 
 interface Parts {
@@ -107,6 +121,8 @@ class MongoSource implements SourceTask {
   readonly #session: ClientSession;
   #offset: Offset;
   #stream: ChangeStream<Document, Change> | undefined;
+  /** Set at the start, and when a cursor closes: the driver then resumes by itself, perhaps on a restored server. */
+  #isRestoreCheckDue = true;
   #uncopied: Uncopied[] = [];
   /** For the next batch. */
   #positions: SourcePosition[] = [];
@@ -218,16 +234,22 @@ class MongoSource implements SourceTask {
   /** Takes one response of the server. */
   async #readChanges(): Promise<ConnectRecord[]> {
     const { capture, connection, context } = this.#parts;
+    if (await this.#isRestored()) return this.#startOver(restoredReason);
     const { resume_token: token, sec, ord } = this.#offset;
     const startAtOperationTime = new connection.driver.Timestamp({ t: sec, i: ord + 1 });
-    this.#stream ??= capture.watch(
-      connection.client,
-      token === null ? { startAtOperationTime } : { startAfter: { _data: token } },
-      this.#parts.splits,
-    );
+    this.#stream ??= capture
+      .watch(
+        connection.client,
+        token === null ? { startAtOperationTime } : { startAfter: { _data: token } },
+        this.#parts.splits,
+      )
+      .on('close', () => {
+        this.#isRestoreCheckDue = true;
+      });
     const stream = this.#stream;
     const records: ConnectRecord[] = [];
     let last: Change | undefined;
+    let lastEvent = this.#offset.last_event;
     do {
       let change = await stream.tryNext();
       if (change === null) break;
@@ -235,18 +257,29 @@ class MongoSource implements SourceTask {
         change = { ...change, ...(await stream.next()) };
       last = change;
       if (structuralChanges.includes(change.operationType)) this.#restructure(change);
-      records.push(...this.#events.ofChange(change, context.clock.wallMs()));
+      const published = this.#events.ofChange(change, context.clock.wallMs());
+      if (published.length > 0)
+        lastEvent = { target: capture.target, sec: change.clusterTime.t, ord: change.clusterTime.i };
+      records.push(...published);
     } while (stream.bufferedCount() > 0);
+    if (await this.#isRestored()) return this.#startOver(restoredReason);
     // The server ends the stream if its database or collection is dropped.
     const isEnded = last?.operationType === 'invalidate';
     const resumeToken = (isEnded ? last?._id : stream.resumeToken) as Change['_id'] | null | undefined;
     const { t, i } = last?.clusterTime ?? { t: sec, i: ord };
-    this.#offset = { resume_token: resumeToken?._data ?? token, sec: t, ord: i };
+    this.#offset = { resume_token: resumeToken?._data ?? token, sec: t, ord: i, last_event: lastEvent };
     if (last !== undefined) this.#session.advanceOperationTime(last.clusterTime);
     if (records.length < this.#parts.config['max.batch.size'])
       this.#streamDueMs = context.clock.monotonicMs() + snapshotStreamPauseMs;
     if (isEnded) await this.#closeStream();
     return records;
+  }
+
+  async #isRestored(): Promise<boolean> {
+    if (!this.#isRestoreCheckDue) return false;
+    const isLost = await isEventLost(this.#offset.last_event, this.#parts);
+    this.#isRestoreCheckDue = isLost;
+    return isLost;
   }
 
   /** No event says what becomes of the documents. */
@@ -268,21 +301,27 @@ class MongoSource implements SourceTask {
     this.#positions.push(this.#positionOf(to, { id: null }));
   }
 
-  async #recover(cause: unknown): Promise<ConnectRecord[]> {
-    const { config, connection, context } = this.#parts;
+  #recover(cause: unknown): Promise<ConnectRecord[]> {
     if (codeOf(cause) === tooLargeCode)
       throw new ConnectConfigError(
         'A change event is larger than 16 MB, and the server cannot split it. Upgrade to MongoDB 7, or set capture.mode to change_streams.',
         { cause },
       );
-    if (!lostHistoryCodes.includes(codeOf(cause))) throw explained(cause);
-    const reason = "MongoDB's oplog does not have the changes behind the stored position any more.";
+    const reason = lostPositionReasons.get(codeOf(cause));
+    if (reason === undefined) throw explained(cause);
+    return this.#startOver(reason, { cause });
+  }
+
+  /** Plans a new snapshot if `snapshot.mode` allows it, and throws otherwise. */
+  async #startOver(reason: string, options?: ErrorOptions): Promise<ConnectRecord[]> {
+    const { config, connection, context } = this.#parts;
     if (config['snapshot.mode'] !== 'when_needed')
       throw new ConnectConfigError(
-        `${reason} For a new snapshot, delete the offsets of the connector, or set snapshot.mode to when_needed. Deletions in the gap are missed. A larger oplog prevents this.`,
-        { cause },
+        `${reason} For a new snapshot, delete the offsets of the connector (ottla connect run --reset-offsets), or set snapshot.mode to when_needed.`,
+        options,
       );
     context.logger.warn('mongodb.snapshot.repeated', { reason });
+    warn(context, `${reason} All collections are copied again.`);
     await this.#closeStream();
     const time = await operationTimeOf(connection);
     this.#session.advanceOperationTime(time);
