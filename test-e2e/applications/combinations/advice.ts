@@ -58,7 +58,7 @@ export const advice: Readonly<Record<string, Advice>> = {
   },
   'expired id': {
     verdict: 'stopped',
-    message: /the id has expired \(transactional\.id\.expiration\.ms\); close this one/,
+    message: /the id has expired \(transactional\.id\.expiration\.ms\).*; close this one/,
     text: 'A transactional id expires after seven days without a transaction. Close the producer and create a new one. Nothing is lost or repeated. A source connector renews its id every hour, so it is affected only if the clock jumps forward, as it does in this test.',
   },
   'missing topic': {
