@@ -7,11 +7,12 @@
  */
 import type { NodeDefaults } from '../configs/effective-config.ts';
 import type { MetadataImage } from '../image.ts';
+import { withGrownLeader } from '../partitions/grown-leader.ts';
 import type { ReassignedPartition } from '../partitions/reassignment-commands.ts';
 import { replicaCountOf } from '../state/partition.ts';
 import { isRestoring } from '../state/topic.ts';
 import { grownFactor } from '../topics/default-replication.ts';
-import { type BalancerInput, type BrokerLoad, countIn, Layout, type Placed, type Steps } from './layout.ts';
+import { type BalancerInput, type BrokerLoad, countIn, Layout, leadersIn, type Placed, type Steps } from './layout.ts';
 import { cheapest, fits, isDamagedOn, isInService, leaderOf } from './rules.ts';
 
 /** Whether a partition is still due to get replicas, or is getting them. */
@@ -72,5 +73,5 @@ function grownReplicas(layout: Layout, placed: Placed, factor: number): readonly
     if (added === undefined) return undefined;
     brokers.push(added);
   }
-  return brokers;
+  return withGrownLeader(placed.state, brokers, (broker) => [leadersIn(placed.spread, broker), broker.leaders]);
 }

@@ -25,6 +25,10 @@ export class BrokerLoads {
     return { count, unit: count < this.#loads.size ? 'host' : 'broker' };
   }
 
+  leadersOn(id: BrokerId): number {
+    return this.#loads.get(id)?.leaders ?? 0;
+  }
+
   remove(id: BrokerId): void {
     this.#loads.delete(id);
   }

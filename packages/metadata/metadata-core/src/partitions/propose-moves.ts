@@ -8,8 +8,10 @@ import { type MetadataImage, topicByName } from '../image.ts';
 import { isActive } from '../state/broker.ts';
 import { hostOf } from '../state/broker-hosts.ts';
 import type { PartitionState } from '../state/partition.ts';
+import { isInternalTopic } from '../state/topic-name.ts';
 import { BrokerLoads } from './broker-loads.ts';
 import type { PartitionName } from './election-commands.ts';
+import { withGrownLeader } from './grown-leader.ts';
 import { rebalance } from './rebalance.ts';
 import { replicaBrokers } from './replica-brokers.ts';
 import { safeReplicas } from './safe-minimum.ts';
@@ -65,6 +67,9 @@ function resize(
       ErrorCode.INVALID_REPLICATION_FACTOR,
       `The replication factor must be from 1 to ${count}, the number of ${unit}s that can get replicas, not ${replicationFactor}.`,
     );
+  const ofTopic = new BrokerLoads([...image.brokers.values()], (id) => id);
+  for (const state of topic.partitions) ofTopic.add(targetOf(state));
+  const leadersOn = (id: BrokerId): [number, number] => [ofTopic.leadersOn(id), loads.leadersOn(id)];
   const moves: ProposedMove[] = [];
   for (const [partition, state] of topic.partitions.entries()) {
     const from = targetOf(state);
@@ -75,6 +80,9 @@ function resize(
       to = loads.replace(to, [...to, added]);
     }
     while (to.length > replicationFactor) to = loads.replace(to, withoutLeastUseful(state, to));
+    // A new leader of an internal partition must load its groups or transactions, which wait meanwhile.
+    if (!isInternalTopic(name)) to = loads.replace(to, withGrownLeader(state, to, leadersOn));
+    ofTopic.replace(from, to);
     if (to !== from) moves.push({ topic: name, partition, from, to });
   }
   // A topic that has the wanted replicas by default would still grow. A move that changes nothing records the choice.

@@ -169,3 +169,23 @@ test('a chosen minimum stays', () => {
 
   expect([world.statesOf('t')[0]?.replicas, minimumOf(world)]).toEqual([[1, 2, 3], '1']);
 });
+
+test.each([
+  ['by itself', 1, 9],
+  ['by itself', 9, 1],
+  ['by a command', 1, 9],
+  ['by a command', 9, 1],
+])('growth %s spreads the preferred leaders of %i topics with %i partitions', (way, topics, partitions) => {
+  const world = new World(1);
+  const names = Array.from({ length: topics }, (_, index) => `t${index}`);
+  for (const name of names) world.addTopic(name, partitions, way === 'by itself' ? -1 : 1);
+  const states = () => names.flatMap((name) => world.statesOf(name));
+
+  grow(world, 2, 3);
+  if (way === 'by a command')
+    for (const topic of names) reach(world, { kind: 'replicationFactor', topic, replicationFactor: 3 });
+  expect(new Set(states().map(({ leader }) => leader))).toEqual(new Set([1]));
+  world.catchUp();
+
+  expect([1, 2, 3].map((id) => states().filter(({ replicas }) => replicas[0] === id).length)).toEqual([3, 3, 3]);
+});
