@@ -8,6 +8,7 @@ import { noBroker } from '../state/broker.ts';
 import {
   awaitsMoveEnd,
   completeReplicas,
+  isExtraReplica,
   type LogComparison,
   leadership,
   type PartitionState,
@@ -188,7 +189,8 @@ function electByLogs(
 ): Elected {
   const { replicas, isr, eligibleLeaders } = placed;
   const result = comparisonResult({ ...state, replicas, isr, eligibleLeaders }, rules.brokers, wait);
-  const leader = result?.leader ?? (wait === 'nobody' ? replicas.find(rules.isActive) : undefined);
+  const forced = wait === 'nobody' ? replicas.filter(rules.isActive) : none;
+  const leader = result?.leader ?? forced.find((id) => !isExtraReplica(state, id)) ?? forced[0];
   if (leader === undefined)
     return { leader: noBroker, isr, eligibleLeaders, isUnclean: false, comparison: state.comparison };
   if (result?.isUnclean !== false) return { leader, isr: [leader], eligibleLeaders: none, isUnclean: true };

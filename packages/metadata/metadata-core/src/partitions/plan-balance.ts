@@ -15,7 +15,7 @@ import type { MetadataImage } from '../image.ts';
 import { electionsPerBalanceMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import { noBroker } from '../state/broker.ts';
-import type { PartitionState } from '../state/partition.ts';
+import { isExtraReplica, type PartitionState } from '../state/partition.ts';
 import type { TopicState } from '../state/topic.ts';
 import type { BalanceLeaders, BalanceLeadersReply } from './election-commands.ts';
 import { ElectionRules } from './election-rules.ts';
@@ -144,7 +144,8 @@ function returnToPreferred({ choices, totals, preferences, limit, hasOutage }: S
 }
 
 function canReturn({ state, candidates }: LeaderChoice): boolean {
-  return state.leader !== preferredOf(state) && candidates.includes(preferredOf(state));
+  const preferred = preferredOf(state);
+  return state.leader !== preferred && candidates.includes(preferred) && !isExtraReplica(state, preferred);
 }
 
 /** A move decides the leader of its partition, and so does an operator who has named a replica that can lead. */

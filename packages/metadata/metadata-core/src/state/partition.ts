@@ -146,3 +146,8 @@ export function leadership(leader: BrokerId, epoch: number): Pick<PartitionState
     ? { leader, leaderEpoch: epoch as LeaderEpoch }
     : { leader: noBroker, leaderEpoch: leaderEpochMax as LeaderEpoch };
 }
+
+/** Whether a running move adds this replica and removes none. It may be first in the list, but should not lead before the move ends. */
+export function isExtraReplica({ reassignment }: Pick<PartitionState, 'reassignment'>, id: BrokerId): boolean {
+  return reassignment?.removing.length === 0 && reassignment.adding.includes(id);
+}

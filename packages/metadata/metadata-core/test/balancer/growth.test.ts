@@ -8,13 +8,17 @@ import {
   encodeRecords,
   isGrowthDue,
   type MoveAim,
+  noBroker,
   proposeMoves,
   replayAll,
   replicaCountOf,
   snapshotRecords,
   topicByName,
 } from '../../src/index.ts';
-import { createTopics, newTopic, node } from '../cluster-of-tests.ts';
+import { ElectionRules } from '../../src/partitions/election-rules.ts';
+import { nextState } from '../../src/partitions/next-state.ts';
+import { context, createTopics, newTopic, node } from '../cluster-of-tests.ts';
+import { handedOver } from '../partitions/handed-over.ts';
 import { gigabyte, World } from './world.ts';
 
 function oneBroker(partitions = 1): World {
@@ -188,4 +192,31 @@ test.each([
   world.catchUp();
 
   expect([1, 2, 3].map((id) => states().filter(({ replicas }) => replicas[0] === id).length)).toEqual([3, 3, 3]);
+});
+
+test('a new preferred leader takes over only after the growth', () => {
+  const world = oneBroker(2);
+  const balanced = (): number | undefined => {
+    world.run({ kind: 'balanceLeaders' });
+    world.image = handedOver(world.image);
+    return world.statesOf('t')[0]?.leader;
+  };
+  grow(world, 2, 3);
+
+  world.catchUp([3]);
+  expect(world.statesOf('t')[0]).toMatchObject({ replicas: [2, 1, 3], isr: expect.arrayContaining([1, 2]) });
+  expect(balanced()).toBe(1);
+
+  world.catchUp();
+  expect(balanced()).toBe(2);
+});
+
+test('a forced election without reports of logs prefers the original replica to a new, empty one', () => {
+  const world = oneBroker(2);
+  grow(world, 2, 3);
+  const offline = { ...world.statesOf('t')[0]!, leader: noBroker, comparison: { awaitsAbsent: false, logs: [] } };
+
+  const elected = nextState(offline, { election: 'unclean' }, new ElectionRules(world.image, context()).of('t'));
+
+  expect(elected).toMatchObject({ replicas: [2, 1, 3], leader: 1 });
 });

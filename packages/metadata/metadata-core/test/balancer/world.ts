@@ -186,10 +186,12 @@ export class World {
   }
 
   /** All replicas on active brokers catch up with their leaders. */
-  catchUp(): void {
+  catchUp(lagging: readonly number[] = []): void {
     for (const { id: topicId, partitions } of this.image.topics.values()) {
       for (const [index, { replicas, isr, leader, leaderEpoch, partitionEpoch }] of partitions.entries()) {
-        const members = replicas.flatMap((id) => [this.image.brokers.get(id)].filter(isActive));
+        const members = replicas
+          .filter((id) => !lagging.includes(id))
+          .flatMap((id) => [this.image.brokers.get(id)].filter(isActive));
         const brokerEpoch = this.image.brokers.get(leader)?.epoch;
         if (brokerEpoch === undefined || members.length === isr.length) continue;
         this.run({
