@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { TimedLedger } from '../../support/load/timed-ledger.ts';
 import { nodePrograms, startWriter } from '../../support/load/writers.ts';
 import { readPartition } from '../../support/topics.ts';
-import { until } from '../../support/wait.ts';
+import { until, untilPasses } from '../../support/wait.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 
 const topic = { name: 'load', partitions: 12, rate: 200 };
@@ -22,6 +22,8 @@ export async function underLoad(
   const { bootstrap } = cluster;
   const { name, partitions } = topic;
   const admin = new Admin({ bootstrapServers: bootstrap.grpc });
+  // kube-proxy opens a node port some time after its pod is ready.
+  await untilPasses(() => admin.describeCluster());
   await admin.createTopics([{ name, partitions }]);
   const ledger = new TimedLedger();
   const writers = nodePrograms.map((program) => startWriter(program, bootstrap[program.listener], topic, ledger));
