@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { TimedLedger } from '../../support/load/timed-ledger.ts';
 import { nodePrograms, startWriter } from '../../support/load/writers.ts';
 import { readPartition } from '../../support/topics.ts';
-import { until, untilPasses } from '../../support/wait.ts';
+import { until } from '../../support/wait.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 
 const topic = { name: 'load', partitions: 12, rate: 200 };
@@ -23,7 +23,7 @@ export async function underLoad(
   const { name, partitions } = topic;
   const admin = new Admin({ bootstrapServers: bootstrap.grpc });
   // kube-proxy opens a node port some time after its pod is ready.
-  await untilPasses(() => admin.describeCluster());
+  await cluster.until('the node port is open', () => admin.describeCluster().then(Boolean, () => false));
   await admin.createTopics([{ name, partitions }]);
   const ledger = new TimedLedger();
   const writers = nodePrograms.map((program) => startWriter(program, bootstrap[program.listener], topic, ledger));
