@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares topics of Kafka with the copies that MirrorMaker has made in Ottla, and changes nothing. See docs/guides/mirror-maker.md.
+# Compares topics of Kafka with the copies that MirrorMaker has made in Ottla, and changes nothing. See `ottla manual mirror-maker`.
 set -euo pipefail
 
 usage='usage: compare.sh ends TOPIC...            do the copies end with the same records?

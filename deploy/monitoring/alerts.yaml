@@ -1,4 +1,4 @@
-# Alerts for Prometheus. The command `ottla manual alerts` prints what to do for each, from docs/operations/runbook-alerts.md.
+# Alerts for Prometheus. The command `ottla manual alerts` prints what to do for each.
 # The series of a host with several brokers have the label `broker`. An alert about its volume, clock or certificate fires once.
 groups:
   - name: ottla-cluster

@@ -1,4 +1,4 @@
-# Three nodes that keep the metadata and serve partitions. The guide is docs/operations/helm.md.
+# Three nodes that keep the metadata and serve partitions. The guide is `ottla manual helm`.
 # A key without a value, such as `settings:`, has its default. NAME stands for the name that the next two values decide.
 
 # NAME is that of the release. In a dependency of another chart it is RELEASE-ottla, or RELEASE-ALIAS. It cannot be changed later.
@@ -29,7 +29,7 @@ service:
   type: ClusterIP
   annotations: {}
 
-# Those of docs/reference/settings.md, such as `log.retention.ms: 3d`. A change restarts the pods one by one.
+# Those of `ottla manual settings`, such as `log.retention.ms: 3d`. A change restarts the pods one by one.
 # Secret ones go into the Secret NAME-from-values, and the others into a ConfigMap.
 settings: {}
 # Accepts names in `settings` that this chart does not know, as for a newer image.

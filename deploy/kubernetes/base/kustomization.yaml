@@ -5,7 +5,7 @@ resources:
   - services.yaml
   - disruption-budget.yaml
   - network-policy.yaml
-# Every setting of docs/reference/settings.md, by its environment variable. A change restarts the pods one by one.
+# Every setting of `ottla manual settings`, by its environment variable. A change restarts the pods one by one.
 configMapGenerator:
   - name: ottla
     literals:

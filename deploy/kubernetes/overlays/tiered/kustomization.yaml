@@ -1,4 +1,4 @@
-# The overlay `small` with a bucket for tiered topics and the backup: see docs/operations/backup.md.
+# The overlay `small` with a bucket for tiered topics and the backup: see `ottla manual backup`.
 # Unless the pods have a role, put the keys into the Secret ottla:
 #   kubectl -n ottla create secret generic ottla \
 #     --from-literal=OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID=… --from-literal=OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY=…
