@@ -1,12 +1,14 @@
 /** Keeps a value for a serializer that is still loading. The application may change its objects as soon as its call returns. */
+import type { Logger } from '@ottla/base';
 import { instanceMembersMax } from './limits.ts';
+import { isFirstWarning } from './unknown-options.ts';
 
 interface Saved {
   /** A shallow copy from the time of the call. */
   readonly copy: object;
   readonly parents: object[];
   /** Shared by all objects below one class instance, which may refer to much more than its data. */
-  readonly budget: { members: number } | undefined;
+  readonly budget: { readonly of: object; members: number } | undefined;
 }
 
 /**
@@ -15,11 +17,11 @@ interface Saved {
  * Only objects that have changed by then, and those that contain them, are replaced by copies. The others stay themselves, because a
  * serializer may depend on their identity or on state that no copy has.
  */
-export function snapshotOf<Value extends object>(value: Value): () => Value {
+export function snapshotOf<Value extends object>(value: Value, logger: Logger): () => Value {
   const saved = new Map<object, Saved>();
-  save(saved, value, undefined);
+  save(saved, value, undefined, logger);
   // This loop and the one over `changed` also visit the entries that they add.
-  for (const [parent, { copy }] of saved) for (const member of membersOf(copy)) save(saved, member, parent);
+  for (const [parent, { copy }] of saved) for (const member of membersOf(copy)) save(saved, member, parent, logger);
   return () => {
     const changed = new Map<unknown, Saved>([...saved].filter(([original, { copy }]) => !isSame(original, copy)));
     for (const { parents } of changed.values()) for (const one of parents) changed.set(one, saved.get(one) as Saved);
@@ -29,27 +31,36 @@ export function snapshotOf<Value extends object>(value: Value): () => Value {
   };
 }
 
-function save(saved: Map<object, Saved>, value: unknown, parent: object | undefined): void {
+function save(saved: Map<object, Saved>, value: unknown, parent: object | undefined, logger: Logger): void {
   if (typeof value !== 'object' || value === null) return;
   try {
     if (!saved.has(value)) {
       const prototype = Object.getPrototypeOf(value) as object | null;
-      if (hasPrivateState(prototype)) return;
       const isInstance = kindOf(value) === 'Object' && prototype !== null && Object.getPrototypeOf(prototype) !== null;
       const budget =
-        (parent && saved.get(parent)?.budget) ?? (isInstance ? { members: instanceMembersMax } : undefined);
-      if (budget !== undefined) {
-        const size = sizeOf(value);
-        if (size > budget.members) return;
-        budget.members -= size;
+        (parent && saved.get(parent)?.budget) ?? (isInstance ? { of: value, members: instanceMembersMax } : undefined);
+      if (hasPrivateState(prototype) || (budget !== undefined && sizeOf(value) > budget.members)) {
+        warnOfUncopied(budget?.of ?? value, logger);
+        return;
       }
-      const copy = shallowCopyOf(value);
-      if (copy !== undefined) saved.set(value, { copy, parents: [], budget });
+      if (budget !== undefined) budget.members -= sizeOf(value);
+      saved.set(value, { copy: shallowCopyOf(value), parents: [], budget });
     }
     if (parent !== undefined) saved.get(value)?.parents.push(parent);
   } catch {
     // A getter has thrown. The serializer reports that if it needs the member.
   }
+}
+
+/** Only its getters or its `toJSON` could show a change, and those may have side effects or depend on the time. */
+function warnOfUncopied(instance: object, logger: Logger): void {
+  const { name } = instance.constructor;
+  if (!isFirstWarning(logger, `class ${name}`)) return;
+  logger.warn('client.value.uncopied', {
+    class: name,
+    advice:
+      'this object cannot be copied while its schema loads; that is harmless if you do not change it before the call resolves; otherwise pass a plain object',
+  });
 }
 
 const privateStates = new WeakMap<object, boolean>();
@@ -67,12 +78,15 @@ function hasPrivateState(prototype: object | null): boolean {
   return has;
 }
 
-/** Unlike `instanceof`, this also works for values of another realm, as under Jest. */
+const builtInKinds = new Set(['Array', 'Map', 'Set', 'Date', 'ArrayBuffer', 'SharedArrayBuffer']);
+
+/** Unlike `instanceof`, this also works for values of another realm, as under Jest. A class with a tag of its own is an `Object`. */
 function kindOf(value: object): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  return builtInKinds.has(tag) || ArrayBuffer.isView(value) ? tag : 'Object';
 }
 
-function shallowCopyOf(value: object): object | undefined {
+function shallowCopyOf(value: object): object {
   switch (kindOf(value)) {
     case 'Object':
       // The spread keeps a property named `__proto__` as data.
@@ -92,7 +106,7 @@ function shallowCopyOf(value: object): object | undefined {
       return new DataView((bytesIn(value) as Uint8Array).slice().buffer);
     default:
       // All typed arrays share this method. The `slice` of a Buffer would not copy.
-      return ArrayBuffer.isView(value) ? Uint8Array.prototype.slice.call(value) : undefined;
+      return Uint8Array.prototype.slice.call(value);
   }
 }
 

@@ -170,7 +170,7 @@ function misplacedDatabase({ of, names }: KnownOptions): InvalidOptionError {
 const warned = new WeakMap<Logger, Set<string>>();
 
 /** A loop of sends would otherwise log a line for each record. */
-function isFirstWarning(logger: Logger, subject: string): boolean {
+export function isFirstWarning(logger: Logger, subject: string): boolean {
   const subjects = warned.get(logger) ?? new Set();
   if (subjects.has(subject)) return false;
   if (subjects.size < warnedOptionsMax) warned.set(logger, subjects.add(subject));

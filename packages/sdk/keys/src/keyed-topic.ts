@@ -259,7 +259,7 @@ export class KeyedTopic<Value = unknown> {
     const deduplicateMs = update === undefined ? deduplicateMsOf(options) : update.deduplicateMs;
     const { name } = this.#link;
     const loading = this.#serde.loadToSerialize?.(name, 'value');
-    const snapshot = loading === undefined ? undefined : snapshotOf(given);
+    const snapshot = loading === undefined ? undefined : snapshotOf(given, this.#link.connection.platform.logger);
     if (loading !== undefined) await loaded(loading, name);
     const records = (snapshot?.() ?? given).map((record) => encodeRecord(this.#serde, name, record));
     const count = this.#link.partitionCount();

@@ -77,7 +77,7 @@ export class SerializerLoads {
     reject: (error: unknown) => void,
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
-    const snapshot = snapshotOf(records);
+    const snapshot = snapshotOf(records, this.#platform.logger);
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
     const waiting: Waiting = { proceed: () => proceed(snapshot()), reject, topics, timer };
     this.#waiting.add(waiting);

@@ -111,7 +111,7 @@ export class JobSender {
     const checked = jobs.map((job) => {
       const dueMs = dueMsOf(job, nowMs);
       delayMs = Math.max(delayMs, (dueMs ?? nowMs) - nowMs);
-      const snapshot = this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key });
+      const snapshot = this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key }, platform.logger);
       return { job, snapshot, customId: job.customId, headers: headersOf(job, dueMs) };
     });
     const encode = (): JobRecord[] =>

@@ -96,7 +96,7 @@ export class OutboxJobs {
     const nowMs = platform.clock.wallMs();
     const checked = jobs.map((job) => ({
       job,
-      snapshot: this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key }),
+      snapshot: this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key }, platform.logger),
       headers: headersOf(job, dueMsOf(job, nowMs)),
     }));
     if (!this.#canSerialize) await this.#loadSchemas();

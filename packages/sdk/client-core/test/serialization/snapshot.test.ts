@@ -1,4 +1,5 @@
 import { runInNewContext } from 'node:vm';
+import { type Logger, silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { instanceMembersMax } from '../../src/limits.ts';
 import { snapshotOf } from '../../src/snapshot.ts';
@@ -7,6 +8,12 @@ class Box<Content> {
   content: Content;
   constructor(content: Content) {
     this.content = content;
+  }
+}
+
+class Tagged extends Box<number> {
+  get [Symbol.toStringTag](): string {
+    return 'Tagged';
   }
 }
 
@@ -26,16 +33,18 @@ test('changes after the call do not reach the snapshot', () => {
     set: new Set([new Box(1)]),
     map: new Map([['a', new Box(1)]]),
     day: new Day(0),
+    tagged: new Tagged(1),
   });
   const value = make();
 
-  const snapshot = snapshotOf(value);
+  const snapshot = snapshotOf(value, silentLogger);
   structuredClone(value.floats, { transfer: [value.floats.buffer] });
   value.buffer.fill(9);
   new Uint8Array(value.memory).fill(9);
   value.view.setUint8(0, 9);
   value.box.content.push(9);
   for (const box of [...value.set, ...value.map.values()]) box.content = 9;
+  value.tagged.content = 9;
   value.day.setFullYear(1999);
   Object.assign(value, { added: 9 });
 
@@ -47,7 +56,7 @@ test('changes after the call do not reach the snapshot', () => {
 test('dates and maps of another realm are kept too', () => {
   const value = runInNewContext('[new Date(1), new Map([[1, 1]])]') as [Date, Map<number, number>];
 
-  const snapshot = snapshotOf(value);
+  const snapshot = snapshotOf(value, silentLogger);
   value[0].setTime(9);
   value[1].clear();
 
@@ -64,7 +73,7 @@ test('unchanged objects stay themselves inside a changed one', () => {
   const members = [new Box(1), {}, new Day(0), new URL('https://example.com'), /a/, unreadable];
   const value = [...members];
 
-  const snapshot = snapshotOf(value);
+  const snapshot = snapshotOf(value, silentLogger);
   value.length = 0;
 
   expect(snapshot().map((member) => members.indexOf(member))).toEqual([0, 1, 2, 3, 4, 5]);
@@ -90,7 +99,7 @@ test('private state stays readable after a change of a public field', () => {
   const hidden = Object.defineProperty(new Box(0), 'toJSON', { value: () => 3 });
   const value = [new (class extends Native {})(0), new Compiled(), hidden];
 
-  const snapshot = snapshotOf(value);
+  const snapshot = snapshotOf(value, silentLogger);
   for (const one of value) one.content = 9;
 
   expect(JSON.stringify(snapshot())).toBe('[1,2,3]');
@@ -100,21 +109,34 @@ test('a circle stays a circle', () => {
   const value = new Box<unknown[]>([]);
   value.content.push(value);
 
-  const snapshot = snapshotOf(value);
+  const snapshot = snapshotOf(value, silentLogger);
   value.content.pop();
 
   const restored = snapshot();
   expect(restored.content[0]).toBe(restored);
 });
 
+const long = (): number[] => Array.from({ length: instanceMembersMax + 1 }, () => 1);
+
 test('only the members of a class instance are limited', () => {
-  const long = (): number[] => Array.from({ length: instanceMembersMax + 1 }, () => 1);
   const value = { plain: long(), box: new Box(long()) };
 
-  const snapshot = snapshotOf(value);
+  const snapshot = snapshotOf(value, silentLogger);
   value.plain.fill(9);
   value.box.content.fill(9);
 
   const { plain, box } = snapshot();
   expect([plain[0], box.content[0]]).toEqual([1, 9]);
+});
+
+test('each class that cannot be copied is named once', () => {
+  const classes: unknown[] = [];
+  const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.class) };
+  const copied = [{ plain: long() }, new Tagged(1), new Day(0), /a/, new Error('failed'), Buffer.alloc(2_000)];
+  const value = [new URL('https://example.com'), new Box(long()), ...copied];
+
+  snapshotOf(value, logger);
+  snapshotOf(value, logger);
+
+  expect(classes).toEqual(['URL', 'Box']);
 });
