@@ -3,11 +3,13 @@ import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict';
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { ConnectOptions } from '@ottla/client';
 import pg from 'pg';
 import { compiled } from '../../../packages/foundation/testing/test/support/compiled.ts';
+import { SingleNode } from '../../support/cluster/single-node.ts';
 import { root, runToEnd } from '../../support/processes.ts';
 import { findPostgres } from '../../support/programs/postgres.ts';
-import { type Cases, type Trial, textOf, waitMsMax } from './stage.ts';
+import { type Cases, nodeEnv, type Trial, textOf, waitMsMax } from './stage.ts';
 
 export const databaseCases: Cases = {
   'the rows of 0.7.0 are published': async (trial) => {
@@ -99,6 +101,55 @@ export const databaseCases: Cases = {
     equal(trial.logged.filter((line) => line.startsWith('outbox.copy.separated')).length, 2);
   },
 
+  'a relay in a drill takes the rows of a clone, but not those of production': async (trial) => {
+    const { postgres } = trial.stage;
+    const site = async (): Promise<{ bootstrapServers: string }> => {
+      const node = await SingleNode.started({ env: nodeEnv });
+      trial.atEnd(() => node.close());
+      return { bootstrapServers: node.bootstrap() };
+    };
+    const [east, west] = [await site(), await site()];
+    const production = await openShop(trial, trial.pool, east);
+    await postgres.stop();
+    const clone = await postgres.copied();
+    trial.atEnd(() => clone.close());
+    await Promise.all([postgres.start(), clone.start()]);
+    await production.add('before');
+    await production.close();
+    const operator = await trial.connect(west);
+    const { standby } = await operator.admin();
+    const writer = await trial.connect(east);
+    const addresses = { primary: { servers: east.bootstrapServers }, standby: { servers: west.bootstrapServers } };
+    await standby.pair((await writer.admin()).standby, addresses);
+    await trial.until('the standby has a point', async () => (await standby.status()).pointTakenAtMs !== undefined);
+    await standby.startDrill();
+    const refusedKey = async (): Promise<string> => {
+      trial.logged.length = 0;
+      const path = (): string | undefined => /in a drill.*?ottla key delete ([\w/-]+)/.exec(trial.logged.join())?.[1];
+      await trial.until('the relay refuses', () => path() !== undefined);
+      return path() as string;
+    };
+
+    await writer.outbox({ pool: trial.pool, relay: false });
+    const queue = await writer.queue(trial.name);
+    await trial.commit((db) => queue.add('real', { db }));
+    const mistaken = await openShop(trial, trial.pool, west);
+    await refusedKey();
+    const clonePool = trial.newPool(`postgresql://postgres@127.0.0.1:${clone.port}/${trial.name}`);
+    const rehearsal = await openShop(trial, clonePool, west);
+    await rehearsal.add('test');
+    await rehearsal.close();
+    await postgres.stop();
+    await postgres.start();
+    const path = await refusedKey();
+
+    equal(await trial.rowCount(), 1);
+    deepEqual(await trial.values(trial.name, operator), ['before', 'test']);
+    await (await operator.coordination()).delete(path);
+    await mistaken.flush();
+    deepEqual(await trial.values(trial.name, operator), ['before', 'test', 'real']);
+  },
+
   'a locked table holds one connection of the pool, and doctor names the lock': async (trial) => {
     const pool = new pg.Pool({ connectionString: trial.urlOf(), max: 3 });
     trial.atEnd(() => pool.end());
@@ -176,8 +227,8 @@ interface Shop {
   readonly close: () => Promise<void>;
 }
 
-async function openShop(trial: Trial, pool: pg.Pool): Promise<Shop> {
-  const client = await trial.connect();
+async function openShop(trial: Trial, pool: pg.Pool, options?: ConnectOptions): Promise<Shop> {
+  const client = await trial.connect(options);
   const outbox = await client.outbox({ pool });
   const queue = await client.queue(trial.name, { partitions: 1 });
   const flush = (): Promise<unknown> => outbox.flush({ timeout: waitMsMax });

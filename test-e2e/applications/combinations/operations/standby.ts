@@ -1,5 +1,6 @@
 /** Operations with a standby. Each ends with one unpaired cluster, so that any other can follow. */
 import { Admin } from '@ottla/admin';
+import { Coordination } from '@ottla/coordination';
 import { keys } from '../ledger.ts';
 import type { Trial } from '../trial.ts';
 import { Site } from '../world/site.ts';
@@ -36,13 +37,14 @@ export const standbyOperations: readonly Operation[] = [
   },
   withStandby(
     'drill',
-    'Run the application against the standby between `standby drill start` and `standby drill end`, with its real database and stored positions. Connectors have `drill.enable`. Then switch to the standby to check what it has kept.',
+    'Run the application against the standby between `standby drill start` and `standby drill end`, with its real database and stored positions. Connectors have `drill.enable`, and the key that keeps an outbox relay from that database is deleted. Then switch to the standby to check what it has kept.',
     async (trial, { second, begin }) => {
       await trial.stop();
       await nextPoint(trial, second);
       const point = trial.ledger.point();
       trial.site = second;
       await trial.ottla('standby drill start');
+      await admitRelays(trial);
       await trial.work();
       await trial.stop();
       await trial.ottla('standby drill end');
@@ -103,6 +105,12 @@ async function losePrimary(trial: Trial, { first, second, begin }: Sites): Promi
   trial.site = second;
   await trial.ottla('standby promote');
   ledger.returnTo(point, 'undone');
+}
+
+async function admitRelays(trial: Trial): Promise<void> {
+  await using coordination = new Coordination(trial.client());
+  for await (const { path } of coordination.list('/ottla-outbox/'))
+    if (path.endsWith('/source')) await trial.ottla(`key delete ${path}`);
 }
 
 async function nextPoint(trial: Trial, site: Site): Promise<void> {

@@ -8,6 +8,7 @@ import type { Coordination, Lock, Session } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { type BatchSteps, publishBatch } from './batch.ts';
 import { relayKeyOf } from './copies.ts';
+import { DrillGuard } from './drill-guard.ts';
 import { batchRowsMax, busyMs, busyPollMs, restartPauses, steadyLoad } from './limits.ts';
 import type { Monitor } from './monitor.ts';
 import { clusterName, type OutboxSettings } from './options.ts';
@@ -31,6 +32,7 @@ const abortMs = 1_000;
 export class Relay {
   readonly #parts: RelayParts;
   readonly #alarm: Alarm;
+  readonly #drillGuard: DrillGuard;
   #publisher: Publisher | undefined;
   /** Set while this process waits for the lock of that identity. */
   #candidacy: { readonly id: string; readonly withdrawal: AbortController } | undefined;
@@ -41,6 +43,7 @@ export class Relay {
   constructor(parts: RelayParts) {
     this.#parts = parts;
     this.#alarm = new Alarm(parts.platform.timers);
+    this.#drillGuard = new DrillGuard(parts.clientOptions);
   }
 
   /** This process has added a row, which is probably committed in a moment. */
@@ -93,6 +96,7 @@ export class Relay {
       // The wait for the lock may have outlasted the server, or the identity.
       const identity = await table.identity();
       if (identity?.id !== id) return;
+      await this.#drillGuard.admit(coordination, identity, stop);
       await coordination.put(relayKeyOf(identity), identity.server, { session, signal: stop });
       monitor.elected(identity);
       platform.logger.info('outbox.relay.started', { outbox: identity.name });
