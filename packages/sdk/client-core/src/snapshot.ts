@@ -39,8 +39,9 @@ function save(saved: Map<object, Saved>, value: unknown, parent: object | undefi
       const isInstance = kindOf(value) === 'Object' && prototype !== null && Object.getPrototypeOf(prototype) !== null;
       const budget =
         (parent && saved.get(parent)?.budget) ?? (isInstance ? { of: value, members: instanceMembersMax } : undefined);
-      if (hasPrivateState(prototype) || (budget !== undefined && sizeOf(value) > budget.members)) {
-        warnOfUncopied(budget?.of ?? value, logger);
+      const isTooLarge = budget !== undefined && sizeOf(value) > budget.members;
+      if (isTooLarge || hasPrivateState(prototype)) {
+        warnOfUncopied(isTooLarge ? budget.of : value, logger);
         return;
       }
       if (budget !== undefined) budget.members -= sizeOf(value);
@@ -78,12 +79,14 @@ function hasPrivateState(prototype: object | null): boolean {
   return has;
 }
 
-const builtInKinds = new Set(['Array', 'Map', 'Set', 'Date', 'ArrayBuffer', 'SharedArrayBuffer']);
+const builtInKinds = new Set(['Object', 'Array', 'Map', 'Set', 'Date', 'ArrayBuffer', 'SharedArrayBuffer']);
 
-/** Unlike `instanceof`, this also works for values of another realm, as under Jest. A class with a tag of its own is an `Object`. */
+/** Unlike `instanceof`, this also works for values of another realm, as under Jest. */
 function kindOf(value: object): string {
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  return builtInKinds.has(tag) || ArrayBuffer.isView(value) ? tag : 'Object';
+  if (builtInKinds.has(tag) || ArrayBuffer.isView(value)) return tag;
+  // The class has a tag of its own.
+  return Array.isArray(value) ? 'Array' : ([Map, Set, Date].find((base) => value instanceof base)?.name ?? 'Object');
 }
 
 function shallowCopyOf(value: object): object {

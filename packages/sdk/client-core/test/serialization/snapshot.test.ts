@@ -17,6 +17,12 @@ class Tagged extends Box<number> {
   }
 }
 
+class Row extends Array<number> {
+  get [Symbol.toStringTag](): string {
+    return 'Row';
+  }
+}
+
 class Day extends Date {
   override toJSON(): string {
     return this.toISOString().slice(0, 10);
@@ -33,6 +39,7 @@ test('changes after the call do not reach the snapshot', () => {
     set: new Set([new Box(1)]),
     map: new Map([['a', new Box(1)]]),
     day: new Day(0),
+    row: Row.of(1),
     tagged: new Tagged(1),
   });
   const value = make();
@@ -44,6 +51,7 @@ test('changes after the call do not reach the snapshot', () => {
   value.view.setUint8(0, 9);
   value.box.content.push(9);
   for (const box of [...value.set, ...value.map.values()]) box.content = 9;
+  value.row.push(9);
   value.tagged.content = 9;
   value.day.setFullYear(1999);
   Object.assign(value, { added: 9 });
@@ -133,7 +141,7 @@ test('each class that cannot be copied is named once', () => {
   const classes: unknown[] = [];
   const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.class) };
   const copied = [{ plain: long() }, new Tagged(1), new Day(0), /a/, new Error('failed'), Buffer.alloc(2_000)];
-  const value = [new URL('https://example.com'), new Box(long()), ...copied];
+  const value = [new Box(new URL('https://example.com')), new Box(long()), ...copied];
 
   snapshotOf(value, logger);
   snapshotOf(value, logger);
