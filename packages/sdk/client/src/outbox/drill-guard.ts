@@ -1,38 +1,67 @@
 /**
- * Keeps a relay in a drill away from the production database. It would delete rows that it has published only to the drill, and the end of the
- * drill discards those records. A test database, or a copy of production on another server, is not affected.
+ * Keeps a process in a drill from changing the outbox of production. Its relay would delete rows that it has published only to the drill, and the
+ * end of the drill discards those records. A test database, or a copy of production on another server, is not affected.
  */
-import { Admin } from '@ottla/admin';
-import { type ClientOptions, InvalidStateError } from '@ottla/client-core';
+import {
+  type ClientOptions,
+  Connection,
+  InvalidStateError,
+  platformOf,
+  resolveClientOptions,
+} from '@ottla/client-core';
 import { type Coordination, textOf } from '@ottla/coordination';
+import { clusterService } from '@ottla/rpc';
 import { clusterName } from './options.ts';
 import type { TableIdentity } from './table.ts';
 
 export class DrillGuard {
   readonly #options: ClientOptions;
-  /** A restart changes the server of the database, and the drill no longer gets the keys of the primary. */
-  #refusedSource: string | undefined;
+  /** Remembered, because a restart changes the server of the database, and the drill no longer gets the keys of the primary. */
+  #productionSource: string | undefined;
 
   constructor(options: ClientOptions) {
     this.#options = options;
   }
 
   /** Outside a drill, records the database in a key, which the standby copies. Call it with the lock, whose wait may last until a drill begins. */
-  async admit(keys: Coordination, { id, name, server }: TableIdentity, signal: AbortSignal): Promise<void> {
-    const source = `${name} ${server}`;
-    const admin = new Admin(this.#options);
-    const { inDrill } = await admin.describeCluster({ signal }).finally(() => admin.close());
-    if (inDrill !== true) {
-      await keys.put(`/${clusterName}/${id}/source`, source, { signal });
+  async admitRelay(keys: Coordination, identity: TableIdentity): Promise<void> {
+    if (!(await this.#isInDrill())) {
+      await keys.put(`/${clusterName}/${identity.id}/source`, sourceOf(identity));
       return;
     }
-    // The keys of all ids count, because a database may get a new id when its copy joins the drill.
-    for await (const key of keys.list(`/${clusterName}/`, { signal })) {
-      if (!key.path.endsWith('/source') || ![source, this.#refusedSource].includes(textOf(key))) continue;
-      this.#refusedSource = textOf(key);
+    const commands = (await this.#pathsOf(keys, identity)).map((path) => `"ottla key delete ${path}"`);
+    if (commands.length > 0)
       throw new InvalidStateError(
-        `the cluster is in a drill, and outbox ${name} belongs to the primary, which would lose its rows; use a test database, or to give up those rows, run "ottla key delete ${key.path}" on the standby`,
+        `the cluster is in a drill, and the primary has relayed outbox ${identity.name}, so it would lose the rows that the drill takes; use another database, or to give up those rows, run on the standby: ${commands.join(' and ')}`,
       );
-    }
   }
+
+  async protects(keys: Coordination, identity: TableIdentity): Promise<boolean> {
+    return (await this.#isInDrill()) && (await this.#pathsOf(keys, identity)).length > 0;
+  }
+
+  /** An `Admin` with the addresses of both sites would ask the standby while the primary is silent. */
+  async #isInDrill(): Promise<boolean> {
+    const connection = new Connection(resolveClientOptions(this.#options), platformOf(this.#options));
+    const { inDrill } = await connection
+      .callAny(clusterService.describeCluster, {}, 'describe the cluster')
+      .finally(() => connection.close());
+    return inDrill === true;
+  }
+
+  /** The keys of all ids count, because production may have given its database a new one since the drill began. */
+  async #pathsOf(keys: Coordination, identity: TableIdentity): Promise<string[]> {
+    const sources = [sourceOf(identity), this.#productionSource];
+    const paths: string[] = [];
+    for await (const key of keys.list(`/${clusterName}/`)) {
+      if (!key.path.endsWith('/source') || !sources.includes(textOf(key))) continue;
+      this.#productionSource = textOf(key);
+      paths.push(key.path);
+    }
+    return paths;
+  }
+}
+
+function sourceOf({ name, server }: TableIdentity): string {
+  return `${name} ${server}`;
 }

@@ -7,6 +7,7 @@ import type { ClientPlatform } from '@ottla/client-core';
 import { type Coordination, textOf } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { confirmCopies, relayKeyOf, separateCopy } from './copies.ts';
+import type { DrillGuard } from './drill-guard.ts';
 import { checkMs, errorLengthMax, lateSeconds, stuckSeconds } from './limits.ts';
 import { clusterName } from './options.ts';
 import type { Backlog, OutboxTable, TableIdentity } from './table.ts';
@@ -15,6 +16,7 @@ interface MonitorParts {
   readonly table: OutboxTable;
   readonly coordination: () => Coordination;
   readonly platform: ClientPlatform;
+  readonly drillGuard: DrillGuard;
   readonly schema: string;
   readonly cluster: () => Promise<string>;
   /** Gets the identity of the table at each check of a process that is not the relay. */
@@ -119,12 +121,12 @@ export class Monitor {
   }
 
   async #checkForCopies(): Promise<void> {
-    const { table, coordination, platform, identified } = this.#parts;
+    const { table, coordination, platform, identified, drillGuard } = this.#parts;
     if (this.#isRelay) return confirmCopies(table, coordination(), this.#identity);
     const identity = await table.identity();
     if (identity === undefined) return;
     identified(identity);
-    if (!(await separateCopy(table, coordination(), identity))) return;
+    if (!(await separateCopy(table, coordination(), identity, drillGuard))) return;
     platform.logger.warn('outbox.copy.separated', {
       outbox: identity.name,
       advice:

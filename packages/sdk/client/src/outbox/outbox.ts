@@ -24,6 +24,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { Coordination, textOf } from '@ottla/coordination';
+import { DrillGuard } from './drill-guard.ts';
 import { addedIdsMax, busyPollMs, drainMsMax, firstContactMsMax, flushMsDefault, lookupMsMax } from './limits.ts';
 import { Monitor } from './monitor.ts';
 import {
@@ -102,7 +103,13 @@ export class Outbox {
     this.#coordination = new Coordination(clientOptions);
     const cluster = (): Promise<string> => this.#readCluster();
     const coordination = (): Coordination => this.#openCoordination();
-    const shared = { table, coordination, platform: this.#platform, cluster };
+    const shared = {
+      table,
+      coordination,
+      platform: this.#platform,
+      cluster,
+      drillGuard: new DrillGuard(clientOptions),
+    };
     const identified = (current: TableIdentity): void => this.#relay?.follow(current);
     this.#monitor = new Monitor({ ...shared, schema: settings.schema, identified }, identity);
     if (settings.relay) this.#relay = new Relay({ ...shared, settings, clientOptions, monitor: this.#monitor });

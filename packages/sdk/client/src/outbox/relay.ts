@@ -3,12 +3,12 @@
  * the lock, so that a process with a working connection can take over, and queues up again.
  */
 import { backoffMs, chanceOf, messageOf } from '@ottla/base';
-import { type ClientOptions, type ClientPlatform, wait, whenAborted } from '@ottla/client-core';
+import { abortable, type ClientOptions, type ClientPlatform, wait, whenAborted } from '@ottla/client-core';
 import type { Coordination, Lock, Session } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { type BatchSteps, publishBatch } from './batch.ts';
 import { relayKeyOf } from './copies.ts';
-import { DrillGuard } from './drill-guard.ts';
+import type { DrillGuard } from './drill-guard.ts';
 import { batchRowsMax, busyMs, busyPollMs, restartPauses, steadyLoad } from './limits.ts';
 import type { Monitor } from './monitor.ts';
 import { clusterName, type OutboxSettings } from './options.ts';
@@ -23,6 +23,7 @@ interface RelayParts {
   readonly table: OutboxTable;
   readonly coordination: () => Coordination;
   readonly monitor: Monitor;
+  readonly drillGuard: DrillGuard;
   readonly cluster: () => Promise<string>;
 }
 
@@ -32,7 +33,6 @@ const abortMs = 1_000;
 export class Relay {
   readonly #parts: RelayParts;
   readonly #alarm: Alarm;
-  readonly #drillGuard: DrillGuard;
   #publisher: Publisher | undefined;
   /** Set while this process waits for the lock of that identity. */
   #candidacy: { readonly id: string; readonly withdrawal: AbortController } | undefined;
@@ -43,7 +43,6 @@ export class Relay {
   constructor(parts: RelayParts) {
     this.#parts = parts;
     this.#alarm = new Alarm(parts.platform.timers);
-    this.#drillGuard = new DrillGuard(parts.clientOptions);
   }
 
   /** This process has added a row, which is probably committed in a moment. */
@@ -96,7 +95,7 @@ export class Relay {
       // The wait for the lock may have outlasted the server, or the identity.
       const identity = await table.identity();
       if (identity?.id !== id) return;
-      await this.#drillGuard.admit(coordination, identity, stop);
+      await abortable(stop, () => this.#parts.drillGuard.admitRelay(coordination, identity));
       await coordination.put(relayKeyOf(identity), identity.server, { session, signal: stop });
       monitor.elected(identity);
       platform.logger.info('outbox.relay.started', { outbox: identity.name });
