@@ -138,6 +138,9 @@ export const databaseCases: Cases = {
     const clonePool = trial.newPool(`postgresql://postgres@127.0.0.1:${clone.port}/${trial.name}`);
     const rehearsal = await openShop(trial, clonePool, west);
     await rehearsal.add('test');
+    // This warning takes more checks than the separation of a copy.
+    await trial.until('the row of production is late', () => trial.logged.join().includes('outbox.rows.waiting'));
+    deepEqual(await identities(trial.pool), await identities(clonePool));
     await rehearsal.close();
     await postgres.stop();
     await postgres.start();
