@@ -139,7 +139,7 @@ test('only the members of a class instance are limited', () => {
 
 test('each class that cannot be copied is named once', () => {
   const classes: unknown[] = [];
-  const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.class) };
+  const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.['class']) };
   const copied = [{ plain: long() }, new Tagged(1), new Day(0), /a/, new Error('failed'), Buffer.alloc(2_000)];
   const value = [new Box(new URL('https://example.com')), new Box(long()), ...copied];
 
