@@ -1,5 +1,7 @@
 /** The Kubernetes cluster of `npm run with-kubernetes`. Cases reach it as users do: with `kubectl`, and through the ports of its machines. */
+
 import { spawn } from 'node:child_process';
+import { Admin } from '@ottla/admin';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { sleep, until } from '../../support/wait.ts';
 import { Clients } from './clients.ts';
@@ -120,6 +122,12 @@ export class KubernetesCluster {
           [status.replicas, status.readyReplicas, status.updatedReplicas].every((count) => count === spec.replicas),
       );
     });
+  }
+
+  /** kube-proxy opens a node port some time after its pod is ready. */
+  async reachable(): Promise<void> {
+    await using admin = new Admin({ bootstrapServers: this.bootstrap.grpc });
+    await this.until('the node port is open', () => admin.describeCluster().then(Boolean, () => false));
   }
 
   /** Resolves when another pod with this name is ready. */

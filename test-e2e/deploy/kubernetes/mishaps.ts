@@ -19,6 +19,7 @@ export function runBadSetting(cluster: KubernetesCluster, helm: Helm, image: Ima
   const { pods } = cluster;
   const settings = { 'http.api': 'on', 'log.retention.ms': 2 ** 63 };
   return withRelease(cluster, helm, { values: [imageFlag(image), helm.valuesFile({ settings })] }, async (upgrade) => {
+    await cluster.reachable();
     const clients = new Clients(pods, cluster.bootstrap);
     await clients.check();
     await checkHostNames(cluster);
@@ -59,6 +60,7 @@ async function checkHostNames({ pods }: KubernetesCluster): Promise<void> {
 
 export function runRestartDuringMove(cluster: KubernetesCluster, helm: Helm, image: Image): Promise<void> {
   return withRelease(cluster, helm, { values: [imageFlag(image)] }, async () => {
+    await cluster.reachable();
     const client = { bootstrapServers: cluster.bootstrap.grpc };
     await using admin = new Admin(client);
     await using producer = new Producer(client);

@@ -22,8 +22,7 @@ export async function underLoad(
   const { bootstrap } = cluster;
   const { name, partitions } = topic;
   const admin = new Admin({ bootstrapServers: bootstrap.grpc });
-  // kube-proxy opens a node port some time after its pod is ready.
-  await cluster.until('the node port is open', () => admin.describeCluster().then(Boolean, () => false));
+  await cluster.reachable();
   await admin.createTopics([{ name, partitions }]);
   const ledger = new TimedLedger();
   const writers = nodePrograms.map((program) => startWriter(program, bootstrap[program.listener], topic, ledger));
