@@ -32,7 +32,7 @@ export class DrillGuard {
     const commands = (await this.#pathsOf(keys, identity)).map((path) => `"ottla key delete ${path}"`);
     if (commands.length > 0)
       throw new InvalidStateError(
-        `the cluster is in a drill, and the primary has relayed outbox ${identity.name}, so it would lose the rows that the drill takes; use another database, or to give up those rows, run on the standby: ${commands.join(' and ')}`,
+        `the cluster is in a drill, and the primary has relayed outbox ${identity.name}: its jobs could be lost or run at both sites, and those that you add would run in production. Use another database. Only if this one is not that of production, run on the standby: ${commands.join(' and ')}`,
       );
   }
 
