@@ -36,6 +36,10 @@ const sizes = {
   quick: { recordsPerSecond: 2000, turnSecondsMin: 0.5, warmUpSeconds: { Kafka: 1, Ottla: 1 } },
 };
 
+/** On a slow machine, the JVM needs longer. Until it has compiled Kafka, the comparison favours Ottla. */
+const furtherWarmUp = { seconds: 40, roundsMax: 6 };
+const isCompiling = ({ cpu }: Turn): boolean => cpu.compilers > 0.25 * cpu.servers;
+
 const rateOf: Figure = ({ records, seconds }) => records / seconds;
 const microsOf =
   (part: keyof CpuUse): Figure =>
@@ -77,13 +81,16 @@ async function measure(context: BenchContext, java: JavaClient, clusters: Secure
       java.order([order, to.bootstrap, rate, seconds].join('\t'));
       return JSON.parse(await java.nextLine()) as Omit<Turn, 'cpu'>;
     });
-  for (const cluster of [clusters.kafka, clusters.ottla]) {
-    const seconds = warmUpSeconds[cluster.name];
+  const warmUp = async (cluster: Cluster, seconds: number): Promise<Turn> => {
     progress(`warming up ${cluster.name} for ${seconds} s`);
     await send(cluster, recordsPerSecond / 4, 0.7 * seconds, 'warm');
     await send(cluster, unlimited, 0.1 * seconds);
-    await send(cluster, recordsPerSecond, 0.2 * seconds);
-  }
+    return send(cluster, recordsPerSecond, 0.2 * seconds);
+  };
+  let last = await warmUp(clusters.kafka, warmUpSeconds.Kafka);
+  for (let round = 0; !options.quick && isCompiling(last) && round < furtherWarmUp.roundsMax; round += 1)
+    last = await warmUp(clusters.kafka, furtherWarmUp.seconds);
+  await warmUp(clusters.ottla, warmUpSeconds.Ottla);
   const compare = (label: string, rate: number): Promise<Pairs<Turn>> => {
     progress(label);
     return inTurn(
