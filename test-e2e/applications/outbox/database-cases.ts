@@ -101,7 +101,7 @@ export const databaseCases: Cases = {
     equal(trial.logged.filter((line) => line.startsWith('outbox.copy.separated')).length, 2);
   },
 
-  'a relay in a drill takes the rows of a clone, but not those of production': async (trial) => {
+  'a process in a drill uses an allowed clone, but not production, even after its restart': async (trial) => {
     const { postgres } = trial.stage;
     const site = async (): Promise<{ bootstrapServers: string }> => {
       const node = await SingleNode.started({ env: nodeEnv });
@@ -123,34 +123,47 @@ export const databaseCases: Cases = {
     await standby.pair((await writer.admin()).standby, addresses);
     await trial.until('the standby has a point', async () => (await standby.status()).pointTakenAtMs !== undefined);
     await standby.startDrill();
-    const refusedKey = async (): Promise<string> => {
-      trial.logged.length = 0;
-      const path = (): string | undefined => /in a drill.*?ottla key delete ([\w/-]+)/.exec(trial.logged.join())?.[1];
-      await trial.until('the relay refuses', () => path() !== undefined);
-      return path() as string;
+    const attempt = (shop: Shop): Promise<string> => shop.add('test').then(() => 'it was added', String);
+    const followAdvice = async (message: string): Promise<void> => {
+      const [, path = '', value = ''] = /ottla key put (\S+) (\w+)$/.exec(message) ?? [];
+      await (await operator.coordination()).put(path, value);
     };
 
     await writer.outbox({ pool: trial.pool, relay: false });
     const queue = await writer.queue(trial.name);
     await trial.commit((db) => queue.add('real', { db }));
+    await operator.outbox({ pool: trial.pool, relay: false });
+    const producer = await operator.producer();
+    const send = (): Promise<unknown> => trial.commit((db) => producer.send({ topic: trial.name, value: '1' }, { db }));
+    await rejects(send(), /in a drill/);
     const mistaken = await openShop(trial, trial.pool, west);
-    await refusedKey();
+    match(await attempt(mistaken), /is that of the primary\./);
     const clonePool = trial.newPool(`postgresql://postgres@127.0.0.1:${clone.port}/${trial.name}`);
     const rehearsal = await openShop(trial, clonePool, west);
-    await rehearsal.add('test');
+    await followAdvice(await attempt(rehearsal));
+    await trial.until('the clone is allowed', async () => !(await attempt(rehearsal)).includes('in a drill'));
     // This warning takes more checks than the separation of a copy.
     await trial.until('the row of production is late', () => trial.logged.join().includes('outbox.rows.waiting'));
     deepEqual(await identities(trial.pool), await identities(clonePool));
-    await rehearsal.close();
+    await Promise.all([rehearsal.close(), mistaken.close()]);
     await postgres.stop();
     await postgres.start();
-    const path = await refusedKey();
+    trial.logged.length = 0;
+    const late = await openShop(trial, trial.pool, west);
+    await trial.until('the relay refuses', () => /relay\.failed.*in a drill/.test(trial.logged.join()));
 
+    match(await attempt(late), /or a copy of it/);
     equal(await trial.rowCount(), 1);
     deepEqual(await trial.values(trial.name, operator), ['before', 'test']);
-    await (await operator.coordination()).delete(path);
-    await mistaken.flush();
-    deepEqual(await trial.values(trial.name, operator), ['before', 'test', 'real']);
+    await late.close();
+    trial.logged.length = 0;
+    await standby.endDrill();
+    await trial.until('the writer has met the standby', () => /report\.failed.*standby/.test(trial.logged.join()));
+    await rejects(send(), /in a drill/);
+    await (await openShop(trial, trial.pool, east)).flush();
+    deepEqual(await trial.values(trial.name, writer), ['before', 'real']);
+    await standby.switchOver();
+    await trial.until('the new primary allows it', () => send().then(Boolean, () => false));
   },
 
   'a locked table holds one connection of the pool, and doctor names the lock': async (trial) => {

@@ -9,7 +9,6 @@
  * 3. The process sees the confirmation, and then that B still runs. It changes the identity in B.
  */
 import { type Coordination, textOf } from '@ottla/coordination';
-import type { DrillGuard } from './drill-guard.ts';
 import { clusterName } from './options.ts';
 import type { OutboxTable, TableIdentity } from './table.ts';
 
@@ -31,16 +30,9 @@ export async function confirmCopies(table: OutboxTable, keys: Coordination, iden
 }
 
 /** Steps 1 and 3. Resolves with whether this call has changed the identity. */
-export async function separateCopy(
-  table: OutboxTable,
-  keys: Coordination,
-  identity: TableIdentity,
-  drillGuard: DrillGuard,
-): Promise<boolean> {
+export async function separateCopy(table: OutboxTable, keys: Coordination, identity: TableIdentity): Promise<boolean> {
   const relay = await keys.get(relayKeyOf(identity));
   if (relay === undefined || ['', identity.server].includes(textOf(relay))) return false;
-  // With a new identity, the relay on the primary would lose its marker, and could publish a batch twice.
-  if (await drillGuard.protects(keys, identity)) return false;
   const path = serversOf(identity) + identity.server;
   const key = await keys.get(path);
   if (key === undefined) await keys.compareAndSet(path, undefined, '');

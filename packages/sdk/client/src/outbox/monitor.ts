@@ -126,7 +126,9 @@ export class Monitor {
     const identity = await table.identity();
     if (identity === undefined) return;
     identified(identity);
-    if (!(await separateCopy(table, coordination(), identity, drillGuard))) return;
+    // With a new identity, the relay on the primary would lose its marker, and could publish a batch twice.
+    if (await drillGuard.refuses(coordination(), identity)) return;
+    if (!(await separateCopy(table, coordination(), identity))) return;
     platform.logger.warn('outbox.copy.separated', {
       outbox: identity.name,
       advice:

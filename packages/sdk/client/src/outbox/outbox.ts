@@ -70,6 +70,7 @@ export class Outbox {
   readonly #parts: OutboxParts;
   readonly #platform: ClientPlatform;
   #coordination: Coordination;
+  readonly #drillGuard: DrillGuard;
   readonly #monitor: Monitor;
   readonly #relay: Relay | undefined;
   readonly #stopRelay = new AbortController();
@@ -103,13 +104,8 @@ export class Outbox {
     this.#coordination = new Coordination(clientOptions);
     const cluster = (): Promise<string> => this.#readCluster();
     const coordination = (): Coordination => this.#openCoordination();
-    const shared = {
-      table,
-      coordination,
-      platform: this.#platform,
-      cluster,
-      drillGuard: new DrillGuard(clientOptions),
-    };
+    this.#drillGuard = new DrillGuard(clientOptions);
+    const shared = { table, coordination, platform: this.#platform, cluster, drillGuard: this.#drillGuard };
     const identified = (current: TableIdentity): void => this.#relay?.follow(current);
     this.#monitor = new Monitor({ ...shared, schema: settings.schema, identified }, identity);
     if (settings.relay) this.#relay = new Relay({ ...shared, settings, clientOptions, monitor: this.#monitor });
@@ -171,11 +167,12 @@ export class Outbox {
   }
 
   async #start(): Promise<void> {
-    const { holder, table, settings } = this.#parts;
+    const { holder, table, settings, identity } = this.#parts;
     // oxlint-disable-next-line ottla/contained-callbacks -- the listener only logs
     settings.pool.on?.('error', this.#connectionLost);
     try {
-      await within<unknown>(this.#platform.timers, firstContactMsMax, this.#readCluster(), () => undefined);
+      const contact = this.#readCluster().then(() => this.#drillGuard.refuses(this.#openCoordination(), identity));
+      await within<unknown>(this.#platform.timers, firstContactMsMax, contact, () => undefined);
     } catch (error) {
       if (!(error instanceof OttlaClientError && error.retriable)) {
         await this.close(0);
@@ -187,6 +184,7 @@ export class Outbox {
       isOpen: () => this.#closing === undefined,
       insert: async (db, records, destination) => {
         if (this.#closing !== undefined) throw closedError();
+        this.#drillGuard.throwIfRefused();
         const rows = records.map((record) => rowOf(record, destination));
         await table.insert(db, rows, this.#cluster);
         this.#hasAdded = true;
@@ -305,6 +303,7 @@ export class Outbox {
     this.#stopRelay.abort();
     await inTime(Promise.resolve(this.#relaying));
     await this.#relay?.abandon();
+    this.#drillGuard.close();
     await this.#coordination.close();
     this.#parts.settings.pool.off?.('error', this.#connectionLost);
     this.#leaveClient();
