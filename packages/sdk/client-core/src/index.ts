@@ -38,6 +38,7 @@ export * from './platform.ts';
 export * from './profile.ts';
 export * from './retry/retry-plan.ts';
 export * from './send-http.ts';
+export { keepValue } from './serialization/keep-value.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';
 export type * from './shared-resources.ts';

@@ -17,7 +17,8 @@ interface Saved {
  * Only objects that have changed by then, and those that contain them, are replaced by copies. The others stay themselves, because a
  * serializer may depend on their identity or on state that no copy has.
  */
-export function snapshotOf<Value extends object>(value: Value, logger: Logger): () => Value {
+export function snapshotOf<Value>(value: Value, logger: Logger): () => Value {
+  if (typeof value !== 'object' || value === null) return () => value;
   const saved = new Map<object, Saved>();
   save(saved, value, undefined, logger);
   // This loop and the one over `changed` also visit the entries that they add.
@@ -54,8 +55,8 @@ function save(saved: Map<object, Saved>, value: unknown, parent: object | undefi
 }
 
 /** Only its getters or its `toJSON` could show a change, and those may have side effects or depend on the time. */
-function warnOfUncopied(instance: object, logger: Logger): void {
-  const { name } = instance.constructor;
+export function warnOfUncopied(instance: object, logger: Logger): void {
+  const name = (instance.constructor as { name?: string } | undefined)?.name ?? 'Object';
   if (!isFirstWarning(logger, `class ${name}`)) return;
   logger.warn('client.value.uncopied', {
     class: name,

@@ -1,5 +1,5 @@
 /** Converts keys and records between the application and the wire. */
-import { messageOf } from '@ottla/base';
+import { type Logger, messageOf } from '@ottla/base';
 import {
   DeserializationError,
   entriesOf,
@@ -7,6 +7,7 @@ import {
   InvalidOptionError,
   integerArgument,
   isBytes,
+  keepValue,
   ownBytes,
   type Serde,
   SerializationError,
@@ -14,6 +15,7 @@ import {
   serdes,
   serializeToOwnBytes,
   shown,
+  snapshotOf,
 } from '@ottla/client-core';
 import type { KeyedRecord, NewKeyedRecord } from '@ottla/rpc';
 import { textBlockBytes } from './limits.ts';
@@ -78,6 +80,23 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
     };
   } catch (cause) {
     throw new SerializationError(`a record for ${topic} cannot be serialized: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** For `encodeRecord` after the serializer has loaded. The caller may change its objects meanwhile. */
+export function keepRecord<Value>(
+  serde: Serde<Value>,
+  record: NewKeyRecord<Value>,
+  logger: Logger,
+): () => NewKeyRecord<Value> {
+  try {
+    const { timestamp } = record;
+    const value = keepValue(serde, record.value, logger);
+    const headers = snapshotOf(record.headers, logger);
+    return () => ({ value: value(), headers: headers(), timestamp }) as NewKeyRecord<Value>;
+  } catch {
+    // It is no record, which `encodeRecord` reports.
+    return () => record;
   }
 }
 

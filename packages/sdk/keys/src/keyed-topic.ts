@@ -16,7 +16,6 @@ import {
   type Serde,
   serdes,
   shown,
-  snapshotOf,
   textArgument,
   timeoutArgument,
   transactionalWriterOf,
@@ -25,7 +24,7 @@ import {
 } from '@ottla/client-core';
 import { appendInTransaction } from './append-in-transaction.ts';
 import { Appender } from './appender.ts';
-import { bytesOfKey, decodeRecord, encodeRecord, loaded } from './encoding.ts';
+import { bytesOfKey, decodeRecord, encodeRecord, keepRecord, loaded } from './encoding.ts';
 import { KeyReader, lastRecord, partitionsWithKey, transactionOf } from './key-reader.ts';
 import { KeyTurn } from './key-turn.ts';
 import {
@@ -259,9 +258,10 @@ export class KeyedTopic<Value = unknown> {
     const deduplicateMs = update === undefined ? deduplicateMsOf(options) : update.deduplicateMs;
     const { name } = this.#link;
     const loading = this.#serde.loadToSerialize?.(name, 'value');
-    const snapshot = loading === undefined ? undefined : snapshotOf(given, this.#link.connection.platform.logger);
+    const kept =
+      loading && given.map((record) => keepRecord(this.#serde, record, this.#link.connection.platform.logger));
     if (loading !== undefined) await loaded(loading, name);
-    const records = (snapshot?.() ?? given).map((record) => encodeRecord(this.#serde, name, record));
+    const records = (kept?.map((record) => record()) ?? given).map((record) => encodeRecord(this.#serde, name, record));
     const count = this.#link.partitionCount();
     const known = this.#reader.known(key, options, typeof count === 'number' ? count : await count);
     const partition = known ?? (await this.#reader.locate(key, options)).partition;

@@ -107,7 +107,6 @@ export function keySerializerBeside<Key>(
   return {
     serialize,
     ...(keys.serializeWith !== undefined && { serializeWith: serialize }),
-    loadToSerialize: (topic, part) => keys.loadToSerialize?.(topic, part),
   };
 }
 

@@ -124,7 +124,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       hasCustomSerializer: [options.keySerializer, options.valueSerializer].some(isCustomSerializer),
     };
     if (options.keySerializer?.loadToSerialize !== undefined || options.valueSerializer?.loadToSerialize !== undefined)
-      this.#loads = new SerializerLoads(this.#preparing, settings, platform);
+      this.#loads = new SerializerLoads(
+        { ...this.#preparing, keySerializer: options.keySerializer ?? plain },
+        settings,
+        platform,
+      );
     this.#connection.closeWithClient('writer', this);
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;

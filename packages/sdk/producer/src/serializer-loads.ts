@@ -8,6 +8,7 @@ import {
   type ClientPlatform,
   detach,
   errorOfLoad,
+  keepValue,
   type OttlaClientError,
   type RecordPart,
   type Serializer,
@@ -15,9 +16,10 @@ import {
   TimedOutError,
 } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
+import type { ProducerRecord } from './record.ts';
 
 /** `prepare` refuses the records that have no topic. */
-type AnyRecord = { readonly topic: unknown } | null | undefined;
+type AnyRecord = ProducerRecord<unknown, unknown> | null | undefined;
 
 /** One call of `send` or `sendMany`. */
 interface Waiting {
@@ -77,9 +79,9 @@ export class SerializerLoads {
     reject: (error: unknown) => void,
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
-    const snapshot = snapshotOf(records, this.#platform.logger);
+    const kept = records.map((record) => this.#keep(record));
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
-    const waiting: Waiting = { proceed: () => proceed(snapshot()), reject, topics, timer };
+    const waiting: Waiting = { proceed: () => proceed(kept.map((record) => record())), reject, topics, timer };
     this.#waiting.add(waiting);
     for (const topic of topics) this.#counts.set(topic, (this.#counts.get(topic) ?? 0) + 1);
   }
@@ -95,6 +97,18 @@ export class SerializerLoads {
   /** Rejects all waiting calls. */
   close(error: OttlaClientError): void {
     for (const waiting of this.#waiting) this.#remove(waiting).reject(error);
+  }
+
+  #keep<Given extends AnyRecord>(record: Given): () => Given {
+    if (typeof record !== 'object' || record === null) return () => record;
+    const { logger } = this.#platform;
+    // A spread alone would miss the getters of a class.
+    const { topic, partition, timestamp, key, value, headers, ...rest } = record;
+    const keptKey = keepValue(this.#keys, key, logger);
+    const keptValue = keepValue(this.#values, value, logger);
+    const keptHeaders = snapshotOf(headers, logger);
+    return () =>
+      ({ ...rest, topic, partition, timestamp, key: keptKey(), value: keptValue(), headers: keptHeaders() }) as Given;
   }
 
   /** False if the serializers have all that they need. */

@@ -1,8 +1,11 @@
 /** The key and the data of a job as the bytes of a record, and back. */
+
 import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
+import type { Logger } from '@ottla/base';
 import {
   type Deserializer,
   InvalidOptionError,
+  keepValue,
   RejectJobError,
   SerializationError,
   type Serializer,
@@ -37,11 +40,16 @@ export type JobRecord = ProducerRecord<Uint8Array, Uint8Array> & {
 type Content = Pick<BatchRecord, 'key' | 'value' | 'headers'>;
 type Header = { readonly key: string; readonly value: Uint8Array | null };
 
+interface JobContent {
+  readonly data: unknown;
+  readonly key?: unknown;
+}
+
 const encoder = new TextEncoder();
 
 export function encodeJob(
   topic: AnyTopic,
-  { data, key }: { readonly data: unknown; readonly key?: unknown },
+  { data, key }: JobContent,
   texts: readonly (readonly [string, string])[],
   timestampMs: number,
 ): JobRecord {
@@ -59,6 +67,13 @@ export function encodeJob(
   } catch (cause) {
     throw new SerializationError(`a job for ${topic.name} cannot be serialized: ${reasonOf(cause)}`, { cause });
   }
+}
+
+/** For `encodeJob` after the serializers have loaded. The caller may change its objects meanwhile. */
+export function keepJob(topic: AnyTopic, job: JobContent, logger: Logger): () => JobContent {
+  const key = keepValue(topic.key, job.key, logger);
+  const data = keepValue(topic.value, job.data, logger);
+  return () => ({ key: key(), data: data() });
 }
 
 /** The serializer may add headers. */

@@ -13,12 +13,11 @@ import {
   optionalWriterOf,
   RequestFailedError,
   resolveClientOptions,
-  snapshotOf,
   within,
 } from '@ottla/client-core';
 import { Producer } from '@ottla/producer';
 import { samePartitionCheck } from './call-checks.ts';
-import { type AnyTopic, encodeJob, type JobRecord } from './job-codec.ts';
+import { type AnyTopic, encodeJob, type JobRecord, keepJob } from './job-codec.ts';
 import { headersOf, needsJobOptions } from './job-headers.ts';
 import { partitionCountAgeMsMax, stalledAddMs } from './limits.ts';
 import { type AddManyOptions, dueMsOf, type NewJob } from './options.ts';
@@ -111,7 +110,7 @@ export class JobSender {
     const checked = jobs.map((job) => {
       const dueMs = dueMsOf(job, nowMs);
       delayMs = Math.max(delayMs, (dueMs ?? nowMs) - nowMs);
-      const snapshot = this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key }, platform.logger);
+      const snapshot = this.#canSerialize ? undefined : keepJob(topic, job, platform.logger);
       return { job, snapshot, customId: job.customId, headers: headersOf(job, dueMs) };
     });
     const encode = (): JobRecord[] =>

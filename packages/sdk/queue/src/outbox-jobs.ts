@@ -14,10 +14,9 @@ import {
   outboxQueueKey,
   resolveClientOptions,
   type SharedResources,
-  snapshotOf,
   textArgument,
 } from '@ottla/client-core';
-import { type AnyTopic, encodeJob } from './job-codec.ts';
+import { type AnyTopic, encodeJob, keepJob } from './job-codec.ts';
 import { headersOf, jobHeaders } from './job-headers.ts';
 import type { JobSender } from './job-sender.ts';
 import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob, type QueueOptions } from './options.ts';
@@ -96,7 +95,7 @@ export class OutboxJobs {
     const nowMs = platform.clock.wallMs();
     const checked = jobs.map((job) => ({
       job,
-      snapshot: this.#canSerialize ? undefined : snapshotOf({ data: job.data, key: job.key }, platform.logger),
+      snapshot: this.#canSerialize ? undefined : keepJob(topic, job, platform.logger),
       headers: headersOf(job, dueMsOf(job, nowMs)),
     }));
     if (!this.#canSerialize) await this.#loadSchemas();

@@ -13,6 +13,8 @@ import {
 import {
   CodecError,
   type Codecs,
+  type CopyToEncode,
+  copierFor,
   frameBytes,
   loadCodecs,
   type MessageCodec,
@@ -49,6 +51,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   readonly #readings = new Loaded<number | string, Reading>();
   /** The program's schema under '', or the chosen version of each subject. */
   readonly #parsed = new Loaded<string, ParsedSchema>();
+  #copy: CopyToEncode | undefined;
 
   /** Use `avro`, `jsonSchema`, `protobuf` or `fromRegistry`. */
   constructor(schema: Schema | undefined, options: OwnSchemaOptions & RegisteredSchemaOptions) {
@@ -66,6 +69,17 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   loadToSerialize(topic: string, part: RecordPart = 'value'): Promise<void> | undefined {
     const writings = this.#writings[part];
     return writings.get(topic) === undefined ? writings.load(topic, () => this.#writing(topic, part)) : undefined;
+  }
+
+  /** @internal */
+  copyToSerialize(value: object, readLate: (original: object) => void): unknown {
+    const { references = [], jsonText, message } = this.#options;
+    if (this.#schema === undefined || jsonText === true) return undefined;
+    if (references.length > 0 && this.#schema.type !== 'JSON') return undefined;
+    // A subclass with its own method expects the application's value.
+    if (this.serializeWith !== SchemaSerde.prototype.serializeWith) return undefined;
+    this.#copy ??= copierFor(this.#schema.type, this.#schema.schema, message);
+    return this.#copy(value, readLate);
   }
 
   serialize(value: Value | null, topic: string): Uint8Array | null {

@@ -1,7 +1,14 @@
 /** Values as JSON that a Standard Schema (standardschema.dev) checks, such as one of Zod, Valibot or ArkType. */
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@ottla/base';
-import { type Deserializer, InvalidOptionError, type RecordPart, type Serializer, serdes } from '@ottla/client-core';
+import {
+  type Deserializer,
+  InvalidOptionError,
+  type RecordPart,
+  type Serializer,
+  type SerializerContext,
+  serdes,
+} from '@ottla/client-core';
 import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
@@ -45,13 +52,30 @@ export function standardSerde(
   if (registry === undefined)
     return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
   const framings = framingsOf(schema, registry);
-  return {
+  const serializeWith = (value: unknown, topic: string, context: SerializerContext): Uint8Array | null =>
+    framings
+      .of(topic, context.part)
+      .serializeWith(value instanceof CheckedJson ? value.text : textOf(value), topic, context);
+  const serde = {
     deserialize,
-    serialize: (value, topic) => framings.of(topic, 'value').serialize(textOf(value), topic),
-    serializeWith: (value, topic, context) =>
-      framings.of(topic, context.part).serializeWith(textOf(value), topic, context),
+    serialize: (value: unknown, topic: string) => framings.of(topic, 'value').serialize(textOf(value), topic),
+    serializeWith,
     loadToSerialize: framings.load,
+    copyToSerialize(value: object): CheckedJson | undefined {
+      // A wrapper with its own method expects the application's value.
+      return this.serializeWith === serializeWith ? new CheckedJson(jsonFor(schema, value)) : undefined;
+    },
   };
+  return serde;
+}
+
+/** A value that waits only for the id of its schema. */
+class CheckedJson {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
 }
 
 interface Framings {
