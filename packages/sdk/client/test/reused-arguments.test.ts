@@ -125,6 +125,22 @@ test('a serializer may write keys, values and headers into the same buffer', asy
   expect([job?.key, job?.data, appended?.value, sent?.key, sent?.value]).toEqual([11, 22, 33, 44, 55]);
 });
 
+test('strings keep their bytes while the producer reuses its blocks, also if they wait for metadata', async () => {
+  const place = { topic: 'texts', partition: 0 };
+  const producer = kept(new Producer(online()));
+  const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', valueDeserializer: serdes.string }));
+  const texts = Array.from({ length: 4_000 }, (_, index) => String(index).padEnd(200, '.'));
+  const send = (start: number): Promise<unknown> =>
+    producer.sendMany(texts.slice(start, start + 1_000).map((value) => ({ ...place, value })));
+
+  for (const start of [0, 2_000]) await settle(Promise.all([send(start), Promise.resolve(start + 1_000).then(send)]));
+
+  consumer.assign([place]);
+  const read: unknown[] = [];
+  while (read.length < texts.length) read.push(...(await settle(consumer.poll(10_000))).map(({ value }) => value));
+  expect(read).toEqual(texts);
+});
+
 test('a class instance may change while its schema loads', async () => {
   class Reading {
     count = 1;

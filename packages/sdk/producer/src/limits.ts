@@ -29,6 +29,9 @@ export const topicProblemAgeMsMax = 100;
 
 /** Bytes of a block of memory that the encoded strings of several records share. When it is full, the next one is allocated. */
 export const textBlockBytes: number = 64 * 1024;
+
+/** Full blocks that a producer keeps for later strings. Further ones are left to the garbage collector. */
+export const spareTextBlocksMax = 16;
 /** The length of the longest string in such a block, in UTF-16 units of up to 3 bytes. A longer one gets its own memory. */
 export const packedTextLengthMax: number = 4 * 1024;
 

@@ -11,7 +11,7 @@ import {
   shown,
 } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
-import { packedTextLengthMax, recordOverheadBytesMax, textBlockBytes } from './limits.ts';
+import { packedTextLengthMax, recordOverheadBytesMax, spareTextBlocksMax, textBlockBytes } from './limits.ts';
 import { type HeadersInput, type ProducerRecord, type Receipt, receiptKey } from './record.ts';
 
 /** A serialized record with its topic and partition. */
@@ -130,18 +130,26 @@ export const plainSerializer: Serializer<unknown> = {
 };
 
 /**
- * Like `plainSerializer`, but short strings share blocks of memory, because an allocation for each is a large part of a send. A
- * block is written once, so its bytes stay valid while a record waits.
+ * Like `plainSerializer`, but short strings share blocks of memory, because an allocation for each is a large part of a send.
+ * Like the buffers of the application, the bytes are valid until `send` returns.
+ *
+ * Full blocks are used again. As garbage outside the heap, they can make V8 run a full collection for every 10 MB of text.
  */
 export function packingSerializer(): Serializer<unknown> {
-  let block = new Uint8Array(0);
+  let block: Uint8Array = new Uint8Array(0);
   let used = 0;
+  const spare: Uint8Array[] = [];
+  const keep = (full: Uint8Array): void => {
+    if (full.length > 0 && spare.length < spareTextBlocksMax) spare.push(full);
+  };
   return {
     serialize: (value, topic) => {
       if (typeof value !== 'string' || value.length > packedTextLengthMax)
         return plainSerializer.serialize(value, topic);
       if (block.length - used < value.length * utf8BytesPerUnitMax) {
-        block = new Uint8Array(textBlockBytes);
+        // oxlint-disable-next-line ottla/contained-callbacks -- `keep` cannot throw
+        void Promise.resolve(block).then(keep);
+        block = spare.pop() ?? new Uint8Array(textBlockBytes);
         used = 0;
       }
       const at = used;
