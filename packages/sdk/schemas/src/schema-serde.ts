@@ -25,6 +25,7 @@ import {
 } from '@ottla/schema-formats';
 import { unknownSchemaKeptMs } from './limits.ts';
 import { Loaded } from './loaded.ts';
+import { copyOrRefusal, Refused } from './refused.ts';
 import { parseWith, SchemaRegistry } from './schema-registry.ts';
 import { type OwnSchemaOptions, type RegisteredSchemaOptions, subjectOf } from './serde-options.ts';
 import { RegistryError, type Schema } from './types.ts';
@@ -78,8 +79,8 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     if (references.length > 0 && this.#schema.type !== 'JSON') return undefined;
     // A subclass with its own method expects the application's value.
     if (this.serializeWith !== SchemaSerde.prototype.serializeWith) return undefined;
-    this.#copy ??= copierFor(this.#schema.type, this.#schema.schema, message);
-    return this.#copy(value, readLate);
+    const copy = (this.#copy ??= copierFor(this.#schema.type, this.#schema.schema, message));
+    return this.#schema.type === 'JSON' ? copyOrRefusal(() => copy(value, readLate)) : copy(value, readLate);
   }
 
   serialize(value: Value | null, topic: string): Uint8Array | null {
@@ -89,6 +90,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
 
   serializeWith(value: Value | null, topic: string, { part, headers }: SerializerContext): Uint8Array | null {
     if (value === null) return null;
+    if (value instanceof Refused) throw value.error;
     const writing = this.#writings[part].get(topic);
     if (writing === undefined)
       throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);

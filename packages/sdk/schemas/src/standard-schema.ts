@@ -11,6 +11,7 @@ import {
 } from '@ottla/client-core';
 import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
+import { copyOrRefusal, Refused } from './refused.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
 import type { SchemaSerde } from './schema-serde.ts';
 import { RegistryError } from './types.ts';
@@ -52,18 +53,20 @@ export function standardSerde(
   if (registry === undefined)
     return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
   const framings = framingsOf(schema, registry);
-  const serializeWith = (value: unknown, topic: string, context: SerializerContext): Uint8Array | null =>
-    framings
-      .of(topic, context.part)
-      .serializeWith(value instanceof CheckedJson ? value.text : textOf(value), topic, context);
+  const serializeWith = (value: unknown, topic: string, context: SerializerContext): Uint8Array | null => {
+    if (value instanceof Refused) throw value.error;
+    const text = value instanceof CheckedJson ? value.text : textOf(value);
+    return framings.of(topic, context.part).serializeWith(text, topic, context);
+  };
   const serde = {
     deserialize,
     serialize: (value: unknown, topic: string) => framings.of(topic, 'value').serialize(textOf(value), topic),
     serializeWith,
     loadToSerialize: framings.load,
-    copyToSerialize(value: object): CheckedJson | undefined {
+    copyToSerialize(value: object): unknown {
       // A wrapper with its own method expects the application's value.
-      return this.serializeWith === serializeWith ? new CheckedJson(jsonFor(schema, value)) : undefined;
+      if (this.serializeWith !== serializeWith) return undefined;
+      return copyOrRefusal(() => new CheckedJson(jsonFor(schema, value)));
     },
   };
   return serde;

@@ -7,8 +7,8 @@ import { parseExact, refuseLossy, stringifyExact } from './exact-json.ts';
 import { anyKey, avroOutline, type Outline, protobufOutline, shortName } from './outline.ts';
 
 /**
- * Returns a value that is encoded as the given one would be now, or throws. `readLate` is called if the codec reads a getter that was not
- * copied, because its field is declared in an imported file.
+ * Returns a value that is encoded as the given one would be now, or undefined, or throws. For JSON, it throws only what the codec would.
+ * `readLate` is called if the codec reads a getter that was not copied, as when an imported message has the name of a local one.
  */
 export type CopyToEncode = (value: unknown, readLate: (original: object) => void) => unknown;
 
@@ -21,7 +21,7 @@ interface Copying {
 export function copierFor(type: SchemaType, text: string, message?: string): CopyToEncode {
   if (type === 'JSON') return copyJson;
   const outline = type === 'AVRO' ? avroOutline(text) : protobufOutline(text, message);
-  if (outline.root.length === 0) fail('the schema is a descriptor, or has no message');
+  if (outline.root.length === 0) fail('the schema has no outline');
   return (value, readLate) => copyOf(value, outline.root, { outline, readLate, ancestors: new Set() });
 }
 
@@ -29,7 +29,8 @@ function copyJson(value: unknown): unknown {
   const text = stringifyExact(value);
   refuseLossy(value);
   const copy = parseExact(text);
-  if (stringifyExact(copy) !== text) fail('a copy would round a number from JSON.rawJSON');
+  // The copy would round a number from `JSON.rawJSON`.
+  if (stringifyExact(copy) !== text) return undefined;
   // A bare null would be a tombstone.
   return copy ?? { toJSON: () => null };
 }
@@ -51,8 +52,9 @@ function copyOf(value: unknown, typeNames: readonly string[], copying: Copying):
 /** Calls only the getters of fields, because another one may load a relation from a database. */
 function fieldsOf(value: Fields, typeNames: readonly string[], copying: Copying): Fields {
   const known = [...new Set(typeNames)].flatMap((name) => copying.outline.types.get(name) ?? []);
-  if (known.length === 0 && types.isProxy(value)) fail('a proxy may have properties that it does not list');
+  if (types.isProxy(value)) fail('a proxy may have properties that it does not list');
   const prototypes = prototypesOf(value);
+  if (known.length === 0 && prototypes.length > 1) fail('the fields of an instance are unknown');
   const keys = Object.keys(value);
   const memberOf = (name: string): unknown => {
     const member = value[name];
@@ -60,7 +62,7 @@ function fieldsOf(value: Fields, typeNames: readonly string[], copying: Copying)
     const contained = known.flatMap((fields) => fields.get(name) ?? fields.get(anyKey) ?? []);
     if (keys.length === 1) contained.push(...branchesOf(name, typeNames));
     // It may be the model of an ORM, which refers to half of the heap.
-    if (contained.length === 0 && prototypes.length > 1) fail('an instance has a property that is no field');
+    if (contained.length === 0 && known.length > 0) fail('a property is no field');
     return copyOf(member, contained, copying);
   };
   const copy: Fields = {};

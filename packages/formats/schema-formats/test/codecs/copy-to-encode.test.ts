@@ -74,3 +74,13 @@ test.each([null, { id: 2n ** 60n, at: new Date(0), ratio: 1e21 }])(
   'JSON: the copy has the result of toJSON (%#)',
   (json) => expectSameBytes('JSON', {}, (hide) => hide({ toJSON: () => json })),
 );
+
+test('no copy is made where the outline could miss a field', () => {
+  const copy = (text: string, value: object) => (): unknown => copierFor('PROTOBUF', text)(value, () => undefined);
+  const instance = Object.create({ id: 1 }) as object;
+
+  expect(copy('message A { int32 id = 1; }', new Proxy({}, {}))).toThrow(/proxy/);
+  expect(copy('message A { int32 id = 1; }', { other: {} })).toThrow(/no field/);
+  expect(copy('message A { optional group B = 1 {} }', {})).toThrow(/no outline/);
+  expect(copy('message A { int32 id = 1; message A {} }', instance)).toThrow(/unknown/);
+});

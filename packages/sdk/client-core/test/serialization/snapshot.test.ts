@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { type Logger, silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
+import { createConsoleLogger } from '../../src/console-logger.ts';
 import { instanceMembersMax } from '../../src/limits.ts';
 import { snapshotOf } from '../../src/snapshot.ts';
 
@@ -147,4 +148,13 @@ test('each class that cannot be copied is named once', () => {
   snapshotOf(value, logger);
 
   expect(classes).toEqual(['URL', 'Box']);
+});
+
+test('the default logger prints each of those classes', () => {
+  const lines: string[] = [];
+  const logger = createConsoleLogger({ nowMs: () => 0, print: (line) => lines.push(line) });
+
+  snapshotOf([new URL('https://example.com'), new Box(long())], logger);
+
+  expect(lines).toHaveLength(2);
 });

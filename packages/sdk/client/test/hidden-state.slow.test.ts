@@ -108,6 +108,26 @@ test.each(formats)('%s refuses an invalid value with the same error during and a
   expect(during).toEqual(await errors());
 });
 
+test.each(['json', 'zod'] as const)('%s refuses a value that became valid only after the call', async (format) => {
+  const { serde, options } = setUp(schemas[format]);
+  await using producer = new Producer({ ...options, valueSerializer: serde });
+  const states: string[] = [];
+  class Draft {
+    readonly amounts = [];
+    get orderState(): string | undefined {
+      return states[0];
+    }
+    toJSON(): object | undefined {
+      return states.length === 0 ? undefined : { orderState: states[0] };
+    }
+  }
+
+  const sending = producer.send({ topic: `${format}-repaired`, value: new Draft() });
+  states.push('paid');
+
+  await expect(sending).rejects.toMatchObject({ name: 'SerializationError' });
+});
+
 test('a wrapper around a serializer gets the value itself', async () => {
   const { serde, options } = setUp(schemas.zod);
   const seen: unknown[] = [];
@@ -135,7 +155,7 @@ test('a getter for a field of an imported schema is read after the load, with a 
   }
   const { serde, warnings, options } = setUp(
     protobuf(
-      'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; }',
+      'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; } message Timestamp { int32 day = 1; }',
     ),
   );
   await using queue = new Queue(defineTopic('imports', { value: serde }), { ...options, partitions: 1 });
