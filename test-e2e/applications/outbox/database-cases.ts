@@ -138,6 +138,9 @@ export const databaseCases: Cases = {
     await rejects(send(), /in a drill/);
     const mistaken = await openShop(trial, trial.pool, west);
     match(await attempt(mistaken), /is that of the primary\./);
+    const findings = async (): Promise<string> => JSON.stringify(await (await operator.admin()).diagnose());
+    await trial.until('doctor shows the refusal', async () => (await findings()).includes('Use another database'));
+    ok(!(await findings()).includes('ottla key put'));
     const clonePool = trial.newPool(`postgresql://postgres@127.0.0.1:${clone.port}/${trial.name}`);
     const rehearsal = await openShop(trial, clonePool, west);
     await followAdvice(await attempt(rehearsal));
@@ -156,9 +159,7 @@ export const databaseCases: Cases = {
     equal(await trial.rowCount(), 1);
     deepEqual(await trial.values(trial.name, operator), ['before', 'test']);
     await late.close();
-    trial.logged.length = 0;
     await standby.endDrill();
-    await trial.until('the writer has met the standby', () => /report\.failed.*standby/.test(trial.logged.join()));
     await rejects(send(), /in a drill/);
     await (await openShop(trial, trial.pool, east)).flush();
     deepEqual(await trial.values(trial.name, writer), ['before', 'real']);

@@ -2,7 +2,7 @@
 
 import { awaitsSharedEnd, ErrorCode } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import { pairIdOf } from '@ottla/metadata-core';
+import { pairIdOf, whyNotPrimary } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
 import type { NodeDescription, TopicDescription } from '@ottla/services';
@@ -38,6 +38,7 @@ export async function describeCluster(parts: GrpcListenerParts, caller: Caller):
     ...(originClusterId !== undefined && { originClusterId }),
     ...(pairId !== undefined && { pairId }),
     ...(image.standby?.phase.startsWith('drill') === true && { inDrill: true }),
+    ...(whyNotPrimary(image) !== undefined && { notPrimary: true }),
   };
 }
 

@@ -424,6 +424,8 @@ export interface DescribeClusterResponse {
   readonly identity?: string | undefined;
   /** Set if the cluster is a standby in a drill, whose end discards all writes. */
   readonly inDrill?: boolean | undefined;
+  /** Set if the cluster is a paired site that does not serve as the primary, as far as this node knows. */
+  readonly notPrimary?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link DescribeClusterResponse}. */
@@ -433,6 +435,10 @@ export const DescribeClusterResponse: MessageCodec<DescribeClusterResponse> = {
 };
 
 export function writeDescribeClusterResponse(writer: ProtoWriter, message: DescribeClusterResponse): void {
+  if (message.notPrimary !== undefined) {
+    writer.bool(message.notPrimary);
+    writer.tag(72);
+  }
   if (message.inDrill !== undefined) {
     writer.bool(message.inDrill);
     writer.tag(64);
@@ -478,6 +484,7 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
   let pairId: string | undefined;
   let identity: string | undefined;
   let inDrill: boolean | undefined;
+  let notPrimary: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -509,11 +516,14 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
       case 64:
         inDrill = reader.bool();
         break;
+      case 72:
+        notPrimary = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, version, originClusterId, pairId, identity, inDrill };
+  return { clusterId, controllerId, nodes, version, originClusterId, pairId, identity, inDrill, notPrimary };
 }
 
 /** The methods of the service ottla.v1.Cluster. */

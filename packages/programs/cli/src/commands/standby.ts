@@ -89,7 +89,11 @@ export function addStandbyCommands(program: Command): void {
     ),
   );
   command('end', 'discard everything written during the drill, and resume copying from the primary', drill).action(
-    changing('endDrill', () => 'the writes of the drill are discarded'),
+    changing(
+      'endDrill',
+      () =>
+        'the writes of the drill are discarded; stop its test instances, or they become part of production when this site takes over',
+    ),
   );
   command('unpair', "remove this site's pairing with the other site")
     .option('--force', 'reopen a primary that has been replaced, or erase a standby that has no recovery point yet')

@@ -10,32 +10,50 @@ import {
   resolveClientOptions,
 } from '@ottla/client-core';
 import { type Coordination, textOf } from '@ottla/coordination';
-import { clusterService } from '@ottla/rpc';
+import { clusterService, type DescribeClusterResponse } from '@ottla/rpc';
 import { clusterName } from './options.ts';
 import type { TableIdentity } from './table.ts';
+
+/** A cluster without a standby counts as a primary. */
+type Site = 'primary' | 'standby' | 'drill';
+
+const permissionAdvice = 'Only if production does not use this one';
 
 export class DrillGuard {
   /** An `Admin` with the addresses of both sites would ask the standby while the primary is silent. */
   readonly #connection: Connection;
   /** The result of the latest check. An insert cannot wait for a new one, because it must precede the caller's commit. */
-  #latest: { readonly number: number; readonly refusal?: string | undefined } = { number: 0 };
+  #latest: { readonly number: number; readonly site: Site; readonly refusal?: string | undefined } = {
+    number: 0,
+    site: 'primary',
+  };
   #checks = 0;
 
   constructor(options: ClientOptions) {
     this.#connection = new Connection(resolveClientOptions(options), platformOf(options));
   }
 
-  /** Outside a drill, records the database in a key, which the standby copies. Call it with the lock, whose wait may last until a drill begins. */
+  /** On the primary, records the database in a key, which the standby copies. Call it with the lock, whose wait may last until a drill begins. */
   async admitRelay(keys: Coordination, identity: TableIdentity): Promise<void> {
-    const refusal = await this.#check(keys, identity, 'relay');
-    if (refusal !== undefined) throw new InvalidStateError(refusal);
+    const site = await this.#check(keys, identity);
+    this.throwIfRefused();
+    if (site === 'standby')
+      throw new InvalidStateError(
+        'the nodes that respond belong to a standby; the relay starts when they serve clients',
+      );
+    if (site === 'primary') await keys.put(sourceKeyOf(identity), sourceOf(identity));
   }
 
-  async refuses(keys: Coordination, identity: TableIdentity): Promise<boolean> {
-    return (await this.#check(keys, identity, 'writer')) !== undefined;
+  /** Checks again, and resolves with whether the identity of the table must stay as it is. */
+  async protects(keys: Coordination, identity: TableIdentity): Promise<boolean> {
+    return (await this.#check(keys, identity)) === 'standby' || this.#latest.refusal !== undefined;
   }
 
   throwIfRefused(): void {
+    if (this.#latest.site === 'standby')
+      throw new InvalidStateError(
+        'this process was in a drill that has ended, so its jobs would run in production; stop it, or restart it if it is not a test instance',
+      );
     if (this.#latest.refusal !== undefined) throw new InvalidStateError(this.#latest.refusal);
   }
 
@@ -43,18 +61,36 @@ export class DrillGuard {
     this.#connection.close();
   }
 
-  async #check(keys: Coordination, identity: TableIdentity, role: 'relay' | 'writer'): Promise<string | undefined> {
+  async #check(keys: Coordination, identity: TableIdentity): Promise<Site> {
     this.#checks += 1;
     const number = this.#checks;
-    const { inDrill } = await this.#connection.readAny(clusterService.describeCluster, {}, 'describe the cluster');
-    const wasRefused = this.#latest.refusal !== undefined;
-    let refusal: string | undefined;
-    if (inDrill === true) refusal = await refusalOf(keys, identity, wasRefused);
-    // A standby rejects this, so a test instance that outlives its drill stays refused.
-    else if (role === 'relay' || wasRefused) await keys.put(sourceKeyOf(identity), sourceOf(identity));
-    if (number > this.#latest.number) this.#latest = { number, refusal };
-    return refusal;
+    const site = await this.#readSite();
+    // An application that waits for a promotion may add rows, unless it has been in a drill.
+    if (site === 'standby' && this.#latest.site === 'primary') return site;
+    const before = site === 'primary' ? undefined : this.#latest.refusal;
+    const refusal = site === 'drill' ? await refusalOf(keys, identity, before !== undefined) : before;
+    if (number > this.#latest.number) this.#latest = { number, site, refusal };
+    return site;
   }
+
+  async #readSite(): Promise<Site> {
+    const call = [clusterService.describeCluster, {}, 'describe the cluster'] as const;
+    const site = siteOf(await this.#connection.readAny(...call));
+    if (site !== 'standby') return site;
+    // A node that was cut off has not heard of the drill.
+    return siteOf(await this.#connection.callAny(...call, (response) => siteOf(response) === 'standby'));
+  }
+}
+
+/** A database and its copy share one report, so a command in it could allow the wrong one. */
+export function withoutPermission(error: string): string {
+  const at = error.indexOf(permissionAdvice);
+  return at < 0 ? error : `${error.slice(0, at)}To allow a test database, see the log of the process that uses it`;
+}
+
+function siteOf({ inDrill, notPrimary }: DescribeClusterResponse): Site {
+  if (inDrill === true) return 'drill';
+  return notPrimary === true ? 'standby' : 'primary';
 }
 
 /** A database that was refused stays so, even if it has both a new id and a new server. */
@@ -74,7 +110,7 @@ async function refusalOf(
     else if (key.path === sourceKeyOf(identity)) isSimilar = true;
   }
   if (!isKnown && !isSimilar) return undefined;
-  return `the cluster is in a drill, and outbox ${identity.name} is that of the primary${isKnown ? '' : ', or a copy of it'}. Real jobs could be lost, and test jobs could run in production. Use another database. Only if production does not use this one, run this on the standby, and wait five seconds: ottla key put ${permission} allowed`;
+  return `the cluster is in a drill, and outbox ${identity.name} is that of the primary${isKnown ? '' : ', or a copy of it'}. Real jobs could be lost, and test jobs could run in production. Use another database. ${permissionAdvice}, run this on the standby, and wait five seconds: ottla key put ${permission} allowed`;
 }
 
 function sourceKeyOf({ id }: TableIdentity): string {

@@ -127,7 +127,7 @@ export class Monitor {
     if (identity === undefined) return;
     identified(identity);
     // With a new identity, the relay on the primary would lose its marker, and could publish a batch twice.
-    if (await drillGuard.refuses(coordination(), identity)) return;
+    if (await drillGuard.protects(coordination(), identity)) return;
     if (!(await separateCopy(table, coordination(), identity))) return;
     platform.logger.warn('outbox.copy.separated', {
       outbox: identity.name,

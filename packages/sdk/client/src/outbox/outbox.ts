@@ -171,7 +171,7 @@ export class Outbox {
     // oxlint-disable-next-line ottla/contained-callbacks -- the listener only logs
     settings.pool.on?.('error', this.#connectionLost);
     try {
-      const contact = this.#readCluster().then(() => this.#drillGuard.refuses(this.#openCoordination(), identity));
+      const contact = this.#readCluster().then(() => this.#drillGuard.protects(this.#openCoordination(), identity));
       await within<unknown>(this.#platform.timers, firstContactMsMax, contact, () => undefined);
     } catch (error) {
       if (!(error instanceof OttlaClientError && error.retriable)) {

@@ -8,7 +8,7 @@ import type { Coordination, Lock, Session } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { type BatchSteps, publishBatch } from './batch.ts';
 import { relayKeyOf } from './copies.ts';
-import type { DrillGuard } from './drill-guard.ts';
+import { type DrillGuard, withoutPermission } from './drill-guard.ts';
 import { batchRowsMax, busyMs, busyPollMs, restartPauses, steadyLoad } from './limits.ts';
 import type { Monitor } from './monitor.ts';
 import { clusterName, type OutboxSettings } from './options.ts';
@@ -73,7 +73,7 @@ export class Relay {
         const error = messageOf(withRightsAdvice(thrown));
         this.#failures += 1;
         platform.logger.warn('outbox.relay.failed', { schema: settings.schema, error });
-        monitor.failed(error);
+        monitor.failed(withoutPermission(error));
         await wait(platform.timers, backoffMs(restartPauses, this.#failures, chanceOf(platform.randomness)), stop);
       }
     }
