@@ -159,7 +159,14 @@ export const databaseCases: Cases = {
     equal(await trial.rowCount(), 1);
     deepEqual(await trial.values(trial.name, operator), ['before', 'test']);
     await late.close();
+    const forgotten = await trial.connect(west);
+    const forgottenOutbox = await forgotten.outbox({ pool: clonePool });
+    const testQueue = await forgotten.queue(trial.name);
+    const addTest = (): Promise<unknown> => trial.commit((db) => testQueue.add('test', { db }), clonePool);
+    await addTest().then(() => forgottenOutbox.flush());
     await standby.endDrill();
+    await trial.until('the clone is refused', async () => /has ended/.test(await addTest().then(String, String)));
+    await forgotten.close(0);
     await rejects(send(), /in a drill/);
     await (await openShop(trial, trial.pool, east)).flush();
     deepEqual(await trial.values(trial.name, writer), ['before', 'real']);

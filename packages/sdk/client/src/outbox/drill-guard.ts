@@ -49,6 +49,13 @@ export class DrillGuard {
     return (await this.#check(keys, identity)) === 'standby' || this.#latest.refusal !== undefined;
   }
 
+  /** Needs neither the database nor the keys, and sends nothing outside a drill. */
+  async checkForEnd(): Promise<void> {
+    const before = this.#latest;
+    if (before.site === 'drill' && (await this.#readSite()) === 'standby' && this.#latest === before)
+      this.#latest = { ...before, site: 'standby' };
+  }
+
   throwIfRefused(): void {
     if (this.#latest.site === 'standby')
       throw new InvalidStateError(

@@ -97,7 +97,9 @@ export class Monitor {
   }
 
   async #check(): Promise<undefined> {
-    const { table, coordination } = this.#parts;
+    const { table, coordination, drillGuard } = this.#parts;
+    // This comes first, because a standby rejects the report.
+    await drillGuard.checkForEnd();
     const cluster = await this.#parts.cluster();
     let backlog: Backlog | undefined;
     try {
