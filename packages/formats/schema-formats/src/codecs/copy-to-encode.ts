@@ -21,7 +21,7 @@ interface Copying {
 export function copierFor(type: SchemaType, text: string, message?: string): CopyToEncode {
   if (type === 'JSON') return copyJson;
   const outline = type === 'AVRO' ? avroOutline(text) : protobufOutline(text, message);
-  if (outline.root.length === 0) fail('the schema has no outline');
+  if (outline.root.length === 0) return () => fail('the schema has no outline');
   return (value, readLate) => copyOf(value, outline.root, { outline, readLate, ancestors: new Set() });
 }
 
