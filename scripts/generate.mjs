@@ -4,6 +4,7 @@ import { run, tool } from './run.mjs';
 const generators = [
   'packages/formats/kafka-protocol/scripts/generate.ts',
   'packages/formats/rpc/scripts/generate.ts',
+  'packages/formats/schema-formats/scripts/generate.ts',
   'scripts/generate-docs.ts',
   'bench/report/render.ts',
 ];

@@ -1,7 +1,7 @@
 /** Avro, JSON Schema and Protobuf: parsing, canonical forms, compatibility and codecs. */
 export type { AvroSchema } from './avro/types.ts';
 export { type Codec, CodecError } from './codecs/codec.ts';
-export { type CopyToEncode, copierFor } from './codecs/copy-to-encode.ts';
+export { type CopyToEncode, copierFor, type EncodeCopy, encodedCopy } from './codecs/copy-to-encode.ts';
 export { exactNumberOf, parseExact, refuseLossy, stringifyExact } from './codecs/exact-json.ts';
 export { type Frame, frameBytes, readFrame, schemaHeaderNames } from './codecs/framing.ts';
 export { type CodecOptions, type Codecs, loadCodecs, type MessageCodec } from './codecs/load-codecs.ts';

@@ -39,6 +39,7 @@ export * from './profile.ts';
 export * from './retry/retry-plan.ts';
 export * from './send-http.ts';
 export { keepValue } from './serialization/keep-value.ts';
+export { type Destination, immediateSerializer, Kept } from './serialization/kept.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';
 export type * from './shared-resources.ts';

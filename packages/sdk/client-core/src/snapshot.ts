@@ -55,7 +55,7 @@ function save(saved: Map<object, Saved>, value: unknown, parent: object | undefi
 }
 
 /** Only its getters or its `toJSON` could show a change, and those may have side effects or depend on the time. */
-export function warnOfUncopied(instance: object, logger: Logger): void {
+function warnOfUncopied(instance: object, logger: Logger): void {
   const name = (instance.constructor as { name?: string } | undefined)?.name ?? 'Object';
   if (!isFirstWarning(logger, `class ${name}`)) return;
   logger.warn('client.value.uncopied', {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { build, type Metafile } from 'esbuild';
 import { expect, test } from 'vitest';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -22,6 +22,13 @@ async function bundle(contents: string, minify = false) {
     logLevel: 'error',
   });
   return { inputs: metafile.inputs, text: outputFiles.map(({ text }) => text).join() };
+}
+
+function loadedWith(inputs: Metafile['inputs'], entry: string): Set<string> {
+  const files = new Set([entry]);
+  for (const file of files)
+    for (const { path, kind } of inputs[file]?.imports ?? []) if (kind !== 'dynamic-import') files.add(path);
+  return files;
 }
 
 /** The build names the source of each module in a comment. */
@@ -63,18 +70,20 @@ test.each([
 
 test('ottla/client loads no part before its use, and a producer loads no other part', async () => {
   const { inputs } = await bundle("export { connect } from 'ottla/client';");
-  const loadedWith = (entry: string): Set<string> => {
-    const files = new Set([entry]);
-    for (const file of files)
-      for (const { path, kind } of inputs[file]?.imports ?? []) if (kind !== 'dynamic-import') files.add(path);
-    return files;
-  };
 
-  const atStart = loadedWith('<stdin>');
+  const atStart = loadedWith(inputs, '<stdin>');
   const lazy = [...atStart]
     .flatMap((file) => inputs[file]?.imports ?? [])
     .filter(({ kind }) => kind === 'dynamic-import');
 
   expect(packagesIn(atStart)).toEqual(['client', 'client-core']);
-  expect(lazy.map(({ path }) => packagesIn(loadedWith(path)))).toContainEqual(['client-core', 'producer']);
+  expect(lazy.map(({ path }) => packagesIn(loadedWith(inputs, path)))).toContainEqual(['client-core', 'producer']);
+});
+
+test('ottla/schemas loads the libraries for Protobuf and patterns only when a schema needs them', async () => {
+  const { inputs } = await bundle("export * from 'ottla/schemas';");
+  const isLibrary = (file: string): boolean => /@bufbuild|re2js/.test(file);
+
+  expect(Object.keys(inputs).some(isLibrary)).toBe(true);
+  expect([...loadedWith(inputs, '<stdin>')].filter(isLibrary)).toEqual([]);
 });

@@ -1,13 +1,13 @@
 /** A value may change as soon as a call returns, also if only getters or `toJSON` show its state, and its schema is not registered yet. */
 import { Admin } from '@ottla/admin';
 import { type Logger, silentLogger } from '@ottla/base';
-import type { Serde } from '@ottla/client-core';
+import { type Serde, serdes } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { KeyedTopic } from '@ottla/keys';
 import { type Node, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
-import { avro, defineTopic, jsonSchema, protobuf } from '@ottla/schemas';
+import { avro, defineTopic, fromRegistry, jsonSchema, type PartDefinition, protobuf } from '@ottla/schemas';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 
@@ -54,7 +54,7 @@ const schemas = {
 };
 const formats = Object.keys(schemas) as (keyof typeof schemas)[];
 
-function setUp(value: (typeof schemas)[keyof typeof schemas]) {
+function setUp(value: PartDefinition) {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (event) => warnings.push(event) };
   const serde = defineTopic('any', { value, registry: `http://127.0.0.1:${node.ports.http}` }).value as Serde<unknown>;
@@ -108,14 +108,14 @@ test.each(formats)('%s refuses an invalid value with the same error during and a
   expect(during).toEqual(await errors());
 });
 
-test.each(['json', 'zod'] as const)('%s refuses a value that became valid only after the call', async (format) => {
+test.each(formats)('%s refuses a value that became valid only after the call', async (format) => {
   const { serde, options } = setUp(schemas[format]);
   await using producer = new Producer({ ...options, valueSerializer: serde });
   const states: string[] = [];
   class Draft {
     readonly amounts = [];
-    get orderState(): string | undefined {
-      return states[0];
+    get orderState(): string | number {
+      return states[0] ?? 0;
     }
     toJSON(): object | undefined {
       return states.length === 0 ? undefined : { orderState: states[0] };
@@ -128,40 +128,109 @@ test.each(['json', 'zod'] as const)('%s refuses a value that became valid only a
   await expect(sending).rejects.toMatchObject({ name: 'SerializationError' });
 });
 
-test('a wrapper around a serializer gets the value itself', async () => {
-  const { serde, options } = setUp(schemas.zod);
+test.each(formats)('a proxy around the serializer of %s gets the value itself', async (format) => {
+  const { serde, options } = setUp(schemas[format]);
   const seen: unknown[] = [];
-  const valueSerializer: Serde<unknown> = {
-    ...serde,
-    serializeWith: (given, topic) => {
-      seen.push(given);
-      return serde.serialize(given, topic);
-    },
-  };
+  const valueSerializer = new Proxy(serde, {
+    get:
+      (target, name) =>
+      (...given: unknown[]): unknown => {
+        if (name === 'serializeWith') seen.push(given[0]);
+        return Reflect.apply(Reflect.get(target, name) as () => unknown, target, given);
+      },
+  });
   await using producer = new Producer({ ...options, valueSerializer });
   const value = new Order();
 
-  await producer.send({ topic: 'wrapped', value });
+  await producer.send({ topic: `${format}-wrapped`, value });
 
   expect(seen[0]).toBe(value);
 });
 
-test('a getter for a field of an imported schema is read after the load, with a warning', async () => {
-  class Instant {
-    readonly #seconds = 7n;
-    get seconds(): bigint {
-      return this.#seconds;
-    }
+test.each(['serialize', 'serializeWith'])(
+  'a copy of serdes.json with its own %s gets the value itself',
+  async (name) => {
+    const { serde, options } = setUp(avro('string'));
+    const seen: unknown[] = [];
+    const valueSerializer = { ...serdes.json, [name]: (given: unknown) => Buffer.of(seen.push(given)) };
+    await using producer = new Producer({ ...options, keySerializer: serde, valueSerializer });
+    const value = new Order();
+
+    await producer.send({ topic: name, key: 'a', value });
+
+    expect(seen[0]).toBe(value);
+  },
+);
+
+let nanos = 1;
+/** Nothing but its getter shows the state. */
+class Instant {
+  get nanos(): number {
+    return nanos;
   }
-  const { serde, warnings, options } = setUp(
-    protobuf(
-      'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; } message Timestamp { int32 day = 1; }',
-    ),
-  );
-  await using queue = new Queue(defineTopic('imports', { value: serde }), { ...options, partitions: 1 });
+}
+const at = new Instant();
+const instant = { type: 'record', name: 'a.T', fields: [{ name: 'nanos', type: 'int' }] };
+const namesakes = JSON.stringify({ type: 'record', name: 'b.T', fields: [{ name: 'at', type: instant }] });
+const imported =
+  'import "google/protobuf/timestamp.proto"; message Timestamp { optional google.protobuf.Timestamp at = 1; }';
+const group = 'message M { optional group At = 1 { optional int32 nanos = 2; } }';
+const proxy = new Proxy({}, { get: (_target, name) => (name === 'at' ? at : undefined) });
+const { rawJSON = Number } = JSON as { rawJSON?: (text: string) => unknown };
+// biome-ignore lint/suspicious/noThenProperty: some models of ORMs have it
+const thenable = Object.create({ at, then: () => undefined }) as object;
 
-  const job = await queue.getJob(await queue.add({ at: new Instant() }));
+test.each<[string, PartDefinition, object]>([
+  ['avro-namesakes', avro(namesakes), { at }],
+  ['avro-comment', avro(`/* Comment */ ${namesakes}`), { at }],
+  ['avro-proxy', avro(namesakes), proxy],
+  ['avro-then', avro(namesakes), thenable],
+  ['protobuf-group', protobuf(group), { at }],
+  ['protobuf-import', protobuf(imported), { at }],
+  ['protobuf-proxy', protobuf(group), proxy],
+  ['raw-json', jsonSchema({}), { toJSON: () => ({ at: { nanos: rawJSON(`${nanos}.00`) } }) }],
+  ['json-beside-key', serdes.json, { toJSON: () => ({ at: { nanos } }) }],
+  ['zod-beside-key', defineTopic('any', { value: z.object({ at: z.object({ nanos: z.number() }) }) }).value, { at }],
+])('%s stores the state of the call', async (topic, schema, value) => {
+  const { serde, options } = setUp(schema);
+  await using producer = new Producer({
+    ...options,
+    keySerializer: setUp(avro('string')).serde,
+    valueSerializer: serde,
+  });
+  await using consumer = new Consumer({
+    ...options,
+    autoOffsetReset: 'earliest',
+    keyDeserializer: serdes.bytes,
+    valueDeserializer: serde,
+  });
+  nanos = 1;
 
-  expect(job?.data).toEqual({ at: { seconds: 7n, nanos: 0 } });
-  expect(warnings).toContain('client.value.uncopied');
+  const sending = producer.send({ topic, partition: 0, key: 'a', value });
+  nanos = 2;
+  await sending;
+
+  consumer.assign([{ topic, partition: 0 }]);
+  expect(await consumer.poll(10_000)).toMatchObject([{ value: { at: { nanos: 1 } } }]);
+});
+
+test('after loadToSerialize, the first job with a schema from the registry has the state of the call', async () => {
+  await setUp(schemas.avro).serde.loadToSerialize?.('loaded', 'value');
+  const { serde, warnings, options } = setUp(fromRegistry());
+  await using queue = new Queue(defineTopic('loaded', { value: serde }), { ...options, partitions: 1 });
+  await serde.loadToSerialize?.('loaded', 'value');
+  const value = new Order();
+
+  const adding = queue.add(value);
+  value.ship();
+
+  expect((await queue.getJob(await adding))?.data).toEqual(new Order().toJSON());
+  expect(warnings).not.toContain('client.value.uncopied');
+});
+
+test('a queue refuses a promise while its schema loads', async () => {
+  const { serde, options } = setUp(avro(namesakes));
+  await using queue = new Queue(defineTopic('promised', { value: serde }), options);
+
+  await expect(queue.add(thenable)).rejects.toThrow('await it first');
 });

@@ -86,12 +86,13 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
 /** For `encodeRecord` after the serializer has loaded. The caller may change its objects meanwhile. */
 export function keepRecord<Value>(
   serde: Serde<Value>,
+  topic: string,
   record: NewKeyRecord<Value>,
   logger: Logger,
 ): () => NewKeyRecord<Value> {
   try {
     const { timestamp } = record;
-    const value = keepValue(serde, record.value, logger);
+    const value = keepValue(serde, record.value, { topic, part: 'value' }, logger);
     const headers = snapshotOf(record.headers, logger);
     return () => ({ value: value(), headers: headers(), timestamp }) as NewKeyRecord<Value>;
   } catch {

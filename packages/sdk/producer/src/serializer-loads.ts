@@ -104,8 +104,8 @@ export class SerializerLoads {
     const { logger } = this.#platform;
     // A spread alone would miss the getters of a class.
     const { topic, partition, timestamp, key, value, headers, ...rest } = record;
-    const keptKey = keepValue(this.#keys, key, logger);
-    const keptValue = keepValue(this.#values, value, logger);
+    const keptKey = keepValue(this.#keys, key, { topic, part: 'key' }, logger);
+    const keptValue = keepValue(this.#values, value, { topic, part: 'value' }, logger);
     const keptHeaders = snapshotOf(headers, logger);
     return () =>
       ({ ...rest, topic, partition, timestamp, key: keptKey(), value: keptValue(), headers: keptHeaders() }) as Given;

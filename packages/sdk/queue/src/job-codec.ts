@@ -53,8 +53,7 @@ export function encodeJob(
   texts: readonly (readonly [string, string])[],
   timestampMs: number,
 ): JobRecord {
-  if (typeof (data as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function')
-    throw new InvalidOptionError('the data of a job is a promise; await it first');
+  refusePromise(data);
   const headers = texts.map(([name, text]): Header => ({ key: name, value: encoder.encode(text) }));
   try {
     return {
@@ -71,9 +70,15 @@ export function encodeJob(
 
 /** For `encodeJob` after the serializers have loaded. The caller may change its objects meanwhile. */
 export function keepJob(topic: AnyTopic, job: JobContent, logger: Logger): () => JobContent {
-  const key = keepValue(topic.key, job.key, logger);
-  const data = keepValue(topic.value, job.data, logger);
+  refusePromise(job.data);
+  const key = keepValue(topic.key, job.key, { topic: topic.name, part: 'key' }, logger);
+  const data = keepValue(topic.value, job.data, { topic: topic.name, part: 'value' }, logger);
   return () => ({ key: key(), data: data() });
+}
+
+function refusePromise(data: unknown): void {
+  if (typeof (data as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function')
+    throw new InvalidOptionError('the data of a job is a promise; await it first');
 }
 
 /** The serializer may add headers. */

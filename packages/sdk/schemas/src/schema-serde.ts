@@ -2,12 +2,15 @@
 import { messageOf } from '@ottla/base';
 import {
   type DeserializerContext,
+  type Destination,
   InvalidOptionError,
   InvalidStateError,
+  Kept,
   platformOf,
   type RecordPart,
   type Serde,
   SerializationError,
+  type Serializer,
   type SerializerContext,
 } from '@ottla/client-core';
 import {
@@ -15,6 +18,8 @@ import {
   type Codecs,
   type CopyToEncode,
   copierFor,
+  type EncodeCopy,
+  encodedCopy,
   frameBytes,
   loadCodecs,
   type MessageCodec,
@@ -25,7 +30,6 @@ import {
 } from '@ottla/schema-formats';
 import { unknownSchemaKeptMs } from './limits.ts';
 import { Loaded } from './loaded.ts';
-import { copyOrRefusal, Refused } from './refused.ts';
 import { parseWith, SchemaRegistry } from './schema-registry.ts';
 import { type OwnSchemaOptions, type RegisteredSchemaOptions, subjectOf } from './serde-options.ts';
 import { RegistryError, type Schema } from './types.ts';
@@ -34,6 +38,12 @@ interface Writing {
   readonly codec: MessageCodec;
   /** The prefix, or the value of the header. */
   readonly frame: Uint8Array;
+}
+
+/** A value from an earlier call. If that call had a schema, the value keeps it, because the cache may load a later version. */
+interface Copied {
+  readonly encode: EncodeCopy;
+  readonly writing?: Writing;
 }
 
 /** The codecs of a writer's schema, or why its records cannot be read, until a time on the monotonic clock. */
@@ -52,7 +62,8 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   readonly #readings = new Loaded<number | string, Reading>();
   /** The program's schema under '', or the chosen version of each subject. */
   readonly #parsed = new Loaded<string, ParsedSchema>();
-  #copy: CopyToEncode | undefined;
+  /** Made with the first value that has to wait. */
+  #copier: { readonly copy: CopyToEncode | undefined } | undefined;
 
   /** Use `avro`, `jsonSchema`, `protobuf` or `fromRegistry`. */
   constructor(schema: Schema | undefined, options: OwnSchemaOptions & RegisteredSchemaOptions) {
@@ -73,14 +84,17 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   }
 
   /** @internal */
-  copyToSerialize(value: object, readLate: (original: object) => void): unknown {
+  copyToSerialize(value: object, { topic, part }: Destination, used: Serializer<never>): unknown {
+    if (used.serializeWith !== SchemaSerde.prototype.serializeWith) return undefined;
     const { references = [], jsonText, message } = this.#options;
-    if (this.#schema === undefined || jsonText === true) return undefined;
-    if (references.length > 0 && this.#schema.type !== 'JSON') return undefined;
-    // A subclass with its own method expects the application's value.
-    if (this.serializeWith !== SchemaSerde.prototype.serializeWith) return undefined;
-    const copy = (this.#copy ??= copierFor(this.#schema.type, this.#schema.schema, message));
-    return this.#schema.type === 'JSON' ? copyOrRefusal(() => copy(value, readLate)) : copy(value, readLate);
+    if (jsonText === true) return undefined;
+    const writing = this.#writings[part].get(topic);
+    if (writing !== undefined)
+      return new Kept<Copied>(() => ({ writing, encode: encodedCopy(writing.codec.encode(value)) }));
+    const schema = this.#schema;
+    if (schema === undefined || (references.length > 0 && schema.type !== 'JSON')) return undefined;
+    const { copy } = (this.#copier ??= { copy: copierFor(schema.type, schema.schema, message) });
+    return copy && new Kept<Copied>(() => ({ encode: copy(value) }));
   }
 
   serialize(value: Value | null, topic: string): Uint8Array | null {
@@ -90,8 +104,8 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
 
   serializeWith(value: Value | null, topic: string, { part, headers }: SerializerContext): Uint8Array | null {
     if (value === null) return null;
-    if (value instanceof Refused) throw value.error;
-    const writing = this.#writings[part].get(topic);
+    const copied = value instanceof Kept ? (value.result() as Copied) : undefined;
+    const writing = copied?.writing ?? this.#writings[part].get(topic);
     if (writing === undefined)
       throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);
     const name = schemaHeaderNames[part];
@@ -101,6 +115,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     const { codec, frame } = writing;
     const prefix = this.#options.schemaIdIn === 'header' ? undefined : frame;
     if (prefix === undefined) headers.push({ key: name, value: frame });
+    if (copied !== undefined) return copied.encode(codec, prefix);
     return this.#options.jsonText === true ? codec.encodeJson(value as string, prefix) : codec.encode(value, prefix);
   }
 

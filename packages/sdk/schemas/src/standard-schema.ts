@@ -4,6 +4,8 @@ import { messageOf } from '@ottla/base';
 import {
   type Deserializer,
   InvalidOptionError,
+  immediateSerializer,
+  Kept,
   type RecordPart,
   type Serializer,
   type SerializerContext,
@@ -11,7 +13,6 @@ import {
 } from '@ottla/client-core';
 import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
-import { copyOrRefusal, Refused } from './refused.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
 import type { SchemaSerde } from './schema-serde.ts';
 import { RegistryError } from './types.ts';
@@ -51,11 +52,10 @@ export function standardSerde(
   };
   const textOf = (value: unknown): string | null => (value === null ? null : jsonFor(schema, value));
   if (registry === undefined)
-    return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
+    return { deserialize, ...immediateSerializer((value, topic) => serdes.string.serialize(textOf(value), topic)) };
   const framings = framingsOf(schema, registry);
   const serializeWith = (value: unknown, topic: string, context: SerializerContext): Uint8Array | null => {
-    if (value instanceof Refused) throw value.error;
-    const text = value instanceof CheckedJson ? value.text : textOf(value);
+    const text = value instanceof Kept ? (value.result() as string) : textOf(value);
     return framings.of(topic, context.part).serializeWith(text, topic, context);
   };
   const serde = {
@@ -63,22 +63,12 @@ export function standardSerde(
     serialize: (value: unknown, topic: string) => framings.of(topic, 'value').serialize(textOf(value), topic),
     serializeWith,
     loadToSerialize: framings.load,
-    copyToSerialize(value: object): unknown {
-      // A wrapper with its own method expects the application's value.
-      if (this.serializeWith !== serializeWith) return undefined;
-      return copyOrRefusal(() => new CheckedJson(jsonFor(schema, value)));
+    copyToSerialize(value: object, _to: unknown, used: Serializer<never>): unknown {
+      if (used.serializeWith !== serializeWith) return undefined;
+      return new Kept(() => jsonFor(schema, value));
     },
   };
   return serde;
-}
-
-/** A value that waits only for the id of its schema. */
-class CheckedJson {
-  readonly text: string;
-
-  constructor(text: string) {
-    this.text = text;
-  }
 }
 
 interface Framings {

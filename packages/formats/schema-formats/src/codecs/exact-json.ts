@@ -92,6 +92,16 @@ export function stringifyExact(value: unknown): string {
   return typeof text === 'string' ? text : fail(`JSON cannot hold a value of type ${typeof value}`);
 }
 
+/** The text of a value, which the JSON codec accepts in its place. */
+export class WrittenJson {
+  readonly text: string;
+
+  constructor(value: unknown) {
+    this.text = stringifyExact(value);
+    refuseLossy(value);
+  }
+}
+
 /** Writes each bigint as a string with a mark that the value does not contain, and then removes marks and quotes. */
 function withBigints(value: unknown): string {
   const marked = (mark: string): string =>

@@ -102,6 +102,8 @@ const declarations = new Map<string, readonly string[]>(
   }),
 );
 
+export const builtInPaths: readonly string[] = [...wellKnownFiles.keys(), ...declarations.keys()];
+
 /** The text of a built-in file other than the well-known ones. Its package is its directory. */
 export function builtInText(path: string): string | undefined {
   const lines = declarations.get(path);

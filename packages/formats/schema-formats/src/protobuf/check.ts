@@ -1,5 +1,6 @@
 /** The rules of the Protobuf language that concern one message or enum. */
 import { excerpt } from '../schema-error.ts';
+import { scalarTypes } from './scalar-types.ts';
 import type { FileSymbols } from './symbols.ts';
 import {
   type EnumNode,
@@ -11,7 +12,6 @@ import {
   lastOf,
   type MessageNode,
   type RangeNode,
-  scalarTypes,
 } from './syntax.ts';
 import { escaped, integerOf } from './tokens.ts';
 

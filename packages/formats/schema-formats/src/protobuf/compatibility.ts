@@ -3,7 +3,7 @@ import type { DescField, DescFile, DescMessage, DescOneof } from '@bufbuild/prot
 import { Edition, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt';
 import { Budget, PairMap } from '../budget.ts';
 import { type Incompatibility, type Reading, rolesOf } from '../schema.ts';
-import { scalarName } from './syntax.ts';
+import { scalarName } from './scalar-types.ts';
 
 /** The scalars of one row have the same encoding. */
 const encodings = [

@@ -3,6 +3,7 @@ import { type DescMessage, isFieldSet, type Message, type Registry } from '@bufb
 import * as wkt from '@bufbuild/protobuf/wkt';
 import { excerpt, refuse } from '../schema-error.ts';
 import { optionNodesOf } from './options.ts';
+import { scalarName } from './scalar-types.ts';
 import {
   type Declaration,
   type EnumNode,
@@ -16,7 +17,6 @@ import {
   type RangeNode,
   type Scope,
   type ServiceNode,
-  scalarName,
   type TypeName,
 } from './syntax.ts';
 import { Tokens } from './tokens.ts';

@@ -13,7 +13,7 @@ import { interpretOptions, type OptionSite, optionNodesOf } from './options.ts';
 import { parseProto } from './parse.ts';
 import { type Normalizing, printProto } from './print.ts';
 import { FileSymbols, SymbolTable } from './symbols.ts';
-import type { FileNode, OptionNode } from './syntax.ts';
+import { descriptorBytesIn, type FileNode, type OptionNode } from './syntax.ts';
 import { toDescriptor } from './to-descriptor.ts';
 
 export interface Linked extends Normalizing {
@@ -135,12 +135,11 @@ class Linker {
   }
 }
 
-/** Every `.proto` file that declares something has a sign that base64 lacks. */
 function descriptorIn(text: string): FileDescriptorProto | undefined {
-  const digits = text.trim().replace(/\r?\n/g, '');
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(digits)) return undefined;
+  const bytes = descriptorBytesIn(text);
+  if (bytes === undefined) return undefined;
   return guarded('the text is neither a .proto file nor a descriptor in base64', () =>
-    fromBinary(FileDescriptorProtoSchema, Buffer.from(digits, 'base64')),
+    fromBinary(FileDescriptorProtoSchema, bytes),
   );
 }
 

@@ -2,7 +2,7 @@
 import { Budget } from '../budget.ts';
 import { nameLengthMax } from '../limits.ts';
 import { excerpt, refuse } from '../schema-error.ts';
-import { joined, type MessageNode } from './syntax.ts';
+import { joined, type MessageNode, namesFor } from './syntax.ts';
 
 export interface Declared {
   readonly kind: 'message' | 'enum' | 'extension' | 'other';
@@ -62,14 +62,12 @@ export class FileSymbols {
     kinds: readonly Declared['kind'][],
     anywhere = false,
   ): [string, Declared] | undefined {
-    const isFull = text.startsWith('.');
-    for (let outer = isFull ? '' : scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
+    for (const name of namesFor(text, scope)) {
       this.table.budget.spend(1 + (text.length >> 10));
-      const name = joined(outer, isFull ? text.slice(1) : text);
       const found = this.table.names.get(name);
       if (found !== undefined && kinds.includes(found.kind) && (anywhere || this.#sees(found))) return [name, found];
-      if (outer === '') return undefined;
     }
+    return undefined;
   }
 
   #sees({ kind, file }: Declared): boolean {

@@ -1,5 +1,4 @@
 /** The syntax tree of a `.proto` file. `at` is the offset in the text. */
-import { FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
 
 export interface FileNode extends Scope {
   syntax: 'proto2' | 'proto3' | '2023' | '2024' | undefined;
@@ -93,27 +92,6 @@ export type OptionValue =
 export const fieldNumberMax: number = 2 ** 29 - 1;
 export const enumNumberMax: number = 2 ** 31 - 1;
 
-export const scalarTypes: ReadonlyMap<string, Type> = new Map([
-  ['double', Type.DOUBLE],
-  ['float', Type.FLOAT],
-  ['int64', Type.INT64],
-  ['uint64', Type.UINT64],
-  ['int32', Type.INT32],
-  ['fixed64', Type.FIXED64],
-  ['fixed32', Type.FIXED32],
-  ['bool', Type.BOOL],
-  ['string', Type.STRING],
-  ['bytes', Type.BYTES],
-  ['uint32', Type.UINT32],
-  ['sfixed32', Type.SFIXED32],
-  ['sfixed64', Type.SFIXED64],
-  ['sint32', Type.SINT32],
-  ['sint64', Type.SINT64],
-]);
-
-/** The name of a scalar type in a `.proto` file. */
-export const scalarName = (type: number): string => (Type[type] ?? 'unknown').toLowerCase();
-
 export const isEdition = (syntax: FileNode['syntax']): boolean => syntax === '2023' || syntax === '2024';
 
 export const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extends: [] });
@@ -130,3 +108,17 @@ export function isSet(options: readonly OptionNode[], flag: string): boolean {
 
 /** The last number of a range. */
 export const lastOf = ({ from, to }: RangeNode, max: number): number => (to === 'max' ? max : (to ?? from));
+
+/** The full names that a written name can stand for, from the innermost scope outwards. */
+export function* namesFor(text: string, scope: string): Generator<string> {
+  const isFull = text.startsWith('.');
+  for (let outer = isFull ? '' : scope; outer !== ''; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.'))))
+    yield joined(outer, text);
+  yield isFull ? text.slice(1) : text;
+}
+
+/** Undefined for a `.proto` file. Each one that declares something has a sign that base64 lacks. */
+export function descriptorBytesIn(text: string): Uint8Array | undefined {
+  const digits = text.trim().replace(/\r?\n/g, '');
+  return /^[A-Za-z0-9+/]+={0,2}$/.test(digits) ? Buffer.from(digits, 'base64') : undefined;
+}

@@ -4,6 +4,7 @@ import * as wkt from '@bufbuild/protobuf/wkt';
 import { type Checking, checkEnum, checkMessage, defaultOf } from './check.ts';
 import type { OptionSite } from './options.ts';
 import { printValue } from './print.ts';
+import { scalarTypes } from './scalar-types.ts';
 import type { FileSymbols } from './symbols.ts';
 import {
   type EnumNode,
@@ -20,7 +21,6 @@ import {
   type OptionNode,
   type Scope,
   type ServiceNode,
-  scalarTypes,
   type TypeName,
 } from './syntax.ts';
 

@@ -1,6 +1,6 @@
 import type { DescEnum, DescField, DescFile, DescMessage } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt';
-import { scalarName } from '../protobuf/syntax.ts';
+import { scalarName } from '../protobuf/scalar-types.ts';
 import { arrayType, Declarations, literal, mapType, objectType, unionType } from './declarations.ts';
 
 const scalars = new Map([

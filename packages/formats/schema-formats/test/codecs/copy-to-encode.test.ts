@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
-import { copierFor, type SchemaType } from '../../src/index.ts';
-import { codecsOf, hex } from './codec-of.ts';
+import { copierFor, loadCodecs, parseSchema, type SchemaType } from '../../src/index.ts';
+import { hex } from './codec-of.ts';
 
 type Hide = (fields: Record<string, unknown>) => object;
 
 /** `hide` moves fields behind inherited getters, which throw after the copy. So does the getter of a field that only another type has. */
 async function expectSameBytes(type: SchemaType, schema: unknown, make: (hide: Hide) => object, message?: string) {
-  const codec = (await codecsOf(type, schema)).codec(message);
+  const text = typeof schema === 'string' ? schema : JSON.stringify(schema);
+  const codec = (await loadCodecs(await parseSchema({ type, text }))).codec(message);
   let isCopied = false;
   const value = make((fields) => {
     const prototype = {};
@@ -16,12 +17,18 @@ async function expectSameBytes(type: SchemaType, schema: unknown, make: (hide: H
       });
     return Object.create(prototype) as object;
   });
-  const text = typeof schema === 'string' ? schema : JSON.stringify(schema);
 
-  const copy = copierFor(type, text, message)(value, () => expect.unreachable('a getter was not copied'));
+  const encode = copierFor(type, text, message)!(value);
   isCopied = true;
 
-  expect(hex(codec.encode(copy))).toBe(hex(codec.encode(make((fields) => fields))));
+  expect(hex(encode(codec, Buffer.of(7)))).toBe(
+    hex(
+      codec.encode(
+        make((fields) => fields),
+        Buffer.of(7),
+      ),
+    ),
+  );
 }
 
 const record = (name: string, fields: object) => ({
@@ -75,12 +82,8 @@ test.each([null, { id: 2n ** 60n, at: new Date(0), ratio: 1e21 }])(
   (json) => expectSameBytes('JSON', {}, (hide) => hide({ toJSON: () => json })),
 );
 
-test('no copy is made where the outline could miss a field', () => {
-  const copy = (text: string, value: object) => (): unknown => copierFor('PROTOBUF', text)(value, () => undefined);
-  const instance = Object.create({ id: 1 }) as object;
+test('Avro: top-level bytes have no length', () => expectSameBytes('AVRO', '"bytes"', () => Buffer.of(1, 2)));
 
-  expect(copy('message A { int32 id = 1; }', new Proxy({}, {}))).toThrow(/proxy/);
-  expect(copy('message A { int32 id = 1; }', { other: {} })).toThrow(/no field/);
-  expect(copy('message A { optional group B = 1 {} }', {})).toThrow(/no outline/);
-  expect(copy('message A { int32 id = 1; message A {} }', instance)).toThrow(/unknown/);
+test.each(['AVRO', 'PROTOBUF'] as const)('%s: an invalid schema is left to its parser', (type) => {
+  expect(copierFor(type, 'message {')).toBeUndefined();
 });

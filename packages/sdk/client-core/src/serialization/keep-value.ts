@@ -1,26 +1,17 @@
-/** Keeps a key or a value while its serializer loads. Ottla's serializers know what they will read, so their copy also covers hidden state. */
+/** Keeps a key or a value while a serializer loads. Ottla's serializers know what they will read, so their copy also covers hidden state. */
 import type { Logger } from '@ottla/base';
-import { snapshotOf, warnOfUncopied } from '../snapshot.ts';
-
-interface CopyingSerializer {
-  /** Returns something that this serializer writes as it would write the value now. Otherwise it returns undefined, or throws. */
-  copyToSerialize?(value: object, readLate: (original: object) => void): unknown;
-}
+import { snapshotOf } from '../snapshot.ts';
+import type { CopyingSerializer, Destination } from './kept.ts';
+import type { Serializer } from './serializer.ts';
 
 /** Call the returned function once, and give its result to this serializer without an `await` between. */
-export function keepValue<Value>(serializer: object, value: Value, logger: Logger): () => Value {
+export function keepValue<Value>(
+  serializer: Serializer<never>,
+  value: Value,
+  to: Destination,
+  logger: Logger,
+): () => Value {
   if (typeof value !== 'object' || value === null) return () => value;
-  const copy = copyBy(serializer, value, logger);
+  const copy = (serializer as Partial<CopyingSerializer>).copyToSerialize?.(value, to, serializer);
   return copy === undefined ? snapshotOf(value, logger) : () => copy as Value;
-}
-
-function copyBy(serializer: CopyingSerializer, value: object, logger: Logger): unknown {
-  try {
-    // A queue recognizes a forgotten `await` by this method.
-    if (typeof (value as { then?: unknown }).then === 'function') return undefined;
-    return serializer.copyToSerialize?.(value, (original) => warnOfUncopied(original, logger));
-  } catch {
-    // If the value is invalid, the serializer reports that after the load.
-    return undefined;
-  }
 }

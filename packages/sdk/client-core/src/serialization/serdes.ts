@@ -1,5 +1,6 @@
 /** The built-in serializers. Numbers are big-endian, as in Kafka's Java client. */
 import { shown } from '../arguments.ts';
+import { immediateSerializer } from './kept.ts';
 import type { Serde } from './serializer.ts';
 
 const encoder = new TextEncoder();
@@ -22,7 +23,7 @@ const bytes: Serde<Uint8Array | null> = {
 
 /** JSON. `undefined` stands for a record without a value, and `null` for the JSON value null. */
 const json: Serde<unknown> = {
-  serialize: (value) => (value === undefined ? null : encoder.encode(jsonOf(value))),
+  ...immediateSerializer((value) => (value === undefined ? null : encoder.encode(jsonOf(value)))),
   deserialize: (value) => (value === null ? undefined : (JSON.parse(decoder.decode(value)) as unknown)),
 };
 

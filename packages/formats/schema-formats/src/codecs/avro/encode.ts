@@ -2,7 +2,7 @@
 
 import { rescaled, toTwosComplement } from '@ottla/base';
 import { type AvroField, type AvroRecord, type AvroType, type AvroUnion, branchName } from '../../avro/types.ts';
-import type { ByteWriter, Write } from '../bytes.ts';
+import { ByteReader, type ByteWriter, type Write, written } from '../bytes.ts';
 import {
   described,
   fail,
@@ -23,7 +23,17 @@ import { dayMs, isWrappedUnion, kindOfType, type Logical, logicalOf, unionText, 
 
 const made = new WeakMap<AvroType, Write>();
 
-export function writeOf(type: AvroType): Write {
+export function encoderOf(root: AvroType): (value: unknown, prefix?: Uint8Array) => Uint8Array {
+  const write = writeOf(root);
+  return (value, prefix) => {
+    if (root.kind !== 'bytes') return written(write, value, prefix);
+    // Confluent's serializers write a top-level `bytes` value without its length.
+    const source = new ByteReader(written(write, value, undefined), 0);
+    return written((writer) => writer.raw(source.copy(Number(source.zigzag()))), undefined, prefix);
+  };
+}
+
+function writeOf(type: AvroType): Write {
   const write = made.get(type) ?? logicalWrite(type) ?? plainWrite(type);
   made.set(type, write);
   return write;

@@ -4,7 +4,7 @@ import type { JsonSchema } from '../../json/types.ts';
 import { printJson } from '../../json-text.ts';
 import { ByteReader } from '../bytes.ts';
 import { type Codec, fail, shortened } from '../codec.ts';
-import { isPlainJson, jsonTree, parseExact, refuseLossy, stringifyExact } from '../exact-json.ts';
+import { isPlainJson, jsonTree, parseExact, refuseLossy, stringifyExact, WrittenJson } from '../exact-json.ts';
 import { patternLengthMax } from '../limits.ts';
 import { boundedPattern } from './backtracking.ts';
 import type { Compiler } from './check.ts';
@@ -29,7 +29,7 @@ export async function jsonCodec(
   const textOf = (bytes: Uint8Array, start = 0): string => new ByteReader(bytes, start).text(bytes.length - start);
   return {
     encode: (value, prefix) => {
-      const text = stringifyExact(value);
+      const text = value instanceof WrittenJson ? value.text : stringifyExact(value);
       if (isPlainJson(value)) check(value, text.length);
       else {
         refuseLossy(value);

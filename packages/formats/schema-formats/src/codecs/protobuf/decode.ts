@@ -1,9 +1,9 @@
 /** Reads a Protobuf message as a plain object. Unknown fields are skipped. */
 import type { DescMessage } from '@bufbuild/protobuf';
 import type { ByteReader } from '../bytes.ts';
-import { CodecError, type Fields, fail, inside, setOwn } from '../codec.ts';
+import { CodecError, type Fields, inside, setOwn } from '../codec.ts';
 import { type FieldLayout, layoutOf, type MessageLayout } from './layout.ts';
-import { readLength, Wire } from './scalars.ts';
+import { nextTag, readLength, skip, Wire } from './wire.ts';
 
 /** Reads up to the reader's end, or to the end of the group with this number. A message that occurs twice is merged `into` the first. */
 export function readMessage(reader: ByteReader, message: DescMessage, into?: Fields, group = 0): Fields {
@@ -28,14 +28,6 @@ function emptyMessage({ template, collections }: MessageLayout): Fields {
   const value = { ...template };
   for (const { name, shape } of collections) value[name] = shape === 'list' ? [] : {};
   return value;
-}
-
-/** 0 at the end of the message or group. */
-function nextTag(reader: ByteReader, group: number): number {
-  if (group === 0 && reader.at === reader.end) return 0;
-  const tag = readLength(reader);
-  if (tag < 8 || tag >= 2 ** 32) fail(`${Math.floor(tag / 8)} is no field number`);
-  return tag === group * 8 + Wire.groupEnd ? 0 : tag;
 }
 
 /** False if the wire type is not that of the field. Protobuf treats it as unknown then. */
@@ -94,16 +86,4 @@ function narrow(reader: ByteReader): number {
   reader.end = reader.at;
   reader.at = start;
   return end;
-}
-
-function skip(reader: ByteReader, tag: number): void {
-  const wire = tag & 7;
-  if (wire === Wire.varint) reader.varint();
-  else if (wire === Wire.sized) reader.take(readLength(reader));
-  else if (wire === Wire.fixed32 || wire === Wire.fixed64) reader.take(wire === Wire.fixed32 ? 4 : 8);
-  else if (wire === Wire.groupStart) {
-    reader.enter(0);
-    for (let inner = nextTag(reader, tag >>> 3); inner !== 0; inner = nextTag(reader, tag >>> 3)) skip(reader, inner);
-    reader.depth--;
-  } else fail(`field ${tag >>> 3} has the invalid wire type ${wire}`);
 }

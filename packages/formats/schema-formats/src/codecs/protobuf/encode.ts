@@ -3,7 +3,8 @@ import type { DescMessage } from '@bufbuild/protobuf';
 import type { ByteWriter } from '../bytes.ts';
 import { CodecError, type Fields, fail, inside, isBytes, isFields, mismatch, refuseOthers } from '../codec.ts';
 import { type FieldLayout, layoutOf } from './layout.ts';
-import { type Item, Wire } from './scalars.ts';
+import type { Item } from './scalars.ts';
+import { Wire } from './wire.ts';
 
 /** A property that is null or undefined is a missing field. */
 export function writeMessage(writer: ByteWriter, message: DescMessage, value: unknown): void {

@@ -2,8 +2,7 @@
 import { type DescEnum, ScalarType } from '@bufbuild/protobuf';
 import type { ByteReader, ByteWriter, Read, Write } from '../bytes.ts';
 import { int64Max, int64Min, integerIn, mismatch, shortened } from '../codec.ts';
-
-export const Wire = { varint: 0, fixed64: 1, sized: 2, groupStart: 3, groupEnd: 4, fixed32: 5 } as const;
+import { readLength, Wire } from './wire.ts';
 
 /** A single value of a field. */
 export interface Item {
@@ -30,8 +29,6 @@ function readInt32(reader: ByteReader): number {
   const raw = reader.varint();
   return typeof raw === 'number' ? raw | 0 : Number(BigInt.asIntN(32, raw));
 }
-
-export const readLength = (reader: ByteReader): number => Number(reader.varint());
 
 const item = (wire: number, zero: unknown, read: Read, write: Write): Item => ({ wire, zero, read, write });
 

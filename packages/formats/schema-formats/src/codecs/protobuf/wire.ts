@@ -1,0 +1,56 @@
+/** Protobuf's wire format without a schema. */
+import { ByteReader } from '../bytes.ts';
+import { fail } from '../codec.ts';
+
+export const Wire = { varint: 0, fixed64: 1, sized: 2, groupStart: 3, groupEnd: 4, fixed32: 5 } as const;
+
+/** The varints and sized fields of a message, by their numbers. */
+export class RawMessage {
+  readonly #integers = new Map<number, number>();
+  readonly #parts: { readonly number: number; readonly bytes: Buffer }[] = [];
+
+  constructor(bytes: Uint8Array) {
+    const reader = new ByteReader(bytes, 0);
+    for (let tag = nextTag(reader, 0); tag !== 0; tag = nextTag(reader, 0)) {
+      const [number, wire] = [tag >>> 3, tag & 7];
+      if (wire === Wire.varint) this.#integers.set(number, Number(reader.varint()));
+      else if (wire === Wire.sized)
+        this.#parts.push({ number, bytes: reader.bytes.subarray(reader.take(readLength(reader)), reader.at) });
+      else skip(reader, tag);
+    }
+  }
+
+  integer(number: number): number | undefined {
+    return this.#integers.get(number);
+  }
+
+  text(number: number): string | undefined {
+    return this.#parts.findLast((part) => part.number === number)?.bytes.toString();
+  }
+
+  messages(number: number): RawMessage[] {
+    return this.#parts.filter((part) => part.number === number).map(({ bytes }) => new RawMessage(bytes));
+  }
+}
+
+export const readLength = (reader: ByteReader): number => Number(reader.varint());
+
+/** 0 at the end of the message or group. */
+export function nextTag(reader: ByteReader, group: number): number {
+  if (group === 0 && reader.at === reader.end) return 0;
+  const tag = readLength(reader);
+  if (tag < 8 || tag >= 2 ** 32) fail(`${Math.floor(tag / 8)} is no field number`);
+  return tag === group * 8 + Wire.groupEnd ? 0 : tag;
+}
+
+export function skip(reader: ByteReader, tag: number): void {
+  const wire = tag & 7;
+  if (wire === Wire.varint) reader.varint();
+  else if (wire === Wire.sized) reader.take(readLength(reader));
+  else if (wire === Wire.fixed32 || wire === Wire.fixed64) reader.take(wire === Wire.fixed32 ? 4 : 8);
+  else if (wire === Wire.groupStart) {
+    reader.enter(0);
+    for (let inner = nextTag(reader, tag >>> 3); inner !== 0; inner = nextTag(reader, tag >>> 3)) skip(reader, inner);
+    reader.depth--;
+  } else fail(`field ${tag >>> 3} has the invalid wire type ${wire}`);
+}
