@@ -43,3 +43,41 @@ test('a node of a standby admits no relay and lifts no refusal, until its site i
   await guard.admitRelay(westKeys, production);
   expect(insert).not.toThrow();
 });
+
+test('a drill is noticed without its keys, and its end without one of its nodes', async () => {
+  await using eastCluster = await startCluster({ brokers: 1 });
+  await using westCluster = await startCluster({ brokers: 3 });
+  const west = { bootstrapServers: westCluster.grpcBootstrap };
+  await using eastAdmin = new Admin({ bootstrapServers: eastCluster.grpcBootstrap });
+  await using westAdmin = new Admin(west);
+  await using keys = new Coordination(west);
+  const closedKeys = new Coordination(west);
+  await closedKeys.close();
+  const { standby } = westAdmin;
+  await standby.pair(eastAdmin.standby, {
+    primary: { servers: eastCluster.grpcBootstrap },
+    standby: { servers: west.bootstrapServers },
+  });
+  await expect.poll(async () => (await standby.status()).pointTakenAtMs, { timeout: 60_000 }).toBeDefined();
+  // Each node is the last one for some guard.
+  const guards = west.bootstrapServers
+    .split(',')
+    .map((_, index, all) => new DrillGuard({ bootstrapServers: [...all.slice(index), ...all.slice(0, index)] }));
+  for (const one of guards) onTestFinished(() => one.close());
+  const refusal = async (guard: DrillGuard): Promise<unknown> =>
+    guard
+      .checkForEnd()
+      .then(() => guard.throwIfRefused())
+      .catch(String);
+  await standby.startDrill();
+
+  for (const guard of guards) {
+    await expect(guard.protects(closedKeys, own)).rejects.toThrow(/closed/);
+    expect(await refusal(guard)).toMatch(/not yet known/);
+    expect(await guard.protects(keys, own)).toBe(false);
+    expect(await refusal(guard)).toBeUndefined();
+  }
+  await standby.endDrill();
+  await westCluster.kill(2);
+  for (const guard of guards) await expect.poll(() => refusal(guard)).toMatch(/drill that has ended/);
+});

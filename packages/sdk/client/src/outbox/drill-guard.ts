@@ -6,6 +6,7 @@ import {
   type ClientOptions,
   Connection,
   InvalidStateError,
+  OttlaClientError,
   platformOf,
   resolveClientOptions,
 } from '@ottla/client-core';
@@ -17,16 +18,21 @@ import type { TableIdentity } from './table.ts';
 /** A cluster without a standby counts as a primary. */
 type Site = 'primary' | 'standby' | 'drill';
 
+interface Check {
+  readonly number: number;
+  readonly site: Site;
+  readonly refusal?: string | undefined;
+  /** The keys of this drill could not be read. */
+  readonly isIncomplete?: true;
+}
+
 const permissionAdvice = 'Only if production does not use this one';
 
 export class DrillGuard {
   /** An `Admin` with the addresses of both sites would ask the standby while the primary is silent. */
   readonly #connection: Connection;
   /** The result of the latest check. An insert cannot wait for a new one, because it must precede the caller's commit. */
-  #latest: { readonly number: number; readonly site: Site; readonly refusal?: string | undefined } = {
-    number: 0,
-    site: 'primary',
-  };
+  #latest: Check = { number: 0, site: 'primary' };
   #checks = 0;
 
   constructor(options: ClientOptions) {
@@ -49,11 +55,13 @@ export class DrillGuard {
     return (await this.#check(keys, identity)) === 'standby' || this.#latest.refusal !== undefined;
   }
 
-  /** Needs neither the database nor the keys, and sends nothing outside a drill. */
+  /** Needs neither the database nor the keys, and sends nothing unless there was a drill. */
   async checkForEnd(): Promise<void> {
     const before = this.#latest;
-    if (before.site === 'drill' && (await this.#readSite()) === 'standby' && this.#latest === before)
-      this.#latest = { ...before, site: 'standby' };
+    if (before.site === 'primary') return;
+    // The drill may also reappear, if the last check reached only a node that had not heard of it.
+    const site = await this.#readSite();
+    if (site !== 'primary' && this.#latest === before) this.#latest = { ...before, site };
   }
 
   throwIfRefused(): void {
@@ -62,6 +70,10 @@ export class DrillGuard {
         'this process was in a drill that has ended, so its jobs would run in production; stop it, or restart it if it is not a test instance',
       );
     if (this.#latest.refusal !== undefined) throw new InvalidStateError(this.#latest.refusal);
+    if (this.#latest.isIncomplete === true)
+      throw new InvalidStateError(
+        'the cluster is in a drill, and it is not yet known whether production uses this outbox; try again in five seconds',
+      );
   }
 
   close(): void {
@@ -75,17 +87,30 @@ export class DrillGuard {
     // An application that waits for a promotion may add rows, unless it has been in a drill.
     if (site === 'standby' && this.#latest.site === 'primary') return site;
     const before = site === 'primary' ? undefined : this.#latest.refusal;
-    const refusal = site === 'drill' ? await refusalOf(keys, identity, before !== undefined) : before;
-    if (number > this.#latest.number) this.#latest = { number, site, refusal };
-    return site;
+    try {
+      const refusal = site === 'drill' ? await refusalOf(keys, identity, before !== undefined) : before;
+      if (number > this.#latest.number) this.#latest = { number, site, refusal };
+      return site;
+    } catch (error) {
+      // The old number lets a check that is still running replace this result.
+      if (this.#latest.site === 'primary' && number > this.#latest.number)
+        this.#latest = { ...this.#latest, site, isIncomplete: true };
+      throw error;
+    }
   }
 
   async #readSite(): Promise<Site> {
     const call = [clusterService.describeCluster, {}, 'describe the cluster'] as const;
     const site = siteOf(await this.#connection.readAny(...call));
     if (site !== 'standby') return site;
-    // A node that was cut off has not heard of the drill.
-    return siteOf(await this.#connection.callAny(...call, (response) => siteOf(response) === 'standby'));
+    try {
+      // A node that was cut off has not heard of the drill.
+      return siteOf(await this.#connection.callAny(...call, (response) => siteOf(response) === 'standby'));
+    } catch (error) {
+      // The last node is down, and no other one has contradicted.
+      if (error instanceof OttlaClientError && error.retriable) return site;
+      throw error;
+    }
   }
 }
 
