@@ -20,6 +20,7 @@ export * from './exact-json.ts';
 export * from './fake-timers.ts';
 export * from './host-and-port.ts';
 export * from './ids.ts';
+export * from './instances.ts';
 export * from './job-id.ts';
 export { metricSeriesMax, restartGraceMs, retryGraceMs, workerTasksWaitingMax } from './limits.ts';
 export * from './listen-on.ts';

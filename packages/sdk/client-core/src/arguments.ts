@@ -80,7 +80,9 @@ export function objectOption<Value extends object>(
   if (value === undefined || value === null) return undefined;
   const missing = methods.filter((method) => typeof value[method] !== 'function');
   if (missing.length === 0) return value;
-  throw new InvalidOptionError(`${name} is ${shown(value)}; it must be an object with ${missing.join(', ')}`);
+  const isSchemaOrTopic = '~standard' in Object(value) || 'producer' in Object(value);
+  const hint = isSchemaOrTopic ? ', such as defineTopic(name, { value: schema }).value' : '';
+  throw new InvalidOptionError(`${name} is ${shown(value)}; it must be an object with ${missing.join(', ')}${hint}`);
 }
 
 /**

@@ -1,11 +1,12 @@
 /** Keeps a value for a serializer that is still loading. The application may change its objects as soon as its call returns. */
-import type { Logger } from '@ottla/base';
+import { classNameOf, hasPrivateState, isInstance, type Logger } from '@ottla/base';
 import { instanceMembersMax } from './limits.ts';
 import { isFirstWarning } from './unknown-options.ts';
 
 interface Saved {
   /** A shallow copy from the time of the call. */
   readonly copy: object;
+  readonly prototype: object | null;
   readonly parents: object[];
   /** Shared by all objects below one class instance, which may refer to much more than its data. */
   readonly budget: { readonly of: object; members: number } | undefined;
@@ -27,7 +28,7 @@ export function snapshotOf<Value>(value: Value, logger: Logger): () => Value {
     const changed = new Map<unknown, Saved>([...saved].filter(([original, { copy }]) => !isSame(original, copy)));
     for (const { parents } of changed.values()) for (const one of parents) changed.set(one, saved.get(one) as Saved);
     const restored = (member: unknown): unknown => changed.get(member)?.copy ?? member;
-    for (const [original, { copy }] of changed) complete(copy, original as object, restored);
+    for (const [original, one] of changed) complete(one, original as object, restored, logger);
     return restored(value) as Value;
   };
 }
@@ -37,16 +38,17 @@ function save(saved: Map<object, Saved>, value: unknown, parent: object | undefi
   try {
     if (!saved.has(value)) {
       const prototype = Object.getPrototypeOf(value) as object | null;
-      const isInstance = kindOf(value) === 'Object' && prototype !== null && Object.getPrototypeOf(prototype) !== null;
       const budget =
-        (parent && saved.get(parent)?.budget) ?? (isInstance ? { of: value, members: instanceMembersMax } : undefined);
+        (parent && saved.get(parent)?.budget) ??
+        (kindOf(value) === 'Object' && isInstance(value) ? { of: value, members: instanceMembersMax } : undefined);
       const isTooLarge = budget !== undefined && sizeOf(value) > budget.members;
+      // Methods that use private state would fail on a copy.
       if (isTooLarge || hasPrivateState(prototype)) {
         warnOfUncopied(isTooLarge ? budget.of : value, logger);
         return;
       }
       if (budget !== undefined) budget.members -= sizeOf(value);
-      saved.set(value, { copy: shallowCopyOf(value), parents: [], budget });
+      saved.set(value, { copy: shallowCopyOf(value), prototype, parents: [], budget });
     }
     if (parent !== undefined) saved.get(value)?.parents.push(parent);
   } catch {
@@ -56,28 +58,13 @@ function save(saved: Map<object, Saved>, value: unknown, parent: object | undefi
 
 /** Only its getters or its `toJSON` could show a change, and those may have side effects or depend on the time. */
 function warnOfUncopied(instance: object, logger: Logger): void {
-  const name = (instance.constructor as { name?: string } | undefined)?.name ?? 'Object';
+  const name = classNameOf(instance);
   if (!isFirstWarning(logger, `class ${name}`)) return;
   logger.warn('client.value.uncopied', {
     class: name,
     advice:
-      'this object cannot be copied while its schema loads; that is harmless if you do not change it before the call resolves; otherwise pass a plain object',
+      'this object cannot be copied while its schema loads; that is harmless if you do not change it before the call resolves; otherwise pass a plain object, or with a schema from the registry, await loadToSerialize of the serializer first',
   });
-}
-
-const privateStates = new WeakMap<object, boolean>();
-
-/** Only the source of a class shows its private fields, or the `WeakMap` that a compiler makes of them. Its methods would fail on a copy. */
-function hasPrivateState(prototype: object | null): boolean {
-  if (prototype === null) return false;
-  let has = privateStates.get(prototype);
-  if (has === undefined) {
-    has =
-      /\.#|(?:\.[gs]et|private\w*)\(this[,)]/i.test(String(prototype.constructor)) ||
-      hasPrivateState(Object.getPrototypeOf(prototype) as object | null);
-    privateStates.set(prototype, has);
-  }
-  return has;
 }
 
 const builtInKinds = new Set(['Object', 'Array', 'Map', 'Set', 'Date', 'ArrayBuffer', 'SharedArrayBuffer']);
@@ -147,7 +134,12 @@ function isSame(original: object, copy: object): boolean {
 }
 
 /** Gives a shallow copy its restored members, and the class and hidden properties of its original. */
-function complete(copy: object, original: object, restored: (member: unknown) => unknown): void {
+function complete(
+  { copy, prototype }: Saved,
+  original: object,
+  restored: (member: unknown) => unknown,
+  logger: Logger,
+): void {
   if (bytesIn(copy) !== undefined) return;
   if (copy instanceof Map || copy instanceof Set) {
     const entries = [...(copy as Set<unknown>).entries()];
@@ -160,12 +152,24 @@ function complete(copy: object, original: object, restored: (member: unknown) =>
   const fields = copy as Record<string, unknown>;
   for (const name of Object.keys(fields)) fields[name] = restored(fields[name]);
   const isCollection = kindOf(copy) !== 'Object';
-  for (const name of Reflect.ownKeys(original)) {
+  Object.setPrototypeOf(copy, prototype);
+  for (const name of namesIn(original)) {
     if (Object.hasOwn(copy, name)) continue;
     const property = Object.getOwnPropertyDescriptor(original, name) as PropertyDescriptor;
     // Other missing properties were added after the call.
-    if (isCollection ? !/^\d+$/.test(String(name)) : property.enumerable === false)
-      Object.defineProperty(copy, name, property);
+    if (isCollection ? /^\d+$/.test(String(name)) : property.enumerable === true) continue;
+    Object.defineProperty(copy, name, property);
+    // Through such an object, the getters of MobX read the current state.
+    if (typeof property.value === 'object' && property.value !== null && isInstance(copy) && !Array.isArray(copy))
+      warnOfUncopied(copy, logger);
   }
-  Object.setPrototypeOf(copy, Object.getPrototypeOf(original) as object | null);
+}
+
+function namesIn(original: object): (string | symbol)[] {
+  try {
+    return Reflect.ownKeys(original);
+  } catch {
+    // It is a revoked proxy, such as a finished draft of Immer.
+    return [];
+  }
 }

@@ -85,7 +85,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
 
   /** @internal */
   copyToSerialize(value: object, { topic, part }: Destination, used: Serializer<never>): unknown {
-    if (used.serializeWith !== SchemaSerde.prototype.serializeWith) return undefined;
+    if (used.serializeWith !== ownSerializeWith) return undefined;
     const { references = [], jsonText, message } = this.#options;
     if (jsonText === true) return undefined;
     const writing = this.#writings[part].get(topic);
@@ -160,6 +160,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
 
   async #writing(topic: string, part: RecordPart): Promise<Writing> {
     const { message, normalize, autoRegister = true, version, schemaIdIn } = this.#options;
+    if (typeof topic === 'object') throw new InvalidOptionError('loadToSerialize needs the name of the topic');
     const registry = this.#registry;
     const codecOf = async (parsed: ParsedSchema) =>
       (await loadCodecs(parsed, { allowsBacktracking: true })).codec(message);
@@ -215,6 +216,9 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     }
   }
 }
+
+/** A spy may replace the method of the prototype. */
+const ownSerializeWith: unknown = Reflect.get(SchemaSerde.prototype, 'serializeWith');
 
 const nowMs = (): number => platformOf({}).clock.monotonicMs();
 

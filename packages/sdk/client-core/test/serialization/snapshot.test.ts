@@ -158,3 +158,28 @@ test('the default logger prints each of those classes', () => {
 
   expect(lines).toHaveLength(2);
 });
+
+test('a draft that is revoked after the call keeps its content', () => {
+  const drafts = [{ count: 1 }, [2], new Box(3)].map((target) => Proxy.revocable(target, {}));
+
+  const snapshot = snapshotOf(
+    drafts.map(({ proxy }) => proxy),
+    silentLogger,
+  );
+  for (const { revoke } of drafts) revoke();
+
+  expect(snapshot()).toStrictEqual([{ count: 1 }, [2], new Box(3)]);
+});
+
+test('a changed instance is named if its copy shares a hidden object, as with MobX', () => {
+  const classes: unknown[] = [];
+  const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.['class']) };
+  const observed = Object.defineProperty(new Tagged(1), Symbol('administration'), { value: {} });
+  const others = [new Box(1), Object.assign(new Row(), { content: 1 })];
+
+  const snapshot = snapshotOf([observed, ...others], logger);
+  for (const one of [observed, ...others]) one.content = 2;
+  snapshot();
+
+  expect(classes).toEqual(['Tagged']);
+});

@@ -1,14 +1,16 @@
 /** Writes a plain object as a Protobuf message. */
+
 import type { DescMessage } from '@bufbuild/protobuf';
 import type { ByteWriter } from '../bytes.ts';
 import { CodecError, type Fields, fail, inside, isBytes, isFields, mismatch, refuseOthers } from '../codec.ts';
 import { type FieldLayout, layoutOf } from './layout.ts';
 import type { Item } from './scalars.ts';
+import { setFieldsOf } from './set-fields.ts';
 import { Wire } from './wire.ts';
 
 /** A property that is null or undefined is a missing field. */
-export function writeMessage(writer: ByteWriter, message: DescMessage, value: unknown): void {
-  if (!isFields(value)) mismatch(value, `an object (${message.typeName})`);
+export function writeMessage(writer: ByteWriter, message: DescMessage, given: unknown): void {
+  const value = isFields(given) ? setFieldsOf(given) : mismatch(given, `an object (${message.typeName})`);
   const { fields, byName, required } = layoutOf(message);
   refuseOthers(value, byName, message.typeName);
   for (const name of required)

@@ -1,0 +1,31 @@
+/** What can be known about the class of an application's object. */
+
+/** False for a plain object, also one of another realm, as under Jest. */
+export function isInstance(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null;
+}
+
+export function classNameOf(value: object): string {
+  return (value.constructor as { name?: string } | undefined)?.name ?? 'Object';
+}
+
+/** Whether it has private fields and no public ones. */
+export function isOpaque(value: object): boolean {
+  return hasPrivateState(Object.getPrototypeOf(value) as object | null) && Object.keys(value).length === 0;
+}
+
+const privateStates = new WeakMap<object, boolean>();
+
+/** Only the source of a class shows its private fields, or the `WeakMap` that a compiler makes of them. */
+export function hasPrivateState(prototype: object | null): boolean {
+  if (prototype === null) return false;
+  let has = privateStates.get(prototype);
+  if (has === undefined) {
+    has =
+      /\.#|(?:\.[gs]et|private\w*)\(this[,)]/i.test(String(prototype.constructor)) ||
+      hasPrivateState(Object.getPrototypeOf(prototype) as object | null);
+    privateStates.set(prototype, has);
+  }
+  return has;
+}
