@@ -16,6 +16,7 @@ import {
   closeTimeoutOf,
   type Duration,
   listArgument,
+  ownData,
   parseAddress,
   platformOf,
   resolveClientOptions,
@@ -103,20 +104,20 @@ export class Admin extends AdminAreas {
     topics: readonly NewTopic[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<readonly CreatedTopic[]> {
-    return this.#guard.run({ method: 'createTopics', names: { validateOnly: true } }, options, () => {
+    return this.#guard.run({ method: 'createTopics', names: { validateOnly: true } }, options, (options) => {
       for (const topic of listArgument('topics', topics)) this.#guard.checkFields(topic, newTopicFields);
-      return this.#parts.topics.create(topics, options.validateOnly ?? false);
+      return this.#parts.topics.create(ownData(topics), options.validateOnly ?? false);
     });
   }
 
   /** Deletes topics with all their records. */
   deleteTopics(names: readonly string[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(names));
+    return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(ownData(names)));
   }
 
   /** Lists all topics that the caller may see, sorted by name. */
   listTopics(options: { readonly includeInternal?: boolean } & AbortOptions = {}): Promise<readonly TopicListing[]> {
-    return this.#guard.run({ method: 'listTopics', names: { includeInternal: true } }, options, () =>
+    return this.#guard.run({ method: 'listTopics', names: { includeInternal: true } }, options, (options) =>
       this.#parts.topics.list(options.includeInternal ?? false),
     );
   }
@@ -130,14 +131,14 @@ export class Admin extends AdminAreas {
     names: readonly string[],
     options: { readonly sizes?: boolean } & AbortOptions = {},
   ): Promise<readonly TopicDescription[]> {
-    return this.#guard.run({ method: 'describeTopics', names: { sizes: true } }, options, () =>
-      this.#parts.topics.describe(names, options.sizes ?? true),
+    return this.#guard.run({ method: 'describeTopics', names: { sizes: true } }, options, (options) =>
+      this.#parts.topics.describe(ownData(names), options.sizes ?? true),
     );
   }
 
   /** Adds partitions to a topic. `totalCount` is the new total number of partitions. */
   createPartitions(topic: string, totalCount: number, options: AlterOptions & AbortOptions = {}): Promise<void> {
-    return this.#guard.run({ method: 'createPartitions', names: { validateOnly: true } }, options, () =>
+    return this.#guard.run({ method: 'createPartitions', names: { validateOnly: true } }, options, (options) =>
       this.#parts.topics.grow(topic, totalCount, options.validateOnly ?? false),
     );
   }
@@ -148,7 +149,9 @@ export class Admin extends AdminAreas {
     names: readonly string[] = [],
     options?: AbortOptions,
   ): Promise<readonly ConfigDescription[]> {
-    return this.#guard.run('describeConfigs', options, () => this.#parts.configs.describe(resource, names));
+    return this.#guard.run('describeConfigs', options, () =>
+      this.#parts.configs.describe(ownData(resource), ownData(names)),
+    );
   }
 
   /** Changes individual configs and keeps the others. Either all changes are made or none. */
@@ -157,8 +160,8 @@ export class Admin extends AdminAreas {
     changes: readonly ConfigChange[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<void> {
-    return this.#guard.run({ method: 'alterConfigs', names: { validateOnly: true } }, options, () =>
-      this.#parts.configs.alter(resource, changes, options.validateOnly ?? false),
+    return this.#guard.run({ method: 'alterConfigs', names: { validateOnly: true } }, options, (options) =>
+      this.#parts.configs.alter(ownData(resource), ownData(changes), options.validateOnly ?? false),
     );
   }
 
@@ -173,9 +176,9 @@ export class Admin extends AdminAreas {
     changes: readonly QuotaChange[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<void> {
-    return this.#guard.run({ method: 'alterQuota', names: { validateOnly: true } }, options, () => {
+    return this.#guard.run({ method: 'alterQuota', names: { validateOnly: true } }, options, (options) => {
       this.#guard.checkFields(entity, quotaEntityFields);
-      return this.#parts.quotas.alter(entity, changes, options.validateOnly ?? false);
+      return this.#parts.quotas.alter(ownData(entity), ownData(changes), options.validateOnly ?? false);
     });
   }
 
@@ -197,7 +200,9 @@ export class Admin extends AdminAreas {
     timeoutMs: Duration = leadersTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<OffsetAnswer>[] {
-    return this.#guard.runEach('listOffsetsEach', options, () => this.#parts.offsets.list(partitions, at, timeoutMs));
+    return this.#guard.runEach('listOffsetsEach', options, () =>
+      this.#parts.offsets.list(ownData(partitions), ownData(at), timeoutMs),
+    );
   }
 
   /** Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first offset. */
@@ -215,7 +220,7 @@ export class Admin extends AdminAreas {
     options?: AbortOptions,
   ): Promise<number>[] {
     return this.#guard.runEach('deleteRecordsEach', options, () =>
-      this.#parts.offsets.deleteRecords(partitions, timeoutMs),
+      this.#parts.offsets.deleteRecords(ownData(partitions), timeoutMs),
     );
   }
 
@@ -232,14 +237,14 @@ export class Admin extends AdminAreas {
     groupIds: readonly string[],
     options: { readonly lag?: boolean } & AbortOptions = {},
   ): Promise<readonly GroupDescription[]> {
-    return this.#guard.run({ method: 'describeGroups', names: { lag: true } }, options, () =>
-      this.#parts.groups.describe(groupIds, options.lag ?? true),
+    return this.#guard.run({ method: 'describeGroups', names: { lag: true } }, options, (options) =>
+      this.#parts.groups.describe(ownData(groupIds), options.lag ?? true),
     );
   }
 
   /** Deletes consumer groups with their committed offsets. Rejects if one of them has members. */
   deleteGroups(groupIds: readonly string[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('deleteGroups', options, () => this.#parts.groups.delete(groupIds));
+    return this.#guard.run('deleteGroups', options, () => this.#parts.groups.delete(ownData(groupIds)));
   }
 
   /**
@@ -286,12 +291,12 @@ export class Admin extends AdminAreas {
     partitions: readonly TopicPartition[] | 'all',
     options?: AbortOptions,
   ): Promise<readonly ElectedPartition[]> {
-    return this.#guard.run('electLeaders', options, () => this.#parts.replicas.elect(election, partitions));
+    return this.#guard.run('electLeaders', options, () => this.#parts.replicas.elect(election, ownData(partitions)));
   }
 
   /** Computes which replicas to move to reach a goal, but moves nothing. Pass the result to `reassignPartitions`. */
   proposeMoves(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#guard.run('proposeMoves', options, () => this.#parts.replicas.propose(aim));
+    return this.#guard.run('proposeMoves', options, () => this.#parts.replicas.propose(ownData(aim)));
   }
 
   /**
@@ -300,7 +305,7 @@ export class Admin extends AdminAreas {
    * balancer leaves them alone.
    */
   reassignPartitions(partitions: readonly Reassignment[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('reassignPartitions', options, () => this.#parts.replicas.reassign(partitions));
+    return this.#guard.run('reassignPartitions', options, () => this.#parts.replicas.reassign(ownData(partitions)));
   }
 
   /** The partitions whose replicas are being moved. */
@@ -328,7 +333,7 @@ export class Admin extends AdminAreas {
   changeMembers(change: MemberChange, options?: AbortOptions): Promise<void> {
     return this.#guard.run('changeMembers', options, () => {
       this.#guard.checkFields(change, memberChangeFields);
-      return this.#parts.quorum.change(change);
+      return this.#parts.quorum.change(ownData(change));
     });
   }
 
@@ -357,8 +362,9 @@ export class Admin extends AdminAreas {
    */
   examineNodes(servers: readonly string[] = [], options?: AbortOptions): Promise<readonly ExaminedNode[]> {
     return this.#guard.run('examineNodes', options, async () => {
+      const addresses = servers.map(parseAddress);
       const { nodes } = await this.describeCluster();
-      return examineNodes(this.#connection, nodes, servers.map(parseAddress));
+      return examineNodes(this.#connection, nodes, addresses);
     });
   }
 
@@ -367,7 +373,7 @@ export class Admin extends AdminAreas {
    * `examineNodes`. Default: the bootstrap servers.
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
-    return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, () => {
+    return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, (options) => {
       const { servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
       const tryAddress = this.#connection.platform.hasVirtualNetwork === true ? undefined : whyUnreachable;
       return diagnose(this, servers, tryAddress, this.#coordinationFor('diagnose'));
@@ -387,7 +393,7 @@ export class Admin extends AdminAreas {
   raiseFeatureLevels(
     options: { readonly validateOnly?: boolean } & AbortOptions = {},
   ): Promise<readonly FeatureLevel[]> {
-    return this.#guard.run({ method: 'raiseFeatureLevels', names: { validateOnly: true } }, options, () =>
+    return this.#guard.run({ method: 'raiseFeatureLevels', names: { validateOnly: true } }, options, (options) =>
       this.#parts.quorum.raiseFeatureLevels(options.validateOnly ?? false),
     );
   }

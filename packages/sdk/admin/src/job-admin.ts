@@ -105,7 +105,7 @@ export class JobAdmin {
 
   /** A page of the jobs in one state, with the reason that each is waiting and until when. */
   list(state: ListableJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
-    return this.#guard.run({ method: 'list', names: { cursor: true, limit: true } }, options, async () => {
+    return this.#guard.run({ method: 'list', names: { cursor: true, limit: true } }, options, async (options) => {
       const { cursor = '0-0', limit = 100 } = objectArgument(
         'options',
         options,
@@ -137,7 +137,7 @@ export class JobAdmin {
    * is in another state or does not exist.
    */
   cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
-    return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
+    return this.#guard.run({ method: 'cancel', names: { active: true } }, options, (options) =>
       this.#change(id, 'cancel', flagOption('active', options?.active ?? false)),
     );
   }

@@ -53,7 +53,7 @@ export class NodeAdmin {
     return this.#guard.run(
       { method: 'history', names: { topic: true, group: true, nodeId: true } },
       question,
-      async () => {
+      async (question) => {
         const { topic, group, nodeId } = objectArgument('the question', question, 'an object');
         const request = {
           topic: topic === undefined ? '' : textArgument('topic', topic),

@@ -6,6 +6,7 @@ import {
   listArgument,
   OffsetResetError,
   objectArgument,
+  ownData,
   placesArgument,
 } from '@ottla/client-core';
 import { kafkaErrorOf } from './error-kinds.ts';
@@ -62,9 +63,10 @@ interface Source {
 export async function planOffsetReset(
   admin: Source,
   groupId: string,
-  reset: OffsetReset,
+  given: OffsetReset,
   purpose: 'preview' | 'reset',
 ): Promise<OffsetResetPlan> {
+  const reset = ownData(given);
   const topics = topicsOf(reset);
   const [group] = await admin.describeGroups([groupId], { lag: false }).catch((error: unknown) => {
     if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;

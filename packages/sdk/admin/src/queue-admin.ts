@@ -163,7 +163,7 @@ export class QueueAdmin {
    * const { deletedTopics, keptTopics } = await admin.queues.delete('emails');
    */
   delete(group: string, options: { readonly validateOnly?: boolean } & AbortOptions = {}): Promise<QueueDeletion> {
-    return this.#guard.run({ method: 'delete', names: { validateOnly: true } }, options, async () => {
+    return this.#guard.run({ method: 'delete', names: { validateOnly: true } }, options, async (options) => {
       // `delete(group, topic)` looks like the other calls, and must not delete the queues on the group's other topics.
       const { validateOnly = false } = objectArgument(
         'options',

@@ -73,47 +73,51 @@ export class StandbyAdmin {
     primary: StandbyAdmin,
     addresses: { readonly primary: SiteAddress; readonly standby: SiteAddress } & AbortOptions,
   ): Promise<StandbyStatus> {
-    return this.#guard.run({ method: 'pair', names: { primary: true, standby: true } }, addresses, async () => {
-      const connection = connections.get(primary);
-      if (connection === undefined)
-        throw new InvalidOptionError('primary must be the member standby of an Admin of this version');
-      for (const site of ['primary', 'standby'] as const) {
-        const address = objectArgument(site, addresses[site], "an object, for example { servers: 'a1:9093' }");
-        this.#guard.checkFields(address, siteAddressFields);
-        this.#guard.checkFields(address.tls, siteTlsFields);
-      }
-      const other = new StandbyAdmin(this.#guard, connection);
-      const [first, second] = await Promise.all([primary.status(), this.status()]);
-      const problem = pairProblem(first, second);
-      if (problem !== undefined) throw failure(problem);
-      const { randomness } = this.#connection.platform;
-      const shared = { era: first.era, secret: randomHex(randomness) + randomHex(randomness) };
-      for (const validateOnly of [true, false]) {
-        await other.#pair({
-          ...shared,
-          validateOnly,
-          isStandby: false,
-          otherClusterId: second.clusterId,
-          connection: propertiesOf(addresses.standby),
+    return this.#guard.run(
+      { method: 'pair', names: { primary: true, standby: true } },
+      addresses,
+      async (addresses) => {
+        const connection = connections.get(primary);
+        if (connection === undefined)
+          throw new InvalidOptionError('primary must be the member standby of an Admin of this version');
+        for (const site of ['primary', 'standby'] as const) {
+          const address = objectArgument(site, addresses[site], "an object, for example { servers: 'a1:9093' }");
+          this.#guard.checkFields(address, siteAddressFields);
+          this.#guard.checkFields(address.tls, siteTlsFields);
+        }
+        const other = new StandbyAdmin(this.#guard, connection);
+        const [first, second] = await Promise.all([primary.status(), this.status()]);
+        const problem = pairProblem(first, second);
+        if (problem !== undefined) throw failure(problem);
+        const { randomness } = this.#connection.platform;
+        const shared = { era: first.era, secret: randomHex(randomness) + randomHex(randomness) };
+        for (const validateOnly of [true, false]) {
+          await other.#pair({
+            ...shared,
+            validateOnly,
+            isStandby: false,
+            otherClusterId: second.clusterId,
+            connection: propertiesOf(addresses.standby),
+          });
+          await this.#pair({
+            ...shared,
+            validateOnly,
+            isStandby: true,
+            otherClusterId: first.clusterId,
+            connection: propertiesOf(addresses.primary),
+          });
+        }
+        const isInContact = ({ otherPhase }: StandbyStatus): boolean => otherPhase !== undefined;
+        const unreached =
+          'the sites are paired, but one does not reach the other; correct its addresses, and pair them again';
+        const options = { timeoutMs: standbyWaits.contactMs, signal: addresses.signal };
+        await this.#until(isInContact, options, unreached).catch(async (error: unknown) => {
+          // The first point has replaced the login of this client.
+          if ((await primary.status()).pointAgeMs === undefined) throw error;
         });
-        await this.#pair({
-          ...shared,
-          validateOnly,
-          isStandby: true,
-          otherClusterId: first.clusterId,
-          connection: propertiesOf(addresses.primary),
-        });
-      }
-      const isInContact = ({ otherPhase }: StandbyStatus): boolean => otherPhase !== undefined;
-      const unreached =
-        'the sites are paired, but one does not reach the other; correct its addresses, and pair them again';
-      const options = { timeoutMs: standbyWaits.contactMs, signal: addresses.signal };
-      await this.#until(isInContact, options, unreached).catch(async (error: unknown) => {
-        // The first point has replaced the login of this client.
-        if ((await primary.status()).pointAgeMs === undefined) throw error;
-      });
-      return other.#until(isInContact, options, unreached);
-    });
+        return other.#until(isInContact, options, unreached);
+      },
+    );
   }
 
   /**
@@ -181,7 +185,7 @@ export class StandbyAdmin {
    * recovery point.
    */
   unpair(options: { readonly force?: boolean | undefined } & AbortOptions = {}): Promise<StandbyStatus> {
-    return this.#guard.run({ method: 'unpair', names: { force: true } }, options, () =>
+    return this.#guard.run({ method: 'unpair', names: { force: true } }, options, (options) =>
       this.#change('unpair', 'unpaired', options),
     );
   }

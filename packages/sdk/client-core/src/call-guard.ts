@@ -13,6 +13,7 @@ import { isError, messageOf } from '@ottla/base';
 import { onRejection } from './callbacks.ts';
 import { markAsClientError, OttlaClientError } from './errors/client-error.ts';
 import { unlessFault } from './faults.ts';
+import { ownData } from './own-fields.ts';
 import type { ClientPlatform } from './platform.ts';
 import { checkCallOptions, type KnownOptions } from './unknown-options.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
@@ -46,7 +47,7 @@ export class CallGuard {
   }
 
   /**
-   * For a method that returns a promise. `work` gets the options with each `on…` callback wrapped, so that the rejection of an async
+   * For a method that returns a promise. `work` gets a copy of the options, with each `on…` callback wrapped, so that the rejection of an async
    * callback is logged.
    */
   run<Options extends AbortOptions | undefined, Result>(
@@ -108,7 +109,7 @@ export class CallGuard {
 
   #withSafeCallbacks<Options>(options: Options): Options {
     if (!isOptions(options)) return options;
-    let safe = options;
+    let safe = ownData(options, 1);
     for (const [option, callback] of Object.entries<unknown>(options as Record<string, unknown>)) {
       if (typeof callback !== 'function' || !/^on[A-Z]/.test(option)) continue;
       const failed = (thrown: unknown): void =>

@@ -34,6 +34,7 @@ export type { SpanAttributes, SpanIds, TraceContext } from './open-telemetry.ts'
 export * from './options.ts';
 export * from './outbox.ts';
 export { ownBytes, serializeToOwnBytes } from './own-bytes.ts';
+export { ownData, ownFields } from './own-fields.ts';
 export * from './platform.ts';
 export * from './profile.ts';
 export * from './retry/retry-plan.ts';

@@ -71,8 +71,9 @@ export class Client implements SharingClient {
   async producer<Key = string | Uint8Array, Value = string | Uint8Array>(
     options: PartOptions<ProducerOptions<Key, Value, Duration>> = {},
   ): Promise<Producer<Key, Value>> {
+    const own = this.#forPart(options);
     const { Producer } = await load.producer();
-    return new Producer(this.#forPart(options));
+    return new Producer(own);
   }
 
   /**
@@ -86,8 +87,9 @@ export class Client implements SharingClient {
   async consumer<Key = Uint8Array | null, Value = Uint8Array | null>(
     options: PartOptions<ConsumerOptions<Key, Value, Duration>> = {},
   ): Promise<Consumer<Key, Value>> {
+    const own = this.#forPart(options);
     const { Consumer } = await load.consumer();
-    return new Consumer(this.#forPart(options));
+    return new Consumer(own);
   }
 
   /**
@@ -101,8 +103,9 @@ export class Client implements SharingClient {
     topic: string | QueueTopic<Data, Key, Received, ReceivedKey>,
     options: PartOptions<QueueOptions<Duration>> = {},
   ): Promise<Queue<Data, Key, Received, ReceivedKey>> {
+    const own = this.#forPart(options);
     const { Queue } = await load.queue();
-    return new Queue(topic, this.#forPart(options));
+    return new Queue(topic, own);
   }
 
   /**
@@ -116,20 +119,23 @@ export class Client implements SharingClient {
     topic: string,
     options: PartOptions<KeyedTopicOptions<Value, Duration>> = {},
   ): Promise<KeyedTopic<Value>> {
+    const own = this.#forPart(options);
     const { KeyedTopic } = await load.keys();
-    return new KeyedTopic(topic, this.#forPart(options));
+    return new KeyedTopic(topic, own);
   }
 
   /** Creates an admin client, which manages topics, groups, users and nodes. */
   async admin(options: PartOptions<ClientOptions<Duration>> = {}): Promise<Admin> {
+    const own = this.#forPart(options);
     const { Admin } = await load.admin();
-    return new Admin(this.#forPart(options));
+    return new Admin(own);
   }
 
   /** Creates a client for coordination keys, locks and elections. */
   async coordination(options: PartOptions<ClientOptions<Duration>> = {}): Promise<Coordination> {
+    const own = this.#forPart(options);
     const { Coordination } = await load.coordination();
-    return new Coordination(this.#forPart(options));
+    return new Coordination(own);
   }
 
   /**

@@ -317,7 +317,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     places: readonly TopicPartition[],
     options: { readonly at: OffsetAt; readonly timeoutMs?: Duration } & AbortOptions,
   ): Promise<OffsetAndTimestamp | undefined>[] {
-    return this.#guard.runEach({ method: 'lookUp', names: { at: true, timeoutMs: true } }, options, () => {
+    return this.#guard.runEach({ method: 'lookUp', names: { at: true, timeoutMs: true } }, options, (options) => {
       this.#assertOpen();
       const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
       const requested = places.map((place) => ({ ...place, at }));

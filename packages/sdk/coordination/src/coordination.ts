@@ -17,6 +17,7 @@ import {
   integerOption,
   listArgument,
   onFault,
+  ownFields,
   platformOf,
   resolveClientOptions,
   textArgument,
@@ -118,9 +119,9 @@ export class Coordination {
 
   /** Creates or replaces a key. Returns its new state. */
   put(path: string, value: Value, options: PutOptions & AbortOptions = {}): Promise<Key> {
-    return this.#guard.run({ method: 'put', names: { session: true, sequential: true } }, options, async () => {
+    return this.#guard.run({ method: 'put', names: { session: true, sequential: true } }, options, async (options) => {
       const { results } = await this.#transact(
-        { operations: [{ ...options, kind: 'put', path, value }] },
+        { operations: [{ ...ownFields(options, ['session', 'sequential']), kind: 'put', path, value }] },
         `put key ${path}`,
         options,
       );
@@ -142,12 +143,14 @@ export class Coordination {
     return this.#guard.run(
       { method: 'compareAndSet', names: { session: true, sequential: true } },
       options,
-      async () => {
+      async (options) => {
         const conditions = [seen === undefined ? absent(path) : unchanged({ path, modRevision: seen.modRevision })];
         // A sequential key gets a new path, so it never inherits the session of `seen`.
         const owner = options.sequential === true ? 0 : (seen?.sessionId ?? 0);
         const session = options.session ?? { id: owner };
-        const operations = [{ ...options, kind: 'put', path, value, session }] as const;
+        const operations = [
+          { ...ownFields(options, ['session', 'sequential']), kind: 'put', path, value, session },
+        ] as const;
         const { held, results } = await this.#transact(
           { conditions, operations },
           `compare and set key ${path}`,
@@ -176,7 +179,9 @@ export class Coordination {
    */
   list(prefix: string, options: ListOptions & AbortOptions = {}): AsyncGenerator<Key, void, undefined> {
     const names = { after: true, pageSize: true, keysOnly: true, stale: true } as const;
-    return this.#guard.iterate({ method: 'list', names }, options, () => listKeys(this.#caller, prefix, options));
+    return this.#guard.iterate({ method: 'list', names }, options, (options) =>
+      listKeys(this.#caller, prefix, options),
+    );
   }
 
   /** The number of keys whose paths begin with `prefix`. */
@@ -228,7 +233,7 @@ export class Coordination {
     return this.#guard.run(
       { method: 'openSession', names: { timeoutMs: true, owner: true }, readsSignal: true },
       options,
-      async () => {
+      async (options) => {
         const timeoutMs = durationOption(
           'timeoutMs',
           options.timeoutMs ?? 10_000,
@@ -292,7 +297,7 @@ export class Coordination {
     return this.#guard.iterate(
       { method: 'watch', names: { prefixes: true, afterRevision: true }, readsSignal: true },
       options,
-      () => {
+      (options) => {
         const { prefixes, afterRevision = 0, signal } = options;
         for (const prefix of listArgument('prefixes', prefixes)) textArgument('a prefix', prefix);
         return watchEvents(this.#until({ prefixes, elections: [], afterRevision }, signal));
@@ -302,7 +307,7 @@ export class Coordination {
 
   /** The sessions of all clients and brokers, in the order in which they were opened. */
   sessions(options: SessionListOptions & AbortOptions = {}): AsyncGenerator<SessionInfo, void, undefined> {
-    return this.#guard.iterate({ method: 'sessions', names: { after: true, stale: true } }, options, () =>
+    return this.#guard.iterate({ method: 'sessions', names: { after: true, stale: true } }, options, (options) =>
       listSessions(this.#caller, options),
     );
   }
@@ -328,7 +333,7 @@ export class Coordination {
     return this.#guard.iterate(
       { method: 'elections', names: { lock: true, prefix: true, waiting: true, stale: true } },
       options,
-      () => listElections(this.#caller, options),
+      (options) => listElections(this.#caller, options),
     );
   }
 

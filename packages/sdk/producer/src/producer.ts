@@ -171,13 +171,14 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     return new Promise((resolve, reject) => {
       const nowMs = this.#beginWrite(options);
       this.#checks.record(record);
-      const offer = (one: ProducerRecord<Key, Value>): void => {
+      const offer = (one: ProducerRecord<Key, Value>, options?: SendOptions): void => {
         const prepared = prepare(one, nowMs, this.#preparing, options?.signal);
         if (this.#outbox.takes(options)) resolve(this.#outbox.send(prepared, options));
         else this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
       };
-      if (this.#loads?.mustWait([record]) === true) this.#loads.hold([record], (held) => held.forEach(offer), reject);
-      else offer(record);
+      if (this.#loads?.mustWait([record]) === true)
+        this.#loads.hold([record], options, (held, own) => offer(held[0] as typeof record, own), reject);
+      else offer(record, options);
     });
   }
 
@@ -257,14 +258,14 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       }
       const nowMs = this.#beginWrite(options);
       for (const record of records) this.#checks.record(record);
-      const offer = (all: typeof records): void => {
+      const offer = (all: typeof records, options?: SendOptions): void => {
         const prepared = prepareAll(all, nowMs, this.#preparing, options?.signal);
         const owner = new GroupOwner(prepared.length, resolve);
         if (this.#outbox.takes(options)) resolve(this.#outbox.sendMany(prepared, options));
         else for (const record of prepared) this.#admission.offer(record, owner);
       };
-      if (this.#loads?.mustWait(records) === true) this.#loads.hold(records, offer, reject);
-      else offer(records);
+      if (this.#loads?.mustWait(records) === true) this.#loads.hold(records, options, offer, reject);
+      else offer(records, options);
     });
   }
 

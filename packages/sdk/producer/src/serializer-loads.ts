@@ -10,12 +10,14 @@ import {
   errorOfLoad,
   keepValue,
   type OttlaClientError,
+  ownFields,
   type RecordPart,
   type Serializer,
   snapshotOf,
   TimedOutError,
 } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
+import type { SendOptions } from './outbox-sends.ts';
 import type { ProducerRecord } from './record.ts';
 
 /** `prepare` refuses the records that have no topic. */
@@ -72,16 +74,28 @@ export class SerializerLoads {
     return mustWait;
   }
 
-  /** `proceed` gets the records as they are now, because the application may change its objects as soon as `send` has returned. */
+  /** `proceed` gets the records and options as they are now, because the application may change its objects as soon as `send` has returned. */
   hold<Given extends AnyRecord>(
     records: readonly Given[],
-    proceed: (records: readonly Given[]) => void,
+    options: SendOptions | undefined,
+    proceed: (records: readonly Given[], options?: SendOptions) => void,
     reject: (error: unknown) => void,
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
     const kept = records.map((record) => this.#keep(record));
+    // `records.map(producer.send, producer)` passes an index.
+    const own = ownFields(Object(options) as SendOptions, ['db', 'signal']);
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
-    const waiting: Waiting = { proceed: () => proceed(kept.map((record) => record())), reject, topics, timer };
+    const waiting: Waiting = {
+      proceed: () =>
+        proceed(
+          kept.map((record) => record()),
+          own,
+        ),
+      reject,
+      topics,
+      timer,
+    };
     this.#waiting.add(waiting);
     for (const topic of topics) this.#counts.set(topic, (this.#counts.get(topic) ?? 0) + 1);
   }

@@ -1,5 +1,6 @@
+import { ownFields } from '@ottla/client-core';
 import { headerEntries } from './job-headers.ts';
-import { type CommonJobOptions, commonJobNames, type NewJob } from './options.ts';
+import { addOptionNames, type CommonJobOptions, commonJobNames, type NewJob } from './options.ts';
 
 /** These options exclude each other, so a job's own `at` also replaces a common `delay`. */
 const timeNames: readonly string[] = ['delay', 'at', 'debounce'];
@@ -9,12 +10,12 @@ export function withCommonOptions<Data, Key>(
   jobs: readonly NewJob<Data, Key>[],
   options: CommonJobOptions<Key>,
 ): readonly NewJob<Data, Key>[] {
-  const common = Object.entries<unknown>(options).filter(
+  const common = Object.entries<unknown>(ownFields(options, addOptionNames)).filter(
     ([name, value]) => name in commonJobNames && value !== undefined,
   );
   if (common.length === 0) return jobs;
   return jobs.map((job) => {
-    const merged: NewJob<Data, Key> & Record<string, unknown> = { ...job };
+    const merged = ownFields(job, addOptionNames) as NewJob<Data, Key> & Record<string, unknown>;
     const hasTime = timeNames.some((name) => merged[name] !== undefined);
     for (const [name, value] of common)
       if (merged[name] === undefined && !(hasTime && timeNames.includes(name))) merged[name] = value;

@@ -258,7 +258,7 @@ export const addManyNames: KnownOptions<AddManyOptions & CommonJobOptions & { id
 };
 
 export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];
-const addOptionNames = [
+export const addOptionNames: readonly string[] = [
   'data',
   'key',
   'delay',

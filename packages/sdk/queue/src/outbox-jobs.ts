@@ -12,6 +12,7 @@ import {
   type OutboxJob,
   offerJobPlacement,
   outboxQueueKey,
+  ownFields,
   resolveClientOptions,
   type SharedResources,
   textArgument,
@@ -19,7 +20,14 @@ import {
 import { type AnyTopic, encodeJob, keepJob } from './job-codec.ts';
 import { headersOf, jobHeaders } from './job-headers.ts';
 import type { JobSender } from './job-sender.ts';
-import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob, type QueueOptions } from './options.ts';
+import {
+  type AddManyOptions,
+  type AddOptions,
+  addOptionNames,
+  dueMsOf,
+  type NewJob,
+  type QueueOptions,
+} from './options.ts';
 import type { SetUp } from './set-up.ts';
 
 interface OutboxJobsParts {
@@ -73,10 +81,8 @@ export class OutboxJobs {
     return hasDatabase(options, this.#shared);
   }
 
-  async add(
-    data: unknown,
-    { db, signal, transaction, ...job }: AddOptions<unknown> & AddManyOptions,
-  ): Promise<string | undefined> {
+  async add(data: unknown, options: AddOptions<unknown> & AddManyOptions): Promise<string | undefined> {
+    const { db, signal, transaction, ...job } = ownFields(options, [...addOptionNames, 'db', 'signal']);
     await this.addMany([{ ...job, data }], { db: db as object, signal, transaction });
     return job.customId;
   }
@@ -98,9 +104,9 @@ export class OutboxJobs {
       snapshot: this.#canSerialize ? undefined : keepJob(topic, job, platform.logger),
       headers: headersOf(job, dueMsOf(job, nowMs)),
     }));
+    const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
     if (!this.#canSerialize) await this.#loadSchemas();
     const records = checked.map(({ job, snapshot, headers }) => encodeJob(topic, snapshot?.() ?? job, headers, nowMs));
-    const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
     await sender.producer.sendMany(records, sending);
   }
 

@@ -22,12 +22,13 @@ import {
   type InDatabase,
   InvalidOptionError,
   objectArgument,
+  ownFields,
   platformOf,
   textArgument,
   timeoutArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
-import type { Receipt } from '@ottla/producer';
+import type { Receipt, RecordMetadata } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
 import { checkNewJobs, dataFirstCheck, idHeaderCheck } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
@@ -50,6 +51,7 @@ import {
   type AddManyOptions,
   type AddOptions,
   addManyNames,
+  addOptionNames,
   type CommonJobOptions,
   checkNames,
   checkNoSurplus,
@@ -165,12 +167,19 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#checkDataFirst(data, options);
     this.#checkHeaders(options);
     if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
+    return await this.#add(data, options);
+  }
+
+  /** Reads its arguments at once. If `check` rejects, nothing is stored. */
+  async #add(data: Data, options: AddOptions<Key> & AbortOptions, check?: () => Promise<unknown>): Promise<string> {
+    const { signal, transaction } = options;
     const receipt: Receipt = {};
-    const job = options.signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
-    const sending = options.signal && { signal: options.signal };
-    const { partition, offset } = await this.#sender.send([job], options, ([record]) =>
-      (options.transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt), sending),
-    );
+    const job = Object.assign(ownFields(options, addOptionNames), { data, signal: undefined });
+    const { partition, offset } = await this.#sender.send([job], options, ([record]) => {
+      const write = (): Promise<RecordMetadata> =>
+        (transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt), signal && { signal });
+      return check === undefined ? write() : check().then(write);
+    });
     // The transaction may come from the producer of an earlier release.
     return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
   }
@@ -185,10 +194,13 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError(
         'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
-    // Without keepResults this rejects, before the job is stored.
-    await abortable(options.signal, () => this.#withJobs((jobs) => jobs.events(0)));
-    const id = await this.add(data, options);
-    return abortable(options.signal, () => addedJob(this.#jobs, id, this.#platform, this.#addTimeoutMs));
+    this.#checkHeaders(options);
+    // This rejects an empty `db`.
+    this.#outbox.takes(options);
+    const { signal } = options;
+    // Without keepResults, there are no events.
+    const id = await this.#add(data, options, () => this.#withJobs((jobs) => jobs.events(0)));
+    return abortable(signal, () => addedJob(this.#jobs, id, this.#platform, this.#addTimeoutMs));
   }
 
   /** With `ids: true`, it resolves with the ids in the order of the jobs. */
@@ -208,10 +220,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     for (const job of jobs) this.#checkHeaders(job);
     if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
+    const { transaction, signal } = options;
     await this.#sender.send(jobs, options, (records) =>
-      (options.transaction ?? this.#sender.producer).sendMany(
+      (transaction ?? this.#sender.producer).sendMany(
         receipts?.map((receipt, index) => withReceipt(records[index] as JobRecord, receipt)) ?? records,
-        { signal: options.signal },
+        { signal },
       ),
     );
     return receipts?.map(({ position }) => {
@@ -273,7 +286,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     state: ListableJobState,
     options: ListJobsOptions & AbortOptions = {},
   ): Promise<JobPage<JobInfo<Received, ReceivedKey, Result>>> {
-    return this.#guard.run({ method: 'listJobs', names: { cursor: true, limit: true } }, options, async () => {
+    return this.#guard.run({ method: 'listJobs', names: { cursor: true, limit: true } }, options, async (options) => {
       const page = await this.#withJobs((admin) => admin.list(state, options));
       const jobs = await decodeListed(this.#topic, page.jobs, this.#jobs);
       return { jobs: jobs as JobInfo<Received, ReceivedKey, Result>[], cursor: page.cursor };
@@ -282,7 +295,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** Cancels a ready, delayed, blocked or dead job, or a running one with `active: true`. Otherwise resolves with false. */
   cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
-    return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
+    return this.#guard.run({ method: 'cancel', names: { active: true } }, options, (options) =>
       this.#withJob(id, options, (jobs) => jobs.cancel(id, options)),
     );
   }
@@ -294,7 +307,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** Cancels all ready and blocked jobs, and also delayed ones if `delayed` is set. Resolves with the number cancelled. */
   drain(options: { readonly delayed?: boolean } & AbortOptions = {}): Promise<number> {
-    return this.#guard.run({ method: 'drain', names: { delayed: true } }, options, () =>
+    return this.#guard.run({ method: 'drain', names: { delayed: true } }, options, (options) =>
       this.#withJobs((jobs) => jobs.drain(options)),
     );
   }
@@ -394,24 +407,28 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * records. The jobs keep their data, options and due time, and get new ids. `validateOnly` only lists them.
    */
   requeue(options: { readonly validateOnly?: boolean } & AbortOptions = {}): Promise<RequeuedJob[]> {
-    return this.#guard.run({ method: 'requeue', names: { validateOnly: true }, readsSignal: true }, options, () => {
-      const { validateOnly = false, signal } = objectArgument(
-        'options',
-        options,
-        'an object; redrive(id) retries one job',
-      );
-      this.#setUp.checkOpen();
-      const parts = {
-        admin: this.#admin,
-        jobs: this.#jobs,
-        producer: this.#sender.producer,
-        clock: this.#platform.clock,
-        topic: this.name,
-        group: this.group,
-        hasUniqueIds: this.#hasUniqueIds,
-      };
-      return requeue(parts, flagOption('validateOnly', validateOnly), signal);
-    });
+    return this.#guard.run(
+      { method: 'requeue', names: { validateOnly: true }, readsSignal: true },
+      options,
+      (options) => {
+        const { validateOnly = false, signal } = objectArgument(
+          'options',
+          options,
+          'an object; redrive(id) retries one job',
+        );
+        this.#setUp.checkOpen();
+        const parts = {
+          admin: this.#admin,
+          jobs: this.#jobs,
+          producer: this.#sender.producer,
+          clock: this.#platform.clock,
+          topic: this.name,
+          group: this.group,
+          hasUniqueIds: this.#hasUniqueIds,
+        };
+        return requeue(parts, flagOption('validateOnly', validateOnly), signal);
+      },
+    );
   }
 
   /**

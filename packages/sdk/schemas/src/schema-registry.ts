@@ -57,7 +57,7 @@ export class SchemaRegistry {
     return this.#guard.run(
       { method: 'register', names: { normalize: true, version: true, id: true, guid: true } },
       options,
-      async () => {
+      async (options) => {
         const { normalize, id, guid, version } = options;
         const path = `/subjects/${segment(subject)}/versions${query({ normalize })}`;
         const added = await this.#calls.call<SchemaId>('POST', path, { ...bodyOf(schema), id, guid, version });
@@ -72,7 +72,7 @@ export class SchemaRegistry {
     schema: Schema,
     options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
-    return this.#guard.run({ method: 'lookUp', names: { normalize: true } }, options, async () =>
+    return this.#guard.run({ method: 'lookUp', names: { normalize: true } }, options, async (options) =>
       versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema))),
     );
   }
@@ -85,7 +85,7 @@ export class SchemaRegistry {
     schema: Schema,
     options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<string[]> {
-    return this.#guard.run({ method: 'check', names: { normalize: true } }, options, async () => {
+    return this.#guard.run({ method: 'check', names: { normalize: true } }, options, async (options) => {
       const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
       const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>(
         'POST',
@@ -108,7 +108,7 @@ export class SchemaRegistry {
 
   /** Lists the subjects. Set `deleted` to include soft-deleted ones. */
   subjects(options: { readonly deleted?: boolean | undefined } & AbortOptions = {}): Promise<string[]> {
-    return this.#guard.run({ method: 'subjects', names: { deleted: true } }, options, () =>
+    return this.#guard.run({ method: 'subjects', names: { deleted: true } }, options, (options) =>
       this.#calls.call('GET', `/subjects${query(options)}`),
     );
   }
@@ -118,7 +118,7 @@ export class SchemaRegistry {
     subject: string,
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<number[]> {
-    return this.#guard.run({ method: 'versions', names: { deleted: true } }, options, () =>
+    return this.#guard.run({ method: 'versions', names: { deleted: true } }, options, (options) =>
       this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`),
     );
   }
@@ -129,7 +129,7 @@ export class SchemaRegistry {
     version: number | 'latest' = 'latest',
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
-    return this.#guard.run({ method: 'version', names: { deleted: true } }, options, async () =>
+    return this.#guard.run({ method: 'version', names: { deleted: true } }, options, async (options) =>
       versionOf(await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`)),
     );
   }
@@ -145,11 +145,15 @@ export class SchemaRegistry {
       readonly permanent?: boolean | undefined;
     } & AbortOptions = {},
   ): Promise<number[]> {
-    return this.#guard.run({ method: 'delete', names: { version: true, permanent: true } }, options, async () => {
-      const { version, permanent } = options;
-      const path = `/subjects/${segment(subject)}${version === undefined ? '' : `/versions/${version}`}${query({ permanent })}`;
-      return [await this.#calls.call<number | number[]>('DELETE', path)].flat();
-    });
+    return this.#guard.run(
+      { method: 'delete', names: { version: true, permanent: true } },
+      options,
+      async (options) => {
+        const { version, permanent } = options;
+        const path = `/subjects/${segment(subject)}${version === undefined ? '' : `/versions/${version}`}${query({ permanent })}`;
+        return [await this.#calls.call<number | number[]>('DELETE', path)].flat();
+      },
+    );
   }
 
   /** The subject's own configuration, which may be empty. Without a subject: that of the registry. */

@@ -6,6 +6,7 @@ import {
   type Duration,
   InvalidOptionError,
   objectArgument,
+  ownFields,
   platformOf,
   type Serializer,
   serdes,
@@ -134,6 +135,8 @@ function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string
 /** A record that goes to the producer's topic, unless it specifies another one. */
 export type TopicRecord<Key, Value> = Omit<ProducerRecord<Key, Value>, 'topic'> & { readonly topic?: string };
 
+const recordNames = ['topic', 'partition', 'timestamp', 'key', 'value', 'headers'];
+
 /** A `Producer` whose records need no `topic`. */
 export class TopicProducer<Key, Value> extends Producer<Key, Value> {
   readonly #topic: string;
@@ -145,7 +148,7 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
   }
 
   override send(record: TopicRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
-    return super.send({ topic: this.#topic, ...record }, options);
+    return super.send(this.#withTopic(record), options);
   }
 
   override sendMany(records: readonly TopicRecord<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
@@ -156,10 +159,15 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
     return super.settleMany(this.#addressed(records), options);
   }
 
+  #withTopic(record: TopicRecord<Key, Value>): ProducerRecord<Key, Value> {
+    const isPlain = Object(record) !== record || Object.getPrototypeOf(record) === Object.prototype;
+    return { topic: this.#topic, ...(isPlain ? record : ownFields(record, recordNames)) };
+  }
+
   /** The producer refuses what is no array. */
   #addressed(records: readonly TopicRecord<Key, Value>[]): ProducerRecord<Key, Value>[] {
     const given: unknown = records;
     const isList = Array.isArray(given);
-    return isList ? records.map((record) => ({ topic: this.#topic, ...record })) : (records as never);
+    return isList ? records.map((record) => this.#withTopic(record)) : (records as never);
   }
 }

@@ -43,7 +43,7 @@ export class MirrorAdmin {
 
   /** Reports what a mirror would and would not copy. Changes nothing. */
   check(options: MirrorOptions<Duration> & AbortOptions): Promise<MirrorPlan> {
-    return this.#guard.run({ method: 'check', names: linkOptionNames }, options, async () => {
+    return this.#guard.run({ method: 'check', names: linkOptionNames }, options, async (options) => {
       const request = { options: wireOptions(options) };
       return (await this.#calls.toCoordinator(mirrorsService.checkMirror, request, 'check the source'))
         .plan as MirrorPlan;
@@ -58,7 +58,7 @@ export class MirrorAdmin {
     name: string,
     options: MirrorOptions<Duration> & AbortOptions,
   ): Promise<MirrorPlan & { readonly name: string }> {
-    return this.#guard.run({ method: 'create', names: linkOptionNames }, options, async () => {
+    return this.#guard.run({ method: 'create', names: linkOptionNames }, options, async (options) => {
       const request = { name: nameOf(name), options: wireOptions(options) };
       const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create mirror ${name}`);
       return { name, ...(plan as MirrorPlan) };
@@ -70,7 +70,7 @@ export class MirrorAdmin {
    * the mirror can log in with it.
    */
   update(name: string, options: Partial<MirrorOptions<Duration>> & AbortOptions): Promise<MirrorStatus> {
-    return this.#guard.run({ method: 'update', names: linkOptionNames }, options, () =>
+    return this.#guard.run({ method: 'update', names: linkOptionNames }, options, (options) =>
       this.#update(name, { options: wireOptions(options) }),
     );
   }
@@ -122,11 +122,15 @@ export class MirrorAdmin {
     name: string,
     options: Pick<PromoteMirrorOptions, 'topics' | 'force'> & AbortOptions = {},
   ): Promise<MirrorStatus['notices']> {
-    return this.#guard.run({ method: 'previewPromotion', names: { topics: true, force: true } }, options, async () => {
-      checkTopics(options);
-      const promotion = { topics: options.topics ?? [], force: flagOption('force', options.force ?? false) };
-      return (await this.#calls.status(nameOf(name), promotion)).notices;
-    });
+    return this.#guard.run(
+      { method: 'previewPromotion', names: { topics: true, force: true } },
+      options,
+      async (options) => {
+        checkTopics(options);
+        const promotion = { topics: options.topics ?? [], force: flagOption('force', options.force ?? false) };
+        return (await this.#calls.status(nameOf(name), promotion)).notices;
+      },
+    );
   }
 
   /**

@@ -6,6 +6,7 @@ import {
   integerArgument,
   integerOption,
   listArgument,
+  ownData,
 } from '@ottla/client-core';
 import { replacementMsMax } from '../limits.ts';
 import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
@@ -48,7 +49,7 @@ export class ReplicaMoves {
    * replicas. Changes nothing.
    */
   plan(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#guard.run('plan', options, () => proposedMoves(this.#parts, [aim]));
+    return this.#guard.run('plan', options, () => proposedMoves(this.#parts, [ownData(aim)]));
   }
 
   /**
@@ -62,10 +63,11 @@ export class ReplicaMoves {
       options,
       async (options) => {
         checkOptions(options);
-        const moves = await abortable(options.signal, () => this.plan(aim));
-        const aims = aim.kind === 'decommission' ? await this.#cordon(aim, options) : [aim];
+        const own = ownData(aim);
+        const moves = await abortable(options.signal, () => this.plan(own));
+        const aims = own.kind === 'decommission' ? await this.#cordon(own, options) : [own];
         await runMoves(this.#parts, aims, options);
-        if (aim.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
+        if (own.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
         return { moved: moves.length };
       },
     );
@@ -82,9 +84,10 @@ export class ReplicaMoves {
       options,
       async (options) => {
         checkOptions(options);
-        for (const id of listArgument('added', replacement.added)) integerOption('the id of a node', id, 0);
-        const held = await abortable(options.signal, () => this.replicasOn(replacement.removed));
-        if (held.length > 0) await this.#untilExchanged(replacement, options);
+        const own = ownData(replacement);
+        for (const id of listArgument('added', own.added)) integerOption('the id of a node', id, 0);
+        const held = await abortable(options.signal, () => this.replicasOn(own.removed));
+        if (held.length > 0) await this.#untilExchanged(own, options);
         const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
         await runMoves(this.#parts, aims, options);
         return held;
@@ -107,9 +110,10 @@ export class ReplicaMoves {
   /** Returns those of the given nodes that have replicas. */
   replicasOn(nodeIds: readonly number[], options?: AbortOptions): Promise<readonly NodeReplicas[]> {
     return this.#guard.run('replicasOn', options, async () => {
-      for (const id of listArgument('nodes', nodeIds)) integerOption('the id of a node', id, 0);
+      const own = ownData(nodeIds);
+      for (const id of listArgument('nodes', own)) integerOption('the id of a node', id, 0);
       const all = (await this.#parts.topics.describe([], false)).flatMap(({ partitions }) => partitions);
-      return nodeIds
+      return own
         .map((nodeId) => ({ nodeId, partitions: all.filter(({ replicaIds }) => replicaIds.includes(nodeId)).length }))
         .filter(({ partitions }) => partitions > 0);
     });
@@ -151,7 +155,7 @@ export class ReplicaMoves {
    */
   cancel(partitions?: readonly TopicPartition[], options?: AbortOptions): Promise<MovesCancelled> {
     return this.#guard.run('cancel', options, async () => {
-      const cancelled = await this.#cancel(partitions);
+      const cancelled = await this.#cancel(ownData(partitions));
       const throttle = new MoveThrottle(this.#parts);
       try {
         const wasSet = await throttle.isSet();

@@ -8,6 +8,7 @@ import {
   listArgument,
   OttlaClientError,
   objectArgument,
+  ownData,
   textArgument,
 } from '@ottla/client-core';
 import { usesService } from '@ottla/rpc';
@@ -36,7 +37,7 @@ export class UseAdmin {
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
   list(topics: readonly string[] = [], options?: AbortOptions): Promise<TopicUses> {
     return this.#guard.run('list', options, async () => {
-      const { uses, incompleteBecause } = await this.#list(topics);
+      const { uses, incompleteBecause } = await this.#list(ownData(topics));
       return { uses, incompleteBecause };
     });
   }
@@ -72,7 +73,7 @@ export class UseAdmin {
     const last = Object(given.at(-1)) as AbortOptions;
     const hasOptions = given.length > 1 && Object.keys(last).every((name) => name === 'signal');
     const operations = (hasOptions ? given.slice(0, -1) : given) as readonly TopicOperation[];
-    return abortable(last.signal, () => this.#consequences(topic, operations));
+    return abortable(last.signal, () => this.#consequences(topic, ownData(operations)));
   }
 
   async #consequences(topic: string, operations: readonly TopicOperation[]): Promise<Consequences> {
