@@ -5,6 +5,7 @@ export { type CopyToEncode, copierFor, type EncodeCopy, encodedCopy } from './co
 export { exactNumberOf, parseExact, refuseLossy, stringifyExact } from './codecs/exact-json.ts';
 export { type Frame, frameBytes, readFrame, schemaHeaderNames } from './codecs/framing.ts';
 export { type CodecOptions, type Codecs, loadCodecs, type MessageCodec } from './codecs/load-codecs.ts';
+export { onUnreadInstance } from './codecs/unread-instances.ts';
 export {
   type CompatibilityLevel,
   type CompatibilityProblem,

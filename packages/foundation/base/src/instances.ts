@@ -7,12 +7,16 @@ export function isInstance(value: object): boolean {
 }
 
 export function classNameOf(value: object): string {
-  return (value.constructor as { name?: string } | undefined)?.name ?? 'Object';
+  const name = (value.constructor as { name?: string } | undefined)?.name ?? 'Object';
+  return name === '' ? '(anonymous)' : name;
 }
 
-/** Whether it has private fields and no public ones. */
+/** Whether it has private members, and no public field with a value. */
 export function isOpaque(value: object): boolean {
-  return hasPrivateState(Object.getPrototypeOf(value) as object | null) && Object.keys(value).length === 0;
+  return (
+    hasPrivateState(Object.getPrototypeOf(value) as object | null) &&
+    Object.values(value).every((member) => member === undefined)
+  );
 }
 
 const privateStates = new WeakMap<object, boolean>();

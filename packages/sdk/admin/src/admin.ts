@@ -112,7 +112,7 @@ export class Admin extends AdminAreas {
 
   /** Deletes topics with all their records. */
   deleteTopics(names: readonly string[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(ownData(names)));
+    return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(names));
   }
 
   /** Lists all topics that the caller may see, sorted by name. */

@@ -39,6 +39,7 @@ export * from './platform.ts';
 export * from './profile.ts';
 export * from './retry/retry-plan.ts';
 export * from './send-http.ts';
+export { warnOfEmptyValue } from './serialization/empty-value.ts';
 export { keepValue } from './serialization/keep-value.ts';
 export { type Destination, immediateSerializer, Kept } from './serialization/kept.ts';
 export * from './serialization/serdes.ts';

@@ -1,5 +1,7 @@
 /** A call reads its records, jobs, offsets and options at once, and also if they are the getters of a class. */
+
 import { Admin } from '@ottla/admin';
+import { type Logger, silentLogger } from '@ottla/base';
 import { serdes } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
@@ -134,18 +136,6 @@ test('the producer of a typed topic reads the getters of a record', async () => 
   expect(await settle(consumer.poll(10_000))).toMatchObject([fields, fields]);
 });
 
-test('a queue reads the getters of jobs and options', async () => {
-  const queue = kept(new Queue('getter-jobs', { ...online(), partitions: 1 }));
-
-  const first = await settle(queue.add(1, behindGetters({ key: 'a', name: 'mail' })));
-  const others = await settle(
-    queue.addMany([behindGetters({ data: 1, key: 'a' })], behindGetters({ name: 'mail', ids: true as const })),
-  );
-
-  for (const id of [first, others[0]!])
-    expect(await settle(queue.getJob(id))).toMatchObject({ data: 1, key: 'a', name: 'mail' });
-});
-
 test('a coordination key belongs to the session of a getter', async () => {
   const coordination = kept(new Coordination(online()));
   const session = await settle(coordination.openSession());
@@ -155,15 +145,33 @@ test('a coordination key belongs to the session of a getter', async () => {
   });
 });
 
-test('deleteTopics has the names of its call', async () => {
-  const names = ['obsolete'];
-  await settle(kept(new Admin(online())).createTopics([{ name: 'obsolete' }, { name: 'needed' }]));
+test('addMany with common options reads the getters of a job', async () => {
+  const queue = kept(new Queue('getter-jobs', { ...online(), partitions: 1 }));
+
+  const [id] = await settle(queue.addMany([behindGetters({ data: 1, key: 'a' })], { name: 'mail', ids: true }));
+
+  expect(await settle(queue.getJob(id!))).toMatchObject({ data: 1, key: 'a', name: 'mail' });
+});
+
+test('add names an inherited option, and does not store it', async () => {
+  const options: unknown[] = [];
+  const logger: Logger = { ...silentLogger, warn: (_, fields) => options.push(fields?.['option']) };
+  const queue = kept(new Queue('requests', { ...online(), partitions: 1, logger }));
+
+  const id = await settle(queue.add(1, behindGetters({ name: 'request', signal: new AbortController().signal })));
+
+  expect((await settle(queue.getJob(id)))?.name).toBeUndefined();
+  expect(options).toEqual(['name']);
+});
+
+test.each([
+  behindGetters({ validateOnly: true }),
+  new Proxy({}, { get: (_, name) => (name === 'validateOnly' ? true : undefined) }),
+  Object.defineProperty({}, 'validateOnly', { value: true }),
+])('the copy of the options keeps a validateOnly that a spread would miss (%#)', async (options) => {
   const admin = kept(new Admin(online()));
 
-  const deleting = admin.deleteTopics(names);
-  names[0] = 'needed';
-  await settle(deleting);
+  await settle(admin.createTopics([{ name: 'validated' }], options));
 
-  expect(await settle(admin.describeTopics(['needed']))).toHaveLength(1);
-  await expect(settle(admin.describeTopics(['obsolete']))).rejects.toThrow(/obsolete/);
+  await expect(settle(admin.describeTopics(['validated']))).rejects.toThrow(/validated/);
 });

@@ -39,6 +39,12 @@ test('a node of a standby admits no relay and lifts no refusal, until its site i
   expect(insert).toThrow(/in a drill/);
   await rehearsal.protects(westKeys, own);
   expect(() => rehearsal.throwIfRefused()).toThrow(/drill that has ended/);
+  await expect.poll(() => standby.startDrill()).toBeDefined();
+  await rehearsal.checkForEnd();
+  expect(() => rehearsal.throwIfRefused()).toThrow(/drill that has ended/);
+  await rehearsal.checkAgainIfEnded(westKeys, own);
+  expect(() => rehearsal.throwIfRefused()).not.toThrow();
+  await standby.endDrill();
   await standby.switchOver();
   await guard.admitRelay(westKeys, production);
   expect(insert).not.toThrow();

@@ -8,7 +8,7 @@ import { type Node, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
 import { avro, defineTopic, fromRegistry, jsonSchema, type PartDefinition, protobuf } from '@ottla/schemas';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 
 let node: Node;
@@ -233,4 +233,32 @@ test('a queue refuses a promise while its schema loads', async () => {
   await using queue = new Queue(defineTopic('promised', { value: serde }), options);
 
   await expect(queue.add(thenable)).rejects.toThrow('await it first');
+});
+
+test.each<[string, PartDefinition]>([
+  ['avro', avro({ type: 'record', name: 'M', fields: [{ name: 'units', type: ['null', 'int'] }] })],
+  ['map', avro({ type: 'map', values: 'int' })],
+  ['protobuf', protobuf('message M { optional int32 units = 1; }')],
+  ['json', jsonSchema({})],
+  ['zod', z.object({ units: z.number().optional() })],
+])('%s names a class of which it writes nothing, during and after the load', async (format, schema) => {
+  const { serde, options } = setUp(schema);
+  await using producer = new Producer({ ...options, valueSerializer: serde });
+  const logged: string[] = [];
+  const warn = vi.spyOn(console, 'warn').mockImplementation((line: string) => logged.push(line));
+  onTestFinished(() => warn.mockRestore());
+  const names = [`${format}Early`, `${format}Late`];
+
+  for (const name of names) {
+    class Money {
+      readonly #units = 5;
+      get amount(): number {
+        return this.#units;
+      }
+    }
+    Object.defineProperty(Money, 'name', { value: name });
+    await producer.sendMany([{}, new Money(), new Money()].map((value) => ({ topic: `${format}-empty`, value })));
+  }
+
+  expect(logged).toEqual(names.map((name): unknown => expect.stringContaining(name)));
 });

@@ -17,7 +17,6 @@ import {
   integerOption,
   listArgument,
   onFault,
-  ownFields,
   platformOf,
   resolveClientOptions,
   textArgument,
@@ -121,7 +120,7 @@ export class Coordination {
   put(path: string, value: Value, options: PutOptions & AbortOptions = {}): Promise<Key> {
     return this.#guard.run({ method: 'put', names: { session: true, sequential: true } }, options, async (options) => {
       const { results } = await this.#transact(
-        { operations: [{ ...ownFields(options, ['session', 'sequential']), kind: 'put', path, value }] },
+        { operations: [{ ...options, kind: 'put', path, value }] },
         `put key ${path}`,
         options,
       );
@@ -148,9 +147,7 @@ export class Coordination {
         // A sequential key gets a new path, so it never inherits the session of `seen`.
         const owner = options.sequential === true ? 0 : (seen?.sessionId ?? 0);
         const session = options.session ?? { id: owner };
-        const operations = [
-          { ...ownFields(options, ['session', 'sequential']), kind: 'put', path, value, session },
-        ] as const;
+        const operations = [{ ...options, kind: 'put', path, value, session }] as const;
         const { held, results } = await this.#transact(
           { conditions, operations },
           `compare and set key ${path}`,

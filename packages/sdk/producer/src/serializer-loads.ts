@@ -10,7 +10,6 @@ import {
   errorOfLoad,
   keepValue,
   type OttlaClientError,
-  ownFields,
   type RecordPart,
   type Serializer,
   snapshotOf,
@@ -84,7 +83,8 @@ export class SerializerLoads {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
     const kept = records.map((record) => this.#keep(record));
     // `records.map(producer.send, producer)` passes an index.
-    const own = ownFields(Object(options) as SendOptions, ['db', 'signal']);
+    const given = Object(options) as SendOptions;
+    const own = { ...given, signal: given.signal, ...('db' in given && { db: given.db }) };
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
     const waiting: Waiting = {
       proceed: () =>

@@ -1,9 +1,9 @@
 /** Checks the arguments of the calls that add jobs. */
-import type { Logger } from '@ottla/base';
-import { InvalidOptionError, listArgument, objectArgument } from '@ottla/client-core';
+import { isInstance, type Logger } from '@ottla/base';
+import { InvalidOptionError, isFirstWarning, listArgument, objectArgument } from '@ottla/client-core';
 import { headerEntries, jobHeaders } from './job-headers.ts';
 import { placedIdsMax } from './limits.ts';
-import { type AddOptions, checkNames, jobOptionNames } from './options.ts';
+import { type AddOptions, checkNames, commonJobNames, jobOptionNames } from './options.ts';
 
 export function checkNewJobs(jobs: readonly object[]): void {
   for (const job of listArgument('jobs', jobs))
@@ -76,4 +76,15 @@ export function samePartitionCheck(
           'two jobs with this customId went to different partitions, so the second runs even if the first is unfinished; give jobs with one id the same key, or no key',
       });
   };
+}
+
+/** They do not apply, because a program may pass a `Request` for its signal. Its `headers` would put a cookie into the job. */
+export function warnOfInheritedOptions(logger: Logger, options: object): void {
+  if (!isInstance(options)) return;
+  for (const option of [...Object.keys(commonJobNames), 'customId'])
+    if (option in options && !Object.hasOwn(options, option) && isFirstWarning(logger, `inherited ${option}`))
+      logger.warn('queue.option.unknown', {
+        option,
+        advice: 'a job ignores this option, because it is inherited or the getter of a class; pass a plain object',
+      });
 }

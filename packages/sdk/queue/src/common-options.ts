@@ -1,3 +1,4 @@
+import { isInstance } from '@ottla/base';
 import { ownFields } from '@ottla/client-core';
 import { headerEntries } from './job-headers.ts';
 import { addOptionNames, type CommonJobOptions, commonJobNames, type NewJob } from './options.ts';
@@ -10,12 +11,13 @@ export function withCommonOptions<Data, Key>(
   jobs: readonly NewJob<Data, Key>[],
   options: CommonJobOptions<Key>,
 ): readonly NewJob<Data, Key>[] {
-  const common = Object.entries<unknown>(ownFields(options, addOptionNames)).filter(
+  const common = Object.entries<unknown>(options).filter(
     ([name, value]) => name in commonJobNames && value !== undefined,
   );
   if (common.length === 0) return jobs;
   return jobs.map((job) => {
-    const merged = ownFields(job, addOptionNames) as NewJob<Data, Key> & Record<string, unknown>;
+    const merged = (isInstance(job) ? ownFields(job, addOptionNames) : { ...job }) as NewJob<Data, Key> &
+      Record<string, unknown>;
     const hasTime = timeNames.some((name) => merged[name] !== undefined);
     for (const [name, value] of common)
       if (merged[name] === undefined && !(hasTime && timeNames.includes(name))) merged[name] = value;

@@ -12,7 +12,6 @@ import {
   type OutboxJob,
   offerJobPlacement,
   outboxQueueKey,
-  ownFields,
   resolveClientOptions,
   type SharedResources,
   textArgument,
@@ -20,14 +19,7 @@ import {
 import { type AnyTopic, encodeJob, keepJob } from './job-codec.ts';
 import { headersOf, jobHeaders } from './job-headers.ts';
 import type { JobSender } from './job-sender.ts';
-import {
-  type AddManyOptions,
-  type AddOptions,
-  addOptionNames,
-  dueMsOf,
-  type NewJob,
-  type QueueOptions,
-} from './options.ts';
+import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob, type QueueOptions } from './options.ts';
 import type { SetUp } from './set-up.ts';
 
 interface OutboxJobsParts {
@@ -81,8 +73,10 @@ export class OutboxJobs {
     return hasDatabase(options, this.#shared);
   }
 
-  async add(data: unknown, options: AddOptions<unknown> & AddManyOptions): Promise<string | undefined> {
-    const { db, signal, transaction, ...job } = ownFields(options, [...addOptionNames, 'db', 'signal']);
+  async add(
+    data: unknown,
+    { db, signal, transaction, ...job }: AddOptions<unknown> & AddManyOptions,
+  ): Promise<string | undefined> {
     await this.addMany([{ ...job, data }], { db: db as object, signal, transaction });
     return job.customId;
   }

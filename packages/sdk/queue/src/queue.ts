@@ -22,7 +22,6 @@ import {
   type InDatabase,
   InvalidOptionError,
   objectArgument,
-  ownFields,
   platformOf,
   textArgument,
   timeoutArgument,
@@ -30,7 +29,7 @@ import {
 } from '@ottla/client-core';
 import type { Receipt, RecordMetadata } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
-import { checkNewJobs, dataFirstCheck, idHeaderCheck } from './call-checks.ts';
+import { checkNewJobs, dataFirstCheck, idHeaderCheck, warnOfInheritedOptions } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
@@ -51,7 +50,6 @@ import {
   type AddManyOptions,
   type AddOptions,
   addManyNames,
-  addOptionNames,
   type CommonJobOptions,
   checkNames,
   checkNoSurplus,
@@ -166,6 +164,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     this.#checkDataFirst(data, options);
     this.#checkHeaders(options);
+    warnOfInheritedOptions(this.#platform.logger, options);
     if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
     return await this.#add(data, options);
   }
@@ -174,7 +173,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   async #add(data: Data, options: AddOptions<Key> & AbortOptions, check?: () => Promise<unknown>): Promise<string> {
     const { signal, transaction } = options;
     const receipt: Receipt = {};
-    const job = Object.assign(ownFields(options, addOptionNames), { data, signal: undefined });
+    const job = signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
     const { partition, offset } = await this.#sender.send([job], options, ([record]) => {
       const write = (): Promise<RecordMetadata> =>
         (transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt), signal && { signal });
@@ -195,6 +194,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
     this.#checkHeaders(options);
+    warnOfInheritedOptions(this.#platform.logger, options);
     // This rejects an empty `db`.
     this.#outbox.takes(options);
     const { signal } = options;
@@ -216,6 +216,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   ): Promise<unknown> {
     checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);
+    warnOfInheritedOptions(this.#platform.logger, options);
     const jobs = withCommonOptions(given, options);
     for (const job of jobs) this.#checkHeaders(job);
     if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);

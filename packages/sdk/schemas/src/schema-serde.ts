@@ -12,6 +12,7 @@ import {
   SerializationError,
   type Serializer,
   type SerializerContext,
+  warnOfEmptyValue,
 } from '@ottla/client-core';
 import {
   CodecError,
@@ -23,6 +24,7 @@ import {
   frameBytes,
   loadCodecs,
   type MessageCodec,
+  onUnreadInstance,
   type ParsedSchema,
   readFrame,
   SchemaError,
@@ -48,6 +50,8 @@ interface Copied {
 
 /** The codecs of a writer's schema, or why its records cannot be read, until a time on the monotonic clock. */
 type Reading = { readonly codecs: Codecs } | { readonly problem: string; readonly untilMs: number };
+
+onUnreadInstance(warnOfEmptyValue);
 
 const noHeaders: DeserializerContext = { part: 'value', headers: [] };
 /** Confluent's code for an unknown id or GUID. */

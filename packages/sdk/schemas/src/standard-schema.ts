@@ -1,6 +1,6 @@
 /** Values as JSON that a Standard Schema (standardschema.dev) checks, such as one of Zod, Valibot or ArkType. */
 import { isDeepStrictEqual } from 'node:util';
-import { messageOf } from '@ottla/base';
+import { isOpaque, messageOf } from '@ottla/base';
 import {
   type Deserializer,
   InvalidOptionError,
@@ -10,6 +10,7 @@ import {
   type Serializer,
   type SerializerContext,
   serdes,
+  warnOfEmptyValue,
 } from '@ottla/client-core';
 import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
@@ -135,6 +136,7 @@ function jsonFor(schema: StandardSchema, input: unknown): string {
   for (const candidate of [output, input]) {
     try {
       const text = stringifyExact(candidate);
+      if (text === '{}' && isOpaque(Object(input) as object)) warnOfEmptyValue(input as object);
       const read = valueIn(schema, text);
       if (isDeepStrictEqual(read, output)) return text;
       refuseLossy(candidate);

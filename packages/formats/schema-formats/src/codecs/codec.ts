@@ -1,5 +1,7 @@
 /** What the codecs of all formats offer, and their error. */
-import { classNameOf, isOpaque, PortableError } from '@ottla/base';
+
+import { PortableError } from '@ottla/base';
+import { checkIsRead } from './unread-instances.ts';
 
 /** Converts the values of one schema. Each method throws a `CodecError`. */
 export interface Codec {
@@ -79,20 +81,12 @@ export function setOwn(target: Fields, name: string, value: unknown): void {
 /** Refuses a property that is no field, because its data would be lost. */
 export function refuseOthers(value: Fields, fields: ReadonlyMap<string, unknown>, typeName: string): void {
   const names = Object.keys(value);
-  if (names.length === 0) refuseOpaque(value, fields);
+  if (names.length === 0) checkIsRead(value, fields);
   for (const name of names) {
     if (fields.has(name) || value[name] === undefined) continue;
     const known = shortened([...fields.keys()].join(', '), 200);
     throw inside(name, new CodecError(`${typeName} has no such field; its fields are ${known}`));
   }
-}
-
-/** Refuses an instance that would be written with nothing but defaults, because it shows none of the fields. */
-export function refuseOpaque(value: Fields, fields: ReadonlyMap<string, unknown>): void {
-  if (fields.size > 0 && isOpaque(value) && ![...fields.keys()].some((name) => name in value))
-    fail(
-      `all fields of this ${classNameOf(value)} are private; pass a plain object, or add getters for the fields of the schema`,
-    );
 }
 
 /** A bigint, or a number that is exact, within the bounds. */

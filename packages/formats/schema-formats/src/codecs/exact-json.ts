@@ -1,9 +1,11 @@
 /** JSON whose integers beyond 2^53 are bigints. */
-import { classNameOf, isOpaque, type LargeInteger, messageOf, parseExactJson } from '@ottla/base';
+
+import { type LargeInteger, messageOf, parseExactJson } from '@ottla/base';
 import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text.ts';
 import { nestingDepthMax } from '../limits.ts';
 import { CodecError, fail, inside, isDate, isFields, mismatch } from './codec.ts';
 import { digitsMax, plainDepthMax } from './limits.ts';
+import { checkIsRead } from './unread-instances.ts';
 
 /** Strict JSON with the digits of its numbers. */
 export function jsonTree(text: string): Json {
@@ -72,8 +74,7 @@ export function refuseLossy(value: unknown): void {
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return;
   if (!Array.isArray(value) && !isFields(value))
     mismatch(value, 'a value that JSON can hold, such as an object or an array');
-  if (!Array.isArray(value) && isOpaque(value))
-    fail(`all fields of this ${classNameOf(value)} are private; pass a plain object, or add a toJSON method`);
+  if (!Array.isArray(value)) checkIsRead(value);
   for (const [step, member] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
     try {
       refuseLossy(member);

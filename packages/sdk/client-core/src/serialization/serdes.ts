@@ -1,9 +1,8 @@
 /** The built-in serializers. Numbers are big-endian, as in Kafka's Java client. */
 
-import { classNameOf, isOpaque } from '@ottla/base';
+import { isOpaque } from '@ottla/base';
 import { shown } from '../arguments.ts';
-import { defaultClientPlatform } from '../main.ts';
-import { isFirstWarning } from '../unknown-options.ts';
+import { warnOfEmptyValue } from './empty-value.ts';
 import { immediateSerializer } from './kept.ts';
 import type { Serde } from './serializer.ts';
 
@@ -72,21 +71,14 @@ function ofType<Value>(value: Value, type: 'string' | 'number' | 'bigint'): Valu
 /** `JSON.stringify` returns undefined for functions and symbols. */
 function jsonOf(value: unknown): string {
   const text = JSON.stringify(value) as string | undefined;
-  if (text === '{}') warnOfLostContent(value as object);
+  if (text === '{}' && hidesContent(value as object)) warnOfEmptyValue(value as object);
   if (text !== undefined) return text;
   throw new TypeError(`it is ${shown(value)}, which JSON cannot hold`);
 }
 
-/** It is no error, because a job may need no data. */
-function warnOfLostContent(value: object): void {
-  const hasItems = (value instanceof Map || value instanceof Set) && value.size > 0;
-  if (!(hasItems || isOpaque(value)) || 'toJSON' in value) return;
-  const { logger } = defaultClientPlatform();
-  if (!isFirstWarning(logger, `empty ${classNameOf(value)}`)) return;
-  logger.warn('client.value.empty', {
-    class: classNameOf(value),
-    advice: 'JSON stores this object as {}, without its content; pass a plain object, or add a toJSON method',
-  });
+function hidesContent(value: object): boolean {
+  if ('toJSON' in value) return false;
+  return value instanceof Map || value instanceof Set ? value.size > 0 : isOpaque(value);
 }
 
 function inView(size: number, write: (view: DataView) => void): Uint8Array {

@@ -22,7 +22,7 @@ interface Check {
   readonly number: number;
   readonly site: Site;
   readonly refusal?: string | undefined;
-  /** The keys of this drill could not be read. */
+  /** The keys of this drill have not been read yet. */
   readonly isIncomplete?: true;
 }
 
@@ -55,13 +55,16 @@ export class DrillGuard {
     return (await this.#check(keys, identity)) === 'standby' || this.#latest.refusal !== undefined;
   }
 
-  /** Needs neither the database nor the keys, and sends nothing unless there was a drill. */
+  /** Needs neither the database nor the keys, and sends nothing outside a drill. */
   async checkForEnd(): Promise<void> {
     const before = this.#latest;
-    if (before.site === 'primary') return;
-    // The drill may also reappear, if the last check reached only a node that had not heard of it.
-    const site = await this.#readSite();
-    if (site !== 'primary' && this.#latest === before) this.#latest = { ...before, site };
+    if (before.site === 'drill' && (await this.#readSite()) === 'standby' && this.#latest === before)
+      this.#latest = { ...before, site: 'standby' };
+  }
+
+  /** For a relay that still runs. The end may have been reported by a node that had not heard of the drill. */
+  async checkAgainIfEnded(keys: Coordination, identity: TableIdentity): Promise<void> {
+    if (this.#latest.site === 'standby' || this.#latest.isIncomplete === true) await this.#check(keys, identity);
   }
 
   throwIfRefused(): void {
@@ -87,16 +90,12 @@ export class DrillGuard {
     // An application that waits for a promotion may add rows, unless it has been in a drill.
     if (site === 'standby' && this.#latest.site === 'primary') return site;
     const before = site === 'primary' ? undefined : this.#latest.refusal;
-    try {
-      const refusal = site === 'drill' ? await refusalOf(keys, identity, before !== undefined) : before;
-      if (number > this.#latest.number) this.#latest = { number, site, refusal };
-      return site;
-    } catch (error) {
-      // The old number lets a check that is still running replace this result.
-      if (this.#latest.site === 'primary' && number > this.#latest.number)
-        this.#latest = { ...this.#latest, site, isIncomplete: true };
-      throw error;
-    }
+    // Without a quorum, the keys take half a minute to fail. The old number lets each running check replace this state.
+    if (site === 'drill' && this.#latest.site !== 'drill' && number > this.#latest.number)
+      this.#latest = { ...this.#latest, site, isIncomplete: true };
+    const refusal = site === 'drill' ? await refusalOf(keys, identity, before !== undefined) : before;
+    if (number > this.#latest.number) this.#latest = { number, site, refusal };
+    return site;
   }
 
   async #readSite(): Promise<Site> {

@@ -124,7 +124,10 @@ export class Monitor {
 
   async #checkForCopies(): Promise<void> {
     const { table, coordination, platform, identified, drillGuard } = this.#parts;
-    if (this.#isRelay) return confirmCopies(table, coordination(), this.#identity);
+    if (this.#isRelay) {
+      await drillGuard.checkAgainIfEnded(coordination(), this.#identity);
+      return confirmCopies(table, coordination(), this.#identity);
+    }
     const identity = await table.identity();
     if (identity === undefined) return;
     identified(identity);

@@ -1,22 +1,24 @@
 /** Copies what `writeMessage` reads. It calls only the getters of fields, because another one may load a relation from a database. */
 
-import { type Fields, fail, inside, isBytes, isFields, refuseOpaque, setOwn } from '../codec.ts';
+import { type Fields, fail, inside, isBytes, isFields, setOwn } from '../codec.ts';
 import { valueDepthMax } from '../limits.ts';
+import { checkIsRead } from '../unread-instances.ts';
 import type { Outline } from './outline.ts';
-import { setFieldsOf } from './set-fields.ts';
+import { inheritsDefault, isOfProtobufjs } from './protobufjs.ts';
 
 /** A member of the wrong kind or with an unknown name stays as it is, so that the encoder refuses it. */
-export function copyMessage(outline: Outline | undefined, given: unknown, depth = 1): unknown {
-  if (isBytes(given)) return new Uint8Array(given);
-  if (outline === undefined || !isFields(given)) return given;
+export function copyMessage(outline: Outline | undefined, value: unknown, depth = 1): unknown {
+  if (isBytes(value)) return new Uint8Array(value);
+  if (outline === undefined || !isFields(value)) return value;
   const { isMap, fields } = outline;
-  const value = setFieldsOf(given);
-  if (!isMap) refuseOpaque(value, fields);
   if (!isMap && depth > valueDepthMax)
     fail(`the value has more than ${valueDepthMax} nested levels, or contains itself`);
+  checkIsRead(value, isMap ? undefined : fields);
+  const hasDefaults = isOfProtobufjs(value);
   const copy: Fields = {};
   for (const name of isMap ? Object.keys(value) : new Set([...Object.keys(value), ...fields.keys()])) {
     if (name in Object.prototype && !Object.hasOwn(value, name)) continue;
+    if (hasDefaults && inheritsDefault(value, name)) continue;
     const inner = fields.get(isMap ? 'value' : name);
     const copyOf = (one: unknown): unknown => copyMessage(inner, one, isMap ? depth : depth + 1);
     const member = value[name];
@@ -26,5 +28,5 @@ export function copyMessage(outline: Outline | undefined, given: unknown, depth 
       throw inside(name, thrown);
     }
   }
-  return copy;
+  return hasDefaults ? Object.setPrototypeOf(copy, Object.getPrototypeOf(value) as object) : copy;
 }

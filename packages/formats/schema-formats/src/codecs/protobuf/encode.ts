@@ -3,16 +3,18 @@
 import type { DescMessage } from '@bufbuild/protobuf';
 import type { ByteWriter } from '../bytes.ts';
 import { CodecError, type Fields, fail, inside, isBytes, isFields, mismatch, refuseOthers } from '../codec.ts';
+import { checkIsRead } from '../unread-instances.ts';
 import { type FieldLayout, layoutOf } from './layout.ts';
+import { isOfProtobufjs, setFieldsOf } from './protobufjs.ts';
 import type { Item } from './scalars.ts';
-import { setFieldsOf } from './set-fields.ts';
 import { Wire } from './wire.ts';
 
 /** A property that is null or undefined is a missing field. */
 export function writeMessage(writer: ByteWriter, message: DescMessage, given: unknown): void {
-  const value = isFields(given) ? setFieldsOf(given) : mismatch(given, `an object (${message.typeName})`);
+  if (!isFields(given)) mismatch(given, `an object (${message.typeName})`);
   const { fields, byName, required } = layoutOf(message);
-  refuseOthers(value, byName, message.typeName);
+  refuseOthers(given, byName, message.typeName);
+  const value = isOfProtobufjs(given) ? setFieldsOf(given, byName.keys(), required) : given;
   for (const name of required)
     if (memberOf(value, name) === undefined) throw inside(name, new CodecError('this required field is missing'));
   writer.enter();
@@ -71,7 +73,9 @@ function writeList(writer: ByteWriter, field: FieldLayout, value: unknown): void
 
 function writeMap(writer: ByteWriter, field: FieldLayout, value: unknown): void {
   if (!isFields(value)) mismatch(value, 'an object');
-  for (const name of Object.keys(value)) {
+  const names = Object.keys(value);
+  if (names.length === 0) checkIsRead(value);
+  for (const name of names) {
     writer.varint(field.number * 8 + Wire.sized);
     const start = beginSized(writer);
     try {
