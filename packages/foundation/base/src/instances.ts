@@ -13,10 +13,10 @@ export function classNameOf(value: object): string {
 
 /** Whether it has private members, and no public field with a value. */
 export function isOpaque(value: object): boolean {
-  return (
-    hasPrivateState(Object.getPrototypeOf(value) as object | null) &&
-    Object.values(value).every((member) => member === undefined)
-  );
+  if (!hasPrivateState(Object.getPrototypeOf(value) as object | null)) return false;
+  // A getter may have side effects.
+  const properties = Object.values(Object.getOwnPropertyDescriptors(value));
+  return properties.every((one) => one.enumerable === false || ('value' in one && one.value === undefined));
 }
 
 const privateStates = new WeakMap<object, boolean>();

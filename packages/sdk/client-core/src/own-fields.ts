@@ -12,13 +12,15 @@ export function ownFields<Value extends object>(value: Value, names: readonly st
   return copy;
 }
 
-/** Copies the arrays and plain objects in this many levels of a request. Instances and proxies stay themselves, because a copy could lack a field. */
+/** Copies the arrays and plain objects in this many levels of a request. Instances, proxies and objects with getters stay themselves, because a copy could lack a field. */
 export function ownData<Value>(value: Value, levels = 4): Value {
   if (levels === 0 || typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((item: unknown) => ownData(item, levels - 1)) as Value;
   if (types.isProxy(value) || isInstance(value)) return value;
   const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(value);
-  for (const property of Object.values(properties))
-    if ('value' in property) property.value = ownData<unknown>(property.value, levels - 1);
+  for (const property of Object.values(properties)) {
+    if (!('value' in property)) return value;
+    property.value = ownData<unknown>(property.value, levels - 1);
+  }
   return Object.create(Object.getPrototypeOf(value) as object | null, properties) as Value;
 }

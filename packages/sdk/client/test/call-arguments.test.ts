@@ -130,7 +130,12 @@ test('the producer of a typed topic reads the getters of a record', async () => 
   const consumer = kept(topic.consumer({ ...online(), autoOffsetReset: 'earliest' }));
   const fields = { key: 'a', value: 1, partition: 0 };
 
-  await settle(Promise.all([producer.send(behindGetters(fields)), producer.sendMany([behindGetters(fields)])]));
+  await settle(
+    Promise.all([
+      producer.send(behindGetters({ ...fields, topic: 'source' })),
+      producer.sendMany([behindGetters(fields)]),
+    ]),
+  );
 
   consumer.assign([{ topic: topic.name, partition: 0 }]);
   expect(await settle(consumer.poll(10_000))).toMatchObject([fields, fields]);

@@ -135,7 +135,8 @@ function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string
 /** A record that goes to the producer's topic, unless it specifies another one. */
 export type TopicRecord<Key, Value> = Omit<ProducerRecord<Key, Value>, 'topic'> & { readonly topic?: string };
 
-const recordNames = ['topic', 'partition', 'timestamp', 'key', 'value', 'headers'];
+/** Without `topic`: a wrapper around a consumed record would go back to its source. */
+const recordNames = ['partition', 'timestamp', 'key', 'value', 'headers'];
 
 /** A `Producer` whose records need no `topic`. */
 export class TopicProducer<Key, Value> extends Producer<Key, Value> {

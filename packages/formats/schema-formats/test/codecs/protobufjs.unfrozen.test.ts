@@ -17,6 +17,7 @@ describe.each(['codec', 'copy'])('the %s', (way) => {
     const message = protobufjs.parse(text).root.lookupType('M').fromObject(fields);
 
     expect(await roundTrip(text, message)).toEqual(fields);
+    expect(await roundTrip(text, Object.create(message) as object)).toEqual(fields);
   });
 
   test('keeps the getters of a subclass, and the default of a required field', async () => {

@@ -7,11 +7,12 @@ export function isOfProtobufjs({ constructor: type }: Fields): boolean {
   );
 }
 
-/** False for the getter of a subclass. */
+/** False for the getter of a subclass, and for a field that is inherited from another message. */
 export function inheritsDefault(value: object, name: string): boolean {
   for (let holder: unknown = value; holder !== null; holder = Object.getPrototypeOf(holder)) {
     const property = Object.getOwnPropertyDescriptor(holder, name);
-    if (property !== undefined) return holder !== value && 'value' in property;
+    if (property !== undefined)
+      return holder !== value && Object.hasOwn(holder as object, 'constructor') && 'value' in property;
   }
   return false;
 }
