@@ -51,7 +51,7 @@ export class IndexedPartition {
       void this.#repeat(
         'scan',
         () => this.#advance(index),
-        () => index.endOffset < committedEnd,
+        () => isBehind(index, committedEnd),
       );
     if (index.needsUpkeep)
       void this.#repeat(
@@ -69,7 +69,7 @@ export class IndexedPartition {
     if (index.endOffset >= committedEnd) return index;
     let isLate = false;
     const advance = async (): Promise<void> => {
-      while (index.endOffset < committedEnd) {
+      while (isBehind(index, committedEnd)) {
         if (isLate) return;
         await this.#advance(index);
         index.ensureCurrent();
@@ -134,4 +134,12 @@ export class IndexedPartition {
       problems.warn(work, 'key_index.failed', { topic, partition, work, reason: messageOf(error) });
     }
   }
+}
+
+/**
+ * An index that was created during a truncation stays current until its end, but cannot reach a removed offset. Its steps then wait for
+ * nothing, so a loop would block the event loop, and with it the truncation.
+ */
+function isBehind(index: KeyIndex, goalOffset: number): boolean {
+  return index.endOffset < Math.min(goalOffset, index.committedEnd);
 }
