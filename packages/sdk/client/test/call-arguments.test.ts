@@ -180,3 +180,13 @@ test.each([
 
   await expect(settle(admin.describeTopics(['validated']))).rejects.toThrow(/validated/);
 });
+
+test('addUnique finds a duplicate whose id comes from a getter', async () => {
+  const queue = kept(new Queue('unique-getter', { ...online(), partitions: 1, keepResults: '1h' }));
+  const options = behindGetters({ customId: 'order' });
+
+  const first = await settle(queue.addUnique(1, options));
+  const second = await settle(queue.addUnique(2, options));
+
+  expect(second.duplicateOf).toBe(first.id);
+});

@@ -22,6 +22,7 @@ import {
   type InDatabase,
   InvalidOptionError,
   objectArgument,
+  ownFields,
   platformOf,
   textArgument,
   timeoutArgument,
@@ -50,6 +51,7 @@ import {
   type AddManyOptions,
   type AddOptions,
   addManyNames,
+  addOptionNames,
   type CommonJobOptions,
   checkNames,
   checkNoSurplus,
@@ -194,12 +196,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
     this.#checkHeaders(options);
-    warnOfInheritedOptions(this.#platform.logger, options);
     // This rejects an empty `db`.
     this.#outbox.takes(options);
     const { signal } = options;
+    const own = ownFields(options, [...addOptionNames, 'signal']);
     // Without keepResults, there are no events.
-    const id = await this.#add(data, options, () => this.#withJobs((jobs) => jobs.events(0)));
+    const id = await this.#add(data, own, () => this.#withJobs((jobs) => jobs.events(0)));
     return abortable(signal, () => addedJob(this.#jobs, id, this.#platform, this.#addTimeoutMs));
   }
 
