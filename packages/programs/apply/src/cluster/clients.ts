@@ -1,8 +1,8 @@
 /** The SDK clients through which a cluster is read and changed, and the rules for calling them. */
 
 import type { Admin } from '@ottla/admin';
-import { backoffMs, chanceOf } from '@ottla/base';
-import { type ClientPlatform, ConnectionFailedError, OttlaClientError, platformOf, wait } from '@ottla/client-core';
+import { backoffMs, chanceOf, retry } from '@ottla/base';
+import { type ClientPlatform, ConnectionFailedError, OttlaClientError, platformOf } from '@ottla/client-core';
 import type { SchemaRegistry } from '@ottla/schemas';
 import { applyRetryMsMax, callsInFlightMax } from '../limits.ts';
 
@@ -14,22 +14,15 @@ export interface Clients {
 }
 
 /** Repeats a call during elections. The SDK has already tried all nodes if the connection failed. */
-export async function retrying<Result>(
-  clients: Pick<Clients, 'platform'>,
-  call: () => Promise<Result>,
-): Promise<Result> {
-  const { clock, timers, randomness } = clients.platform ?? (realPlatform ??= platformOf({}));
-  const untilMs = clock.monotonicMs() + applyRetryMsMax;
-  for (let attempts = 1; ; attempts += 1) {
-    try {
-      return await call();
-    } catch (error) {
-      const isTransient =
-        error instanceof OttlaClientError && error.retriable && !(error instanceof ConnectionFailedError);
-      if (!isTransient || clock.monotonicMs() >= untilMs) throw error;
-    }
-    await wait(timers, backoffMs({ firstMs: 50, maxMs: 1_000 }, attempts, chanceOf(randomness)));
-  }
+export function retrying<Result>(clients: Pick<Clients, 'platform'>, call: () => Promise<Result>): Promise<Result> {
+  const platform = clients.platform ?? (realPlatform ??= platformOf({}));
+  const pauseMs = (attempt: number): number =>
+    backoffMs({ firstMs: 50, maxMs: 1_000 }, attempt, chanceOf(platform.randomness));
+  return retry(platform, { shouldRetry: isTransient, pauseMs, timeoutMs: applyRetryMsMax }, () => call());
+}
+
+function isTransient(error: unknown): boolean {
+  return error instanceof OttlaClientError && error.retriable && !(error instanceof ConnectionFailedError);
 }
 
 let realPlatform: ClientPlatform | undefined;
