@@ -21,7 +21,7 @@ export default {
     '.': {
       // The root is the package that users install: its program needs what the packages of the workspace import, and its tools use them.
       ignoreDependencies: [
-        ...[/^@ottla\//, /hono/, '@peculiar/x509', 'cron-parser', 'level', 'lmdb', 'pino', 'prom-client', 're2js'],
+        ...[/^@ottla\//, /hono/, '@peculiar/x509', 'cron-parser', 'level', 'lmdb', 'pino', 're2js'],
         ...[/^csv-/, 'hyparquet-writer', 'openid-client', 'pg-copy-streams', /^react(-dom)?$/, '@tanstack/react-query'],
       ],
       entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', 'examples/**/*.ts'],

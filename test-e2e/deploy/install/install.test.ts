@@ -72,17 +72,16 @@ function testInstallation(name: string, source: () => string): void {
 
   test('a first job compiles, and uses a node, the SDKs and the command', async () => {
     copyFileSync(`${root}test-e2e/deploy/install/job.ts`, join(project, 'job.ts'));
-    // prom-client brings the API of OpenTelemetry. Our types and the SDKs must not need it.
-    await without(project, '@opentelemetry', async () => {
-      const imports = sdks.map((sdk) => `import 'ottla/${sdk}';`).join('');
-      await run(project, [process.execPath, '--input-type=module', '--eval', imports]);
-      for (const options of Object.values(resolutions))
-        await run(project, [
-          process.execPath,
-          compiler,
-          ...['--strict', '--target', 'es2023', '--types', 'node', '--skipLibCheck', 'false', ...options, 'job.ts'],
-        ]);
-    });
+    // Our types and the SDKs must not need the optional API of OpenTelemetry.
+    expect(existsSync(join(project, 'node_modules/@opentelemetry'))).toBe(false);
+    const imports = sdks.map((sdk) => `import 'ottla/${sdk}';`).join('');
+    await run(project, [process.execPath, '--input-type=module', '--eval', imports]);
+    for (const options of Object.values(resolutions))
+      await run(project, [
+        process.execPath,
+        compiler,
+        ...['--strict', '--target', 'es2023', '--types', 'node', '--skipLibCheck', 'false', ...options, 'job.ts'],
+      ]);
 
     const found: unknown = JSON.parse(await run(project, [process.execPath, 'job.js']));
 

@@ -20,18 +20,7 @@ import { test } from '../../support/test.ts';
 import { run } from './tools.ts';
 
 const installedBytesMax = 30_000_000;
-const serverPackages = [
-  'ottla',
-  'level',
-  'classic-level',
-  'lmdb',
-  'pg',
-  'koffi',
-  'hono',
-  'openid-client',
-  'pino',
-  'prom-client',
-];
+const serverPackages = ['ottla', 'level', 'classic-level', 'lmdb', 'pg', 'koffi', 'hono', 'openid-client', 'pino'];
 /** The entry for NestJS needs its peers. */
 const entries = ['client', 'producer', 'consumer', 'queue', 'admin', 'coordination', 'keys', 'browser', 'schemas'];
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];

@@ -1,4 +1,5 @@
 /** An earlier version of Ottla, built once from the history of this repository with the installed npm packages. */
+import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
@@ -40,7 +41,7 @@ export async function findVersion(revision: string): Promise<Found<string>> {
   ]);
   if (parsed.code !== 0) return { missing: `the history of this clone has no commit ${revision}` };
   const id = parsed.stdout.trim();
-  const folder = join(root, '.cache', 'versions', id.slice(0, 8));
+  const folder = join(root, '.cache', 'versions', `${id.slice(0, 8)}-${hashOfDependencies()}`);
   // Written last.
   const program = join(folder, launcher);
   if (existsSync(program)) return { found: program };
@@ -57,13 +58,20 @@ export async function findVersion(revision: string): Promise<Found<string>> {
   return { found: program };
 }
 
+/** A build borrows the npm packages of the present version, so it must be repeated when that version drops one. */
+function hashOfDependencies(): string {
+  const { dependencies = {} } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Manifest;
+  return createHash('sha256').update(Object.keys(dependencies).join()).digest('hex').slice(0, 4);
+}
+
 /** Installs the npm packages that this version needs and the present one does not have. */
 async function installMissing(folder: string): Promise<void> {
   const manifests = [...manifestsOf(join(folder, 'packages')).values()];
   const own = new Set(manifests.map(({ name }) => name));
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as { packages: object };
   const missing = manifests
     .flatMap(({ dependencies, peerDependencies }) => Object.entries({ ...dependencies, ...peerDependencies }))
-    .filter(([name]) => !own.has(name) && !existsSync(join(root, 'node_modules', name)))
+    .filter(([name]) => !own.has(name) && !(`node_modules/${name}` in packages))
     .map(([name, range]) => `${name}@${range}`);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
   if (missing.length === 0) return;

@@ -1,4 +1,5 @@
-/** An image of a release: its program and its entry point, on the npm packages of the present image. */
+/** An image of a release: its program and its entry point, on the npm packages of the present image and those that only the release needs. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { runToEnd } from '../processes.ts';
 import { findVersion, releases } from './earlier-version.ts';
@@ -11,12 +12,13 @@ export async function buildReleasedImage(
 ): Promise<string> {
   const program = await findVersion(commit);
   if ('missing' in program) throw new Error(program.missing);
-  const folder = join(program.found, '../../../../../dist');
+  const folder = join(program.found, '../../../../..');
   const input = `FROM ${present}
-    COPY . /opt/ottla/dist/
+    COPY dist /opt/ottla/dist/
+    ${existsSync(join(folder, 'node_modules')) ? 'COPY node_modules /opt/ottla/dist/node_modules/' : ''}
     ENTRYPOINT ["node", "/opt/ottla/packages/programs/cli/bin/ottla.js"]
     CMD ["start"]`;
   const { code, stderr } = await runToEnd(['docker', 'build', '--tag', name, '--file=-', folder], { input });
   if (code !== 0) throw new Error(`the image of the last release could not be built: ${stderr}`);
-  return folder;
+  return join(folder, 'dist');
 }

@@ -11,7 +11,7 @@ import {
 } from '@ottla/base';
 import { overflowLabel, Series } from './series.ts';
 
-/** One line of a metric as prom-client prints it. */
+/** One sample of a metric. The samples of a histogram have names of their own. */
 export interface Line {
   readonly value: number;
   readonly labels: Readonly<Record<string, string | number>>;

@@ -1,7 +1,6 @@
 /**
  * Metrics of the process, with the names that dashboards for Node use. They are read at the scrape. Only the delay of
- * the event loop is measured continuously, from the first scrape on. prom-client's own set is not used, because its
- * observers continue after the node has stopped.
+ * the event loop is measured continuously, from the first scrape on.
  */
 import { readdirSync } from 'node:fs';
 import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks';

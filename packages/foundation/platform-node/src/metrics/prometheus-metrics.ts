@@ -1,14 +1,12 @@
 /**
- * The metrics port. The values are stored here and passed to prom-client at a scrape. prom-client needs start-up time
- * and memory, so it is loaded at the first scrape, and never if nobody scrapes. A scrape is divided into turns of the
- * event loop, so that requests are served meanwhile, however many series there are.
+ * The metrics port. A scrape is divided into turns of the event loop, so that requests are served meanwhile, however many
+ * series there are.
  */
-import { createRequire } from 'node:module';
 import { assert, type Metrics } from '@ottla/base';
-import type { Registry } from 'prom-client';
 import { linesPerTurnMax, scrapeTurnMsMax } from '../limits.ts';
-import { counterOf, type Declared, gaugeOf, histogramOf, type Line, type Metric, readingOf } from './metric.ts';
+import { counterOf, type Declared, gaugeOf, histogramOf, type Metric, readingOf } from './metric.ts';
 import { ProcessMetrics } from './process-metrics.ts';
+import { formatMetric } from './text-format.ts';
 
 export interface PrometheusMetricsOptions {
   /** Whether to include metrics of the process: memory, processor time, event loop. Default: true. */
@@ -46,13 +44,7 @@ export function createPrometheusMetrics(options: PrometheusMetricsOptions = {}):
   return { ...own, close: () => watched?.close() };
 }
 
-/** Loading all of prom-client would hold the event loop for about 100 ms. This module has no types of its own. */
-const registryModule = 'prom-client/lib/registry.js';
-
 async function print(metrics: readonly Metric[]): Promise<string> {
-  // `import()` reads in the thread pool, where a hung disk may block all threads.
-  const Printer = createRequire(import.meta.url)(registryModule) as typeof Registry;
-  const printer = new Printer();
   const texts: string[] = [];
   let lines = 0;
   let sinceMs = performance.now();
@@ -64,19 +56,11 @@ async function print(metrics: readonly Metric[]): Promise<string> {
     }
     const values = metric.lines();
     lines += values.length;
-    printer.registerMetric(asMetric(metric, values));
-    texts.push(await printer.getSingleMetricAsString(metric.name));
+    texts.push(formatMetric(metric, values));
   }
   return `${texts.join('\n\n')}\n`;
 }
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve));
-}
-
-/** prom-client's registry needs only a name and `get`, but its type requires one of its own classes. */
-function asMetric(metric: Metric, values: readonly Line[]): Parameters<Registry['registerMetric']>[0] {
-  const { name, help, type } = metric;
-  const get = (): Promise<unknown> => Promise.resolve({ name, help, type, values, aggregator: 'sum' });
-  return { name, help, type, get } as unknown as Parameters<Registry['registerMetric']>[0];
 }

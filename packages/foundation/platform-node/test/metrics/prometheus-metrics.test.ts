@@ -46,6 +46,35 @@ test('the buckets of a histogram are cumulative', async () => {
   ]);
 });
 
+test('a scrape has the metrics in the order of their declaration, with escapes and special values', async () => {
+  const metrics = create();
+  const gauge = metrics.gauge({ name: 'ottla_z', help: 'A "quote", a \\ and a\nbreak.', labels: ['kind'] });
+  metrics.counter({ name: 'ottla_empty_total', help: 'No series.', labels: ['topic'] });
+  metrics.histogram({ name: 'ottla_a_seconds', help: 'Unused.', buckets: [1e-7] });
+  gauge.set(NaN, { kind: '"\\\n' });
+  gauge.set(Infinity, { kind: 'é' });
+  gauge.set(-Infinity, { kind: '' });
+  gauge.set(1e21, { kind: 'large' });
+
+  expect(await metrics.scrape()).toBe(String.raw`# HELP ottla_z A "quote", a \\ and a\nbreak.
+# TYPE ottla_z gauge
+ottla_z{kind="\"\\\n"} Nan
+ottla_z{kind="é"} +Inf
+ottla_z{kind=""} -Inf
+ottla_z{kind="large"} 1e+21
+
+# HELP ottla_empty_total No series.
+# TYPE ottla_empty_total counter
+
+# HELP ottla_a_seconds Unused.
+# TYPE ottla_a_seconds histogram
+ottla_a_seconds_bucket{le="1e-7"} 0
+ottla_a_seconds_bucket{le="+Inf"} 0
+ottla_a_seconds_sum 0
+ottla_a_seconds_count 0
+`);
+});
+
 test('readings are made before each scrape', async () => {
   const metrics = create();
   const gauge = metrics.gauge({ name: 'ottla_open_files', help: 'Files.' });
