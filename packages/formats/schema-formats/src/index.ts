@@ -1,11 +1,10 @@
 /** Avro, JSON Schema and Protobuf: parsing, canonical forms, compatibility and codecs. */
 export type { AvroSchema } from './avro/types.ts';
 export { type Codec, CodecError } from './codecs/codec.ts';
-export { type CopyToEncode, copierFor, type EncodeCopy, encodedCopy } from './codecs/copy-to-encode.ts';
+export { createEarlyEncoder, type EarlyEncoder, finishWithBytes } from './codecs/early-encoder.ts';
 export { exactNumberOf, parseExact, refuseLossy, stringifyExact } from './codecs/exact-json.ts';
 export { type Frame, frameBytes, readFrame, schemaHeaderNames } from './codecs/framing.ts';
 export { type CodecOptions, type Codecs, loadCodecs, type MessageCodec } from './codecs/load-codecs.ts';
-export { onUnreadInstance } from './codecs/unread-instances.ts';
 export {
   type CompatibilityLevel,
   type CompatibilityProblem,

@@ -2,6 +2,7 @@
 import {
   type AbortOptions,
   type CallGuard,
+  copyBytes,
   type Duration,
   durationOption,
   entriesOf,
@@ -9,7 +10,6 @@ import {
   InvalidOptionError,
   isBytes,
   objectArgument,
-  ownBytes,
   shown,
   textArgument,
 } from '@ottla/client-core';
@@ -158,7 +158,7 @@ function describedOptions(
 }
 
 function bytesOf(name: string, value: unknown): Uint8Array | undefined {
-  if (value === undefined || isBytes(value)) return ownBytes(value);
+  if (value === undefined || isBytes(value)) return copyBytes(value);
   if (typeof value === 'string') return new TextEncoder().encode(value);
   throw new InvalidOptionError(`the ${name} of the schedule is ${shown(value)}; it must be text or bytes`);
 }

@@ -9,7 +9,7 @@ import { warningsRememberedMax } from './limits.ts';
 const printIntervalsMs = [10_000, 60_000];
 
 /** Events that differ in one of these fields are different mistakes. The advice names the call, and `thrownAt` the line of a handler. */
-const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice', 'in', 'queue', 'class', 'thrownAt'];
+const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice', 'in', 'queue', 'thrownAt'];
 
 export interface ConsoleLoggerOptions {
   readonly nowMs: () => number;

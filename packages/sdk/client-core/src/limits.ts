@@ -99,5 +99,5 @@ export const switchGraceMs = 30_000;
 
 /** The addresses of the primary site that a client remembers in order to recognize a switch. With more, it starts over. */
 export const primaryAddressesMax = 256;
-/** Fields and elements below one class instance that are saved while a serializer loads. Above: the client warns, and reads the rest after the load. */
+/** Fields and elements below one class instance that are saved while a serializer loads. Above: the client reads the rest after the load. */
 export const instanceMembersMax = 1_000;

@@ -1,6 +1,6 @@
 /** A value may change as soon as a call returns, also if only getters or `toJSON` show its state, and its schema is not registered yet. */
 import { Admin } from '@ottla/admin';
-import { type Logger, silentLogger } from '@ottla/base';
+import { silentLogger } from '@ottla/base';
 import { type Serde, serdes } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { KeyedTopic } from '@ottla/keys';
@@ -8,7 +8,7 @@ import { type Node, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
 import { avro, defineTopic, fromRegistry, jsonSchema, type PartDefinition, protobuf } from '@ottla/schemas';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 
 let node: Node;
@@ -55,14 +55,12 @@ const schemas = {
 const formats = Object.keys(schemas) as (keyof typeof schemas)[];
 
 function setUp(value: PartDefinition) {
-  const warnings: string[] = [];
-  const logger: Logger = { ...silentLogger, warn: (event) => warnings.push(event) };
   const serde = defineTopic('any', { value, registry: `http://127.0.0.1:${node.ports.http}` }).value as Serde<unknown>;
-  return { serde, warnings, options: { bootstrapServers: node.grpcBootstrap, logger } };
+  return { serde, options: { bootstrapServers: node.grpcBootstrap, logger: silentLogger } };
 }
 
 test.each(formats)('%s stores the state of the call, and calls no other getter', async (format) => {
-  const { serde, warnings, options } = setUp(schemas[format]);
+  const { serde, options } = setUp(schemas[format]);
   const place = { topic: format, partition: 0 };
   await using producer = new Producer({ ...options, keySerializer: serde, valueSerializer: serde });
   await using consumer = new Consumer({
@@ -90,7 +88,6 @@ test.each(formats)('%s stores the state of the call, and calls no other getter',
   for (const stored of [job?.key, job?.data, appended?.value, sent?.key, sent?.value])
     expect(stored).toEqual(new Order().toJSON());
   expect(Order.lookups).toBe(0);
-  expect(warnings).not.toContain('client.value.uncopied');
 });
 
 test.each(formats)('%s refuses an invalid value with the same error during and after the load', async (format) => {
@@ -216,7 +213,7 @@ test.each<[string, PartDefinition, object]>([
 
 test('after loadToSerialize, the first job with a schema from the registry has the state of the call', async () => {
   await setUp(schemas.avro).serde.loadToSerialize?.('loaded', 'value');
-  const { serde, warnings, options } = setUp(fromRegistry());
+  const { serde, options } = setUp(fromRegistry());
   await using queue = new Queue(defineTopic('loaded', { value: serde }), { ...options, partitions: 1 });
   await serde.loadToSerialize?.('loaded', 'value');
   const value = new Order();
@@ -225,7 +222,6 @@ test('after loadToSerialize, the first job with a schema from the registry has t
   value.ship();
 
   expect((await queue.getJob(await adding))?.data).toEqual(new Order().toJSON());
-  expect(warnings).not.toContain('client.value.uncopied');
 });
 
 test('a queue refuses a promise while its schema loads', async () => {
@@ -233,32 +229,4 @@ test('a queue refuses a promise while its schema loads', async () => {
   await using queue = new Queue(defineTopic('promised', { value: serde }), options);
 
   await expect(queue.add(thenable)).rejects.toThrow('await it first');
-});
-
-test.each<[string, PartDefinition]>([
-  ['avro', avro({ type: 'record', name: 'M', fields: [{ name: 'units', type: ['null', 'int'] }] })],
-  ['map', avro({ type: 'map', values: 'int' })],
-  ['protobuf', protobuf('message M { optional int32 units = 1; }')],
-  ['json', jsonSchema({})],
-  ['zod', z.object({ units: z.number().optional() })],
-])('%s names a class of which it writes nothing, during and after the load', async (format, schema) => {
-  const { serde, options } = setUp(schema);
-  await using producer = new Producer({ ...options, valueSerializer: serde });
-  const logged: string[] = [];
-  const warn = vi.spyOn(console, 'warn').mockImplementation((line: string) => logged.push(line));
-  onTestFinished(() => warn.mockRestore());
-  const names = [`${format}Early`, `${format}Late`];
-
-  for (const name of names) {
-    class Money {
-      readonly #units = 5;
-      get amount(): number {
-        return this.#units;
-      }
-    }
-    Object.defineProperty(Money, 'name', { value: name });
-    await producer.sendMany([{}, new Money(), new Money()].map((value) => ({ topic: `${format}-empty`, value })));
-  }
-
-  expect(logged).toEqual(names.map((name): unknown => expect.stringContaining(name)));
 });

@@ -1,6 +1,7 @@
 /** Converts keys and records between the application and the wire. */
-import { type Logger, messageOf } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import {
+  copyBytes,
   DeserializationError,
   entriesOf,
   errorOfLoad,
@@ -8,14 +9,13 @@ import {
   integerArgument,
   isBytes,
   keepValue,
-  ownBytes,
   type Serde,
   SerializationError,
   type SerializerContext,
   serdes,
-  serializeToOwnBytes,
+  serializeAndCopy,
   shown,
-  snapshotOf,
+  takeSnapshot,
 } from '@ottla/client-core';
 import type { KeyedRecord, NewKeyedRecord } from '@ottla/rpc';
 import { textBlockBytes } from './limits.ts';
@@ -69,7 +69,7 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
     const context: SerializerContext = { part: 'value', headers: headersOf(record.headers) };
     let bytes: Uint8Array | null = null;
     if (typeof value === 'string' && Object.is(serde, serdes.string)) bytes = bytesOfText(value);
-    else if (value !== null) bytes = serializeToOwnBytes(serde, value, topic, context);
+    else if (value !== null) bytes = serializeAndCopy(serde, value, topic, context);
     return {
       value: wireBytes('its serialized value', bytes),
       headers: context.headers.map((header) => ({
@@ -88,13 +88,12 @@ export function keepRecord<Value>(
   serde: Serde<Value>,
   topic: string,
   record: NewKeyRecord<Value>,
-  logger: Logger,
 ): () => NewKeyRecord<Value> {
   try {
     const { timestamp } = record;
-    const value = keepValue(serde, record.value, { topic, part: 'value' }, logger);
-    const headers = snapshotOf(record.headers, logger);
-    return () => ({ value: value(), headers: headers(), timestamp }) as NewKeyRecord<Value>;
+    const value = keepValue(serde, record.value, topic, 'value');
+    const restoreHeaders = takeSnapshot(record.headers);
+    return () => ({ value, headers: restoreHeaders(), timestamp }) as NewKeyRecord<Value>;
   } catch {
     // It is no record, which `encodeRecord` reports.
     return () => record;
@@ -149,7 +148,7 @@ function headersOf(input: unknown): SerializerContext['headers'] {
     if (!Array.isArray(pair) || typeof pair[0] !== 'string')
       throw new TypeError('a header is no pair of a name and a value');
     const [key, value] = pair as [string, string | Uint8Array | null];
-    return { key, value: typeof value === 'string' ? bytesOfText(value) : ownBytes(value) };
+    return { key, value: typeof value === 'string' ? bytesOfText(value) : copyBytes(value) };
   });
 }
 

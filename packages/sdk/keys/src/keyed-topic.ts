@@ -258,8 +258,7 @@ export class KeyedTopic<Value = unknown> {
     const deduplicateMs = update === undefined ? deduplicateMsOf(options) : update.deduplicateMs;
     const { name } = this.#link;
     const loading = this.#serde.loadToSerialize?.(name, 'value');
-    const kept =
-      loading && given.map((record) => keepRecord(this.#serde, name, record, this.#link.connection.platform.logger));
+    const kept = loading && given.map((record) => keepRecord(this.#serde, name, record));
     if (loading !== undefined) await loaded(loading, name);
     const records = (kept?.map((record) => record()) ?? given).map((record) => encodeRecord(this.#serde, name, record));
     const count = this.#link.partitionCount();

@@ -5,7 +5,7 @@
 import type { Timer, Timers } from '@ottla/base';
 import { type OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { RecordOwner } from './batching/waiters.ts';
-import { copyBytes, type PreparedRecord } from './prepare.ts';
+import { copyRecordBytes, type PreparedRecord } from './prepare.ts';
 
 /** Why a record was not added to a batch. Undefined: it was added, or it has failed permanently. */
 export type Obstacle = 'room' | 'metadata' | undefined;
@@ -46,7 +46,7 @@ export class Admission {
   offer(prepared: PreparedRecord, owner: RecordOwner): void {
     const queue = this.#waiting.get(prepared.topic);
     if (queue === undefined && this.#admit(prepared, owner) === undefined) return;
-    copyBytes(prepared);
+    copyRecordBytes(prepared);
     const waiting: Waiting = {
       prepared,
       owner,

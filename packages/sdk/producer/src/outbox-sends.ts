@@ -1,7 +1,7 @@
 /** Sends with the option `db`, whose records go to the outbox of the client. */
 import { type AbortOptions, hasDatabase, InvalidOptionError, outboxOf, outboxQueueKey } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
-import { copyBytes, type PreparedRecord } from './prepare.ts';
+import { copyRecordBytes, type PreparedRecord } from './prepare.ts';
 import type { RecordMetadata, SentMany } from './record.ts';
 
 /** The options of `send` and `sendMany`. */
@@ -47,7 +47,7 @@ export class OutboxSends {
       );
     // The signal may have been aborted while a serializer loaded its schema.
     options.signal?.throwIfAborted();
-    records.forEach(copyBytes);
+    records.forEach(copyRecordBytes);
     const queue = options[outboxQueueKey];
     await outboxOf(shared).insert(options.db, records, queue ? { queue } : { createsTopic: allowAutoTopicCreation });
     return { stored: [], error: undefined };

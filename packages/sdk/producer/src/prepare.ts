@@ -3,11 +3,12 @@ import { messageOf } from '@ottla/base';
 import {
   entriesOf,
   isBytes,
+  runSerializer,
   SerializationError,
   type Serializer,
   type SerializerContext,
   serdes,
-  serializeToOwnBytes,
+  serializeAndCopy,
   shown,
 } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
@@ -87,7 +88,7 @@ export function prepareAll<Key, Value>(
 ): PreparedRecord[] {
   return inputs.map((input) => {
     const prepared = prepare(input, nowMs, how, signal);
-    if (how.hasCustomSerializer === true) copyBytes(prepared);
+    if (how.hasCustomSerializer === true) copyRecordBytes(prepared);
     return prepared;
   });
 }
@@ -103,7 +104,7 @@ export function keySerializerBeside<Key>(
 ): Serializer<Key> | undefined {
   if (!keys || !isCustomSerializer(keys) || !isCustomSerializer(values)) return keys;
   const serialize = (key: Key, topic: string, context: SerializerContext = keyAlone): Uint8Array | null =>
-    serializeToOwnBytes(keys, key, topic, context);
+    serializeAndCopy(keys, key, topic, context);
   return {
     serialize,
     ...(keys.serializeWith !== undefined && { serializeWith: serialize }),
@@ -111,7 +112,7 @@ export function keySerializerBeside<Key>(
 }
 
 /** For a record that has to wait. Its bytes may be those of the application, which can reuse them as soon as `send` returns. */
-export function copyBytes(prepared: PreparedRecord): void {
+export function copyRecordBytes(prepared: PreparedRecord): void {
   const { key, value, timestampMs, headers = noHeaders } = prepared.record;
   const copied =
     headers.length === 0
@@ -169,10 +170,7 @@ function serialized<Data>(
   const { part } = context;
   let bytes: unknown;
   try {
-    bytes =
-      serializer.serializeWith === undefined
-        ? serializer.serialize(data, topic)
-        : serializer.serializeWith(data, topic, context);
+    bytes = runSerializer(serializer, data, topic, context);
   } catch (cause) {
     throw new SerializationError(`the ${part} of a record for ${topic} cannot be serialized: ${messageOf(cause)}`, {
       cause,

@@ -12,8 +12,8 @@ import {
   type OttlaClientError,
   type RecordPart,
   type Serializer,
-  snapshotOf,
   TimedOutError,
+  takeSnapshot,
 } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
 import type { SendOptions } from './outbox-sends.ts';
@@ -82,7 +82,6 @@ export class SerializerLoads {
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
     const kept = records.map((record) => this.#keep(record));
-    // `records.map(producer.send, producer)` passes an index.
     const given = Object(options) as SendOptions;
     const own = { ...given, signal: given.signal, ...('db' in given && { db: given.db }) };
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
@@ -115,14 +114,18 @@ export class SerializerLoads {
 
   #keep<Given extends AnyRecord>(record: Given): () => Given {
     if (typeof record !== 'object' || record === null) return () => record;
-    const { logger } = this.#platform;
     // A spread alone would miss the getters of a class.
     const { topic, partition, timestamp, key, value, headers, ...rest } = record;
-    const keptKey = keepValue(this.#keys, key, { topic, part: 'key' }, logger);
-    const keptValue = keepValue(this.#values, value, { topic, part: 'value' }, logger);
-    const keptHeaders = snapshotOf(headers, logger);
-    return () =>
-      ({ ...rest, topic, partition, timestamp, key: keptKey(), value: keptValue(), headers: keptHeaders() }) as Given;
+    const kept = {
+      ...rest,
+      topic,
+      partition,
+      timestamp,
+      key: keepValue(this.#keys, key, topic, 'key'),
+      value: keepValue(this.#values, value, topic, 'value'),
+    };
+    const restoreHeaders = takeSnapshot(headers);
+    return () => ({ ...kept, headers: restoreHeaders() }) as Given;
   }
 
   /** False if the serializers have all that they need. */

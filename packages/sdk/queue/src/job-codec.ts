@@ -1,7 +1,6 @@
 /** The key and the data of a job as the bytes of a record, and back. */
 
 import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
-import type { Logger } from '@ottla/base';
 import {
   type Deserializer,
   InvalidOptionError,
@@ -9,7 +8,7 @@ import {
   RejectJobError,
   SerializationError,
   type Serializer,
-  serializeToOwnBytes,
+  serializeAndCopy,
 } from '@ottla/client-core';
 import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
@@ -69,11 +68,9 @@ export function encodeJob(
 }
 
 /** For `encodeJob` after the serializers have loaded. The caller may change its objects meanwhile. */
-export function keepJob(topic: AnyTopic, job: JobContent, logger: Logger): () => JobContent {
-  refusePromise(job.data);
-  const key = keepValue(topic.key, job.key, { topic: topic.name, part: 'key' }, logger);
-  const data = keepValue(topic.value, job.data, { topic: topic.name, part: 'value' }, logger);
-  return () => ({ key: key(), data: data() });
+export function keepJob(topic: AnyTopic, { key, data }: JobContent): JobContent {
+  refusePromise(data);
+  return { key: keepValue(topic.key, key, topic.name, 'key'), data: keepValue(topic.value, data, topic.name, 'value') };
 }
 
 function refusePromise(data: unknown): void {
@@ -83,7 +80,7 @@ function refusePromise(data: unknown): void {
 
 /** The serializer may add headers. */
 function serialize(topic: AnyTopic, part: 'key' | 'value', value: unknown, headers: Header[]): Uint8Array | null {
-  return serializeToOwnBytes(topic[part], value, topic.name, { part, headers });
+  return serializeAndCopy(topic[part], value, topic.name, { part, headers });
 }
 
 /** Undefined if the deserializers need no schemas. */

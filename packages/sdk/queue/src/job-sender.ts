@@ -110,11 +110,10 @@ export class JobSender {
     const checked = jobs.map((job) => {
       const dueMs = dueMsOf(job, nowMs);
       delayMs = Math.max(delayMs, (dueMs ?? nowMs) - nowMs);
-      const snapshot = this.#canSerialize ? undefined : keepJob(topic, job, platform.logger);
-      return { job, snapshot, customId: job.customId, headers: headersOf(job, dueMs) };
+      const content = this.#canSerialize ? job : keepJob(topic, job);
+      return { content, customId: job.customId, headers: headersOf(job, dueMs) };
     });
-    const encode = (): JobRecord[] =>
-      checked.map(({ job, snapshot, headers }) => encodeJob(topic, snapshot?.() ?? job, headers, nowMs));
+    const encode = (): JobRecord[] => checked.map(({ content, headers }) => encodeJob(topic, content, headers, nowMs));
     // The caller may change its objects as soon as this call returns.
     const records = this.#canSerialize ? encode() : undefined;
     this.#prepared ??= this.#prepare();

@@ -94,13 +94,12 @@ export class OutboxJobs {
       throw new InvalidOptionError('a job with db gets its id after the commit; leave out ids, and give it a customId');
     const nowMs = platform.clock.wallMs();
     const checked = jobs.map((job) => ({
-      job,
-      snapshot: this.#canSerialize ? undefined : keepJob(topic, job, platform.logger),
+      content: this.#canSerialize ? job : keepJob(topic, job),
       headers: headersOf(job, dueMsOf(job, nowMs)),
     }));
     const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
     if (!this.#canSerialize) await this.#loadSchemas();
-    const records = checked.map(({ job, snapshot, headers }) => encodeJob(topic, snapshot?.() ?? job, headers, nowMs));
+    const records = checked.map(({ content, headers }) => encodeJob(topic, content, headers, nowMs));
     await sender.producer.sendMany(records, sending);
   }
 

@@ -2,29 +2,25 @@
 import { messageOf } from '@ottla/base';
 import {
   type DeserializerContext,
-  type Destination,
+  type FinishSerializing,
   InvalidOptionError,
   InvalidStateError,
-  Kept,
   platformOf,
   type RecordPart,
+  registerEarlyEncoder,
   type Serde,
   SerializationError,
-  type Serializer,
   type SerializerContext,
-  warnOfEmptyValue,
 } from '@ottla/client-core';
 import {
   CodecError,
   type Codecs,
-  type CopyToEncode,
-  copierFor,
-  type EncodeCopy,
-  encodedCopy,
+  createEarlyEncoder,
+  type EarlyEncoder,
+  finishWithBytes,
   frameBytes,
   loadCodecs,
   type MessageCodec,
-  onUnreadInstance,
   type ParsedSchema,
   readFrame,
   SchemaError,
@@ -36,22 +32,15 @@ import { parseWith, SchemaRegistry } from './schema-registry.ts';
 import { type OwnSchemaOptions, type RegisteredSchemaOptions, subjectOf } from './serde-options.ts';
 import { RegistryError, type Schema } from './types.ts';
 
+/** What is needed to write the keys or values of one topic. */
 interface Writing {
   readonly codec: MessageCodec;
-  /** The prefix, or the value of the header. */
+  /** The schema id, as the prefix of the bytes or as the value of a header. */
   readonly frame: Uint8Array;
-}
-
-/** A value from an earlier call. If that call had a schema, the value keeps it, because the cache may load a later version. */
-interface Copied {
-  readonly encode: EncodeCopy;
-  readonly writing?: Writing;
 }
 
 /** The codecs of a writer's schema, or why its records cannot be read, until a time on the monotonic clock. */
 type Reading = { readonly codecs: Codecs } | { readonly problem: string; readonly untilMs: number };
-
-onUnreadInstance(warnOfEmptyValue);
 
 const noHeaders: DeserializerContext = { part: 'value', headers: [] };
 /** Confluent's code for an unknown id or GUID. */
@@ -66,8 +55,15 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   readonly #readings = new Loaded<number | string, Reading>();
   /** The program's schema under '', or the chosen version of each subject. */
   readonly #parsed = new Loaded<string, ParsedSchema>();
-  /** Made with the first value that has to wait. */
-  #copier: { readonly copy: CopyToEncode | undefined } | undefined;
+  /** Created for the first value that has to wait. `encode` is undefined if the schema does not allow it. */
+  #early: { readonly encode: EarlyEncoder | undefined } | undefined;
+
+  static {
+    // oxlint-disable-next-line typescript/unbound-method -- the method is only the key of a map
+    registerEarlyEncoder<SchemaSerde<unknown>>(SchemaSerde.prototype.serializeWith, (serde, value, topic, part) =>
+      serde.#encodeEarly(value, topic, part),
+    );
+  }
 
   /** Use `avro`, `jsonSchema`, `protobuf` or `fromRegistry`. */
   constructor(schema: Schema | undefined, options: OwnSchemaOptions & RegisteredSchemaOptions) {
@@ -87,39 +83,15 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     return writings.get(topic) === undefined ? writings.load(topic, () => this.#writing(topic, part)) : undefined;
   }
 
-  /** @internal */
-  copyToSerialize(value: object, { topic, part }: Destination, used: Serializer<never>): unknown {
-    if (used.serializeWith !== ownSerializeWith) return undefined;
-    const { references = [], jsonText, message } = this.#options;
-    if (jsonText === true) return undefined;
-    const writing = this.#writings[part].get(topic);
-    if (writing !== undefined)
-      return new Kept<Copied>(() => ({ writing, encode: encodedCopy(writing.codec.encode(value)) }));
-    const schema = this.#schema;
-    if (schema === undefined || (references.length > 0 && schema.type !== 'JSON')) return undefined;
-    const { copy } = (this.#copier ??= { copy: copierFor(schema.type, schema.schema, message) });
-    return copy && new Kept<Copied>(() => ({ encode: copy(value) }));
-  }
-
   serialize(value: Value | null, topic: string): Uint8Array | null {
     if (this.#options.schemaIdIn === 'header') throw new InvalidStateError("schemaIdIn: 'header' needs serializeWith");
     return this.serializeWith(value, topic, { part: 'value', headers: [] });
   }
 
-  serializeWith(value: Value | null, topic: string, { part, headers }: SerializerContext): Uint8Array | null {
+  serializeWith(value: Value | null, topic: string, context: SerializerContext): Uint8Array | null {
     if (value === null) return null;
-    const copied = value instanceof Kept ? (value.result() as Copied) : undefined;
-    const writing = copied?.writing ?? this.#writings[part].get(topic);
-    if (writing === undefined)
-      throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);
-    const name = schemaHeaderNames[part];
-    // A forwarded header would name the schema of another record, and readers prefer it to the prefix.
-    for (let index = headers.length - 1; index >= 0; index--)
-      if (headers[index]?.key === name) headers.splice(index, 1);
-    const { codec, frame } = writing;
-    const prefix = this.#options.schemaIdIn === 'header' ? undefined : frame;
-    if (prefix === undefined) headers.push({ key: name, value: frame });
-    if (copied !== undefined) return copied.encode(codec, prefix);
+    const { codec, frame } = this.#loadedWriting(topic, context.part);
+    const prefix = this.#placeSchemaId(frame, context);
     return this.#options.jsonText === true ? codec.encodeJson(value as string, prefix) : codec.encode(value, prefix);
   }
 
@@ -155,6 +127,44 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     if (!('codecs' in reading)) throw new CodecError(reading.problem);
     const { codec, start } = reading.codecs.open(bytes, header);
     return (this.#options.jsonText === true ? codec.decodeJson(bytes, start) : codec.decode(bytes, start)) as Value;
+  }
+
+  /** Reads a value whose record has to wait. Returns undefined if that needs a schema which the registry has yet to send. */
+  #encodeEarly(value: object, topic: string, part: RecordPart): FinishSerializing | undefined {
+    if (this.#options.jsonText === true) return undefined;
+    // The value keeps a schema that is already loaded, because the cache may load a later version.
+    const loaded = this.#writings[part].get(topic);
+    const finish = loaded === undefined ? this.#earlyEncoder()?.(value) : finishWithBytes(loaded.codec.encode(value));
+    if (finish === undefined) return undefined;
+    return (context) => {
+      const { codec, frame } = loaded ?? this.#loadedWriting(topic, part);
+      return finish(codec, this.#placeSchemaId(frame, context));
+    };
+  }
+
+  #earlyEncoder(): EarlyEncoder | undefined {
+    const { references = [], message } = this.#options;
+    const schema = this.#schema;
+    if (schema === undefined || (references.length > 0 && schema.type !== 'JSON')) return undefined;
+    this.#early ??= { encode: createEarlyEncoder(schema.type, schema.schema, message) };
+    return this.#early.encode;
+  }
+
+  #loadedWriting(topic: string, part: RecordPart): Writing {
+    const writing = this.#writings[part].get(topic);
+    if (writing !== undefined) return writing;
+    throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);
+  }
+
+  /** Returns the schema id as the prefix for the bytes, or adds it to the headers and returns undefined. */
+  #placeSchemaId(frame: Uint8Array, { part, headers }: SerializerContext): Uint8Array | undefined {
+    const name = schemaHeaderNames[part];
+    // A forwarded header would name the schema of another record, and readers prefer it to the prefix.
+    for (let index = headers.length - 1; index >= 0; index--)
+      if (headers[index]?.key === name) headers.splice(index, 1);
+    if (this.#options.schemaIdIn !== 'header') return frame;
+    headers.push({ key: name, value: frame });
+    return undefined;
   }
 
   /** With `version`, the reader's schema depends on the topic. */
@@ -220,9 +230,6 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     }
   }
 }
-
-/** A spy may replace the method of the prototype. */
-const ownSerializeWith: unknown = Reflect.get(SchemaSerde.prototype, 'serializeWith');
 
 const nowMs = (): number => platformOf({}).clock.monotonicMs();
 

@@ -1,16 +1,15 @@
 /** Values as JSON that a Standard Schema (standardschema.dev) checks, such as one of Zod, Valibot or ArkType. */
 import { isDeepStrictEqual } from 'node:util';
-import { isOpaque, messageOf } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import {
   type Deserializer,
   InvalidOptionError,
   immediateSerializer,
-  Kept,
   type RecordPart,
+  registerEarlyEncoder,
   type Serializer,
   type SerializerContext,
   serdes,
-  warnOfEmptyValue,
 } from '@ottla/client-core';
 import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
@@ -55,23 +54,23 @@ export function standardSerde(
   if (registry === undefined)
     return { deserialize, ...immediateSerializer((value, topic) => serdes.string.serialize(textOf(value), topic)) };
   const framings = framingsOf(schema, registry);
-  const serializeWith = (value: unknown, topic: string, context: SerializerContext): Uint8Array | null => {
-    const text = value instanceof Kept ? (value.result() as string) : textOf(value);
-    return framings.of(topic, context.part).serializeWith(text, topic, context);
-  };
-  const serde = {
+  const frame = (text: string | null, topic: string, context: SerializerContext): Uint8Array | null =>
+    framings.of(topic, context.part).serializeWith(text, topic, context);
+  const serializeWith = (value: unknown, topic: string, context: SerializerContext): Uint8Array | null =>
+    frame(textOf(value), topic, context);
+  registerEarlyEncoder(serializeWith, (_serializer, value, topic) => {
+    const text = textOf(value);
+    return (context) => frame(text, topic, context);
+  });
+  return {
     deserialize,
-    serialize: (value: unknown, topic: string) => framings.of(topic, 'value').serialize(textOf(value), topic),
+    serialize: (value, topic) => framings.of(topic, 'value').serialize(textOf(value), topic),
     serializeWith,
     loadToSerialize: framings.load,
-    copyToSerialize(value: object, _to: unknown, used: Serializer<never>): unknown {
-      if (used.serializeWith !== serializeWith) return undefined;
-      return new Kept(() => jsonFor(schema, value));
-    },
   };
-  return serde;
 }
 
+/** The serializers that put the schema id in front of the JSON text, for each topic. */
 interface Framings {
   of(topic: string, part: RecordPart): SchemaSerde<string>;
   readonly load: (topic: string, part?: RecordPart) => Promise<void> | undefined;
@@ -136,7 +135,6 @@ function jsonFor(schema: StandardSchema, input: unknown): string {
   for (const candidate of [output, input]) {
     try {
       const text = stringifyExact(candidate);
-      if (text === '{}' && isOpaque(Object(input) as object)) warnOfEmptyValue(input as object);
       const read = valueIn(schema, text);
       if (isDeepStrictEqual(read, output)) return text;
       refuseLossy(candidate);

@@ -1,7 +1,6 @@
 /** What the codecs of all formats offer, and their error. */
 
 import { PortableError } from '@ottla/base';
-import { checkIsRead } from './unread-instances.ts';
 
 /** Converts the values of one schema. Each method throws a `CodecError`. */
 export interface Codec {
@@ -80,9 +79,7 @@ export function setOwn(target: Fields, name: string, value: unknown): void {
 
 /** Refuses a property that is no field, because its data would be lost. */
 export function refuseOthers(value: Fields, fields: ReadonlyMap<string, unknown>, typeName: string): void {
-  const names = Object.keys(value);
-  if (names.length === 0) checkIsRead(value, fields);
-  for (const name of names) {
+  for (const name of Object.keys(value)) {
     if (fields.has(name) || value[name] === undefined) continue;
     const known = shortened([...fields.keys()].join(', '), 200);
     throw inside(name, new CodecError(`${typeName} has no such field; its fields are ${known}`));

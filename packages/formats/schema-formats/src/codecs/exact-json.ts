@@ -5,7 +5,6 @@ import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text
 import { nestingDepthMax } from '../limits.ts';
 import { CodecError, fail, inside, isDate, isFields, mismatch } from './codec.ts';
 import { digitsMax, plainDepthMax } from './limits.ts';
-import { checkIsRead } from './unread-instances.ts';
 
 /** Strict JSON with the digits of its numbers. */
 export function jsonTree(text: string): Json {
@@ -74,7 +73,6 @@ export function refuseLossy(value: unknown): void {
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return;
   if (!Array.isArray(value) && !isFields(value))
     mismatch(value, 'a value that JSON can hold, such as an object or an array');
-  if (!Array.isArray(value)) checkIsRead(value);
   for (const [step, member] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
     try {
       refuseLossy(member);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import type { DescMessage } from '@bufbuild/protobuf';
 import { nestedTypes } from '@bufbuild/protobuf/reflect';
 import { expect, test } from 'vitest';
-import { type Outline, outlineOf } from '../../src/codecs/protobuf/outline.ts';
+import { type Outline, parseOutline } from '../../src/codecs/protobuf/outline.ts';
 import { parseSchema } from '../../src/index.ts';
 import { builtInPaths } from '../../src/protobuf/built-in.ts';
 
@@ -33,15 +33,15 @@ function expectFields(
   }
 }
 
-/** As written, as a descriptor, and as the text of that descriptor, which spells out the entries of maps. */
+/** As written, and as the text of its descriptor, which spells out the entries of maps. */
 async function expectOutlines(written: string): Promise<void> {
   const descriptor = (await parse(written)).formatted('serialized');
-  for (const text of [written, descriptor, (await parse(descriptor)).text]) {
+  for (const text of [written, (await parse(descriptor)).text]) {
     const { file } = await parse((await parse(text)).text);
-    if (file.messages.length === 0) expect(() => outlineOf(text, undefined)).toThrow('no such message');
-    else expectFields(outlineOf(text, undefined), file.messages[0], new Map());
+    if (file.messages.length === 0) expect(() => parseOutline(text, undefined)).toThrow('no such message');
+    else expectFields(parseOutline(text, undefined), file.messages[0], new Map());
     for (const type of nestedTypes(file))
-      if (type.kind === 'message') expectFields(outlineOf(text, type.typeName), type, new Map());
+      if (type.kind === 'message') expectFields(parseOutline(text, type.typeName), type, new Map());
   }
 }
 

@@ -1,12 +1,12 @@
 /** Messages of protobufjs. A codec and its early copy treat them alike. */
 import protobufjs from 'protobufjs';
 import { describe, expect, test } from 'vitest';
-import { copierFor, loadCodecs, parseSchema } from '../../src/index.ts';
+import { createEarlyEncoder, loadCodecs, parseSchema } from '../../src/index.ts';
 
 describe.each(['codec', 'copy'])('the %s', (way) => {
   async function roundTrip(text: string, value: object): Promise<unknown> {
     const codec = (await loadCodecs(await parseSchema({ type: 'PROTOBUF', text }))).codec();
-    return codec.decode(way === 'codec' ? codec.encode(value) : copierFor('PROTOBUF', text)!(value)(codec));
+    return codec.decode(way === 'codec' ? codec.encode(value) : createEarlyEncoder('PROTOBUF', text)!(value)(codec));
   }
 
   test('leaves out the unset fields of a message from protobufjs', async () => {

@@ -1,10 +1,8 @@
 /** The built-in serializers. Numbers are big-endian, as in Kafka's Java client. */
 
-import { isOpaque } from '@ottla/base';
 import { shown } from '../arguments.ts';
-import { warnOfEmptyValue } from './empty-value.ts';
-import { immediateSerializer } from './kept.ts';
 import type { Serde } from './serializer.ts';
+import { immediateSerializer } from './waiting-value.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -71,14 +69,8 @@ function ofType<Value>(value: Value, type: 'string' | 'number' | 'bigint'): Valu
 /** `JSON.stringify` returns undefined for functions and symbols. */
 function jsonOf(value: unknown): string {
   const text = JSON.stringify(value) as string | undefined;
-  if (text === '{}' && hidesContent(value as object)) warnOfEmptyValue(value as object);
   if (text !== undefined) return text;
   throw new TypeError(`it is ${shown(value)}, which JSON cannot hold`);
-}
-
-function hidesContent(value: object): boolean {
-  if ('toJSON' in value) return false;
-  return value instanceof Map || value instanceof Set ? value.size > 0 : isOpaque(value);
 }
 
 function inView(size: number, write: (view: DataView) => void): Uint8Array {

@@ -1,6 +1,6 @@
 /** Values are deserialized as they were serialized, and invalid bytes are refused. */
 import * as fc from 'fast-check';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type Serde, serdes } from '../../src/index.ts';
 
 /** Any JSON value as text, also with member names like `toString` and `__proto__`. */
@@ -72,21 +72,4 @@ describe('a serde', () => {
     expect(value).toEqual(Uint8Array.of(2, 3));
     expect(value?.buffer).toBe(batch.buffer);
   });
-});
-
-it('JSON names each class whose whole content it leaves out', () => {
-  class Secret {
-    readonly #code = 1;
-    get code(): number {
-      return this.#code;
-    }
-  }
-  const logged: string[] = [];
-  const warn = vi.spyOn(console, 'warn').mockImplementation((line: string) => logged.push(line));
-  onTestFinished(() => warn.mockRestore());
-
-  for (const value of [{}, new Map(), new Secret(), new Secret(), new (class Tags extends Set<number> {})([1])])
-    serdes.json.serialize(value, 'any');
-
-  expect(logged).toEqual([expect.stringContaining('Secret'), expect.stringContaining('Tags')]);
 });

@@ -1,9 +1,7 @@
 import { runInNewContext } from 'node:vm';
-import { type Logger, silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { createConsoleLogger } from '../../src/console-logger.ts';
 import { instanceMembersMax } from '../../src/limits.ts';
-import { snapshotOf } from '../../src/snapshot.ts';
+import { takeSnapshot } from '../../src/serialization/snapshot.ts';
 
 class Box<Content> {
   content: Content;
@@ -45,7 +43,7 @@ test('changes after the call do not reach the snapshot', () => {
   });
   const value = make();
 
-  const snapshot = snapshotOf(value, silentLogger);
+  const snapshot = takeSnapshot(value);
   structuredClone(value.floats, { transfer: [value.floats.buffer] });
   value.buffer.fill(9);
   new Uint8Array(value.memory).fill(9);
@@ -65,7 +63,7 @@ test('changes after the call do not reach the snapshot', () => {
 test('dates and maps of another realm are kept too', () => {
   const value = runInNewContext('[new Date(1), new Map([[1, 1]])]') as [Date, Map<number, number>];
 
-  const snapshot = snapshotOf(value, silentLogger);
+  const snapshot = takeSnapshot(value);
   value[0].setTime(9);
   value[1].clear();
 
@@ -82,43 +80,60 @@ test('unchanged objects stay themselves inside a changed one', () => {
   const members = [new Box(1), {}, new Day(0), new URL('https://example.com'), /a/, unreadable];
   const value = [...members];
 
-  const snapshot = snapshotOf(value, silentLogger);
+  const snapshot = takeSnapshot(value);
   value.length = 0;
 
   expect(snapshot().map((member) => members.indexOf(member))).toEqual([0, 1, 2, 3, 4, 5]);
 });
 
-test('private state stays readable after a change of a public field', () => {
-  const secrets = new WeakMap<object, number>();
+test('a changed instance keeps its public fields, and its private ones stay readable', () => {
+  const secrets = new WeakMap<object, { secret: number }>();
   class Native extends Box<number> {
     readonly #secret = 1;
-    toJSON(): number {
+    get secret(): number {
       return this.#secret;
+    }
+    toJSON(): number[] {
+      return [this.content, this.secret];
     }
   }
   class Compiled extends Box<number> {
     constructor() {
       super(0);
-      secrets.set(this, 2);
+      secrets.set(this, { secret: 2 });
     }
-    toJSON(): number | undefined {
-      return secrets.get(this);
+    toJSON(): number {
+      return secrets.get(this)!.secret;
     }
   }
   const hidden = Object.defineProperty(new Box(0), 'toJSON', { value: () => 3 });
   const value = [new (class extends Native {})(0), new Compiled(), hidden];
 
-  const snapshot = snapshotOf(value, silentLogger);
+  const snapshot = takeSnapshot(value);
   for (const one of value) one.content = 9;
 
-  expect(JSON.stringify(snapshot())).toBe('[1,2,3]');
+  expect(JSON.stringify(snapshot())).toBe('[[0,1],2,3]');
+});
+
+test('the source text of a class does not decide whether it is copied', () => {
+  class Linked extends Box<number> {
+    link(): string {
+      return 'see RFC.#3';
+    }
+  }
+  const value = new Linked(1);
+
+  const snapshot = takeSnapshot(value);
+  value.content = 9;
+
+  expect(snapshot().content).toBe(1);
 });
 
 test('a circle stays a circle', () => {
   const value = new Box<unknown[]>([]);
   value.content.push(value);
 
-  const snapshot = snapshotOf(value, silentLogger);
+  const snapshot = takeSnapshot(value);
   value.content.pop();
 
   const restored = snapshot();
@@ -130,7 +145,7 @@ const long = (): number[] => Array.from({ length: instanceMembersMax + 1 }, () =
 test('only the members of a class instance are limited', () => {
   const value = { plain: long(), box: new Box(long()) };
 
-  const snapshot = snapshotOf(value, silentLogger);
+  const snapshot = takeSnapshot(value);
   value.plain.fill(9);
   value.box.content.fill(9);
 
@@ -138,48 +153,11 @@ test('only the members of a class instance are limited', () => {
   expect([plain[0], box.content[0]]).toEqual([1, 9]);
 });
 
-test('each class that cannot be copied is named once', () => {
-  const classes: unknown[] = [];
-  const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.['class']) };
-  const copied = [{ plain: long() }, new Tagged(1), new Day(0), /a/, new Error('failed'), Buffer.alloc(2_000)];
-  const value = [new Box(new URL('https://example.com')), new Box(long()), ...copied];
-
-  snapshotOf(value, logger);
-  snapshotOf(value, logger);
-
-  expect(classes).toEqual(['URL', 'Box']);
-});
-
-test('the default logger prints each of those classes', () => {
-  const lines: string[] = [];
-  const logger = createConsoleLogger({ nowMs: () => 0, print: (line) => lines.push(line) });
-
-  snapshotOf([new URL('https://example.com'), new Box(long())], logger);
-
-  expect(lines).toHaveLength(2);
-});
-
 test('a draft that is revoked after the call keeps its content', () => {
   const drafts = [{ count: 1 }, [2], new Box(3)].map((target) => Proxy.revocable(target, {}));
 
-  const snapshot = snapshotOf(
-    drafts.map(({ proxy }) => proxy),
-    silentLogger,
-  );
+  const snapshot = takeSnapshot(drafts.map(({ proxy }) => proxy));
   for (const { revoke } of drafts) revoke();
 
   expect(snapshot()).toStrictEqual([{ count: 1 }, [2], new Box(3)]);
-});
-
-test('a changed instance is named if its copy shares a hidden object, as with MobX', () => {
-  const classes: unknown[] = [];
-  const logger: Logger = { ...silentLogger, warn: (_, fields) => classes.push(fields?.['class']) };
-  const observed = Object.defineProperty(new Tagged(1), Symbol('administration'), { value: {} });
-  const others = [new Box(1), Object.assign(new Row(), { content: 1 })];
-
-  const snapshot = snapshotOf([observed, ...others], logger);
-  for (const one of [observed, ...others]) one.content = 2;
-  snapshot();
-
-  expect(classes).toEqual(['Tagged']);
 });

@@ -1,5 +1,5 @@
 /** Keys, as clients see them. */
-import { isBytes, ownBytes, SerializationError, shown } from '@ottla/client-core';
+import { copyBytes, isBytes, SerializationError, shown } from '@ottla/client-core';
 import { KeyEventKind, type Key as WireKey, type KeyEvent as WireKeyEvent } from '@ottla/rpc';
 
 /** A key with its value. The caller may keep and change the bytes. */
@@ -45,7 +45,7 @@ export function jsonOf(key: Pick<Key, 'value'>): unknown {
 /** The bytes of a value. Throws a `SerializationError` for other types. */
 export function bytesOf(value: Value): Uint8Array {
   if (typeof value === 'string') return encoder.encode(value);
-  if (isBytes(value)) return ownBytes(value);
+  if (isBytes(value)) return copyBytes(value);
   throw new SerializationError(
     `a value is ${shown(value)}; it must be text or bytes, for example JSON.stringify(value)`,
   );

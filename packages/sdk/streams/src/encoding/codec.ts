@@ -1,6 +1,6 @@
 /** Codecs: serdes as the operators use them, and the defaults for data without a serde. */
 import { deserialize, serialize } from 'node:v8';
-import { isBytes, ownBytes, type Serde, serdes, serializeToOwnBytes, shown } from '@ottla/client-core';
+import { copyBytes, isBytes, type Serde, serdes, serializeAndCopy, shown } from '@ottla/client-core';
 import {
   binaryOf,
   binaryOfText,
@@ -44,7 +44,7 @@ export interface Codec {
 export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'value'): Codec {
   const format = Object.entries(serdes).find(([, known]) => known === serde)?.[0] ?? 'custom';
   const encode = (value: unknown, headers: Header[] = []): Uint8Array | null => {
-    const bytes: unknown = serializeToOwnBytes(serde, value, topic, { part, headers });
+    const bytes: unknown = serializeAndCopy(serde, value, topic, { part, headers });
     if (bytes === null || isBytes(bytes)) return bytes;
     throw new TypeError(`the serializer of ${topic} returned ${shown(bytes)}; it must return bytes or null`);
   };
@@ -114,7 +114,7 @@ export const plainOutput: Codec = {
   ...anyValue,
   encode: (value) => {
     if (typeof value === 'string') return bytesOfText(value);
-    if (isBytes(value)) return ownBytes(value);
+    if (isBytes(value)) return copyBytes(value);
     if (typeof value === 'bigint') return bytesOfText(String(value));
     const bytes = jsonBytesOf(value, 'visible');
     if (bytes !== undefined) return bytes;

@@ -18,7 +18,6 @@ import {
   shortened,
 } from '../codec.ts';
 import { decimalOf } from '../decimal.ts';
-import { checkIsRead } from '../unread-instances.ts';
 import { defaultBytes } from './defaults.ts';
 import { dayMs, isWrappedUnion, kindOfType, type Logical, logicalOf, unionText, type ValueKind } from './values.ts';
 
@@ -147,7 +146,6 @@ function mapWrite(write: Write): Write {
     writer.enter();
     const keys = Object.keys(value);
     if (keys.length > 0) writer.zigzag(keys.length);
-    else checkIsRead(value);
     for (const key of keys) {
       writer.text(key, 2);
       try {

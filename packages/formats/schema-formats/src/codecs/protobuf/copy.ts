@@ -1,8 +1,7 @@
-/** Copies what `writeMessage` reads. It calls only the getters of fields, because another one may load a relation from a database. */
+/** Copies what the encoder will read from a message. It calls only the getters of fields, because another one may load a relation from a database. */
 
 import { type Fields, fail, inside, isBytes, isFields, setOwn } from '../codec.ts';
 import { valueDepthMax } from '../limits.ts';
-import { checkIsRead } from '../unread-instances.ts';
 import type { Outline } from './outline.ts';
 import { inheritsDefault, isOfProtobufjs } from './protobufjs.ts';
 
@@ -13,7 +12,6 @@ export function copyMessage(outline: Outline | undefined, value: unknown, depth 
   const { isMap, fields } = outline;
   if (!isMap && depth > valueDepthMax)
     fail(`the value has more than ${valueDepthMax} nested levels, or contains itself`);
-  checkIsRead(value, isMap ? undefined : fields);
   const hasDefaults = isOfProtobufjs(value);
   const copy: Fields = {};
   for (const name of isMap ? Object.keys(value) : new Set([...Object.keys(value), ...fields.keys()])) {

@@ -3,7 +3,6 @@
 import type { DescMessage } from '@bufbuild/protobuf';
 import type { ByteWriter } from '../bytes.ts';
 import { CodecError, type Fields, fail, inside, isBytes, isFields, mismatch, refuseOthers } from '../codec.ts';
-import { checkIsRead } from '../unread-instances.ts';
 import { type FieldLayout, layoutOf } from './layout.ts';
 import { isOfProtobufjs, setFieldsOf } from './protobufjs.ts';
 import type { Item } from './scalars.ts';
@@ -73,9 +72,7 @@ function writeList(writer: ByteWriter, field: FieldLayout, value: unknown): void
 
 function writeMap(writer: ByteWriter, field: FieldLayout, value: unknown): void {
   if (!isFields(value)) mismatch(value, 'an object');
-  const names = Object.keys(value);
-  if (names.length === 0) checkIsRead(value);
-  for (const name of names) {
+  for (const name of Object.keys(value)) {
     writer.varint(field.number * 8 + Wire.sized);
     const start = beginSized(writer);
     try {

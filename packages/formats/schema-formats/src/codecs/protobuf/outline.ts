@@ -1,11 +1,11 @@
 /**
- * Finds the properties that the encoder reads of a message. The descriptors have them too, but only after an asynchronous import of the
- * Protobuf library, which is too slow for the start of each program.
+ * Finds the properties that the encoder reads from a message, in the text of a `.proto` file. Descriptors have the same facts, but they
+ * need the Protobuf library. That is imported asynchronously, and a program may send a value right after it has declared the schema.
  */
 import { builtInMessages } from '../../generated/built-in-messages.ts';
-import { joined, namesFor } from '../../protobuf/syntax.ts';
+import { parseProto } from '../../protobuf/parse.ts';
+import { type FieldNode, isSet, joined, jsonNameOf, namesFor, type Scope } from '../../protobuf/syntax.ts';
 import { fail } from '../codec.ts';
-import { declaredMessagesOf, type Members } from './declared-messages.ts';
 
 /** A message or a map. Scalars and enums have no outline. */
 export interface Outline {
@@ -14,9 +14,16 @@ export interface Outline {
   readonly fields: Map<string, Outline | undefined>;
 }
 
-/** `message` may lack the package; default: the first one. May throw for an invalid schema. */
-export function outlineOf(text: string, message: string | undefined): Outline {
-  const { packageName, messages } = declaredMessagesOf(text);
+/** For a message, the JSON name and the type of each field. For the entry of a map, the type of its value. Types are as written. */
+type Members = readonly (readonly [name: string, type: string])[] | string;
+
+const mapValueNumber = 2;
+
+/** `message` may lack the package; default: the first one. It does not validate the schema, but may throw for an invalid one. */
+export function parseOutline(text: string, message: string | undefined): Outline {
+  const tree = parseProto(text);
+  const packageName = tree.package ?? '';
+  const messages = [...declaredMessages(tree, [], packageName)];
   const declared = new Map<string, Members>([...builtInMessages, ...messages]);
   const outlines = new Map<string | undefined, Outline>(
     [...declared].map(([name, members]) => [name, { isMap: typeof members === 'string', fields: new Map() }]),
@@ -30,4 +37,23 @@ export function outlineOf(text: string, message: string | undefined): Outline {
   const root =
     message === undefined ? own[0] : [message, joined(packageName, message)].find((name) => own.includes(name));
   return outlines.get(root) ?? fail('the schema has no such message');
+}
+
+/** The messages, groups and map entries in a file or message, at any depth. `fields` are those of the message itself. */
+function* declaredMessages(
+  node: Scope,
+  fields: readonly FieldNode[],
+  scope: string,
+): Generator<readonly [fullName: string, members: Members]> {
+  const typeOf = ({ name, type, mapKey }: FieldNode): string => (mapKey === undefined ? type.text : `entry of ${name}`);
+  const groups = [...fields, ...node.extends.flatMap((extend) => extend.fields)].flatMap(({ group }) => group ?? []);
+  for (const field of fields) if (field.mapKey !== undefined) yield [joined(scope, typeOf(field)), field.type.text];
+  for (const message of [...node.messages, ...groups]) {
+    const name = joined(scope, message.name);
+    const members: Members = isSet(message.options, 'map_entry')
+      ? (message.fields.find(({ number }) => number === mapValueNumber)?.type.text ?? '')
+      : message.fields.map((field) => [field.jsonName ?? jsonNameOf(field.name), typeOf(field)]);
+    yield [name, members];
+    yield* declaredMessages(message, message.fields, name);
+  }
 }

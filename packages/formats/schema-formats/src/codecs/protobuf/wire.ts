@@ -1,37 +1,8 @@
 /** Protobuf's wire format without a schema. */
-import { ByteReader } from '../bytes.ts';
+import type { ByteReader } from '../bytes.ts';
 import { fail } from '../codec.ts';
 
 export const Wire = { varint: 0, fixed64: 1, sized: 2, groupStart: 3, groupEnd: 4, fixed32: 5 } as const;
-
-/** The varints and sized fields of a message, by their numbers. */
-export class RawMessage {
-  readonly #integers = new Map<number, number>();
-  readonly #parts: { readonly number: number; readonly bytes: Buffer }[] = [];
-
-  constructor(bytes: Uint8Array) {
-    const reader = new ByteReader(bytes, 0);
-    for (let tag = nextTag(reader, 0); tag !== 0; tag = nextTag(reader, 0)) {
-      const [number, wire] = [tag >>> 3, tag & 7];
-      if (wire === Wire.varint) this.#integers.set(number, Number(reader.varint()));
-      else if (wire === Wire.sized)
-        this.#parts.push({ number, bytes: reader.bytes.subarray(reader.take(readLength(reader)), reader.at) });
-      else skip(reader, tag);
-    }
-  }
-
-  integer(number: number): number | undefined {
-    return this.#integers.get(number);
-  }
-
-  text(number: number): string | undefined {
-    return this.#parts.findLast((part) => part.number === number)?.bytes.toString();
-  }
-
-  messages(number: number): RawMessage[] {
-    return this.#parts.filter((part) => part.number === number).map(({ bytes }) => new RawMessage(bytes));
-  }
-}
 
 export const readLength = (reader: ByteReader): number => Number(reader.varint());
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { copierFor, loadCodecs, parseSchema, type SchemaType } from '../../src/index.ts';
+import { createEarlyEncoder, loadCodecs, parseSchema, type SchemaType } from '../../src/index.ts';
 import { hex } from './codec-of.ts';
 
 type Hide = (fields: Record<string, unknown>) => object;
@@ -18,7 +18,7 @@ async function expectSameBytes(type: SchemaType, schema: unknown, make: (hide: H
     return Object.create(prototype) as object;
   });
 
-  const encode = copierFor(type, text, message)!(value);
+  const encode = createEarlyEncoder(type, text, message)!(value);
   isCopied = true;
 
   expect(hex(encode(codec, Buffer.of(7)))).toBe(
@@ -85,5 +85,5 @@ test.each([null, { id: 2n ** 60n, at: new Date(0), ratio: 1e21 }])(
 test('Avro: top-level bytes have no length', () => expectSameBytes('AVRO', '"bytes"', () => Buffer.of(1, 2)));
 
 test.each(['AVRO', 'PROTOBUF'] as const)('%s: an invalid schema is left to its parser', (type) => {
-  expect(copierFor(type, 'message {')).toBeUndefined();
+  expect(createEarlyEncoder(type, 'message {')).toBeUndefined();
 });
