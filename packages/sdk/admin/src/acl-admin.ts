@@ -21,16 +21,17 @@ import {
   type Acl as WireAcl,
 } from '@ottla/rpc';
 import type { AccessDecision, AccessQuestion, Acl, AclFilter, NewAcl } from './acl-types.ts';
-import type { Call } from './call.ts';
+import type { AdminContext, Call } from './context.ts';
+import { isNotHere } from './error-kinds.ts';
 import { aclFiltersPerCallMax, aclsPerCallMax } from './limits.ts';
-import { isNotHere } from './not-here.ts';
 
 /** Lists, creates and deletes ACLs, and explains decisions. */
 export class AclAdmin {
-  readonly #call: Call;
   readonly #guard: CallGuard;
+  readonly #call: Call;
 
-  constructor(guard: CallGuard, call: Call) {
+  /** @internal */
+  constructor({ guard, call }: AdminContext) {
     this.#guard = guard;
     this.#call = call;
   }

@@ -15,26 +15,50 @@ import {
   clientOptionNames,
   closeTimeoutOf,
   type Duration,
+  LeaderCalls,
   listArgument,
-  ownData,
+  MetadataView,
   parseAddress,
   platformOf,
   resolveClientOptions,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
-import { AdminAreas } from './admin-areas.ts';
-import { type AdminParts, adminParts } from './admin-parts.ts';
+import { AclAdmin } from './acl-admin.ts';
 import { memberChangeFields, newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
-import { describeCluster } from './call.ts';
+import { BalancerAdmin } from './balancer-admin.ts';
+import { alterConfigs, describeConfigs } from './configs.ts';
+import type { AdminContext } from './context.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
 import { examineNodes } from './examine-nodes.ts';
 import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
+import { deleteGroupOffsets, deleteGroups, describeGroups, listGroups, setGroupOffsets } from './groups.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
 import { whyUnreachable } from './main.ts';
+import { MirrorAdmin } from './mirrors/mirror-admin.ts';
+import { ReplicaMoves } from './moves/replica-moves.ts';
+import { NodeAdmin } from './node-admin.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
-import { snapshotParts } from './snapshot-admin.ts';
+import { deleteRecords, listOffsets } from './offsets.ts';
+import { QueueAdmin } from './queue-admin.ts';
+import {
+  changeMembers,
+  describeCluster,
+  describeQuorum,
+  raiseFeatureLevels,
+  saveSnapshot,
+  takeSnapshot,
+  transferLeader,
+  unregisterBroker,
+} from './quorum.ts';
+import { alterQuota, listQuotas } from './quotas.ts';
+import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './replicas.ts';
+import { ScheduleAdmin } from './schedule-admin.ts';
+import { StandbyAdmin } from './standby-admin.ts';
+import { StorageAdmin } from './storage-admin.ts';
+import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics.ts';
+import { TransactionAdmin } from './transaction-admin.ts';
 import type {
   AlterOptions,
   ClusterDescription,
@@ -64,6 +88,8 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
+import { UserAdmin } from './user-admin.ts';
+import { UseAdmin } from './uses/use-admin.ts';
 
 /**
  * A client for administration.
@@ -73,11 +99,36 @@ import type {
  * const admin = await client.admin();
  * await admin.createTopics([{ name: 'orders', partitions: 3 }]);
  */
-export class Admin extends AdminAreas {
-  readonly #connection: Connection;
-  readonly #parts: AdminParts;
+export class Admin {
+  /**
+   * Moves replicas, with throttling and progress reports, to rebalance, decommission or replace nodes, or change a
+   * replication factor.
+   */
+  readonly moves: ReplicaMoves;
+  /** Shows the status of the automatic balancer, pauses it, and sets its mode. */
+  readonly balancer: BalancerAdmin;
+  /** Lists, describes and aborts transactions. */
+  readonly transactions: TransactionAdmin;
+  /** Creates, lists and deletes users, and changes their passwords. */
+  readonly users: UserAdmin;
+  /** Lists, creates and deletes ACLs, and explains decisions. */
+  readonly acls: AclAdmin;
+  /** Reports throughput and lag history, and examines individual nodes. */
+  readonly nodes: NodeAdmin;
+  /** Lists, pauses and redrives queues. */
+  readonly queues: QueueAdmin;
+  /** Sets, lists and deletes schedules. */
+  readonly schedules: ScheduleAdmin;
+  /** Tiered storage and the backup. */
+  readonly storage: StorageAdmin;
+  /** Manages mirrors, which copy topics from Kafka or another Ottla cluster. */
+  readonly mirrors: MirrorAdmin;
+  /** The standby cluster, a copy of the whole cluster at another site. */
+  readonly standby: StandbyAdmin;
+  /** What depends on a topic, and what an operation would do to it. */
+  readonly uses: UseAdmin;
+  readonly #context: AdminContext;
   readonly #guard: CallGuard;
-  readonly #coordinationFor: (purpose: string) => Coordination;
   #coordination: Coordination | undefined;
 
   /** Connects on first use. Throws an `InvalidOptionError` if an option is invalid. */
@@ -86,17 +137,33 @@ export class Admin extends AdminAreas {
     const connection = new Connection(settings, platformOf(options), { usesOnlyReachableSite: true });
     const known = { ...clientOptionNames, event: 'admin.option.unknown', of: 'new Admin' };
     warnOfUnknownOptions(connection.platform.logger, options, known);
-    const guard = new CallGuard(connection.platform, known.event);
-    const parts = adminParts(connection, guard, () => this.#coordinationFor('move replicas'));
-    super(parts);
-    this.#connection = connection;
-    this.#guard = guard;
-    this.#parts = parts;
-    connection.closeWithClient('control', this);
-    this.#coordinationFor = (purpose) => {
-      if (this.#connection.isClosed) throw new ClosedError(`${purpose}: the client is closed`);
-      return (this.#coordination ??= new Coordination(options));
+    this.#guard = new CallGuard(connection.platform, known.event);
+    const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: settings.metadataMaxAgeMs });
+    const context: AdminContext = {
+      connection,
+      call: connection.callAny.bind(connection),
+      guard: this.#guard,
+      metadata,
+      leaders: new LeaderCalls(connection, metadata),
+      coordination: (purpose) => {
+        if (connection.isClosed) throw new ClosedError(`${purpose}: the client is closed`);
+        return (this.#coordination ??= new Coordination(options));
+      },
     };
+    this.#context = context;
+    this.moves = new ReplicaMoves(context);
+    this.balancer = new BalancerAdmin(context);
+    this.transactions = new TransactionAdmin(context);
+    this.users = new UserAdmin(context);
+    this.acls = new AclAdmin(context);
+    this.nodes = new NodeAdmin(context);
+    this.queues = new QueueAdmin(context);
+    this.schedules = new ScheduleAdmin(context);
+    this.storage = new StorageAdmin(context);
+    this.mirrors = new MirrorAdmin(context);
+    this.standby = new StandbyAdmin(context);
+    this.uses = new UseAdmin(context);
+    connection.closeWithClient('control', this);
   }
 
   /** Creates topics. Resolves when they accept writes. With `validateOnly` nothing is created. */
@@ -106,19 +173,19 @@ export class Admin extends AdminAreas {
   ): Promise<readonly CreatedTopic[]> {
     return this.#guard.run({ method: 'createTopics', names: { validateOnly: true } }, options, (options) => {
       for (const topic of listArgument('topics', topics)) this.#guard.checkFields(topic, newTopicFields);
-      return this.#parts.topics.create(ownData(topics), options.validateOnly ?? false);
+      return createTopics(this.#context, topics, options.validateOnly ?? false);
     });
   }
 
   /** Deletes topics with all their records. */
   deleteTopics(names: readonly string[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(names));
+    return this.#guard.run('deleteTopics', options, () => deleteTopics(this.#context, names));
   }
 
   /** Lists all topics that the caller may see, sorted by name. */
   listTopics(options: { readonly includeInternal?: boolean } & AbortOptions = {}): Promise<readonly TopicListing[]> {
     return this.#guard.run({ method: 'listTopics', names: { includeInternal: true } }, options, (options) =>
-      this.#parts.topics.list(options.includeInternal ?? false),
+      listTopics(this.#context, options.includeInternal ?? false),
     );
   }
 
@@ -132,14 +199,14 @@ export class Admin extends AdminAreas {
     options: { readonly sizes?: boolean } & AbortOptions = {},
   ): Promise<readonly TopicDescription[]> {
     return this.#guard.run({ method: 'describeTopics', names: { sizes: true } }, options, (options) =>
-      this.#parts.topics.describe(ownData(names), options.sizes ?? true),
+      describeTopics(this.#context, names, options.sizes ?? true),
     );
   }
 
   /** Adds partitions to a topic. `totalCount` is the new total number of partitions. */
   createPartitions(topic: string, totalCount: number, options: AlterOptions & AbortOptions = {}): Promise<void> {
     return this.#guard.run({ method: 'createPartitions', names: { validateOnly: true } }, options, (options) =>
-      this.#parts.topics.grow(topic, totalCount, options.validateOnly ?? false),
+      createPartitions(this.#context, topic, totalCount, options.validateOnly ?? false),
     );
   }
 
@@ -149,9 +216,7 @@ export class Admin extends AdminAreas {
     names: readonly string[] = [],
     options?: AbortOptions,
   ): Promise<readonly ConfigDescription[]> {
-    return this.#guard.run('describeConfigs', options, () =>
-      this.#parts.configs.describe(ownData(resource), ownData(names)),
-    );
+    return this.#guard.run('describeConfigs', options, () => describeConfigs(this.#context, resource, names));
   }
 
   /** Changes individual configs and keeps the others. Either all changes are made or none. */
@@ -161,13 +226,13 @@ export class Admin extends AdminAreas {
     options: AlterOptions & AbortOptions = {},
   ): Promise<void> {
     return this.#guard.run({ method: 'alterConfigs', names: { validateOnly: true } }, options, (options) =>
-      this.#parts.configs.alter(ownData(resource), ownData(changes), options.validateOnly ?? false),
+      alterConfigs(this.#context, resource, changes, options.validateOnly ?? false),
     );
   }
 
   /** All quotas of users and client ids. */
   listQuotas(options?: AbortOptions): Promise<readonly Quota[]> {
-    return this.#guard.run('listQuotas', options, () => this.#parts.quotas.list());
+    return this.#guard.run('listQuotas', options, () => listQuotas(this.#context));
   }
 
   /** Sets and removes limits of an entity, and keeps the others. Either all changes are made or none. */
@@ -178,7 +243,7 @@ export class Admin extends AdminAreas {
   ): Promise<void> {
     return this.#guard.run({ method: 'alterQuota', names: { validateOnly: true } }, options, (options) => {
       this.#guard.checkFields(entity, quotaEntityFields);
-      return this.#parts.quotas.alter(ownData(entity), ownData(changes), options.validateOnly ?? false);
+      return alterQuota(this.#context, entity, changes, options.validateOnly ?? false);
     });
   }
 
@@ -200,9 +265,7 @@ export class Admin extends AdminAreas {
     timeoutMs: Duration = leadersTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<OffsetAnswer>[] {
-    return this.#guard.runEach('listOffsetsEach', options, () =>
-      this.#parts.offsets.list(ownData(partitions), ownData(at), timeoutMs),
-    );
+    return this.#guard.runEach('listOffsetsEach', options, () => listOffsets(this.#context, partitions, at, timeoutMs));
   }
 
   /** Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first offset. */
@@ -219,14 +282,12 @@ export class Admin extends AdminAreas {
     timeoutMs: Duration = leadersTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<number>[] {
-    return this.#guard.runEach('deleteRecordsEach', options, () =>
-      this.#parts.offsets.deleteRecords(ownData(partitions), timeoutMs),
-    );
+    return this.#guard.runEach('deleteRecordsEach', options, () => deleteRecords(this.#context, partitions, timeoutMs));
   }
 
   /** The consumer groups of all coordinators. If one of them does not answer, `incompleteBecause` contains the reason. */
   listGroups(options?: AbortOptions): Promise<GroupListings> {
-    return this.#guard.run('listGroups', options, () => this.#parts.groups.list());
+    return this.#guard.run('listGroups', options, () => listGroups(this.#context));
   }
 
   /**
@@ -238,13 +299,13 @@ export class Admin extends AdminAreas {
     options: { readonly lag?: boolean } & AbortOptions = {},
   ): Promise<readonly GroupDescription[]> {
     return this.#guard.run({ method: 'describeGroups', names: { lag: true } }, options, (options) =>
-      this.#parts.groups.describe(ownData(groupIds), options.lag ?? true),
+      describeGroups(this.#context, groupIds, options.lag ?? true),
     );
   }
 
   /** Deletes consumer groups with their committed offsets. Rejects if one of them has members. */
   deleteGroups(groupIds: readonly string[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('deleteGroups', options, () => this.#parts.groups.delete(ownData(groupIds)));
+    return this.#guard.run('deleteGroups', options, () => deleteGroups(this.#context, groupIds));
   }
 
   /**
@@ -252,7 +313,7 @@ export class Admin extends AdminAreas {
    * Rejects if one of the offsets is rejected; the others may still have been set.
    */
   setGroupOffsets(groupId: string, offsets: readonly NewGroupOffset[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('setGroupOffsets', options, () => this.#parts.groups.setOffsets(groupId, offsets));
+    return this.#guard.run('setGroupOffsets', options, () => setGroupOffsets(this.#context, groupId, offsets));
   }
 
   /** The offsets that `resetOffsets` would set now. Changes nothing, and accepts a group with members. */
@@ -278,7 +339,7 @@ export class Admin extends AdminAreas {
 
   /** Deletes committed offsets of topics that no member of the group subscribes to. */
   deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('deleteGroupOffsets', options, () => this.#parts.groups.deleteOffsets(groupId, partitions));
+    return this.#guard.run('deleteGroupOffsets', options, () => deleteGroupOffsets(this.#context, groupId, partitions));
   }
 
   /**
@@ -291,12 +352,12 @@ export class Admin extends AdminAreas {
     partitions: readonly TopicPartition[] | 'all',
     options?: AbortOptions,
   ): Promise<readonly ElectedPartition[]> {
-    return this.#guard.run('electLeaders', options, () => this.#parts.replicas.elect(election, ownData(partitions)));
+    return this.#guard.run('electLeaders', options, () => electLeaders(this.#context, election, partitions));
   }
 
   /** Computes which replicas to move to reach a goal, but moves nothing. Pass the result to `reassignPartitions`. */
   proposeMoves(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#guard.run('proposeMoves', options, () => this.#parts.replicas.propose(ownData(aim)));
+    return this.#guard.run('proposeMoves', options, () => proposeMoves(this.#context, aim));
   }
 
   /**
@@ -305,12 +366,12 @@ export class Admin extends AdminAreas {
    * balancer leaves them alone.
    */
   reassignPartitions(partitions: readonly Reassignment[], options?: AbortOptions): Promise<void> {
-    return this.#guard.run('reassignPartitions', options, () => this.#parts.replicas.reassign(ownData(partitions)));
+    return this.#guard.run('reassignPartitions', options, () => reassignPartitions(this.#context, partitions));
   }
 
   /** The partitions whose replicas are being moved. */
   listReassignments(options?: AbortOptions): Promise<readonly OngoingReassignment[]> {
-    return this.#guard.run('listReassignments', options, () => this.#parts.replicas.list());
+    return this.#guard.run('listReassignments', options, () => listReassignments(this.#context));
   }
 
   /**
@@ -318,12 +379,12 @@ export class Admin extends AdminAreas {
    * node's version.
    */
   describeCluster(options?: AbortOptions): Promise<ClusterDescription> {
-    return this.#guard.run('describeCluster', options, () => describeCluster(this.#connection));
+    return this.#guard.run('describeCluster', options, () => describeCluster(this.#context));
   }
 
   /** Describes the brokers, and the metadata quorum as its leader and the responding node see it. */
   describeQuorum(options?: AbortOptions): Promise<ClusterHealth> {
-    return this.#guard.run('describeQuorum', options, () => this.#parts.quorum.describe());
+    return this.#guard.run('describeQuorum', options, () => describeQuorum(this.#context));
   }
 
   /**
@@ -333,18 +394,18 @@ export class Admin extends AdminAreas {
   changeMembers(change: MemberChange, options?: AbortOptions): Promise<void> {
     return this.#guard.run('changeMembers', options, () => {
       this.#guard.checkFields(change, memberChangeFields);
-      return this.#parts.quorum.change(ownData(change));
+      return changeMembers(this.#context, change);
     });
   }
 
   /** Transfers the metadata leadership to a member. Resolves when that member is the leader. */
   transferLeader(id: number, options?: AbortOptions): Promise<void> {
-    return this.#guard.run('transferLeader', options, () => this.#parts.quorum.transferTo(id));
+    return this.#guard.run('transferLeader', options, () => transferLeader(this.#context, id));
   }
 
   /** Makes the node that receives the request write a snapshot of its metadata. */
   takeSnapshot(options?: AbortOptions): Promise<SnapshotTaken> {
-    return this.#guard.run('takeSnapshot', options, () => this.#parts.quorum.takeSnapshot());
+    return this.#guard.run('takeSnapshot', options, () => takeSnapshot(this.#context));
   }
 
   /**
@@ -353,7 +414,7 @@ export class Admin extends AdminAreas {
    * writes it to a file.
    */
   saveSnapshot(options?: AbortOptions): AsyncIterable<SnapshotPart> {
-    return this.#guard.iterate('saveSnapshot', options, () => snapshotParts(this.#connection));
+    return this.#guard.iterate('saveSnapshot', options, () => saveSnapshot(this.#context));
   }
 
   /**
@@ -364,7 +425,7 @@ export class Admin extends AdminAreas {
     return this.#guard.run('examineNodes', options, async () => {
       const addresses = servers.map(parseAddress);
       const { nodes } = await this.describeCluster();
-      return examineNodes(this.#connection, nodes, addresses);
+      return examineNodes(this.#context.connection, nodes, addresses);
     });
   }
 
@@ -374,15 +435,16 @@ export class Admin extends AdminAreas {
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
     return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, (options) => {
-      const { servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
-      const tryAddress = this.#connection.platform.hasVirtualNetwork === true ? undefined : whyUnreachable;
-      return diagnose(this, servers, tryAddress, this.#coordinationFor('diagnose'));
+      const { settings, platform } = this.#context.connection;
+      const { servers = settings.bootstrapServers.map(addressText) } = options;
+      const tryAddress = platform.hasVirtualNetwork === true ? undefined : whyUnreachable;
+      return diagnose(this, servers, tryAddress, this.#context.coordination('diagnose'));
     });
   }
 
   /** Unregisters a broker that will not return. */
   unregisterBroker(id: number, options?: AbortOptions): Promise<void> {
-    return this.#guard.run('unregisterBroker', options, () => this.#parts.quorum.unregister(id));
+    return this.#guard.run('unregisterBroker', options, () => unregisterBroker(this.#context, id));
   }
 
   /**
@@ -394,15 +456,15 @@ export class Admin extends AdminAreas {
     options: { readonly validateOnly?: boolean } & AbortOptions = {},
   ): Promise<readonly FeatureLevel[]> {
     return this.#guard.run({ method: 'raiseFeatureLevels', names: { validateOnly: true } }, options, (options) =>
-      this.#parts.quorum.raiseFeatureLevels(options.validateOnly ?? false),
+      raiseFeatureLevels(this.#context, options.validateOnly ?? false),
     );
   }
 
   /** Waits up to `timeout` for the calls in flight, and disconnects. The remaining calls fail. Default: 0. */
   async close(timeout?: Duration): Promise<void> {
-    const timeoutMs = closeTimeoutOf(this.#connection.platform.logger, timeout) ?? 0;
+    const timeoutMs = closeTimeoutOf(this.#context.connection.platform.logger, timeout) ?? 0;
     if (timeoutMs > 0) await this.#guard.settled(timeoutMs);
-    this.#connection.close();
+    this.#context.connection.close();
     await this.#coordination?.close();
   }
 

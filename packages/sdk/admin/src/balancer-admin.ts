@@ -1,8 +1,8 @@
 /** The part of the admin client about the balancer, which moves replicas by itself. */
 import { type AbortOptions, type CallGuard, textArgument, wordArgument } from '@ottla/client-core';
 import { balancerService } from '@ottla/rpc';
-import type { Call } from './call.ts';
-import type { ConfigAdmin } from './config-admin.ts';
+import { alterConfigs } from './configs.ts';
+import type { AdminContext } from './context.ts';
 
 /** `repair`: replaces lost replicas, relieves full disks, and spreads replicas over racks. `balance`: also evens out the brokers. */
 export type BalancerMode = 'off' | 'repair' | 'balance';
@@ -87,15 +87,13 @@ export interface BalancedBroker {
 
 /** Controls the automatic balancer. Available as `admin.balancer`. */
 export class BalancerAdmin {
-  readonly #call: Call;
-  readonly #configs: ConfigAdmin;
   readonly #guard: CallGuard;
+  readonly #context: AdminContext;
 
   /** @internal */
-  constructor(guard: CallGuard, call: Call, configs: ConfigAdmin) {
-    this.#guard = guard;
-    this.#call = call;
-    this.#configs = configs;
+  constructor(context: AdminContext) {
+    this.#guard = context.guard;
+    this.#context = context;
   }
 
   /** Gets the balancer's status from the metadata leader, which computes a plan for this request. */
@@ -103,7 +101,8 @@ export class BalancerAdmin {
     return this.#guard.run(
       'status',
       options,
-      async () => (await this.#call(balancerService.describeBalancer, {}, 'describe the balancer')) as BalancerStatus,
+      async () =>
+        (await this.#context.call(balancerService.describeBalancer, {}, 'describe the balancer')) as BalancerStatus,
     );
   }
 
@@ -131,11 +130,12 @@ export class BalancerAdmin {
   adopt(topic: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('adopt', options, async () => {
       const request = { topic: textArgument('topic', topic) };
-      return (await this.#call(balancerService.adoptTopic, request, `give topic ${topic} to the balancer`)).partitions;
+      return (await this.#context.call(balancerService.adoptTopic, request, `give topic ${topic} to the balancer`))
+        .partitions;
     });
   }
 
   #set(name: string, value: string): Promise<void> {
-    return this.#configs.alter({ type: 'broker', name: '' }, [{ name, operation: 'set', value }]);
+    return alterConfigs(this.#context, { type: 'broker', name: '' }, [{ name, operation: 'set', value }]);
   }
 }

@@ -1,10 +1,12 @@
 /** Deletes a queue: its group with its configs, and the topics that belong to it alone. */
 import { counted, deadLetterTopicOf, messageOf } from '@ottla/base';
-import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
-import type { GroupAdmin } from './group-admin.ts';
-import type { TopicAdmin } from './topic-admin.ts';
+import { RequestFailedError } from '@ottla/client-core';
+import type { AdminContext } from './context.ts';
+import { kafkaErrorOf } from './error-kinds.ts';
+import { deleteGroups, describeGroups, listGroups } from './groups.ts';
+import { deleteTopics, describeTopics } from './topics.ts';
 import { titleOfUse } from './uses/consequences.ts';
-import type { UseAdmin } from './uses/use-admin.ts';
+import { listUses } from './uses/list-uses.ts';
 
 /** The result of deleting a queue. */
 export interface QueueDeletion {
@@ -19,12 +21,6 @@ export interface QueueDeletion {
   readonly keptTopics: readonly { readonly topic: string; readonly reason: string }[];
 }
 
-export interface DeletionParts {
-  readonly groups: GroupAdmin;
-  readonly topics: TopicAdmin;
-  readonly uses: UseAdmin;
-}
-
 interface DescribedQueue extends Readonly<Record<'ready' | 'active' | 'delayed' | 'blocked', number>> {
   readonly topic: string;
   readonly deadLetterTopic: string | undefined;
@@ -33,8 +29,8 @@ interface DescribedQueue extends Readonly<Record<'ready' | 'active' | 'delayed' 
 const refusal = (message: string): Error => new RequestFailedError(message, { outcome: 'definitelyFailed' });
 
 /** Undefined if the group does not exist. Rejects if it is no queue. */
-export async function countWorkers({ groups }: DeletionParts, group: string): Promise<number | undefined> {
-  const [found] = await groups.describe([group], false).catch(noneIfMissing);
+export async function countWorkers(context: AdminContext, group: string): Promise<number | undefined> {
+  const [found] = await describeGroups(context, [group], false).catch(noneIfMissing);
   if (found === undefined) return undefined;
   if (found.protocolType !== 'share')
     throw refusal(`${group} is a consumer group, not a queue; delete it with "ottla group delete ${group}"`);
@@ -42,17 +38,17 @@ export async function countWorkers({ groups }: DeletionParts, group: string): Pr
 }
 
 export async function planDeletion(
-  parts: DeletionParts,
+  context: AdminContext,
   group: string,
   queues: readonly DescribedQueue[],
   workers: number,
 ): Promise<QueueDeletion> {
   const ownNames = [group, deadLetterTopicOf(group)];
   const named = new Set(queues.flatMap(({ topic, deadLetterTopic = topic }) => [topic, deadLetterTopic]));
-  const { topics, hidden } = await findTopics(parts, new Set([...ownNames, ...named]));
+  const { topics, hidden } = await findTopics(context, new Set([...ownNames, ...named]));
   // A group "audit" on the topic "orders" only reads what others write, and producers leave no trace that could be checked.
   const own = topics.filter((topic) => named.has(topic) && ownNames.includes(topic));
-  const users = await otherUsers(parts, group, own);
+  const users = await otherUsers(context, group, own);
   const keptTopics = topics.flatMap((topic) => {
     if (!named.has(topic)) return { topic, reason: 'the queue does not use it now' };
     if (!own.includes(topic)) return { topic, reason: 'it is not named after the group' };
@@ -71,7 +67,7 @@ export async function planDeletion(
  * The jobs are first: with the topic and without the group, the next worker would run all finished jobs again. The dead letters are
  * last, so that a queue whose deletion is denied still has them.
  */
-export async function performDeletion({ groups, topics }: DeletionParts, plan: QueueDeletion): Promise<void> {
+export async function performDeletion(context: AdminContext, plan: QueueDeletion): Promise<void> {
   const { group, workers, deletedTopics } = plan;
   if (workers > 0)
     throw new RequestFailedError(
@@ -79,30 +75,30 @@ export async function performDeletion({ groups, topics }: DeletionParts, plan: Q
       { outcome: 'definitelyFailed', kafkaError: 'NON_EMPTY_GROUP' },
     );
   const letters = deadLetterTopicOf(group);
-  if (deletedTopics.includes(group)) await topics.delete([group]);
-  await groups.delete([group]);
+  if (deletedTopics.includes(group)) await deleteTopics(context, [group]);
+  await deleteGroups(context, [group]);
   if (!deletedTopics.includes(letters)) return;
-  await topics.delete([letters]).catch((cause: unknown) => {
+  await deleteTopics(context, [letters]).catch((cause: unknown) => {
     throw new RequestFailedError(
       `queue ${group} was deleted, except for its dead letters: ${messageOf(cause)}; "ottla topic delete ${letters}" deletes them`,
-      { cause, kafkaError: cause instanceof OttlaClientError ? cause.kafkaError : undefined },
+      { cause, kafkaError: kafkaErrorOf(cause) },
     );
   });
 }
 
 /** Asks by name, because the list of all topics leaves out those that the user may not describe. */
 async function findTopics(
-  parts: DeletionParts,
+  context: AdminContext,
   names: ReadonlySet<string>,
 ): Promise<{ topics: string[]; hidden: string[] }> {
   const topics: string[] = [];
   const hidden: string[] = [];
   for (const name of names) {
     try {
-      await parts.topics.describe([name], false);
+      await describeTopics(context, [name], false);
       topics.push(name);
     } catch (error) {
-      const code = error instanceof OttlaClientError ? error.kafkaError : undefined;
+      const code = kafkaErrorOf(error);
       if (code === 'TOPIC_AUTHORIZATION_FAILED') hidden.push(name);
       else if (code !== 'UNKNOWN_TOPIC_OR_PARTITION' && code !== 'INVALID_TOPIC_EXCEPTION') throw error;
     }
@@ -112,20 +108,21 @@ async function findTopics(
 
 /** One user for each of the topics that has any, apart from this queue and its schedules. */
 async function otherUsers(
-  parts: DeletionParts,
+  context: AdminContext,
   group: string,
   topics: readonly string[],
 ): Promise<Map<string, string>> {
   const users = new Map<string, string>();
   if (topics.length === 0) return users;
-  const [declared, listed] = await Promise.all([parts.uses.list(topics), parts.groups.list()]);
+  const [declared, listed] = await Promise.all([listUses(context, topics), listGroups(context)]);
   const unknownBecause = declared.incompleteBecause ?? listed.incompleteBecause;
   if (unknownBecause !== undefined)
     throw refusal(
       `queue ${group} was not deleted, because the other users of its topics are unknown: ${unknownBecause}; try again`,
     );
   for (const { groupId, protocolType } of listed.groups) {
-    const [reader] = protocolType === 'share' ? [] : await parts.groups.describe([groupId], false).catch(noneIfMissing);
+    const [reader] =
+      protocolType === 'share' ? [] : await describeGroups(context, [groupId], false).catch(noneIfMissing);
     if (reader === undefined) continue;
     for (const { topic } of [...reader.offsets, ...reader.members.flatMap(({ partitions }) => partitions)])
       users.set(topic, `consumer group ${groupId}`);
@@ -136,6 +133,6 @@ async function otherUsers(
 }
 
 function noneIfMissing(error: unknown): [] {
-  if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
+  if (kafkaErrorOf(error) === 'GROUP_ID_NOT_FOUND') return [];
   throw error;
 }

@@ -1,5 +1,6 @@
 /** The kinds of errors that decide how an operation continues. */
-import { OttlaClientError } from '@ottla/client-core';
+import { errorOfItem, OttlaClientError } from '@ottla/client-core';
+import type { ItemError } from '@ottla/rpc';
 
 /** Whether a retry can succeed, for example because new members were still catching up or there was no leader. */
 export function isTransient(error: unknown): boolean {
@@ -16,4 +17,15 @@ export function kafkaErrorOf(error: unknown): string | undefined {
 export function unlessTopicDeleted(error: unknown): undefined {
   if (kafkaErrorOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
   return undefined;
+}
+
+/**
+ * Whether the node has refused every item of a request because it cannot reach the metadata leader. Then nothing has changed, and another
+ * node may succeed.
+ */
+export function isNotHere(items: readonly { readonly error?: ItemError | undefined }[]): boolean {
+  return (
+    items.length > 0 &&
+    items.every(({ error }) => error !== undefined && errorOfItem(error, '').kafkaError === 'NOT_CONTROLLER')
+  );
 }

@@ -1,6 +1,8 @@
 /** Adds end offsets and lags to the committed offsets of a group. The leader of each partition knows its own. */
-import { type Connection, errorOfItem, type LeaderCalls } from '@ottla/client-core';
+import { messageOf } from '@ottla/base';
+import { errorOfItem } from '@ottla/client-core';
 import { IsolationLevel, type ListOffsetsPartition, logService } from '@ottla/rpc';
+import type { AdminContext } from './context.ts';
 import type { GroupOffset } from './group-types.ts';
 import { sizesTimeoutMsMax } from './limits.ts';
 import type { TopicPartition } from './types.ts';
@@ -13,64 +15,55 @@ type Lag = Pick<GroupOffset, 'endOffset' | 'lag' | 'lagMs'>;
 const about = 'end offset';
 const unknown: Lag = { endOffset: -1, lag: -1, lagMs: -1 };
 
-export class GroupLag {
-  readonly #connection: Connection;
-  readonly #leaders: LeaderCalls;
+/** Completes the offsets with their lags, or with the reason why these are unknown. */
+export function addLags(context: AdminContext, offsets: readonly CommittedOffset[]): Promise<readonly GroupOffset[]> {
+  const lags = context.leaders.each<CommittedOffset, Lag>(offsets, {
+    about,
+    timeoutMs: sizesTimeoutMsMax,
+    ask: async (leader, requested) => {
+      const request = {
+        isolationLevel: IsolationLevel.readUncommitted,
+        partitions: requested.flatMap(questions),
+        timeoutMs: 0,
+      };
+      const { partitions } = await context.connection.callAt(
+        leader,
+        logService.listOffsets,
+        request,
+        about,
+        sizesTimeoutMsMax,
+      );
+      return requested.map(({ topic, partition, offset }, index) => {
+        const [end, next] = partitions.slice(2 * index);
+        const error = end?.error ?? next?.error;
+        if (error !== undefined) return { ok: false, error: errorOfItem(error, `${about} of ${topic}-${partition}`) };
+        return { ok: true, answer: lagOf(context, offset, end?.offset ?? -1, next) };
+      });
+    },
+  });
+  return Promise.all(
+    offsets.map(async (offset, index) => {
+      try {
+        return { ...offset, ...((await lags[index]) ?? unknown) };
+      } catch (error) {
+        return { ...offset, ...unknown, unknownBecause: messageOf(error) };
+      }
+    }),
+  );
+}
 
-  constructor(connection: Connection, leaders: LeaderCalls) {
-    this.#connection = connection;
-    this.#leaders = leaders;
-  }
-
-  /** Completes the offsets with their lags, or with the reason why these are unknown. */
-  complete(offsets: readonly CommittedOffset[]): Promise<readonly GroupOffset[]> {
-    const lags = this.#leaders.each<CommittedOffset, Lag>(offsets, {
-      about,
-      timeoutMs: sizesTimeoutMsMax,
-      ask: async (leader, requested) => {
-        const request = {
-          isolationLevel: IsolationLevel.readUncommitted,
-          partitions: requested.flatMap(questions),
-          timeoutMs: 0,
-        };
-        const { partitions } = await this.#connection.callAt(
-          leader,
-          logService.listOffsets,
-          request,
-          about,
-          sizesTimeoutMsMax,
-        );
-        return requested.map(({ topic, partition, offset }, index) => {
-          const [end, next] = partitions.slice(2 * index);
-          const error = end?.error ?? next?.error;
-          if (error !== undefined) return { ok: false, error: errorOfItem(error, `${about} of ${topic}-${partition}`) };
-          return { ok: true, answer: this.#lagOf(offset, end?.offset ?? -1, next) };
-        });
-      },
-    });
-    return Promise.all(
-      offsets.map(async (offset, index) => {
-        try {
-          return { ...offset, ...((await lags[index]) ?? unknown) };
-        } catch (error) {
-          return { ...offset, ...unknown, unknownBecause: error instanceof Error ? error.message : String(error) };
-        }
-      }),
-    );
-  }
-
-  /** Deleted and compacted records before the next one do not count. `next` has the offset -1 if there is no record. */
-  #lagOf(
-    offset: number,
-    endOffset: number,
-    next: { readonly offset: number; readonly timestampMs: number } = { offset: -1, timestampMs: -1 },
-  ): Lag {
-    if (offset < 0) return { ...unknown, endOffset };
-    const lag = next.offset < 0 ? 0 : Math.max(0, endOffset - next.offset);
-    if (lag === 0) return { endOffset, lag, lagMs: 0 };
-    const ageMs = this.#connection.platform.clock.wallMs() - next.timestampMs;
-    return { endOffset, lag, lagMs: next.timestampMs < 0 ? -1 : Math.max(0, ageMs) };
-  }
+/** Deleted and compacted records before the next one do not count. `next` has the offset -1 if there is no record. */
+function lagOf(
+  context: AdminContext,
+  offset: number,
+  endOffset: number,
+  next: { readonly offset: number; readonly timestampMs: number } = { offset: -1, timestampMs: -1 },
+): Lag {
+  if (offset < 0) return { ...unknown, endOffset };
+  const lag = next.offset < 0 ? 0 : Math.max(0, endOffset - next.offset);
+  if (lag === 0) return { endOffset, lag, lagMs: 0 };
+  const ageMs = context.connection.platform.clock.wallMs() - next.timestampMs;
+  return { endOffset, lag, lagMs: next.timestampMs < 0 ? -1 : Math.max(0, ageMs) };
 }
 
 /** The end of the partition, and the first record that is not consumed. */

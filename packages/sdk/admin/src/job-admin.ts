@@ -3,13 +3,10 @@ import { isJobOf, type JobPosition, jobIdOf, parseJobId, type RpcMethod, type To
 import {
   type AbortOptions,
   type CallGuard,
-  type Connection,
   flagOption,
   InvalidOptionError,
   integerOption,
-  type LeaderCalls,
   leaderlessError,
-  type MetadataView,
   objectArgument,
   RequestFailedError,
   shown,
@@ -18,6 +15,7 @@ import {
   wordArgument,
 } from '@ottla/client-core';
 import { type DrainJobsResponse, JobChange, type JobDetails, type JobPartition, jobsService } from '@ottla/rpc';
+import type { AdminContext } from './context.ts';
 import {
   type CancelJobOptions,
   describedEvent,
@@ -30,13 +28,6 @@ import {
   listableJobStates,
 } from './job-types.ts';
 import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobBytesMax, listedJobsMax } from './limits.ts';
-
-/** The way to the leaders of partitions. */
-export interface LeaderAccess {
-  readonly connection: Connection;
-  readonly metadata: MetadataView;
-  readonly leaders: LeaderCalls;
-}
 
 interface JobName extends JobPosition {
   readonly customId?: string;
@@ -57,22 +48,17 @@ const unfinishedStates: readonly string[] = ['ready', 'active', 'delayed', 'bloc
  * offset, such as "0-42", or its `customId`.
  */
 export class JobAdmin {
-  readonly #access: LeaderAccess;
+  readonly #context: AdminContext;
   readonly #group: string;
   readonly #topic: string;
   readonly #hasUniqueIds: boolean;
   readonly #guard: CallGuard;
 
-  constructor(
-    guard: CallGuard,
-    access: LeaderAccess,
-    group: string,
-    topic: string,
-    { uniqueIds = false }: JobAdminOptions = {},
-  ) {
-    this.#guard = guard;
+  /** @internal */
+  constructor(context: AdminContext, group: string, topic: string, { uniqueIds = false }: JobAdminOptions = {}) {
+    this.#guard = context.guard;
     this.#hasUniqueIds = flagOption('uniqueIds', uniqueIds);
-    this.#access = access;
+    this.#context = context;
     this.#group = textArgument('group', group);
     this.#topic = textArgument('topic', topic);
   }
@@ -234,7 +220,7 @@ export class JobAdmin {
   /** Rejects unless the cluster's feature level supports per-job priorities, ids and attempts. */
   checkOptions(options?: AbortOptions): Promise<void> {
     return this.#guard.run('checkOptions', options, async () => {
-      await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
+      await this.#context.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
     });
   }
 
@@ -242,7 +228,7 @@ export class JobAdmin {
   hasIdPeriods(options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('hasIdPeriods', options, async () => {
       const about = `use options of jobs on ${this.#topic}`;
-      return (await this.#access.connection.readAny(jobsService.checkJobOptions, {}, about)).hasIdPeriods === true;
+      return (await this.#context.connection.readAny(jobsService.checkJobOptions, {}, about)).hasIdPeriods === true;
     });
   }
 
@@ -253,7 +239,7 @@ export class JobAdmin {
   retentionMs(options?: AbortOptions): Promise<number | undefined> {
     return this.#guard.run('retentionMs', options, async () => {
       const topic = this.#topic;
-      const { retentionMs } = await this.#access.connection.readAny(
+      const { retentionMs } = await this.#context.connection.readAny(
         jobsService.checkJobOptions,
         { topic },
         `add jobs to ${topic}`,
@@ -269,7 +255,7 @@ export class JobAdmin {
 
   /** The topic's incarnation as of the last call. */
   get knownLife(): TopicLife | undefined {
-    return this.#access.metadata.view.topics.get(this.#topic)?.life;
+    return this.#context.metadata.view.topics.get(this.#topic)?.life;
   }
 
   /** The topic's current incarnation. */
@@ -292,7 +278,7 @@ export class JobAdmin {
   }
 
   async #currentTopic(): Promise<TopicView> {
-    const { metadata } = this.#access;
+    const { metadata } = this.#context;
     metadata.want([this.#topic]);
     await metadata.refresh();
     const topic = metadata.view.topics.get(this.#topic);
@@ -330,7 +316,7 @@ export class JobAdmin {
         offset: 0,
         customId: id,
       }));
-    const isKnown = this.#access.metadata.view.topics.get(this.#topic)?.partitions[position.partition] !== undefined;
+    const isKnown = this.#context.metadata.view.topics.get(this.#topic)?.partitions[position.partition] !== undefined;
     return isKnown || position.partition < (await this.partitionCount()) ? [position] : [];
   }
 
@@ -340,7 +326,7 @@ export class JobAdmin {
     requestIn: (life: TopicLife) => NoInfer<Request>,
     action: string,
   ): Promise<InLife<Response>> {
-    const { connection, leaders, metadata } = this.#access;
+    const { connection, leaders, metadata } = this.#context;
     const queue = { groupId: this.#group, topic: this.#topic, partition };
     const about = `${action} of queue ${this.#group}`;
     const timeoutMs = connection.settings.requestTimeoutMs + jobCallWaitMs;

@@ -10,6 +10,7 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { clusterService, diagnosisService } from '@ottla/rpc';
+import type { AdminContext } from './context.ts';
 import { kafkaErrorOf } from './error-kinds.ts';
 import { examineNodes } from './examine-nodes.ts';
 import { type History, type NodeHistory, sumOfHistories } from './history.ts';
@@ -28,10 +29,11 @@ export interface HistoryQuestion {
 
 /** Examines nodes and reports their history. Available as `admin.nodes`. */
 export class NodeAdmin {
-  readonly #connection: Connection;
   readonly #guard: CallGuard;
+  readonly #connection: Connection;
 
-  constructor(guard: CallGuard, connection: Connection) {
+  /** @internal */
+  constructor({ guard, connection }: AdminContext) {
     this.#guard = guard;
     this.#connection = connection;
   }

@@ -6,7 +6,6 @@ import {
   listArgument,
   OffsetResetError,
   objectArgument,
-  ownData,
   placesArgument,
 } from '@ottla/client-core';
 import { kafkaErrorOf } from './error-kinds.ts';
@@ -51,6 +50,8 @@ export interface OffsetResetPlan {
   readonly offsets: readonly ResetOffset[];
 }
 
+type ResetTarget = Extract<OffsetReset, { readonly to: unknown }>['to'];
+
 /** The calls of the admin client that a plan needs. */
 interface Source {
   readonly queues: Pick<QueueAdmin, 'describe'>;
@@ -66,8 +67,11 @@ export async function planOffsetReset(
   given: OffsetReset,
   purpose: 'preview' | 'reset',
 ): Promise<OffsetResetPlan> {
-  const reset = ownData(given);
-  const topics = topicsOf(reset);
+  const reset = copyReset(given);
+  const topics =
+    'offsets' in reset
+      ? reset.offsets.map(({ topic, partition }) => ({ topic, partitions: [partition] }))
+      : (reset.topics ?? []);
   const [group] = await admin.describeGroups([groupId], { lag: false }).catch((error: unknown) => {
     if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
     return [];
@@ -101,23 +105,23 @@ async function startOffsetsOf(admin: Source, groupId: string): Promise<readonly 
   );
 }
 
-/** Also checks the argument. */
-function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
+/** Throws an `InvalidOptionError`. Without topics, the copy has an empty list. */
+function copyReset(reset: OffsetReset): OffsetReset {
   objectArgument('reset', reset, "an object, for example { to: 'earliest' }");
   if ('offsets' in reset) {
     const { to, topics } = reset as { readonly to?: unknown; readonly topics?: unknown };
     if ((to ?? topics) !== undefined)
       throw new InvalidOptionError('offsets already has the partitions and their positions; leave out to and topics');
-    for (const { offset } of placesArgument('offsets', reset.offsets)) integerArgument('offset', offset, 0);
-    if (reset.offsets.length === 0) throw new InvalidOptionError('offsets is empty; give at least one');
-    return reset.offsets.map(({ topic, partition }) => ({ topic, partitions: [partition] }));
+    const offsets = placesArgument('offsets', reset.offsets).map(({ topic, partition, offset }) => ({
+      topic,
+      partition,
+      offset: integerArgument('offset', offset, 0),
+    }));
+    if (offsets.length === 0) throw new InvalidOptionError('offsets is empty; give at least one');
+    return { offsets };
   }
-  const { to, topics = [] } = reset;
-  if (typeof to !== 'string') {
-    objectArgument('to', to, "'earliest', 'latest', { timestampMs }, { offset } or { by }");
-    if ('offset' in to) integerArgument('offset', to.offset, 0);
-    if ('by' in to) integerArgument('by', to.by, Number.MIN_SAFE_INTEGER);
-  }
+  const to = copyTarget(reset.to);
+  const { topics = [] } = reset;
   if (listArgument('topics', topics).some((one) => 'partition' in Object(one) && one.partitions === undefined))
     throw new InvalidOptionError(
       'an entry of topics has the field partition, and would reset all partitions; write { topic, partitions: [0] }',
@@ -127,9 +131,23 @@ function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
     throw new InvalidOptionError(
       'topics is empty; give at least one, or leave it out to reset all topics of the group',
     );
-  for (const { partitions = [] } of topics)
-    for (const partition of listArgument('partitions', partitions)) integerArgument('partition', partition, 0);
-  return topics;
+  return { to, topics: topics.map(copyTopic) };
+}
+
+function copyTarget(to: ResetTarget): ResetTarget {
+  if (typeof to === 'string') return to;
+  objectArgument('to', to, "'earliest', 'latest', { timestampMs }, { offset } or { by }");
+  if ('offset' in to) return { offset: integerArgument('offset', to.offset, 0) };
+  if ('by' in to) return { by: integerArgument('by', to.by, Number.MIN_SAFE_INTEGER) };
+  return { timestampMs: to.timestampMs };
+}
+
+function copyTopic({ topic, partitions }: ResetTopic): ResetTopic {
+  if (partitions === undefined) return { topic };
+  return {
+    topic,
+    partitions: listArgument('partitions', partitions).map((one) => integerArgument('partition', one, 0)),
+  };
 }
 
 async function partitionsOf(admin: Source, topics: readonly ResetTopic[]): Promise<readonly TopicPartition[]> {

@@ -1,6 +1,8 @@
 /** Adds offsets and sizes to descriptions of topics. The leader of each partition knows its own. */
-import { type Connection, type LeaderAnswer, type LeaderCalls, RequestFailedError } from '@ottla/client-core';
+import { messageOf } from '@ottla/base';
+import { type LeaderAnswer, RequestFailedError } from '@ottla/client-core';
 import { adminService, type PartitionDescription as WirePartition } from '@ottla/rpc';
+import type { AdminContext } from './context.ts';
 import { sizesTimeoutMsMax } from './limits.ts';
 import type { PartitionDescription, TopicDescription, TopicPartition } from './types.ts';
 
@@ -8,55 +10,46 @@ type Sizes = Pick<PartitionDescription, 'logStartOffset' | 'highWatermark' | 'si
 
 const about = 'offsets and size';
 
-export class PartitionSizes {
-  readonly #connection: Connection;
-  readonly #leaders: LeaderCalls;
-
-  constructor(connection: Connection, leaders: LeaderCalls) {
-    this.#connection = connection;
-    this.#leaders = leaders;
-  }
-
-  /** Completes the descriptions with offsets and sizes, or with the reason why they are unknown. */
-  async complete(topics: readonly TopicDescription[]): Promise<readonly TopicDescription[]> {
-    const missing = topics.flatMap(({ name, partitions }) =>
-      partitions
-        .filter(({ highWatermark, leaderId }) => highWatermark < 0 && leaderId >= 0)
-        .map(({ partition }) => ({ topic: name, partition })),
-    );
-    const asking = this.#leaders.each<TopicPartition, Sizes>(missing, {
-      about,
-      timeoutMs: sizesTimeoutMsMax,
-      ask: async (leader, requested) => {
-        const names = [...new Set(requested.map(({ topic }) => topic))];
-        const request = { topics: names.map((value) => ({ topic: { kind: 'name' as const, value } })) };
-        const answer = await this.#connection.callAt(
-          leader,
-          adminService.describeTopics,
-          request,
-          about,
-          sizesTimeoutMsMax,
-        );
-        const known = new Map(answer.topics.map(({ name, partitions }) => [name, partitions]));
-        return requested.map(({ topic, partition }) => sizesOf(known.get(topic)?.[partition], `${topic}-${partition}`));
-      },
-    });
-    const reported = new Map<string, Sizes | string>();
-    await Promise.all(
-      missing.map(async ({ topic, partition }, index) => {
-        const sizes = await asking[index]?.catch((error: unknown) =>
-          error instanceof Error ? error.message : String(error),
-        );
-        reported.set(`${topic}/${partition}`, sizes ?? 'no response');
-      }),
-    );
-    return topics.map((topic) => ({
-      ...topic,
-      partitions: topic.partitions.map((one) =>
-        completed(topic.name, one, reported.get(`${topic.name}/${one.partition}`)),
-      ),
-    }));
-  }
+/** Completes the descriptions with offsets and sizes, or with the reason why they are unknown. */
+export async function addSizes(
+  context: AdminContext,
+  topics: readonly TopicDescription[],
+): Promise<readonly TopicDescription[]> {
+  const missing = topics.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ highWatermark, leaderId }) => highWatermark < 0 && leaderId >= 0)
+      .map(({ partition }) => ({ topic: name, partition })),
+  );
+  const asking = context.leaders.each<TopicPartition, Sizes>(missing, {
+    about,
+    timeoutMs: sizesTimeoutMsMax,
+    ask: async (leader, requested) => {
+      const names = [...new Set(requested.map(({ topic }) => topic))];
+      const request = { topics: names.map((value) => ({ topic: { kind: 'name' as const, value } })) };
+      const answer = await context.connection.callAt(
+        leader,
+        adminService.describeTopics,
+        request,
+        about,
+        sizesTimeoutMsMax,
+      );
+      const known = new Map(answer.topics.map(({ name, partitions }) => [name, partitions]));
+      return requested.map(({ topic, partition }) => sizesOf(known.get(topic)?.[partition], `${topic}-${partition}`));
+    },
+  });
+  const reported = new Map<string, Sizes | string>();
+  await Promise.all(
+    missing.map(async ({ topic, partition }, index) => {
+      const sizes = await asking[index]?.catch(messageOf);
+      reported.set(`${topic}/${partition}`, sizes ?? 'no response');
+    }),
+  );
+  return topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((one) =>
+      completed(topic.name, one, reported.get(`${topic.name}/${one.partition}`)),
+    ),
+  }));
 }
 
 function sizesOf(found: WirePartition | undefined, name: string): LeaderAnswer<Sizes> {

@@ -12,10 +12,10 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
-import type { Call } from './call.ts';
-import type { ConfigAdmin } from './config-admin.ts';
-import { countWorkers, type DeletionParts, performDeletion, planDeletion, type QueueDeletion } from './delete-queue.ts';
-import { JobAdmin, type JobAdminOptions, type LeaderAccess } from './job-admin.ts';
+import { alterConfigs } from './configs.ts';
+import type { AdminContext } from './context.ts';
+import { countWorkers, performDeletion, planDeletion, type QueueDeletion } from './delete-queue.ts';
+import { JobAdmin, type JobAdminOptions } from './job-admin.ts';
 
 /** The unfinished and dead records of a queue, or of one partition. */
 export interface QueueCounts {
@@ -98,28 +98,18 @@ export interface QueueDescription extends QueueCounts {
  * `admin.queues`.
  */
 export class QueueAdmin {
-  readonly #call: Call;
-  readonly #configs: ConfigAdmin;
-  readonly #parts: DeletionParts;
-  readonly #leaders: LeaderAccess;
   readonly #guard: CallGuard;
+  readonly #context: AdminContext;
 
-  constructor(
-    guard: CallGuard,
-    call: Call,
-    parts: DeletionParts & { readonly configs: ConfigAdmin },
-    leaders: LeaderAccess,
-  ) {
-    this.#guard = guard;
-    this.#leaders = leaders;
-    this.#call = call;
-    this.#configs = parts.configs;
-    this.#parts = parts;
+  /** @internal */
+  constructor(context: AdminContext) {
+    this.#guard = context.guard;
+    this.#context = context;
   }
 
   /** Returns an object for looking up, listing, cancelling and promoting a queue's jobs. */
   jobs(group: string, topic: string, options?: JobAdminOptions): JobAdmin {
-    return new JobAdmin(this.#guard, this.#leaders, group, topic, options);
+    return new JobAdmin(this.#context, group, topic, options);
   }
 
   /** All queues that the user may see, by group and topic. */
@@ -150,7 +140,7 @@ export class QueueAdmin {
   create(group: string, topic: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('create', options, async () => {
       const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
-      await this.#call(queuesService.createQueue, request, `create queue ${group}`);
+      await this.#context.call(queuesService.createQueue, request, `create queue ${group}`);
     });
   }
 
@@ -171,15 +161,15 @@ export class QueueAdmin {
         'an object, for example { validateOnly: true }',
       );
       flagOption('validateOnly', validateOnly);
-      const workers = await countWorkers(this.#parts, textArgument('group', group));
+      const workers = await countWorkers(this.#context, textArgument('group', group));
       const exists = workers !== undefined;
       if (!exists && validateOnly && !(await this.#leftovers(group)).includes(group))
         throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
       const queues = exists ? await this.#describe(group, `delete queue ${group}`) : [];
-      const plan = await planDeletion(this.#parts, group, queues, workers ?? 0);
+      const plan = await planDeletion(this.#context, group, queues, workers ?? 0);
       if (validateOnly) return plan;
       options.signal?.throwIfAborted();
-      await performDeletion(this.#parts, plan);
+      await performDeletion(this.#context, plan);
       // A node before 0.8.0 keeps the configs of a deleted group, and the pause would stop the next queue with this name.
       if (queues.some(({ paused }) => paused)) await this.resume(group).catch(unlessDenied);
       return plan;
@@ -194,14 +184,16 @@ export class QueueAdmin {
   /** Stops delivering records to all members of the group until `resume`. */
   pause(group: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('pause', options, () =>
-      this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'set', value: 'true' }]),
+      alterConfigs(this.#context, { type: 'group', name: group }, [
+        { name: 'share.paused', operation: 'set', value: 'true' },
+      ]),
     );
   }
 
   /** Resumes a paused group. */
   resume(group: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('resume', options, () =>
-      this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]),
+      alterConfigs(this.#context, { type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]),
     );
   }
 
@@ -220,13 +212,18 @@ export class QueueAdmin {
       const life = one && (await this.jobs(group, topic).life());
       if (one !== undefined && life !== undefined && !isJobOf(life, one)) return 0;
       const job = { partition: one?.partition, offset: one?.offset, lifeId: life?.id };
-      return (await this.#call(queuesService.redrive, { ...request, ...job }, `redrive queue ${group}`)).records;
+      return (await this.#context.call(queuesService.redrive, { ...request, ...job }, `redrive queue ${group}`))
+        .records;
     });
   }
 
   async #leftovers(groupId: string): Promise<readonly string[]> {
     const request = { groupId, listsLeftovers: true };
-    const { leftovers } = await this.#call(queuesService.describeQueues, request, 'list the leftovers of queues');
+    const { leftovers } = await this.#context.call(
+      queuesService.describeQueues,
+      request,
+      'list the leftovers of queues',
+    );
     if (leftovers !== undefined) return leftovers.groupIds;
     throw new RequestFailedError('the node cannot list the leftovers of queues; upgrade it to 0.8.0', {
       kafkaError: 'UNSUPPORTED_VERSION',
@@ -234,7 +231,7 @@ export class QueueAdmin {
   }
 
   async #describe(groupId: string, about: string): Promise<QueueDescription[]> {
-    const { queues } = await this.#call(queuesService.describeQueues, { groupId }, about);
+    const { queues } = await this.#context.call(queuesService.describeQueues, { groupId }, about);
     const nameOf = ({ group, topic }: QueueDescription): string => `${group}\0${topic}`;
     return queues.map(described).sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }

@@ -14,7 +14,7 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { jobsService, type ScheduleOptions, schedulesService } from '@ottla/rpc';
-import type { Call } from './call.ts';
+import type { AdminContext, Call } from './context.ts';
 
 /** A record that the cluster writes at planned times. It needs either `cron` or `everyMs`. */
 export interface NewSchedule<Time extends Duration = number> {
@@ -63,10 +63,11 @@ const scheduleNames: Readonly<Record<keyof ScheduleDescription, true>> = {
 
 /** Manages schedules. Available as `admin.schedules`. */
 export class ScheduleAdmin {
-  readonly #call: Call;
   readonly #guard: CallGuard;
+  readonly #call: Call;
 
-  constructor(guard: CallGuard, call: Call) {
+  /** @internal */
+  constructor({ guard, call }: AdminContext) {
     this.#guard = guard;
     this.#call = call;
   }

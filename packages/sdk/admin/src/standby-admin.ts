@@ -12,6 +12,7 @@ import {
 } from '@ottla/client-core';
 import { type PairSiteRequest, standbyService } from '@ottla/rpc';
 import { siteAddressFields, siteTlsFields } from './argument-fields.ts';
+import type { AdminContext } from './context.ts';
 import { standbyWaits } from './limits.ts';
 import type {
   SiteAddress,
@@ -41,7 +42,7 @@ export class StandbyAdmin {
   readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(guard: CallGuard, connection: Connection) {
+  constructor({ guard, connection }: Pick<AdminContext, 'guard' | 'connection'>) {
     this.#guard = guard;
     this.#connection = connection;
     connections.set(this, connection);
@@ -85,7 +86,7 @@ export class StandbyAdmin {
           this.#guard.checkFields(address, siteAddressFields);
           this.#guard.checkFields(address.tls, siteTlsFields);
         }
-        const other = new StandbyAdmin(this.#guard, connection);
+        const other = new StandbyAdmin({ guard: this.#guard, connection });
         const [first, second] = await Promise.all([primary.status(), this.status()]);
         const problem = pairProblem(first, second);
         if (problem !== undefined) throw failure(problem);

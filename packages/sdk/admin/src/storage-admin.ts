@@ -1,9 +1,15 @@
 /** The part of the admin client about tiered storage and the backup. */
 
-import type { Timers } from '@ottla/base';
-import { type AbortOptions, type CallGuard, integerArgument, TimedOutError, wait } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  type CallGuard,
+  type Connection,
+  integerArgument,
+  TimedOutError,
+  wait,
+} from '@ottla/client-core';
 import { type StoredBackupPoint, storageService } from '@ottla/rpc';
-import type { Call } from './call.ts';
+import type { AdminContext, Call } from './context.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
 import {
   type RestoreTopicOptions,
@@ -89,14 +95,15 @@ export interface BackUpOptions {
 
 /** Manages tiered storage and the backup. Available as `admin.storage`. */
 export class StorageAdmin {
-  readonly #call: Call;
-  readonly #timers: Timers;
   readonly #guard: CallGuard;
+  readonly #call: Call;
+  readonly #connection: Connection;
 
-  constructor(guard: CallGuard, call: Call, timers: Timers) {
+  /** @internal */
+  constructor({ guard, call, connection }: AdminContext) {
     this.#guard = guard;
     this.#call = call;
-    this.#timers = timers;
+    this.#connection = connection;
   }
 
   /** The state of tiered storage and of the backup. */
@@ -136,7 +143,7 @@ export class StorageAdmin {
       const { afterId } = await request();
       let reported: string | undefined;
       for (let failingMs = 0, polls = 1; ; polls += 1) {
-        await wait(this.#timers, backupPollMs);
+        await wait(this.#connection.platform.timers, backupPollMs);
         signal?.throwIfAborted();
         const { points, problem } = (await this.describe()).backup;
         if (points[0] !== undefined && points[0].id > afterId) return points[0];
@@ -212,7 +219,7 @@ export class StorageAdmin {
         },
       },
       options,
-      (options) => restoreTopic(this.#call, this.#timers, topic, options),
+      (options) => restoreTopic(this.#call, this.#connection.platform.timers, topic, options),
     );
   }
 

@@ -10,7 +10,7 @@ import {
   wait,
 } from '@ottla/client-core';
 import { type RestoredTopic, type RestoreTopicRequest, type RestoreTopicResponse, storageService } from '@ottla/rpc';
-import type { Call } from './call.ts';
+import type { Call } from './context.ts';
 import { restorePollMs, restoreProblemMsMax, restoreRetries, restoreUnseenMsMax } from './limits.ts';
 
 export interface RestoreTopicOptions {

@@ -1,21 +1,18 @@
 /** The transactions part of the admin client. */
-import type { RpcMethod } from '@ottla/base';
+import { type RpcMethod, retry } from '@ottla/base';
 import {
   type AbortOptions,
-  asClientError,
   type CallGuard,
-  type Connection,
   InvalidStateError,
   integerArgument,
-  type LeaderCalls,
-  type MetadataView,
+  OttlaClientError,
   placesArgument,
   RequestFailedError,
-  type ServerAddress,
   textArgument,
-  wait,
 } from '@ottla/client-core';
 import { type Node, transactionsService } from '@ottla/rpc';
+import { gather, listAtCoordinators } from './all-coordinators.ts';
+import type { AdminContext } from './context.ts';
 import { leadersTimeoutMsDefault, sizesTimeoutMsMax } from './limits.ts';
 import type {
   BlockingTransaction,
@@ -31,41 +28,25 @@ const stateTopic = '__transaction_state';
 
 /** Lists, describes and aborts transactions: `admin.transactions`. */
 export class TransactionAdmin {
-  readonly #connection: Connection;
-  readonly #metadata: MetadataView;
-  readonly #leaders: LeaderCalls;
   readonly #guard: CallGuard;
+  readonly #context: AdminContext;
 
-  constructor(guard: CallGuard, connection: Connection, metadata: MetadataView, leaders: LeaderCalls) {
-    this.#guard = guard;
-    this.#connection = connection;
-    this.#metadata = metadata;
-    this.#leaders = leaders;
+  /** @internal */
+  constructor(context: AdminContext) {
+    this.#guard = context.guard;
+    this.#context = context;
   }
 
   /** The transactional ids of all coordinators, by name. */
   list(options?: AbortOptions): Promise<TransactionListings<TransactionListing>> {
     return this.#guard.run('list', options, async () => {
       const about = 'list transactions';
-      this.#metadata.want([stateTopic]);
-      await this.#metadata.refresh();
-      const partitions = this.#metadata.view.topics.get(stateTopic)?.partitions ?? [];
-      const lists = this.#leaders.each<TopicPartition, readonly TransactionListing[]>(
-        partitions.map(({ partition }) => ({ topic: stateTopic, partition })),
-        {
-          about,
-          timeoutMs: sizesTimeoutMsMax,
-          ask: async (leader, requested) => {
-            const method = transactionsService.listTransactions;
-            const response = await this.#connection.callAt(leader, method, { states: [] }, about, sizesTimeoutMsMax);
-            const listed = response.transactions.map(({ topics: _, ...listing }) => listing);
-            return requested.map((_, index) => ({ ok: true, answer: index === 0 ? listed : [] }));
-          },
-        },
-      );
-      const { transactions, incompleteBecause } = await gathered(lists, about);
-      // A coordinator is asked again for a partition that has moved to it.
-      const unique = [...new Map(transactions.map((one) => [one.transactionalId, one])).values()];
+      const { items, incompleteBecause } = await listAtCoordinators(this.#context, stateTopic, about, async (at) => {
+        const method = transactionsService.listTransactions;
+        const response = await this.#context.connection.callAt(at, method, { states: [] }, about, sizesTimeoutMsMax);
+        return response.transactions.map(({ topics: _, ...listing }) => listing);
+      });
+      const unique = [...new Map(items.map((one) => [one.transactionalId, one])).values()];
       unique.sort((one, other) => (one.transactionalId < other.transactionalId ? -1 : 1));
       return { transactions: unique, incompleteBecause };
     });
@@ -99,15 +80,15 @@ export class TransactionAdmin {
   listBlocking(options?: AbortOptions): Promise<TransactionListings<BlockingTransaction>> {
     return this.#guard.run('listBlocking', options, async () => {
       const about = 'list open transactions';
-      await this.#metadata.refresh();
-      const lists = [...this.#metadata.view.nodes.values()].map(async (node) => {
+      await this.#context.metadata.refresh();
+      const lists = [...this.#context.metadata.view.nodes.values()].map(async (node) => {
         const method = transactionsService.listOpenTransactions;
-        return (await this.#connection.callAt(node, method, {}, about, sizesTimeoutMsMax)).transactions;
+        return (await this.#context.connection.callAt(node, method, {}, about, sizesTimeoutMsMax)).transactions;
       });
-      const open = await gathered(lists, about);
-      const known = open.transactions.length === 0 ? undefined : await this.list();
+      const open = await gather(lists, about);
+      const known = open.items.length === 0 ? undefined : await this.list();
       const ids = new Map(known?.transactions.map(({ producerId, transactionalId }) => [producerId, transactionalId]));
-      const transactions = open.transactions.map((one) => ({ ...one, transactionalId: ids.get(one.producerId) }));
+      const transactions = open.items.map((one) => ({ ...one, transactionalId: ids.get(one.producerId) }));
       transactions.sort((one, other) => other.blockingMs - one.blockingMs);
       return { transactions, incompleteBecause: open.incompleteBecause ?? known?.incompleteBecause };
     });
@@ -134,13 +115,13 @@ export class TransactionAdmin {
         throw new InvalidStateError(
           `${about}: it belongs to the transactional id ${transactionalId}; abort it by this id`,
         );
-      const aborts = this.#leaders.each([{ topic, partition }], {
+      const aborts = this.#context.leaders.each([{ topic, partition }], {
         about,
         aboutOne: () => about,
         timeoutMs: leadersTimeoutMsDefault,
         ask: async (leader) => {
           const request = { topic, partition, startOffset };
-          await this.#connection.callAt(leader, transactionsService.abortOpenTransaction, request, about);
+          await this.#context.connection.callAt(leader, transactionsService.abortOpenTransaction, request, about);
           return [{ ok: true, answer: undefined }];
         },
       });
@@ -149,45 +130,28 @@ export class TransactionAdmin {
   }
 
   /** Asks any node, and follows it to the coordinator. A request is repeated only if it had no effect. */
-  async #ofCoordinator<Response extends { readonly coordinator?: Node | undefined }>(
+  #ofCoordinator<Response extends { readonly coordinator?: Node | undefined }>(
     method: RpcMethod<{ readonly transactionalId: string }, Response>,
     transactionalId: string,
     action: string,
   ): Promise<Response> {
     const request = { transactionalId: textArgument('transactionalId', transactionalId) };
     const about = `${action} ${transactionalId}`;
-    const { platform, settings } = this.#connection;
-    const endsAtMs = platform.clock.monotonicMs() + leadersTimeoutMsDefault;
-    for (;;) {
-      try {
-        let response = await this.#connection.callAny(method, request, about);
-        const at = response.coordinator === undefined ? undefined : await this.#addressOf(response.coordinator);
-        if (at !== undefined) response = await this.#connection.callAt(at, method, request, about);
-        if (response.coordinator === undefined) return response;
-        throw new RequestFailedError(`${about}: the coordinator is moving; try again`, { retriable: true });
-      } catch (thrown) {
-        const error = asClientError(thrown, about);
-        const mayRepeat = error.retriable && error.outcome === 'definitelyFailed' && !this.#connection.isClosed;
-        if (!mayRepeat || platform.clock.monotonicMs() >= endsAtMs) throw error;
-      }
-      await wait(platform.timers, settings.retryBackoffMs);
-    }
+    const { connection, metadata } = this.#context;
+    const shouldRetry = (error: unknown): boolean =>
+      error instanceof OttlaClientError &&
+      error.retriable &&
+      error.outcome === 'definitelyFailed' &&
+      !connection.isClosed;
+    const options = { shouldRetry, pauseMs: connection.settings.retryBackoffMs, timeoutMs: leadersTimeoutMsDefault };
+    return retry(connection.platform, options, async () => {
+      let response = await connection.callAny(method, request, about);
+      if (response.coordinator === undefined) return response;
+      await metadata.refresh();
+      const coordinator = metadata.view.nodes.get(response.coordinator.id);
+      if (coordinator !== undefined) response = await connection.callAt(coordinator, method, request, about);
+      if (response.coordinator === undefined) return response;
+      throw new RequestFailedError(`${about}: the coordinator is moving; try again`, { retriable: true });
+    });
   }
-
-  async #addressOf({ id }: Node): Promise<ServerAddress | undefined> {
-    await this.#metadata.refresh();
-    return this.#metadata.view.nodes.get(id);
-  }
-}
-
-async function gathered<Item>(
-  lists: readonly Promise<readonly Item[]>[],
-  about: string,
-): Promise<TransactionListings<Item>> {
-  const outcomes = await Promise.allSettled(lists);
-  const failed = outcomes.find((outcome) => outcome.status === 'rejected');
-  return {
-    transactions: outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : [])),
-    incompleteBecause: failed === undefined ? undefined : asClientError(failed.reason, about).message,
-  };
 }

@@ -1,8 +1,8 @@
 /** The users part of the admin client. */
 import { type AbortOptions, type CallGuard, errorOfItem, InvalidOptionError, textArgument } from '@ottla/client-core';
 import { type ItemError, usersService } from '@ottla/rpc';
-import type { Call } from './call.ts';
-import { isNotHere } from './not-here.ts';
+import type { AdminContext, Call } from './context.ts';
+import { isNotHere } from './error-kinds.ts';
 
 /** A user that logs in with a password. */
 export interface UserListing {
@@ -16,10 +16,11 @@ export interface UserListing {
 
 /** Manages users. The cluster stores only password hashes. Available as `admin.users`. */
 export class UserAdmin {
-  readonly #call: Call;
   readonly #guard: CallGuard;
+  readonly #call: Call;
 
-  constructor(guard: CallGuard, call: Call) {
+  /** @internal */
+  constructor({ guard, call }: AdminContext) {
     this.#guard = guard;
     this.#call = call;
   }

@@ -103,6 +103,31 @@ test.each(['commit', 'sendOffsets', 'setGroupOffsets', 'resetOffsets'] as const)
   },
 );
 
+test('an admin call has the lists of its call', async () => {
+  const admin = kept(new Admin(online()));
+  await settle(admin.createTopics([{ name: 'listed', partitions: 1 }]));
+  const partition = { topic: 'listed', partition: 0, beforeOffset: 0 };
+  const names = ['retention.ms'];
+  const topics = [{ topic: 'listed', partitions: [0] }];
+
+  const calls = Promise.all([
+    admin.listOffsets([partition], 'latest'),
+    Promise.all(admin.deleteRecordsEach([partition])),
+    admin.describeConfigs({ type: 'topic', name: 'listed' }, names),
+    admin.previewOffsetReset('lists', { to: 'latest', topics }),
+  ]);
+  partition.topic = 'other';
+  names.push('segment.ms');
+  topics[0]?.partitions.push(7);
+
+  expect(await settle(calls)).toMatchObject([
+    [{ topic: 'listed' }],
+    [0],
+    [{ name: 'retention.ms' }],
+    { offsets: [{ partition: 0 }] },
+  ]);
+});
+
 test('drain has the options of its call', async () => {
   const queue = kept(new Queue('drained', { ...online(), partitions: 1 }));
   await settle(queue.add(1, { delay: '1h' }));

@@ -2,7 +2,6 @@
 import {
   type AbortOptions,
   type CallGuard,
-  type Connection,
   type Duration,
   durationOption,
   entriesOf,
@@ -14,6 +13,7 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { mirrorsService, type MirrorOptions as WireOptions } from '@ottla/rpc';
+import type { AdminContext } from '../context.ts';
 import { LinkCalls } from './link-calls.ts';
 import type {
   MirrorOptions,
@@ -36,7 +36,7 @@ export class MirrorAdmin {
   readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(guard: CallGuard, connection: Connection) {
+  constructor({ guard, connection }: AdminContext) {
     this.#guard = guard;
     this.#calls = new LinkCalls(connection);
   }

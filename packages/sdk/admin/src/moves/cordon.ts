@@ -1,16 +1,19 @@
 /** Brokers that get no new replicas. */
+
+import { alterConfigs, describeConfigs } from '../configs.ts';
+import type { AdminContext } from '../context.ts';
 import { kafkaErrorOf } from '../error-kinds.ts';
-import type { MoveParts } from './move-parts.ts';
+import { describeQuorum } from '../quorum.ts';
 import type { CordonOutcome } from './move-types.ts';
 
 const cordonConfig = 'cordoned.log.dirs';
 
 /** Otherwise new topics would be placed on the node during its decommission and afterwards. */
-export async function cordon({ quorum, configs }: MoveParts, nodeId: number): Promise<CordonOutcome> {
-  const { brokers } = await quorum.describe();
+export async function cordon(context: AdminContext, nodeId: number): Promise<CordonOutcome> {
+  const { brokers } = await describeQuorum(context);
   if (!brokers.some(({ id }) => id === nodeId)) return 'notRegistered';
   try {
-    await configs.alter({ type: 'broker', name: String(nodeId) }, [
+    await alterConfigs(context, { type: 'broker', name: String(nodeId) }, [
       { name: cordonConfig, operation: 'set', value: '*' },
     ]);
     return 'cordoned';
@@ -21,9 +24,9 @@ export async function cordon({ quorum, configs }: MoveParts, nodeId: number): Pr
 }
 
 /** Asks each of these brokers. */
-export async function cordonedAmong({ configs }: MoveParts, activeIds: readonly number[]): Promise<readonly number[]> {
+export async function cordonedAmong(context: AdminContext, activeIds: readonly number[]): Promise<readonly number[]> {
   const described = await Promise.all(
-    activeIds.map((id) => configs.describe({ type: 'broker', name: String(id) }, [cordonConfig])),
+    activeIds.map((id) => describeConfigs(context, { type: 'broker', name: String(id) }, [cordonConfig])),
   );
   return activeIds.filter((_, index) => described[index]?.some(({ value = '' }) => value !== ''));
 }

@@ -6,11 +6,13 @@
  * interruption it counts until its topics have no moves, or until a call with the same aims takes over.
  */
 import { TimedOutError } from '@ottla/client-core';
-import { jsonOf, type Key, type Session, SessionLostError } from '@ottla/coordination';
+import { type Coordination, jsonOf, type Key, type Session, SessionLostError } from '@ottla/coordination';
+import { alterConfigs, describeConfigs } from '../configs.ts';
+import type { AdminContext } from '../context.ts';
 import { unlessTopicDeleted } from '../error-kinds.ts';
 import { throttleLockWaitMs } from '../limits.ts';
+import { listReassignments } from '../replicas.ts';
 import type { ConfigChange, ConfigResource } from '../types.ts';
-import type { MoveParts } from './move-parts.ts';
 
 const rateConfigs = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 const replicaConfigs = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas'];
@@ -43,22 +45,22 @@ interface ThrottleState {
 
 /** The share of one call in the throttle. Without a rate, it only removes what no other call needs. */
 export class MoveThrottle {
-  readonly #parts: MoveParts;
+  readonly #context: AdminContext;
   readonly #aims: string;
   readonly #bytesPerSecond: number | undefined;
   #session: Session | undefined;
   /** The topics in this call's claim; undefined while a change is incomplete. */
   #claimed: string | undefined = '';
 
-  constructor(parts: MoveParts, aims = '', bytesPerSecond?: number) {
-    this.#parts = parts;
+  constructor(context: AdminContext, aims = '', bytesPerSecond?: number) {
+    this.#context = context;
     this.#aims = aims;
     this.#bytesPerSecond = bytesPerSecond;
   }
 
   /** Whether a call has set a throttle that has not ended. */
   async isSet(): Promise<boolean> {
-    return (await this.#parts.coordination().count(savedPrefix)) > 0;
+    return (await this.#coordination.count(savedPrefix)) > 0;
   }
 
   /** Throttles the moves of these topics, and releases this call's other topics. May be repeated after a failure. */
@@ -89,8 +91,12 @@ export class MoveThrottle {
     await session?.close().catch(() => undefined);
   }
 
+  get #coordination(): Coordination {
+    return this.#context.coordination('move replicas');
+  }
+
   async #read(): Promise<ThrottleState> {
-    const coordination = this.#parts.coordination();
+    const coordination = this.#coordination;
     const keys: Key[] = [];
     for await (const key of coordination.list(root)) keys.push(key);
     const others: Claim[] = [];
@@ -105,12 +111,12 @@ export class MoveThrottle {
   }
 
   async #counts({ sessionId, aims, topics }: Claim): Promise<boolean> {
-    if ((await this.#parts.coordination().findSession(sessionId)) !== undefined) return true;
-    return aims !== this.#aims && (await this.#parts.replicas.list()).some(({ topic }) => topics.includes(topic));
+    if ((await this.#coordination.findSession(sessionId)) !== undefined) return true;
+    return aims !== this.#aims && (await listReassignments(this.#context)).some(({ topic }) => topics.includes(topic));
   }
 
   async #change(topics: readonly string[]): Promise<void> {
-    const coordination = this.#parts.coordination();
+    const coordination = this.#coordination;
     this.#session ??= await coordination.openSession();
     const sessionId = this.#session.id;
     const lock = await this.#session.lock(root, { waitMs: throttleLockWaitMs });
@@ -135,18 +141,18 @@ export class MoveThrottle {
     for (const [path, value] of wanted) await this.#set(path, value, saved).catch(unlessTopicDeleted);
     for (const key of saved.filter(({ path }) => !wanted.has(path))) {
       await this.#alter(key.path, jsonOf(key) as OwnValues).catch(unlessTopicDeleted);
-      await this.#parts.coordination().delete(key.path);
+      await this.#coordination.delete(key.path);
     }
   }
 
   async #set(path: string, value: string, saved: readonly Key[]): Promise<void> {
     const resource = resourceOf(path);
     const [names, source] = resource.type === 'topic' ? [replicaConfigs, 'topic'] : [rateConfigs, 'cluster'];
-    const own = (await this.#parts.configs.describe(resource, names)).filter((config) => config.source === source);
+    const own = (await describeConfigs(this.#context, resource, names)).filter((config) => config.source === source);
     const present = names.map((name) => [name, own.find((config) => config.name === name)?.value ?? null] as const);
     // With an existing key, the present values are not those of an operator.
     if (!saved.some((key) => key.path === path))
-      await this.#parts.coordination().compareAndSet(path, undefined, JSON.stringify(Object.fromEntries(present)));
+      await this.#coordination.compareAndSet(path, undefined, JSON.stringify(Object.fromEntries(present)));
     await this.#alter(path, Object.fromEntries(names.map((name) => [name, value])));
   }
 
@@ -155,7 +161,7 @@ export class MoveThrottle {
       ([name, value]): ConfigChange =>
         value === null ? { name, operation: 'delete' } : { name, operation: 'set', value },
     );
-    return this.#parts.configs.alter(resourceOf(path), changes);
+    return alterConfigs(this.#context, resourceOf(path), changes);
   }
 }
 

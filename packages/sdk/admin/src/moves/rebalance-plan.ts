@@ -3,20 +3,22 @@
  * the middle of another one may undo some of its moves.
  */
 
+import type { AdminContext } from '../context.ts';
 import { unlessTopicDeleted } from '../error-kinds.ts';
 import { movesInFlightMax } from '../limits.ts';
+import { proposeMoves } from '../replicas.ts';
+import { describeTopics } from '../topics.ts';
 import type { OngoingReassignment, ProposedMove, TopicPartition } from '../types.ts';
 import { cordonedAmong } from './cordon.ts';
-import type { MoveParts } from './move-parts.ts';
 
 export class RebalancePlan {
-  readonly #parts: MoveParts;
+  readonly #context: AdminContext;
   #moves: readonly ProposedMove[] = [];
   /** The active and the cordoned brokers when the plan was made. */
   #brokers = '';
 
-  constructor(parts: MoveParts) {
-    this.#parts = parts;
+  constructor(context: AdminContext) {
+    this.#context = context;
   }
 
   /** The moves that have not begun. The first `movesInFlightMax` of them are checked against the cluster. */
@@ -24,10 +26,10 @@ export class RebalancePlan {
     activeIds: readonly number[],
     ongoing: readonly OngoingReassignment[],
   ): Promise<readonly ProposedMove[]> {
-    const brokers = JSON.stringify([activeIds, await cordonedAmong(this.#parts, activeIds)]);
+    const brokers = JSON.stringify([activeIds, await cordonedAmong(this.#context, activeIds)]);
     const next = this.#moves.slice(0, movesInFlightMax);
     const fits = brokers === this.#brokers && next.length > 0 && (await this.#fit(next, ongoing));
-    if (!fits) this.#moves = await this.#parts.replicas.propose({ kind: 'rebalance' });
+    if (!fits) this.#moves = await proposeMoves(this.#context, { kind: 'rebalance' });
     this.#brokers = brokers;
     return this.#moves;
   }
@@ -40,7 +42,7 @@ export class RebalancePlan {
   /** Whether these partitions still have the replicas from which their moves were planned. */
   async #fit(moves: readonly ProposedMove[], ongoing: readonly OngoingReassignment[]): Promise<boolean> {
     const names = [...new Set(moves.map(({ topic }) => topic))];
-    const topics = await this.#parts.topics.describe(names, false).catch(unlessTopicDeleted);
+    const topics = await describeTopics(this.#context, names, false).catch(unlessTopicDeleted);
     return moves.every(({ topic, partition, presentReplicaIds }) => {
       const isSame = (other: TopicPartition): boolean => other.topic === topic && other.partition === partition;
       const removing = ongoing.find(isSame)?.removingReplicaIds ?? [];

@@ -4,15 +4,17 @@ import {
   abortable,
   type CallGuard,
   integerArgument,
-  integerOption,
   listArgument,
-  ownData,
+  objectArgument,
 } from '@ottla/client-core';
+import type { AdminContext } from '../context.ts';
 import { replacementMsMax } from '../limits.ts';
+import { describeQuorum, nodeIdsArgument } from '../quorum.ts';
+import { electLeaders, listReassignments, reassignPartitions } from '../replicas.ts';
+import { describeTopics } from '../topics.ts';
 import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
 import { cordon, cordonedAmong } from './cordon.ts';
 import { distributionOf } from './distribution.ts';
-import type { MoveParts } from './move-parts.ts';
 import { MoveThrottle } from './move-throttle.ts';
 import type {
   Distribution,
@@ -35,13 +37,13 @@ import { untilReached } from './until-reached.ts';
  * ```
  */
 export class ReplicaMoves {
-  readonly #parts: MoveParts;
+  readonly #context: AdminContext;
   readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(guard: CallGuard, parts: MoveParts) {
-    this.#guard = guard;
-    this.#parts = parts;
+  constructor(context: AdminContext) {
+    this.#guard = context.guard;
+    this.#context = context;
   }
 
   /**
@@ -49,7 +51,7 @@ export class ReplicaMoves {
    * replicas. Changes nothing.
    */
   plan(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#guard.run('plan', options, () => proposedMoves(this.#parts, [ownData(aim)]));
+    return this.#guard.run('plan', options, () => proposedMoves(this.#context, [aim]));
   }
 
   /**
@@ -63,11 +65,11 @@ export class ReplicaMoves {
       options,
       async (options) => {
         checkOptions(options);
-        const own = ownData(aim);
+        const own = copyAim(aim);
         const moves = await abortable(options.signal, () => this.plan(own));
         const aims = own.kind === 'decommission' ? await this.#cordon(own, options) : [own];
-        await runMoves(this.#parts, aims, options);
-        if (own.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
+        await runMoves(this.#context, aims, options);
+        if (own.kind === 'rebalance') await electLeaders(this.#context, 'preferred', 'all');
         return { moved: moves.length };
       },
     );
@@ -84,12 +86,12 @@ export class ReplicaMoves {
       options,
       async (options) => {
         checkOptions(options);
-        const own = ownData(replacement);
-        for (const id of listArgument('added', own.added)) integerOption('the id of a node', id, 0);
-        const held = await abortable(options.signal, () => this.replicasOn(own.removed));
-        if (held.length > 0) await this.#untilExchanged(own, options);
+        const added = nodeIdsArgument('added', replacement.added);
+        const removed = nodeIdsArgument('nodes', replacement.removed);
+        const held = await abortable(options.signal, () => this.replicasOn(removed));
+        if (held.length > 0) await this.#untilExchanged({ added, removed }, options);
         const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
-        await runMoves(this.#parts, aims, options);
+        await runMoves(this.#context, aims, options);
         return held;
       },
     );
@@ -99,7 +101,7 @@ export class ReplicaMoves {
   nodesOnHostOf(nodeId: number, options?: AbortOptions): Promise<readonly number[]> {
     return this.#guard.run('nodesOnHostOf', options, async () => {
       integerArgument('nodeId', nodeId, 0);
-      const { brokers } = await this.#parts.quorum.describe();
+      const { brokers } = await describeQuorum(this.#context);
       const host = brokers.find(({ id }) => id === nodeId)?.hostId ?? nodeId;
       return [host, ...brokers.flatMap(({ id, hostId }) => (hostId === host ? [id] : []))].sort(
         (one, other) => one - other,
@@ -110,10 +112,9 @@ export class ReplicaMoves {
   /** Returns those of the given nodes that have replicas. */
   replicasOn(nodeIds: readonly number[], options?: AbortOptions): Promise<readonly NodeReplicas[]> {
     return this.#guard.run('replicasOn', options, async () => {
-      const own = ownData(nodeIds);
-      for (const id of listArgument('nodes', own)) integerOption('the id of a node', id, 0);
-      const all = (await this.#parts.topics.describe([], false)).flatMap(({ partitions }) => partitions);
-      return own
+      const ids = nodeIdsArgument('nodes', nodeIds);
+      const all = (await describeTopics(this.#context, [], false)).flatMap(({ partitions }) => partitions);
+      return ids
         .map((nodeId) => ({ nodeId, partitions: all.filter(({ replicaIds }) => replicaIds.includes(nodeId)).length }))
         .filter(({ partitions }) => partitions > 0);
     });
@@ -122,9 +123,9 @@ export class ReplicaMoves {
   /** The active brokers that get no new replicas, for example after a decommission. */
   cordonedBrokers(options?: AbortOptions): Promise<readonly number[]> {
     return this.#guard.run('cordonedBrokers', options, async () => {
-      const { brokers } = await this.#parts.quorum.describe();
+      const { brokers } = await describeQuorum(this.#context);
       return cordonedAmong(
-        this.#parts,
+        this.#context,
         brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])),
       );
     });
@@ -134,18 +135,18 @@ export class ReplicaMoves {
   distribution(options?: AbortOptions): Promise<Distribution> {
     return this.#guard.run('distribution', options, async () => {
       const cordoned = await this.cordonedBrokers();
-      const { brokers } = await this.#parts.quorum.describe();
+      const { brokers } = await describeQuorum(this.#context);
       const used = brokers.filter(({ id, fenced }) => !fenced && !cordoned.includes(id)).map(({ id }) => id);
       const outOfService = brokers.filter(({ fenced }) => fenced).map(({ id }) => id);
-      return distributionOf(await this.#parts.topics.describe([], false), used, outOfService);
+      return distributionOf(await describeTopics(this.#context, [], false), used, outOfService);
     });
   }
 
   /** The current moves of all clients, and whether they are throttled. */
   status(options?: AbortOptions): Promise<MovesStatus> {
     return this.#guard.run('status', options, async () => ({
-      ongoing: await this.#parts.replicas.list(),
-      throttled: await new MoveThrottle(this.#parts).isSet(),
+      ongoing: await listReassignments(this.#context),
+      throttled: await new MoveThrottle(this.#context).isSet(),
     }));
   }
 
@@ -155,8 +156,8 @@ export class ReplicaMoves {
    */
   cancel(partitions?: readonly TopicPartition[], options?: AbortOptions): Promise<MovesCancelled> {
     return this.#guard.run('cancel', options, async () => {
-      const cancelled = await this.#cancel(ownData(partitions));
-      const throttle = new MoveThrottle(this.#parts);
+      const cancelled = await this.#cancel(partitions);
+      const throttle = new MoveThrottle(this.#context);
       try {
         const wasSet = await throttle.isSet();
         await throttle.claim([]);
@@ -174,23 +175,24 @@ export class ReplicaMoves {
   ): Promise<readonly MoveAim[]> {
     const nodeIds = aim.wholeHost === true ? await this.nodesOnHostOf(aim.nodeId) : [aim.nodeId];
     for (const nodeId of nodeIds) {
-      const outcome = await cordon(this.#parts, nodeId);
+      const outcome = await cordon(this.#context, nodeId);
       onEvent?.({ kind: 'cordon', nodeId, outcome });
     }
     return nodeIds.map((nodeId) => ({ ...aim, nodeId }));
   }
 
   async #cancel(partitions: readonly TopicPartition[] | undefined): Promise<number> {
-    const { replicas } = this.#parts;
-    const ongoing = await replicas.list();
+    const named =
+      partitions && listArgument('partitions', partitions).map(({ topic, partition }) => ({ topic, partition }));
+    const ongoing = await listReassignments(this.#context);
     const isMoving = ({ topic, partition }: TopicPartition): boolean =>
       ongoing.some((move) => move.topic === topic && move.partition === partition);
-    const chosen = listArgument('partitions', partitions ?? ongoing);
+    const chosen = named ?? ongoing;
     if (chosen.length === 0) return 0;
     const cancellations = chosen.map(({ topic, partition }) => ({ topic, partition, replicaIds: undefined }));
     // A move may have ended meanwhile.
-    await replicas.reassign(cancellations, { tolerated: 'NO_REASSIGNMENT_IN_PROGRESS' });
-    return partitions === undefined ? chosen.length : chosen.filter(isMoving).length;
+    await reassignPartitions(this.#context, cancellations, { tolerated: 'NO_REASSIGNMENT_IN_PROGRESS' });
+    return chosen.filter(isMoving).length;
   }
 
   /**
@@ -198,10 +200,10 @@ export class ReplicaMoves {
    * limited. Removed brokers are fenced a moment after it, and until then replicas could be copied to them.
    */
   #untilExchanged({ added, removed }: Replacement, { signal, onEvent }: MoveOptions): Promise<void> {
-    const { platform, quorum } = this.#parts;
+    const { platform } = this.#context.connection;
     const endMs = platform.clock.monotonicMs() + replacementMsMax;
     const step = async (): Promise<boolean> => {
-      const { brokers } = await quorum.describe();
+      const { brokers } = await describeQuorum(this.#context);
       const isActive = (id: number): boolean => brokers.some((broker) => broker.id === id && !broker.fenced);
       const missing = added.filter((id) => !isActive(id));
       if (missing.length === 0 && !removed.some(isActive)) return true;
@@ -211,6 +213,14 @@ export class ReplicaMoves {
     };
     return untilReached(platform, step, { signal });
   }
+}
+
+/** `run` reads its aim at each step, long after the call has returned. */
+function copyAim(aim: MoveAim): MoveAim {
+  objectArgument('aim', aim, 'an object with a kind');
+  if (aim.kind === 'decommission') return { kind: aim.kind, nodeId: aim.nodeId, wholeHost: aim.wholeHost === true };
+  if (aim.kind !== 'replicationFactor') return { kind: aim.kind };
+  return { kind: aim.kind, topic: aim.topic, replicationFactor: aim.replicationFactor };
 }
 
 function checkOptions({ throttleBytesPerSecond }: MoveOptions): void {

@@ -1,10 +1,12 @@
 /** Moves replicas until aims are reached. */
 
 import { MovesStalledError, stalledMoves } from '@ottla/client-core';
+import type { AdminContext } from '../context.ts';
 import { kafkaErrorOf } from '../error-kinds.ts';
 import { movesInFlightMax, stalledMsMax } from '../limits.ts';
+import { describeQuorum } from '../quorum.ts';
+import { listReassignments, proposeMoves, reassignPartitions } from '../replicas.ts';
 import type { MoveAim, OngoingReassignment, ProposedMove } from '../types.ts';
-import type { MoveParts } from './move-parts.ts';
 import { MoveThrottle } from './move-throttle.ts';
 import type { MoveOptions } from './move-types.ts';
 import { RebalancePlan } from './rebalance-plan.ts';
@@ -15,18 +17,18 @@ import { untilReached } from './until-reached.ts';
  * replaced. Each step computes what is left, so an interrupted call can be repeated, and topics that are created
  * meanwhile are included.
  */
-export async function runMoves(parts: MoveParts, aims: readonly MoveAim[], options: MoveOptions): Promise<void> {
+export async function runMoves(context: AdminContext, aims: readonly MoveAim[], options: MoveOptions): Promise<void> {
   const { signal, onEvent } = options;
-  const { clock } = parts.platform;
-  const throttle = new MoveThrottle(parts, aims.map(aimText).sort().join(), options.throttleBytesPerSecond);
-  const plan = aims.some(({ kind }) => kind === 'rebalance') ? new RebalancePlan(parts) : undefined;
+  const { clock } = context.connection.platform;
+  const throttle = new MoveThrottle(context, aims.map(aimText).sort().join(), options.throttleBytesPerSecond);
+  const plan = aims.some(({ kind }) => kind === 'rebalance') ? new RebalancePlan(context) : undefined;
   let total = 0;
   let progressMs = clock.monotonicMs();
   const step = async (): Promise<boolean> => {
-    const ongoing = (await parts.replicas.list()).filter((move) => aims.some((aim) => concerns(aim, move)));
-    const { brokers } = await parts.quorum.describe();
+    const ongoing = (await listReassignments(context)).filter((move) => aims.some((aim) => concerns(aim, move)));
+    const { brokers } = await describeQuorum(context);
     const activeIds = brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id]));
-    const moves = await (plan?.remaining(activeIds, ongoing) ?? proposedMoves(parts, aims));
+    const moves = await (plan?.remaining(activeIds, ongoing) ?? proposedMoves(context, aims));
     const left = moves.length + ongoing.length;
     if (left === 0) return throttle.claim([]).then(() => true);
     const stalled = stalledMoves(ongoing, brokers);
@@ -39,12 +41,15 @@ export async function runMoves(parts: MoveParts, aims: readonly MoveAim[], optio
     const next = moves.slice(0, Math.max(0, movesInFlightMax - copying));
     await throttle.claim([...ongoing, ...next].map(({ topic }) => topic));
     signal?.throwIfAborted();
-    if (next.length > 0) await parts.replicas.reassign(next, { proposed: true });
+    if (next.length > 0) await reassignPartitions(context, next, { proposed: true });
     plan?.begun(next.length);
     return false;
   };
   try {
-    await untilReached(parts.platform, step, { signal, failed: (error) => onEvent?.({ kind: 'retrying', error }) });
+    await untilReached(context.connection.platform, step, {
+      signal,
+      failed: (error) => onEvent?.({ kind: 'retrying', error }),
+    });
   } finally {
     await throttle.close();
   }
@@ -54,10 +59,10 @@ export async function runMoves(parts: MoveParts, aims: readonly MoveAim[], optio
  * The moves for the first aim that needs any. A node that is not registered any more and has no replicas has reached the
  * aim of a decommission.
  */
-export async function proposedMoves(parts: MoveParts, aims: readonly MoveAim[]): Promise<readonly ProposedMove[]> {
+export async function proposedMoves(context: AdminContext, aims: readonly MoveAim[]): Promise<readonly ProposedMove[]> {
   for (const aim of aims) {
     try {
-      const moves = await parts.replicas.propose(aim);
+      const moves = await proposeMoves(context, aim);
       if (moves.length > 0) return moves;
     } catch (error) {
       if (kafkaErrorOf(error) !== 'BROKER_ID_NOT_REGISTERED') throw error;

@@ -1,5 +1,4 @@
 /** The part of the admin client about the uses of topics. */
-import { RpcError } from '@ottla/base';
 import {
   type AbortOptions,
   abortable,
@@ -8,14 +7,14 @@ import {
   listArgument,
   OttlaClientError,
   objectArgument,
-  ownData,
   textArgument,
 } from '@ottla/client-core';
 import { usesService } from '@ottla/rpc';
-import type { Call } from '../call.ts';
-import type { ConfigAdmin } from '../config-admin.ts';
+import { describeConfigs } from '../configs.ts';
+import type { AdminContext } from '../context.ts';
 import { consequencesOf } from './consequences.ts';
-import type { Consequences, TopicOperation, TopicUse, TopicUses, UseDeclaration } from './use-types.ts';
+import { isUnsupported, listUses } from './list-uses.ts';
+import type { Consequences, TopicOperation, TopicUses, UseDeclaration } from './use-types.ts';
 
 const operationKinds: readonly string[] = ['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure'];
 
@@ -24,39 +23,21 @@ const operationKinds: readonly string[] = ['delete', 'replace', 'deleteRecords',
  * Available as `admin.uses`.
  */
 export class UseAdmin {
-  readonly #call: Call;
-  readonly #configs: ConfigAdmin;
   readonly #guard: CallGuard;
+  readonly #context: AdminContext;
 
-  constructor(guard: CallGuard, call: Call, configs: ConfigAdmin) {
-    this.#guard = guard;
-    this.#configs = configs;
-    this.#call = call;
+  /** @internal */
+  constructor(context: AdminContext) {
+    this.#guard = context.guard;
+    this.#context = context;
   }
 
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
   list(topics: readonly string[] = [], options?: AbortOptions): Promise<TopicUses> {
     return this.#guard.run('list', options, async () => {
-      const { uses, incompleteBecause } = await this.#list(ownData(topics));
+      const { uses, incompleteBecause } = await listUses(this.#context, topics);
       return { uses, incompleteBecause };
     });
-  }
-
-  async #list(topics: readonly string[]): Promise<TopicUses & { readonly featureLevel?: number }> {
-    const request = {
-      topics: listArgument('topics', topics).map((topic) => textArgument('the name of a topic', topic)),
-    };
-    try {
-      const { uses, incompleteBecause, featureLevel } = await this.#call(
-        usesService.listUses,
-        request,
-        'list the uses of topics',
-      );
-      return { uses: uses as readonly TopicUse[], incompleteBecause: incompleteBecause || undefined, featureLevel };
-    } catch (error) {
-      if (!isUnsupported(error)) throw error;
-      return { uses: [], incompleteBecause: 'the node runs a version before 0.6.0' };
-    }
   }
 
   /**
@@ -73,14 +54,11 @@ export class UseAdmin {
     const last = Object(given.at(-1)) as AbortOptions;
     const hasOptions = given.length > 1 && Object.keys(last).every((name) => name === 'signal');
     const operations = (hasOptions ? given.slice(0, -1) : given) as readonly TopicOperation[];
-    return abortable(last.signal, () => this.#consequences(topic, ownData(operations)));
+    return abortable(last.signal, () => this.#consequences(topic, operations.map(copyOperation)));
   }
 
   async #consequences(topic: string, operations: readonly TopicOperation[]): Promise<Consequences> {
-    // A misspelt kind must not look like a harmless operation.
-    if (operations.some((one) => !operationKinds.includes(objectArgument('an operation', one, 'an object').kind)))
-      throw new InvalidOptionError(`the kind of an operation is one of ${operationKinds.join(', ')}`);
-    const { uses, incompleteBecause, featureLevel } = await this.#list([topic]);
+    const { uses, incompleteBecause, featureLevel } = await listUses(this.#context, [topic]);
     if (uses.length === 0) return { consequences: [], incompleteBecause };
     const resolved = await Promise.all(operations.map((operation) => this.#withCurrentConfigs(topic, operation)));
     return {
@@ -111,7 +89,7 @@ export class UseAdmin {
         })),
       };
       try {
-        await this.#call(usesService.declareUses, request, `declare the topics of ${name}`);
+        await this.#context.call(usesService.declareUses, request, `declare the topics of ${name}`);
         return true;
       } catch (error) {
         const isDenied = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
@@ -128,15 +106,21 @@ export class UseAdmin {
 
   async #withCurrentConfigs(name: string, operation: TopicOperation): Promise<TopicOperation> {
     if (operation.kind !== 'configure') return operation;
-    const configs = await this.#configs.describe({ type: 'topic', name }, []);
+    const configs = await describeConfigs(this.#context, { type: 'topic', name }, []);
     return { current: Object.fromEntries(configs.map((config) => [config.name, config.value])), ...operation };
   }
 }
 
-function isUnsupported(error: unknown): boolean {
-  if (!(error instanceof OttlaClientError)) return false;
-  return (
-    error.kafkaError === 'UNSUPPORTED_VERSION' ||
-    (error.cause instanceof RpcError && error.cause.code === 'unimplemented')
-  );
+function copyOperation(operation: TopicOperation): TopicOperation {
+  // A misspelt kind must not look like a harmless operation.
+  if (!operationKinds.includes(objectArgument('an operation', operation, 'an object').kind))
+    throw new InvalidOptionError(`the kind of an operation is one of ${operationKinds.join(', ')}`);
+  if (operation.kind === 'replace') return { kind: 'replace', groups: operation.groups };
+  if (operation.kind !== 'configure') return { kind: operation.kind };
+  const { configs, current } = operation;
+  return {
+    kind: 'configure',
+    configs: { ...objectArgument('configs', configs, 'an object with the new values') },
+    ...(current && { current: { ...current } }),
+  };
 }

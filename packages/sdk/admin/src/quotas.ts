@@ -1,42 +1,33 @@
-/** The quotas part of the admin client. */
+/** Lists and changes the quotas of users and client ids. */
 import { errorOfItem, InvalidOptionError, listArgument, objectArgument, shown, textArgument } from '@ottla/client-core';
-import type { adminService as AdminService, QuotaEntity as WireEntity, QuotaName as WireName } from '@ottla/rpc';
-import type { Call } from './call.ts';
-import { isNotHere } from './not-here.ts';
+import { adminService, type QuotaEntity as WireEntity, type QuotaName as WireName } from '@ottla/rpc';
+import type { AdminContext } from './context.ts';
+import { isNotHere } from './error-kinds.ts';
 import type { Quota, QuotaChange, QuotaEntity } from './types.ts';
 
-type Methods = Pick<typeof AdminService, 'describeQuotas' | 'alterQuotas'>;
+export async function listQuotas(context: AdminContext): Promise<readonly Quota[]> {
+  const { quotas } = await context.call(adminService.describeQuotas, {}, 'list the quotas');
+  return quotas.map(({ entity, limits }) => ({
+    ...entityOf(entity),
+    limits: new Map(limits.map(({ name, value }) => [name, value])),
+  }));
+}
 
-export class QuotaAdmin {
-  readonly #call: Call;
-  readonly #methods: Methods;
-
-  constructor(call: Call, methods: Methods) {
-    this.#call = call;
-    this.#methods = methods;
-  }
-
-  async list(): Promise<readonly Quota[]> {
-    const { quotas } = await this.#call(this.#methods.describeQuotas, {}, 'list the quotas');
-    return quotas.map(({ entity, limits }) => ({
-      ...entityOf(entity),
-      limits: new Map(limits.map(({ name, value }) => [name, value])),
-    }));
-  }
-
-  async alter(entity: QuotaEntity, changes: readonly QuotaChange[], validateOnly: boolean): Promise<void> {
-    checkQuota(entity, changes);
-    const limits = changes.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
-    const removals = changes.flatMap(({ name, value }) => (value === undefined ? [name] : []));
-    const entries = [
-      { entity: { user: wireName(entity.user), clientId: wireName(entity.clientId) }, limits, removals },
-    ];
-    const about = `alter the quotas of ${nameOf(entity)}`;
-    const { results } = await this.#call(this.#methods.alterQuotas, { entries, validateOnly }, about, (answer) =>
-      isNotHere(answer.results),
-    );
-    for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
-  }
+export async function alterQuota(
+  context: AdminContext,
+  entity: QuotaEntity,
+  changes: readonly QuotaChange[],
+  validateOnly: boolean,
+): Promise<void> {
+  checkQuota(entity, changes);
+  const limits = changes.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
+  const removals = changes.flatMap(({ name, value }) => (value === undefined ? [name] : []));
+  const entries = [{ entity: { user: wireName(entity.user), clientId: wireName(entity.clientId) }, limits, removals }];
+  const about = `alter the quotas of ${nameOf(entity)}`;
+  const { results } = await context.call(adminService.alterQuotas, { entries, validateOnly }, about, (answer) =>
+    isNotHere(answer.results),
+  );
+  for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
 }
 
 /** Throws an `InvalidOptionError`. A limit of null or of another type would be sent as 0, which blocks the client. */
