@@ -49,6 +49,9 @@ export const flowControlWindowBytes = 8_388_608;
  */
 export const serverStreamWindowBytes = 2_097_152;
 
+/** `serverStreamWindowBytes` until the connection has logged in. */
+export const beforeLoginStreamWindowBytes = 65_536;
+
 /** Bytes of all calls on one connection that are on their way to a server. At the limit, the client stops sending. */
 export const serverConnectionWindowBytes = 8_388_608;
 

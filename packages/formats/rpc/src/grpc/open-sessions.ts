@@ -36,6 +36,7 @@ export class OpenSessions {
   watchAll(server: Server, connectionsMax: number, windows: ReceiveWindows, pending?: PendingSessions): void {
     for (const http2Server of http2ServersOf(server)) {
       http2Server.maxConnections = connectionsMax;
+      windows.startSmall(http2Server);
       this.#servers += 1;
       http2Server.once('close', () => {
         this.#servers -= 1;

@@ -1,5 +1,5 @@
 /**
- * The connections of a port with logins on which no call has logged in yet. They get little time and memory: HTTP/2's default
+ * The connections of a port with logins on which no call has logged in yet. They get little time and memory: a
  * window of 64 KiB for each call, and a share of the limits for their address. The library shows no session to a handler, so
  * each call gets the number of its session as a header. A header of that name from the client is overwritten.
  */

@@ -5,8 +5,9 @@
  * waits for the other until a keep-alive fails. So a client sends its uploads on a separate connection, which has only small responses,
  * and only that connection gets windows large enough for a slow network.
  */
-import type { Http2Session, IncomingHttpHeaders } from 'node:http2';
+import type { Http2Server, Http2Session, IncomingHttpHeaders } from 'node:http2';
 import {
+  beforeLoginStreamWindowBytes,
   serverConnectionWindowBytes,
   serverStreamWindowBytes,
   uploadConnectionWindowBytes,
@@ -29,7 +30,15 @@ export class ReceiveWindows {
     this.#largeMax = Math.ceil(uploadBytesMax / uploadStreamWindowBytes);
   }
 
-  /** The connection has logged in, or needs no login. Until then, it has HTTP/2's default of 64 KiB. */
+  /**
+   * Gives new connections small windows for their calls, whatever the default of Node is. The window of a connection needs no limit,
+   * because Node renews it as soon as data arrives.
+   */
+  startSmall(server: Http2Server): void {
+    server.updateSettings({ initialWindowSize: beforeLoginStreamWindowBytes });
+  }
+
+  /** The connection has logged in, or needs no login. */
   admit(session: Http2Session): void {
     this.#admitted.add(session);
     setWindows(session, serverStreamWindowBytes, serverConnectionWindowBytes);

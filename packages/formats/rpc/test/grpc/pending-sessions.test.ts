@@ -10,6 +10,7 @@ import {
   grpcLoginMsMax,
   openBeforeLoginPerHostMax,
   serverStreamWindowBytes,
+  streamsPerOpenCall,
   uploadStreamWindowBytes,
 } from '../../src/limits.ts';
 import { clock, timers } from '../real-ports.ts';
@@ -88,8 +89,9 @@ it('gives a call 64 KiB before the login of its connection, and the whole window
 
   const [stranger, user] = [await connected(), await loggedIn()];
 
-  expect(stranger.remoteSettings.initialWindowSize).toBe(65_535);
-  expect(stranger.state.remoteWindowSize).toBe(65_535);
+  expect(stranger.remoteSettings.initialWindowSize).toBe(65_536);
+  // The other settings of the server are kept.
+  expect(stranger.remoteSettings.maxConcurrentStreams).toBe(100 * streamsPerOpenCall);
   expect(user.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
 });
 
@@ -100,7 +102,7 @@ it('gives an upload its larger window only after the login', async () => {
   call(session, { [uploadKey]: '1' });
   await expect.poll(() => calls).toBe(1);
   await answersPing(session);
-  expect(session.remoteSettings.initialWindowSize).toBe(65_535);
+  expect(session.remoteSettings.initialWindowSize).toBe(65_536);
 
   call(session, { [uploadKey]: '1', authorization: 'yes' });
   await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
