@@ -46,7 +46,7 @@ broker:
   perPod: 1
   # Keeps the ports of this many brokers open, if that is more than `perPod`. Surplus brokers need theirs while they are drained.
   portsFor: 1
-  # Without a class, that of the Kubernetes cluster applies.
+  # Without a class, the Kubernetes cluster needs a default one. A new EKS cluster has none.
   storage: { size: 20Gi, className: '' }
   # For the whole pod. Kubernetes requests as much memory as the limit.
   # A lower limit also lowers the default request, and a higher request also raises the default limit.
@@ -60,7 +60,7 @@ broker:
   podLabels: {}
   # Unless it has a podAntiAffinity, the pods prefer different machines.
   affinity: {}
-  # These fields override the chart's, for the pod and for its containers. '' removes one, as OpenShift needs for runAsUser, runAsGroup and fsGroup.
+  # These fields override the chart's, for the pod and for its containers. '' removes one. On OpenShift, the chart sets no user or group ids.
   podSecurityContext: {}
   securityContext: {}
   # Flags of `ottla start`.

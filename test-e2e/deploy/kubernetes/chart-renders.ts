@@ -44,6 +44,11 @@ const pairs: readonly Pair[] = [
     overlays: ['small', 'connect'],
     values: [...small, '--set=connect.enabled=true'],
   },
+  {
+    overlays: ['production', 'connect'],
+    components: ['openshift'],
+    values: [...production, '--set=connect.enabled=true', '--api-versions=security.openshift.io/v1'],
+  },
 ];
 
 const intendedDifferences = [

@@ -229,10 +229,11 @@ securityContext: {{ include "ottla.overridden" (list $strict (first .).securityC
 resources: {{ merge (deepCopy (last .)) (dict "requests" (pick (last .).limits "memory")) | toJson }}
 {{- end }}
 
-{{/* Takes the values of a component. */}}
+{{/* Takes the root and the values of a component. OpenShift assigns the user and the group, and rejects ids outside the range of the namespace. */}}
 {{- define "ottla.podSecurityContext" -}}
 {{- $strict := dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
-{{- include "ottla.overridden" (list $strict .podSecurityContext) }}
+{{- if (first .).Capabilities.APIVersions.Has "security.openshift.io/v1" }}{{ $strict = omit $strict "runAsUser" "runAsGroup" "fsGroup" }}{{ end }}
+{{- include "ottla.overridden" (list $strict (last .).podSecurityContext) }}
 {{- end }}
 
 {{/* Takes the chart's fields and the user's. The defaults are not in values.yaml, which `helm upgrade --reuse-values` does not read. */}}

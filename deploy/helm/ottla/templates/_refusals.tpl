@@ -105,8 +105,8 @@
   {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
     {{- $isOfRelease := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name }}
     {{- $id := dig "metadata" "annotations" "ottla/cluster-id" "" (first (.spec.volumeClaimTemplates | default (list dict))) }}
-    {{- if and $isOfRelease (eq $id $.Values.clusterId) }}
-      {{- $name := trimSuffix "-nodes" .spec.serviceName }}
+    {{- $name := trimSuffix "-nodes" (.spec.serviceName | default "") }}
+    {{- if and $isOfRelease (eq $id $.Values.clusterId) (ne $name $.FullName) }}
       {{- fail (printf "The cluster %s is installed as %s, and would start with empty volumes as %s. Set fullnameOverride=%s. A second cluster needs another clusterId." $id $name $.FullName $name) }}
     {{- end }}
   {{- end }}
@@ -125,19 +125,51 @@
   {{- include "ottla.checkIdentity" (list $ .) }}
 {{- end }}
 {{- range $component, $name := include "ottla.sets" . | fromYaml }}
+  {{- include "ottla.checkWaitingClaims" (list $ $component $name) }}
   {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
     {{- $claim := first .spec.volumeClaimTemplates }}
     {{- include "ottla.checkIdentity" (list $ $claim) }}
     {{- $size := $claim.spec.resources.requests.storage }}
+    {{- $class := get $claim.spec "storageClassName" }}
     {{- $wanted := (get $.Values $component).storage }}
-    {{- if or (ne (include "ottla.mebibytes" $size) (include "ottla.mebibytes" $wanted.size)) (ne (get $claim.spec "storageClassName") $wanted.className) }}
-      {{- fail (printf "%s.storage has changed, which Kubernetes does not allow in a StatefulSet (its size is %s). Resize each volume claim, run `kubectl -n %s delete statefulset %s --cascade=orphan`, and upgrade again. The pods keep running." $component $size $.Release.Namespace $name) }}
+    {{- $orphan := printf "`kubectl -n %s delete statefulset %s --cascade=orphan`" $.Release.Namespace $name }}
+    {{- if ne $class $wanted.className }}
+      {{- fail (printf "%s.storage.className has changed, but existing volumes keep their class. Set it back to %q. To use the new class for future volumes, run %s, and upgrade again. The pods keep running." $component $class $orphan) }}
+    {{- end }}
+    {{- if ne (include "ottla.mebibytes" $size) (include "ottla.mebibytes" $wanted.size) }}
+      {{- fail (printf "%s.storage.size has changed, which Kubernetes does not allow in a StatefulSet (it is %s). Resize each volume claim, run %s, and upgrade again. The pods keep running." $component $size $orphan) }}
     {{- end }}
     {{- if eq $component "broker" }}
       {{- include "ottla.checkFewerBrokers" (list $ .) }}
       {{- include "ottla.checkSecurity" (list $ .) }}
     {{- end }}
   {{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
+Takes the root, a component and the name of its StatefulSet. A claim that waits for a missing class outlasts `helm uninstall`, and would keep its pod
+Pending whatever the values say. The chart advises deleting claims only if it has made all of them itself, and none has a volume.
+*/}}
+{{- define "ottla.checkWaitingClaims" }}
+{{- $namespace := (first .).Release.Namespace }}
+{{- $component := index . 1 }}
+{{- $name := last . }}
+{{- $wanted := (get (first .).Values $component).storage.className }}
+{{- $set := lookup "apps/v1" "StatefulSet" $namespace $name }}
+{{- $isChanged := and $set (ne (dig "spec" "storageClassName" "" (first $set.spec.volumeClaimTemplates)) $wanted) }}
+{{- $objects := ternary list (list (print "statefulset/" $name)) (empty $set) }}
+{{- $mayHaveData := false }}
+{{- $isStale := false }}
+{{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+  {{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name }}
+    {{- $objects = append $objects (print "pvc/" .metadata.name) }}
+    {{- if or .spec.volumeName (not (dig "metadata" "annotations" "ottla/cluster-id" "" .)) }}{{ $mayHaveData = true }}{{ end }}
+    {{- if or $isChanged (and $wanted (ne $wanted (get .spec "storageClassName"))) }}{{ $isStale = true }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- if and $isStale (not $mayHaveData) }}
+  {{- fail (printf "%s.storage.className does not apply to the existing volume claims, which still wait for a volume and hold no data. Run `kubectl -n %s delete %s`, and repeat this command." $component $namespace (join " " $objects)) }}
 {{- end }}
 {{- end }}
 

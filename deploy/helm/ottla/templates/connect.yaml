@@ -26,7 +26,7 @@ spec:
     spec:
       {{- include "ottla.podOptions" (list . .Values.connect) | nindent 6 }}
       terminationGracePeriodSeconds: 30
-      securityContext: {{ include "ottla.podSecurityContext" $own }}
+      securityContext: {{ include "ottla.podSecurityContext" (list . $own) }}
       {{- with $own.affinity }}
       affinity: {{ toJson . }}
       {{- end }}

@@ -37,7 +37,7 @@ spec:
       {{- end }}
       # The first broker of a pod stops after its others.
       terminationGracePeriodSeconds: {{ ternary 60 30 (and $isBroker (ne (include "ottla.openBrokers" .) "1")) }}
-      securityContext: {{ include "ottla.podSecurityContext" $own }}
+      securityContext: {{ include "ottla.podSecurityContext" (list . $own) }}
       affinity:
         {{- with $own.affinity }}{{ toYaml . | nindent 8 }}{{ end }}
         {{- if not (hasKey $own.affinity "podAntiAffinity") }}

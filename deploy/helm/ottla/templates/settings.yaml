@@ -27,8 +27,10 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   {{ include "ottla.labelsField" (list $) }}
   annotations:
-    # Argo CD renders only the newest one. With this, it deletes the others after the pods have been updated.
-    argocd.argoproj.io/sync-options: PruneLast=true
+    # Argo CD renders only the newest one, and must keep the others for pods that are not updated yet.
+    # PruneLast would wait for healthy pods, so a bad setting would block the sync that corrects it.
+    argocd.argoproj.io/sync-options: Prune=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
 data: {{- toYaml $data | nindent 2 }}
 {{- end }}
 {{- if $secret }}
