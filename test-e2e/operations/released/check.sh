@@ -40,12 +40,21 @@ start_kind() { # start_kind KIND DIR
     await_ports
     for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94" "${bucket[@]}"; done
     ready "$2"/n1 "$2"/n2 "$2"/n3
+  elif [ "$1" = grown ]; then
+    await_ports
+    start_grown "$2" "${bucket[@]}"
   elif [ "$1" = sites ]; then
     await_ports
     for i in 1 2; do start "$2/n$i" --cluster-id "site$i" --grpc-port "39$((i + 5))93" --peer-port "39$((i + 5))94"; done
     ready "$2"/n1 "$2"/n2
   elif [ "$1" = host ]; then await_ports; start "$2/n1" --peer-port 39494 --brokers 2 "${bucket[@]}"; ready "$2"/n1
   else start "$2/n1" --peer-port 0 "${bucket[@]}"; ready "$2"/n1; fi
+}
+start_grown() { # start_grown DIR [FLAG...]: the first node has no list of peers, and the others know only the first
+  local dir=$1; shift
+  start "$dir/n1" --peer-port 39194 "$@"
+  for i in 2 3; do start "$dir/n$i" --peer-port "39${i}94" --join 127.0.0.1:39194 "$@"; done
+  ready "$dir"/n1 "$dir"/n2 "$dir"/n3
 }
 stop() { # stop SIGNAL
   for p in "${pids[@]}"; do kill "-$1" "$p" 2>/dev/null || true; done
@@ -66,6 +75,9 @@ keys_of() { # keys_of STEP DIR [SOURCE…]
 failures_of() { # failures_of STEP DIR
   node "$here/failures.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
 }
+periods_of() { # periods_of STEP DIR
+  node "$here/periods.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
+}
 sites_of() { # sites_of STEP
   node "$here/sites.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" 127.0.0.1:39693 127.0.0.1:39793
 }
@@ -80,9 +92,9 @@ contents() { # contents KIND DIR: prints what must equal the stored JSON
 
 if [ -n "$write" ]; then
   mkdir -p "$here/$write"
-  for kind in ${KIND:-clean killed cluster host streams sites}; do
+  for kind in ${KIND:-clean killed cluster grown host streams sites}; do
     dir=$work/$kind; mkdir -p "$dir"/n1
-    [ "$kind" != cluster ] || mkdir "$dir"/n2 "$dir"/n3
+    [[ $kind != cluster && $kind != grown ]] || mkdir "$dir"/n2 "$dir"/n3
     [[ $kind = streams || $kind = sites ]] || mkdir "$dir"/bucket
     start_kind "$kind" "$dir"
     if [ "$kind" = streams ]; then node "$here/streams.mjs" write "$(grpc "$dir")" "$dir/state"
@@ -94,6 +106,8 @@ if [ -n "$write" ]; then
       keys_of write "$dir" "127.0.0.1:$(port "$source" kafka)" "127.0.0.1:$(port "$source" grpc)"
       apps write "$dir"
       failures_of write "$dir"
+      periods_of write "$dir"
+      [ "$kind" != grown ] || periods_of grown "$dir"
       jobs_of write "$dir"
     fi
     [[ $kind = killed || $kind = sites ]] && stop KILL || stop TERM
@@ -112,6 +126,8 @@ check() { # check ARCHIVE [FOLDER]: without this folder of the archive
     if start_kind sites "$dir" && sites_of continue; then echo "$name: whole"; else echo "$name: DIFFERS"; failed=1; fi
   elif { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
     start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
+    { [ "$kind" != grown ] || periods_of grown "$dir"; } &&
+    { [ "${name%/*}" -lt 8 ] || [ "$kind" = streams ] || periods_of continue "$dir"; } &&
     { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; } &&
     { [ "${name%/*}" -lt 5 ] || [ "$kind" = streams ] || keys_of continue "$dir"; } &&
     { [ "${name%/*}" -lt 7 ] || [ "$kind" = streams ] || failures_of continue "$dir"; }; then echo "$name: whole"

@@ -15,6 +15,7 @@ export const releases = [
   { commit: 'd50174db', level: 10, replicates: true, hasConnect: true },
   { commit: 'a37aec40', level: 11, replicates: true, hasConnect: true },
   { commit: '135b1ef9', level: 12, replicates: true, hasConnect: true },
+  { commit: '3e127945', level: 13, replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */
