@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseArgs, stripVTControlCharacters } from 'node:util';
 import { root } from '../scripts/run.mjs';
 import { endEngine, provide, systemInstallation } from './needs.mjs';
-import { capacityOf, fullParts, shortParts, usesOf } from './parts.mjs';
+import { capacity, fullParts, shortParts, usesOf } from './parts.mjs';
 import { inBackground, shell, stopAll } from './shell.mjs';
 
 const usage = `Usage: .ci/run [--full] [--only PART…] [--resume] [--no-install] [--install-tier] [--list] [--names]
@@ -106,7 +106,6 @@ function sourceId() {
  * engine or for its turn to compute lets others pass, because it would keep a place for suites empty until then.
  */
 async function runSideBySide(parts) {
-  const capacity = capacityOf(options.full);
   const waiting = new Set(parts);
   const running = new Map();
   while (running.size > 0 || (waiting.size > 0 && !isInterrupted)) {

@@ -61,6 +61,7 @@ const needs = {
   minio: { install: fetched('minio') },
   seaweedfs: { install: fetched('seaweedfs') },
   releases: { install: fetched('releases') },
+  'last-release': { install: fetched('last-release') },
   // The Go clients need a newer Go than Debian's.
   go: program('go', 'go-nocgo'),
   kubectl: program('kubectl', 'kubernetes-client=1.34'),

@@ -7,10 +7,10 @@ import { readdirSync } from 'node:fs';
 import { root } from '../scripts/run.mjs';
 
 /**
- * How much can be in use at a time. In the full tier, a part that computes takes one of the three places for suites. With more at once,
- * the steady loads of the suites overload two cores, and each suite costs more. A part in the `background` gets the time that they leave.
+ * How much can be in use at a time. In the full tier, a part that computes takes one of the two places for suites. With more at once, the
+ * steady loads of the suites starve the nodes on two cores, and cases time out. A part in the `background` gets the time that they leave.
  */
-export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, waiting: 1, engine: 1, background: 2 });
+export const capacity = { computing: 1, suites: 2, waiting: 1, engine: 1, background: 1 };
 
 const onlySuite = { suites: Infinity, waiting: 1 };
 const alone = { computing: 1, ...onlySuite };
@@ -82,24 +82,9 @@ function onKubernetes(name) {
 /** The line of the image, and the newest one. */
 const nodeLines = [24, 26];
 
-/** The tests that depend most on Node: files, codecs, threads, HTTP/2, TLS, and a cluster with its clients. */
-const nodeTests = [
-  'packages/foundation/platform-node',
-  'packages/formats/record-batch/test/tasks/unusual-frames.',
-  'packages/formats/rpc/test/grpc',
-  'packages/programs/node/test/security/tls.',
-  'packages/programs/node/test/cluster/start-cluster.',
-  'packages/programs/cli/test/sdk.',
-];
-
 /** The run has built everything before its first part. */
 const vitest = 'node_modules/.bin/vitest run --mode built';
 const slowTests = `${vitest} --project slow --project unfrozen --maxWorkers=2`;
-
-function quickOnNode(major) {
-  const command = `node --version; ${vitest} --maxWorkers=1 ${nodeTests.join(' ')}`;
-  return excerpt(part(`small-node-${major}`, command, { needs: `node-${major}`, uses: computing }));
-}
 
 function wholeOnNode(major) {
   const command = `node --version; npm test; ${slowTests}`;
@@ -119,11 +104,10 @@ function atScale() {
 }
 
 function underWindowsRules() {
-  const tests = ['crash', 'compaction-crash', 'journal-crash', 'kill-then-power', 'key-index', 'log-manager'];
-  const files = tests.map((name) => `packages/broker/log/test/${name}.`).join(' ');
+  const files = [...logCrashTests, 'packages/broker/log/test/key-index.', 'packages/broker/log/test/log-manager.'];
   const commands = [
     'export OTTLA_TEST_WINDOWS=1',
-    `nice ${vitest} --maxWorkers=1 ${files}`,
+    `nice ${vitest} --maxWorkers=1 ${files.join(' ')}`,
     'nice npm run -s simulate -- --seeds 1-20',
     ...['cluster', 'deletion', 'keys', 'tiers'].map(
       (name) => `nice npm run -s simulate -- --scenario ${name} --seeds 1-2`,
@@ -137,52 +121,41 @@ const fixedSeeds = ['--seeds 1-50', '--scenario raft --seeds 1-200', '--scenario
 
 const simulate = (options) => `nice npm run -s simulate -- ${options}`;
 
-/** A seed gives the same run on each line of Node, and the newer one computes faster. The part `sim` runs the simulator on the oldest. */
+/** A seed gives the same run on each line of Node, and the newer one computes faster. */
 const onFastNode = { needs: `node-${nodeLines[0]}`, uses: computing };
 
-/** The short tier must end within 30 minutes on two cores, from a fresh clone. */
+/** The tests that cut the power at each write, sync and rename of the log. */
+const logCrashTests = ['crash', 'compaction-crash', 'journal-crash', 'kill-then-power'].map(
+  (name) => `packages/broker/log/test/${name}.`,
+);
+
+/** The short tier must end within 20 minutes on two slow cores, from a fresh clone. Everything else belongs to the full tier. */
 export const shortParts = [
   excerpt(part('test', 'npm test', { needs: testNeeds, uses: wholeMachine })),
-  part('typecheck', 'nice npm run -s typecheck', { uses: computing }),
   part('lint', 'nice npm run -s lint', { uses: computing }),
-  part('sim', `nice ${vitest} --project sim --maxWorkers=2`, { uses: computing }),
-  part('fuzz', 'nice npm run -s fuzz -- --seed 1 --runs 2000', { uses: computing }),
+  part('typecheck', 'nice npm run -s typecheck', { uses: computing }),
   part('seeds', fixedSeeds.map(simulate).join('; '), onFastNode),
   excerpt(part('cluster-seeds', simulate('--scenario cluster --seeds 1-3'), onFastNode)),
-  excerpt(part('growth-seeds', simulate('--scenario growth --seeds 1-8'), onFastNode)),
-  excerpt(part('deletion-seeds', simulate('--scenario deletion --seeds 1-2'), onFastNode)),
-  excerpt(part('slow', slowTests, { needs: testNeeds, uses: computing })),
-  ...nodeLines.map(quickOnNode),
-  // The stored clusters have fixed ports, which a connection of another suite could take.
-  small('small-released', 'operations/released/released', { needs: 'tools', uses: onlySuite }),
-  small('small-chaos', 'cluster/chaos/nodes cluster/chaos/machines', { needs: 'image' }),
+  excerpt(part('log-crashes', `nice ${vitest} --maxWorkers=1 ${logCrashTests.join(' ')}`, onFastNode)),
+  inOwnNetwork(small('small-released', 'operations/released/released', { needs: 'tools namespaces' })),
+  small('small-upgrade', 'operations/upgrade/upgrade', { needs: 'last-release' }),
   small('small-install', 'deploy/install/install', { needs: 'kcat' }),
-  small('small-console', 'web/console/', { needs: 'browser' }),
-  part('samples', `${vitest} --project docs --maxWorkers=1`, { needs: 'tools' }),
-  part('site', 'nice npm run -s docs', onFastNode),
-  small('small-released-connectors', 'operations/released/released-connectors', {
-    needs: 'releases databases mongodb seaweedfs',
-  }),
-  small('small-clients', 'clients/matrix/clients', { needs: 'kcat python go' }),
-  small('small-groups', 'clients/groups/', { needs: 'kcat python kafka' }),
-  small('small-transactions', 'clients/transactions/', { needs: 'kcat python kafka' }),
-  small('small-upgrade', 'operations/upgrade/', { needs: 'releases' }),
   small('small-kafka', 'compatibility/beside-kafka/beside-kafka', { needs: 'kafka' }),
-  suites('counts', 'operations/footprint/counts', { needs: 'faults' }),
-  suites('definitions', 'compatibility/kafka-definitions', { needs: 'kafka' }),
-  suites('logins', 'security/logins/', { needs: 'kcat python kafka' }),
-  suites('schemas', 'clients/schemas/schemas clients/grpc/', { needs: 'python go' }),
-  small('small-queues', 'applications/queues/share-java applications/queues/queue-crashes', { needs: 'kafka' }),
-  small('small-outbox', 'applications/outbox/outbox', { needs: 'databases' }),
-  small('small-streams', 'applications/streams/stream-operators applications/streams/partitioners', {
-    needs: 'kafka-streams',
-  }),
-  small('small-combinations', 'applications/combinations/', { needs: 'releases databases' }),
-  suites('thin-client', 'deploy/install/thin-client'),
+  small('small-kill', 'durability/kill/', { needs: 'python' }),
 ];
 
 /** What `--full` adds. */
 const furtherParts = [
+  part('slow', slowTests, { needs: testNeeds, uses: alone }),
+  part('sim', `nice ${vitest} --project sim --maxWorkers=1`, { uses: computing }),
+  part('fuzz', 'nice npm run -s fuzz -- --seed 1 --runs 2000', { uses: computing }),
+  part('samples', `${vitest} --project docs --maxWorkers=1`, { needs: 'tools' }),
+  part('site', 'nice npm run -s docs', onFastNode),
+  suites('counts', 'operations/footprint/counts', { needs: 'faults' }),
+  suites('definitions', 'compatibility/kafka-definitions', { needs: 'kafka' }),
+  suites('logins', 'security/logins/', { needs: 'kcat python kafka' }),
+  suites('schemas', 'clients/schemas/schemas clients/grpc/', { needs: 'python go' }),
+  suites('thin-client', 'deploy/install/thin-client'),
   part('searches', `${vitest} --project search --maxWorkers=100%`, { uses: alone }),
   atScale(),
   simulation('cluster', '1-16'),
@@ -240,7 +213,7 @@ const furtherParts = [
     needs: 'releases databases mongodb seaweedfs',
   }),
   suites('released-journal', 'operations/released/released-journal', { needs: 'releases', uses: waiting }),
-  suites('growth', 'cluster/growth/', { needs: 'kcat releases' }),
+  suites('growth', 'cluster/growth/', { needs: 'kcat kafka releases namespaces' }),
   suites('peers', 'cluster/metadata/peers'),
   suites('upgrade', 'operations/upgrade/', { needs: 'releases' }),
   suites('chaos-upgrade', 'cluster/chaos/rolling-upgrade', {
@@ -341,8 +314,8 @@ function startRank({ name, uses }) {
   return rules.indexOf(true);
 }
 
-/** These stay on the Node of the machine. The package must install, and run its samples, on the oldest line. */
-const onOwnNode = ['samples', 'counts', 'install', 'thin-client'];
+/** These stay on the Node of the machine. The package must install, and pass its tests and samples, on the oldest line. */
+const onOwnNode = ['slow', 'samples', 'counts', 'install', 'thin-client'];
 
 /** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
 function onImageNode(one) {

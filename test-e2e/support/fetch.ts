@@ -4,7 +4,7 @@
  */
 
 import { loadBullMq } from './programs/bullmq.ts';
-import { findVersion, releases } from './programs/earlier-version.ts';
+import { findEarlierVersion, findVersion, releases } from './programs/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './programs/kafka-distribution.ts';
 import { findMinio } from './programs/minio.ts';
 import { findMongodb } from './programs/mongodb.ts';
@@ -22,6 +22,7 @@ const finders: Readonly<Record<string, readonly (() => Promise<Found<unknown>>)[
   mongodb: [findMongodb],
   minio: [findMinio],
   seaweedfs: [findSeaweedFs],
+  'last-release': [findEarlierVersion],
   releases: releases.map((release) => () => findVersion(release.commit)),
 };
 

@@ -4,14 +4,17 @@
  */
 import { readdirSync } from 'node:fs';
 import { root, runToEnd } from '../../support/processes.ts';
+import { isSmall } from '../../support/settings.ts';
 import { expectExit, test } from '../../support/test.ts';
 
 const folder = `${root}test-e2e/operations/released`;
 
-/** Each format has its own process, and so its own time limit. All together take more than ten minutes on a slow machine. */
-const formats = readdirSync(folder).filter((name) => /^\d+$/.test(name) && name === (process.env['FORMAT'] ?? name));
+const formats = readdirSync(folder)
+  .filter((name) => /^\d+$/.test(name) && name === (process.env['FORMAT'] ?? name))
+  .sort((one, other) => Number(one) - Number(other));
 
-for (const format of formats)
+// Each format has its own process, and so its own time limit. A small run opens only the oldest and the newest one.
+for (const format of formats.filter((name) => !isSmall || name === formats[0] || name === formats.at(-1)))
   test(`stored data of format ${format} opens whole`, () =>
     expectSuccess('env', `FORMAT=${format}`, 'bash', `${folder}/check.sh`));
 
