@@ -35,6 +35,7 @@ import {
 } from '@ottla/testing';
 import type { Timeline } from '../trace/timeline.ts';
 import type { Plant } from './plant.ts';
+import { SlowLife } from './slow-life.ts';
 import { type NodeError, worldLogger } from './world-log.ts';
 
 /** The host name of a machine that is alone, and the fixed ports of all. */
@@ -87,6 +88,8 @@ export class Machine {
   changedSettings: Readonly<Record<string, string>> = {};
   /** The error of its wall clock. */
   clockSkewMs = 0;
+  /** The time that each event takes in its process. It applies to a process that starts while it is above 0. */
+  eventMs = 0;
   readonly #options: MachineOptions;
   #disk: VirtualDisk;
   #stores = new VirtualKeyValueStores();
@@ -181,7 +184,7 @@ export class Machine {
   /** Starts the process. */
   async start(): Promise<StartResult> {
     assert(this.#life === undefined, 'one process runs at a time');
-    const life = new Life();
+    const life = this.eventMs === 0 ? new Life() : new SlowLife(this.#options.time.timers, () => this.eventMs);
     this.#life = life;
     this.#diskResults = new Life();
     this.#gaveUp = undefined;
