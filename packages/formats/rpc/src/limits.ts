@@ -88,6 +88,9 @@ export const keepaliveAnswerMsMax = 10_000;
  */
 export const firstDataMsMax = 5_000;
 
+/** Milliseconds that the connection of a closed channel has to send its last data. Then it is dropped. */
+export const closingMsMax = 5_000;
+
 /** Pings during the longest silence that a channel allows. */
 export const pingsPerSilence = 2;
 

@@ -12,7 +12,7 @@
  */
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
 import type { Clock, Timer, Timers } from '@ottla/base';
-import { checksPerSilence, firstDataMsMax } from '../limits.ts';
+import { checksPerSilence, closingMsMax, firstDataMsMax } from '../limits.ts';
 
 /** The socket of a connection, as the library passes it. */
 type Socket = Parameters<ReturnType<ChannelCredentials['_createSecureConnector']>['connect']>[0];
@@ -89,11 +89,18 @@ export class MonitoredConnections {
     this.#checkTimer = undefined;
   }
 
-  /** Drops silent connections, including one that is established later. The library closes the others normally. */
+  /**
+   * Drops silent connections, including one that is established later. The library closes the others normally. It waits for their unsent
+   * data, which keeps the process running for many minutes if the server's machine was lost. So these connections are dropped later.
+   */
   close(): void {
     this.#isClosed = true;
     this.#connecting?.cancel();
-    for (const socket of this.#sockets.keys()) if (socket.bytesRead === 0) socket.destroy();
+    for (const socket of this.#sockets.keys()) {
+      if (socket.bytesRead === 0) socket.destroy();
+      const timer = this.#options.timers.after(closingMsMax, () => socket.destroy());
+      socket.once('close', () => timer.cancel());
+    }
   }
 
   /** The library starts connecting, sometimes after the channel was closed. */

@@ -8,6 +8,7 @@
  * by sending such headers and resetting the connection.
  */
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import type { Socket } from 'node:net';
 import type { Server } from '@grpc/grpc-js';
 import { NetworkError, type Timers } from '@ottla/base';
 import { dropLongDeadline } from './long-deadline.ts';
@@ -17,6 +18,7 @@ import type { ReceiveWindows } from './receive-windows.ts';
 export class OpenSessions {
   /** Each session with its native part. */
   readonly #sessions = new Map<ServerHttp2Session, object | undefined>();
+  readonly #sockets = new Set<Socket>();
   readonly #timers: Timers;
   #open = 0;
   /** The number of HTTP/2 servers that are not closed. */
@@ -41,6 +43,10 @@ export class OpenSessions {
       http2Server.once('close', () => {
         this.#servers -= 1;
         this.#checkClosed();
+      });
+      http2Server.on('connection', (socket: Socket) => {
+        this.#sockets.add(socket);
+        socket.once('close', () => this.#sockets.delete(socket));
       });
       http2Server.prependListener('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         dropLongDeadline(headers);
@@ -82,6 +88,8 @@ export class OpenSessions {
   /** Drops all connections, including data that their clients have not read. */
   destroy(): void {
     for (const session of [...this.#sessions.keys()]) session.destroy();
+    // A session that was asked to close only ends its socket, and waits for the other side. A machine that was lost never answers.
+    for (const socket of this.#sockets) socket.destroy();
   }
 }
 
