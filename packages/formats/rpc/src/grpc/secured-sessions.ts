@@ -3,14 +3,7 @@
  * gets the number of its session as a header. A header of that name from the client is overwritten.
  */
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
-import {
-  type Clock,
-  type ConnectionSecurity,
-  type Logger,
-  type RpcMetadata,
-  ThrottledLog,
-  type TlsServer,
-} from '@ottla/base';
+import { type ConnectionSecurity, type RpcMetadata, type ThrottledLog, type TlsServer } from '@ottla/base';
 
 const sessionKey = 'ottla-tls-session';
 
@@ -57,12 +50,12 @@ export class SecuredSessions {
 /** The error of nghttp2 for a connection that does not begin with the preface of HTTP/2. */
 const badPreface = -903;
 
-/** For a server without TLS: logs clients that begin with other bytes than HTTP/2. */
-export function reportForeignClients(server: Http2Server, logger: Logger, clock: Clock): void {
-  const log = new ThrottledLog(logger, clock);
+/** Logs clients that begin with other bytes than HTTP/2. Node does not show those bytes, so the log names the usual causes. */
+export function reportForeignClients(server: Http2Server, log: ThrottledLog, hasTls: boolean): void {
+  const advice = `Kafka clients need the Kafka port, and browsers the HTTP port${hasTls ? '' : '; an SDK must connect to this port without TLS'}`;
   server.on('sessionError', (error: NodeJS.ErrnoException) => {
     if (error.errno !== badPreface) return;
-    const reason = 'a client sent no plain HTTP/2; it probably uses TLS, and this port has none';
-    log.warn(reason, 'tls.refused', { listener: 'grpc', reason });
+    const reason = `a client used another protocol than gRPC: ${advice}`;
+    log.warn(reason, 'grpc.refused', { reason });
   });
 }

@@ -11,6 +11,7 @@ import {
   type RpcListener,
   type RpcRegistration,
   type RpcServerOptions,
+  ThrottledLog,
   type Timers,
 } from '@ottla/base';
 import {
@@ -61,8 +62,9 @@ export async function listenGrpc(
   const sessions = new OpenSessions(ports.timers);
   sessions.watchAll(server, options.connectionsMax, windows, pending);
   for (const http2Server of http2ServersOf(server)) {
-    if (secured !== undefined) secured.guard(http2Server);
-    else if (ports.logger !== undefined) reportForeignClients(http2Server, ports.logger, clock);
+    secured?.guard(http2Server);
+    if (ports.logger !== undefined)
+      reportForeignClients(http2Server, new ThrottledLog(ports.logger, clock), secured !== undefined);
   }
   return {
     address: { host: options.host, port },

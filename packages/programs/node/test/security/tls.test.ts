@@ -203,9 +203,23 @@ test('TLS on the ports of a node without it is named by both sides', async () =>
   await expect(askKafka(open, { ca })).rejects.toThrow();
   await expect(http(`https://127.0.0.1:${open.ports.http}/livez`, { ca })).rejects.toThrow();
 
-  await own.has(/"grpc".*probably uses TLS/);
+  await own.has(/grpc\.refused.*without TLS/);
   await own.has(/kafka.connection.closed.*began a TLS handshake/);
   await own.has(/"http".*began a TLS handshake/);
+});
+
+test('a Kafka client on the gRPC port is sent to the Kafka port, with and without TLS', async () => {
+  const own = new Log();
+  await using open = await startNode({ memory: true, logger: own.logger });
+
+  await once(connectPlain(open.ports.grpc, '127.0.0.1').end(kafkaRequest).resume(), 'close');
+  await once(
+    connect({ host: '127.0.0.1', port: node.ports.grpc, ca, cert: alice, key: alice }).end(kafkaRequest).resume(),
+    'close',
+  );
+
+  await own.has(/grpc\.refused.*Kafka clients need the Kafka port/);
+  await log.has(/grpc\.refused.*Kafka clients need the Kafka port, and browsers the HTTP port"/);
 });
 
 test.skipIf(isWindows)(
