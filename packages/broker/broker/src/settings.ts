@@ -26,7 +26,7 @@ const advertisedHost: StringSetting = {
   kind: 'string',
   name: 'advertised.host',
   documentation:
-    'The host that clients should connect to. If empty, each client is given the address that it used to reach the node.',
+    'The host that clients should connect to. If empty, they are given the `host` setting. Kafka clients are given the IP address at which they reached this node if it has no TLS or listens on all addresses.',
   default: '',
   charsMax: 255,
   applies: 'restart',

@@ -1,16 +1,16 @@
-/** Completes the settings of a real node that joins or has joined a cluster, so that it needs no other flag than `join`. */
-import { once } from 'node:events';
+/** Completes the settings of a real node with its machine's address, so that a node needs no other flag than `join` to join a cluster. */
 import { resolve } from 'node:path';
 import { formatSetting, settingValue } from '@ottla/base';
 import { createFileSystemWithoutNativeCalls } from '@ottla/platform-node';
-import { peerPlaceOf } from '@ottla/raft-node';
 import { hasNoLog, readIdentity } from './node/identity.ts';
 import { NodeError } from './node-error.ts';
+import { loopbackBehind, ownHostTowards } from './own-host.ts';
 import { isWildcard, peerHost } from './settings/client-listeners.ts';
 import { joinTargets, namesPeers } from './settings/joining.ts';
-import { type NodeSettings, nodeSettings } from './settings/node-settings.ts';
+import { type NodeSettings, nodeSettings, type RoutedHost } from './settings/node-settings.ts';
 import { hearsPeers } from './settings/peer-port.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
+import { isLoopback, openPorts } from './settings/security.ts';
 import { nodeIdMark, tlsSettings } from './settings/tls-settings.ts';
 
 /** Throws a `NodeError` (`invalidSettings`) if a needed setting cannot be found out. */
@@ -32,10 +32,13 @@ export async function joinedSettings(
   // Only `join` opens a node to the network. A copy of its directory that is started without flags stays on 127.0.0.1.
   const isHostGiven = settings.resolved.values.get(nodeSettings.host.name)?.source !== undefined;
   const name = isWildcard(peerHost(settings)) ? 'advertised.host' : nodeSettings.host.name;
-  if (name === 'advertised.host' || (!isHostGiven && targets.length > 0)) found.set(name, await ownHostTowards(peers));
+  const needsHost = name === 'advertised.host' || (!isHostGiven && targets.length > 0);
+  const routedHost = needsHost ? await routedHostOf(peers) : undefined;
+  if (routedHost !== undefined) found.set(name, routedHost.address);
   const hasStoredPeers = stored?.peers !== undefined && settings.peerPort > 0;
   if (hasStoredPeers) mustNoticeMissingVolume(settings, peers, hasSeveralBrokers);
-  return { ...(found.size === 0 ? settings : withValues(settings, found)), hasStoredPeers };
+  const completed = found.size === 0 ? settings : withValues(settings, 'cluster that the node joins', found);
+  return { ...completed, hasStoredPeers, routedHost };
 }
 
 /**
@@ -61,33 +64,45 @@ function mustNotNeedId({ security, resolved }: NodeSettings): void {
   );
 }
 
-/** Connecting a UDP socket sends nothing, but makes the system choose the local address for that route. */
-async function ownHostTowards(addresses: readonly string[]): Promise<string> {
-  const { createSocket } = await import('node:dgram');
-  for (const { host, port } of addresses.flatMap((address) => peerPlaceOf(address) ?? []))
-    for (const family of ['udp4', 'udp6'] as const) {
-      const socket = createSocket(family);
-      try {
-        socket.connect(port, host);
-        await once(socket, 'connect');
-        return socket.address().address;
-      } catch {
-        // The host has no address of this family, or there is no route to it.
-      } finally {
-        socket.close();
-      }
-    }
+async function routedHostOf(peers: readonly string[]): Promise<RoutedHost> {
+  const address = await ownHostTowards(peers);
+  if (address !== undefined) return { address, peers };
   throw new NodeError(
     'invalidSettings',
-    `this machine cannot resolve or has no route to ${addresses.join(', ')}, so it cannot tell its own address either; correct --join, or name this machine with --host (or --advertised-host, if it listens on all addresses)`,
+    `this machine cannot resolve or has no route to ${peers.join(', ')}, so it cannot tell its own address either; correct --join, or name this machine with --host (or --advertised-host, if it listens on all addresses)`,
+  );
+}
+
+/** The address that Debian and Ubuntu give to the machine's own name in /etc/hosts. */
+const ownNameAddress = '127.0.1.1';
+
+/**
+ * Handles a `host` that is a name for a loopback address. With the machine's own name, the operator wants other machines to connect, but
+ * nothing says on which interface. So the node listens on all of them if each port requires a login. Otherwise it stays local and says so,
+ * because one of the interfaces may be public.
+ */
+export async function withResolvedHost(settings: NodeSettings): Promise<NodeSettings> {
+  const { host } = settings;
+  const hostLoopback = await loopbackBehind(host);
+  if (hostLoopback === undefined) return settings;
+  if (hostLoopback === ownNameAddress) {
+    const values = { [nodeSettings.host.name]: '0.0.0.0', 'advertised.host': settings.advertisedHost ?? host };
+    const widened = withValues(settings, '/etc/hosts', new Map(Object.entries(values)));
+    if (openPorts(widened).length === 0) return widened;
+  }
+  const towardsCluster = await ownHostTowards(joinTargets(settings));
+  if (towardsCluster === undefined || isLoopback(towardsCluster)) return { ...settings, hostLoopback };
+  throw new NodeError(
+    'invalidSettings',
+    `${host} is ${hostLoopback} on this machine (see /etc/hosts), so the cluster could not reach this node; start it with --host 0.0.0.0 --advertised-host ${host}`,
   );
 }
 
 /** Each given value keeps the name of its source, which `config describe` shows. */
-function withValues(settings: NodeSettings, found: ReadonlyMap<string, string>): NodeSettings {
+function withValues(settings: NodeSettings, origin: string, found: ReadonlyMap<string, string>): NodeSettings {
   const given = [...settings.resolved.values].flatMap(([name, { source, value }]) =>
     source === undefined ? [] : [{ name: source, texts: new Map([[name, formatSetting(value)]]) }],
   );
-  const completed = resolveNodeSettings([{ name: 'cluster that the node joins', texts: found }, ...given]);
-  return { ...completed, warnings: settings.warnings ?? [] };
+  const completed = resolveNodeSettings([{ name: origin, texts: found }, ...given]);
+  return { ...completed, warnings: settings.warnings ?? [], hostLoopback: settings.hostLoopback };
 }

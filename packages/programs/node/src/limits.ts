@@ -203,5 +203,8 @@ export const firstNodeWaitMs = 2_500;
 /** Milliseconds between two attempts of an empty node to get its ids from the nodes in `join`. */
 export const enrolRetryMs = 500;
 
+/** Milliseconds between two checks of the address that a node has found with `join`, and the time limit for a connection from a new one. */
+export const ownHostCheckMs = 3_000;
+
 /** How often an empty first node asks the other nodes in `join` for its cluster. If none of them is a member, it creates the cluster. */
 export const laterMemberSearchesMax = 4;

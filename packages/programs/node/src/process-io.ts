@@ -1,7 +1,8 @@
 /** The signals and the standard output of `ottla start`. */
 import { isatty } from 'node:tty';
 import { hostAndPort, printable, usesTls } from '@ottla/base';
-import { securityWarnings } from './node/cluster-warnings.ts';
+import { createPinoLogger, type FlushingLogger } from '@ottla/platform-node';
+import { loopbackWarnings, securityWarnings } from './node/cluster-warnings.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
 import { httpApiOffBecause } from './settings/http-api-off.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
@@ -19,7 +20,15 @@ interface Started extends Pick<Node, 'nodeId' | 'clusterId' | 'host' | 'ports' |
  * means that the terminal was closed. It is ignored if the process has no terminal: `nohup` requires that, and Node
  * resets the handler that `nohup` has set.
  */
-export function stopSignal(): Promise<NodeJS.Signals> {
+function stopSignal(): Promise<NodeJS.Signals> {
+  // A node that starts again in this process must also see a signal that came while it was stopping.
+  firstSignal ??= listenForSignals();
+  return firstSignal;
+}
+
+let firstSignal: Promise<NodeJS.Signals> | undefined;
+
+function listenForSignals(): Promise<NodeJS.Signals> {
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   if (!hasTerminal) process.on('SIGHUP', () => undefined);
   return new Promise((resolve) => {
@@ -38,6 +47,23 @@ export type OnReady = (node: Pick<Node, 'nodeId' | 'ports'>) => void;
 export interface StartOutput {
   readonly json: boolean;
   readonly onReady?: OnReady | undefined;
+  /** Stops the node as a signal does. */
+  readonly stopRequested?: Promise<unknown> | undefined;
+}
+
+export interface RunOptions extends StartOutput {
+  /** The file of the command `ottla`. */
+  readonly program: string;
+}
+
+/** A terminal gets text, all other outputs get JSON. Standard output has only the addresses. */
+export function loggerOf({ logLevel }: NodeSettings, { json }: StartOutput): FlushingLogger {
+  return createPinoLogger({ level: logLevel, pretty: process.stderr.isTTY && !json, destination: 'stderr' });
+}
+
+/** Resolves at the first signal, or when the caller asks for a stop. */
+export async function whenStopIsRequested({ stopRequested }: StartOutput): Promise<void> {
+  await Promise.race([stopSignal(), stopRequested ?? stopSignal()]);
 }
 
 /** Prints the addresses. */
@@ -75,6 +101,7 @@ export function banner(node: Started, settings: NodeSettings): string {
     ...(node.brokers ?? []).slice(1).map(furtherBrokerLine),
     ...(node.hasCreatedCluster ? ['new: the data directory was empty, so this start has created a new cluster'] : []),
     ...remarks,
+    ...loopbackWarnings(settings),
     ...securityWarnings(settings),
     ...(process.platform === 'win32'
       ? ['Windows: a power loss may undo the newest files; use Linux for data that you must not lose']

@@ -4,22 +4,19 @@
  */
 
 import { isError, messageOf, printable } from '@ottla/base';
-import { createPinoLogger } from '@ottla/platform-node';
 import { RestartNeeded } from './node/metadata-repair.ts';
 import { NodeError } from './node-error.ts';
-import { announce, type StartOutput, stopSignal } from './process-io.ts';
+import { announce, loggerOf, type StartOutput, whenStopIsRequested } from './process-io.ts';
 import { environmentWarnings } from './settings/environment-warnings.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { type Node, type PlatformChoice, startNodeWith } from './start-node.ts';
 
 /** Starts a node, prints its addresses, and resolves with the exit code when the node has stopped. */
 export async function runNode(settings: NodeSettings, output: StartOutput): Promise<number> {
-  // A terminal gets text, all other outputs get JSON. Standard output has only the addresses.
-  const pretty = process.stderr.isTTY && !output.json;
-  const logger = createPinoLogger({ level: settings.logLevel, pretty, destination: 'stderr' });
+  const logger = loggerOf(settings, output);
   // Listen for signals from the beginning: a process that sees the node become ready may stop it at once, and the stop
   // must be clean.
-  const signal = stopSignal();
+  const signal = whenStopIsRequested(output);
   const ignoredVariables = environmentWarnings(process.env);
   for (;;) {
     const node = await startUnlessStopped(settings, { memory: false, ignoredVariables, logger, stopRequested: signal });
@@ -32,7 +29,7 @@ export async function runNode(settings: NodeSettings, output: StartOutput): Prom
 }
 
 /** Resolves with the exit code. */
-async function stopFor(reason: Error | NodeJS.Signals, node: Node): Promise<number> {
+async function stopFor(reason: unknown, node: Node): Promise<number> {
   if (isError(reason)) {
     process.stderr.write(`ottla: the node has to stop: ${printable(reason.message)}\n`);
     await node.stop().catch(() => undefined);

@@ -285,6 +285,7 @@ async function assemble(
     findings: (mayDescribe) => [
       ...nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
       ...protections.findings(joined),
+      ...(options.tls?.findings(nodeId) ?? []),
       ...tokenFindings(resolved, metadata.image()),
       ...callerFindings(),
       ...foreignCallFindings(made),

@@ -6,6 +6,7 @@ import {
   type RpcListener,
   type RpcRegistration,
   usesSasl,
+  usesTls,
 } from '@ottla/base';
 import {
   authenticated,
@@ -60,7 +61,8 @@ export async function openClientListeners(
   const { roles, listeners } = node.settings;
   const kafka: OpenListener[] = [];
   for (const listener of roles.includes('broker') ? listeners.kafka : []) {
-    const { host, port, name: through, advertised, securityProtocol } = listener;
+    const { host, port, name: through, securityProtocol } = listener;
+    const advertised = { ...listener.advertised, host: ownKafkaHost(listener) };
     const options = { through, advertised, securityProtocol, tls: node.tls?.server('kafka', securityProtocol) };
     kafka.push({ listener, address: await node.broker.listenKafka(host, port, options) });
   }
@@ -71,6 +73,14 @@ export async function openClientListeners(
     endpoints: [...endpointsOf('kafka', kafka), ...endpointsOf('grpc', grpc)],
     kafkaListeners: kafka,
   };
+}
+
+/**
+ * The host that a node gives Kafka clients for itself. If it is undefined, each client gets the IP address that it has reached. With TLS,
+ * clients compare the host with the certificate, which usually has the name in `--host` and no IP address.
+ */
+function ownKafkaHost({ advertised, host, securityProtocol }: ClientListener): string | undefined {
+  return advertised.host ?? (usesTls(securityProtocol) && !isWildcard(host) ? host : undefined);
 }
 
 export interface OpenListener {

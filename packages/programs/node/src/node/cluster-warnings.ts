@@ -19,6 +19,7 @@ export function logClusterWarnings(
     });
   for (const message of singleNodeWarnings(settings, !initialised && peers === undefined))
     logger.warn('cluster.alone', { message });
+  for (const message of loopbackWarnings(settings)) logger.warn('host.loopback', { message });
   if (initialVoters.size === 2)
     logger.warn('cluster.two_founders', {
       message:
@@ -37,6 +38,14 @@ export function securityWarnings(settings: NodeSettings): readonly string[] {
   if (open.length === 0) return [];
   return [
     `open: these ports listen beyond this machine and need no login: ${open.join(', ')}; \`ottla security init DIR\` writes settings with TLS and logins`,
+  ];
+}
+
+/** Debian and Ubuntu give the machine's own name the address 127.0.1.1, so `--host NAME` does not do what it does elsewhere. */
+export function loopbackWarnings({ host, hostLoopback }: NodeSettings): readonly string[] {
+  if (hostLoopback === undefined) return [];
+  return [
+    `local: ${host} is ${hostLoopback} on this machine (see /etc/hosts), so no other machine can connect; to accept them, start the node with --host 0.0.0.0 --advertised-host ${host}`,
   ];
 }
 

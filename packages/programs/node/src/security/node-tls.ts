@@ -11,7 +11,7 @@ import {
   type TlsServer,
   usesTls,
 } from '@ottla/base';
-import { brokerSettings } from '@ottla/broker';
+import { brokerSettings, type NodeFinding } from '@ottla/broker';
 import {
   createTlsClient,
   createTlsServer,
@@ -25,6 +25,7 @@ import { namesPeers } from '../settings/joining.ts';
 import { parseMappingRules } from '../settings/mapping-rules.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
+import { certificateFindings } from './certificate-findings.ts';
 import { boundToCertificate, boundToCertificates, type HostLookup, NodeNames } from './peer-identity.ts';
 
 export interface NodeTls {
@@ -38,6 +39,8 @@ export interface NodeTls {
   followHosts(inMetadata: HostLookup): void;
   /** The end of the current certificate, in milliseconds since the epoch. */
   validUntilMs(): number;
+  /** The rows of `ottla doctor` about the current certificate. */
+  findings(nodeId: number): readonly NodeFinding[];
   /** The key of the current certificate, as unencrypted PEM. */
   privateKey(): string;
   close(): void;
@@ -97,6 +100,7 @@ export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): Node
       hostOf = inMetadata;
     },
     validUntilMs: () => Date.parse(files.current.certificate.validTo),
+    findings: (nodeId) => certificateFindings(settings, nodeId, files.current.certificate),
     privateKey: () => files.current.options.key as string,
     close: () => files.close(),
   };

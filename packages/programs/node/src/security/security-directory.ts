@@ -113,14 +113,19 @@ export async function reissued(directory: string, authority: KeyedCertificate, d
   const subjects = await Promise.all(
     names.sort().map(async (name): Promise<Subject> => {
       const [certificate] = await certificatesIn(join(directory, name));
-      const hosts = (certificate?.subjectAltName ?? '').split(', ').map((one) => one.replace(/^(DNS|IP Address):/, ''));
       const commonName = /^CN=(.*)$/m.exec(certificate?.subject ?? '')?.[1];
       if (commonName === undefined)
         throw new NodeError('io', `${join(directory, name)} has no certificate with a common name`);
-      return { name, commonName, hosts: hosts.filter((host) => host !== '').map(checkedHost) };
+      return { name, commonName, hosts: hostsIn(certificate).map(checkedHost) };
     }),
   );
   return issued(authority, subjects, days);
+}
+
+/** The DNS names and IP addresses for which a certificate is valid. */
+export function hostsIn(certificate: X509Certificate | undefined): string[] {
+  const names = certificate?.subjectAltName?.split(', ') ?? [];
+  return names.map((name) => name.replace(/^(DNS|IP Address):/, ''));
 }
 
 function subjectsOf({

@@ -34,6 +34,10 @@ export interface NodeSettings {
   /** @deprecated The same as `initialVoters`. */
   readonly founders: InitialVoters;
   readonly host: string;
+  /** Set if `host` is a name that resolves to this loopback address. */
+  readonly hostLoopback?: string | undefined;
+  /** Set if the node has found its host, or its advertised host, from the route to its peers. */
+  readonly routedHost?: RoutedHost | undefined;
   readonly kafkaPort: number;
   readonly grpcPort: number;
   /** Undefined: `host`. */
@@ -49,6 +53,12 @@ export interface NodeSettings {
   readonly warnings?: readonly string[];
   /** All settings, for the broker and for `config describe`. */
   readonly resolved: ResolvedSettings;
+}
+
+/** The local address from which a machine reaches these peer addresses. */
+export interface RoutedHost {
+  readonly address: string;
+  readonly peers: readonly string[];
 }
 
 const portReason = 'a TCP port; 0 lets the system choose a free one';

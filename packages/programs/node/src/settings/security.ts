@@ -28,6 +28,7 @@ interface SecuredSettings {
   readonly listeners: ClientListeners;
   readonly security: PortSecurity;
   readonly host: string;
+  readonly hostLoopback?: string | undefined;
   readonly httpPort: number;
   readonly peerHost?: string | undefined;
   readonly peerPort: number;
@@ -95,8 +96,9 @@ export function openPorts(settings: SecuredSettings): readonly string[] {
     { host: settings.peerHost ?? host, port: peerPort, title: 'peer', isOpen: isPeerOpen },
     { host, port: httpPort, title: 'HTTP', isOpen: isOpen(security.http) },
   ];
+  const isLocal = (name: string): boolean => isLoopback(name) || (name === host && settings.hostLoopback !== undefined);
   return ports
-    .filter((one) => one.isOpen && !isLoopback(one.host))
+    .filter((one) => one.isOpen && !isLocal(one.host))
     .map((one) => `${one.title} ${one.port === 0 ? one.host : hostAndPort(one.host, one.port)}`);
 }
 

@@ -5,8 +5,6 @@ import {
   createNodeFileSystem,
   createNodePlatform,
   createNodeRandomness,
-  createPinoLogger,
-  type FlushingLogger,
   keepAliveTimers,
   nodeClock,
 } from '@ottla/platform-node';
@@ -19,7 +17,7 @@ import { defaultNodeId, type NodeIdentity, randomId } from '../node/identity.ts'
 import { openHttp } from '../node/node-status.ts';
 import { StartWatch } from '../node/start-watch.ts';
 import { Undo } from '../node/undo.ts';
-import { announce, type StartOutput, stopSignal } from '../process-io.ts';
+import { announce, loggerOf, type RunOptions, type StartOutput, whenStopIsRequested } from '../process-io.ts';
 import { runNode } from '../run-node.ts';
 import { openNodeTls } from '../security/node-tls.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
@@ -34,11 +32,6 @@ import { Host } from './host.ts';
 import { type HostContent, HostDirectory } from './host-directory.ts';
 import { HostHttp } from './host-http.ts';
 import { brokerHeapShare } from './limits.ts';
-
-interface RunOptions extends StartOutput {
-  /** The file of the command `ottla`. */
-  readonly program: string;
-}
 
 interface HostPlan {
   readonly count: number;
@@ -55,7 +48,7 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
   const resources = { cores: grantedCores(), systemBytes: systemBytesOf(grantedMemory()) };
   const count = brokerCount(settings, resources, staying);
   if (wantedBrokers(settings.resolved) === 'auto')
-    loggerOf(settings, options.json).info('supervisor.brokers_chosen', {
+    loggerOf(settings, options).info('supervisor.brokers_chosen', {
       brokers: count,
       ...resources,
       rule: autoRule,
@@ -72,20 +65,18 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
   }
 }
 
-function loggerOf({ logLevel }: NodeSettings, json: boolean): FlushingLogger {
-  return createPinoLogger({ level: logLevel, pretty: process.stderr.isTTY && !json, destination: 'stderr' });
-}
-
 type HostIds = Pick<NodeIdentity, 'nodeId' | 'clusterId'>;
 
 /** The ids of all brokers follow from that of the first one, so the supervisor asks for it. */
-async function enrolHost(settings: NodeSettings, { json }: StartOutput): Promise<HostIds | undefined> {
-  const logger = loggerOf(settings, json);
+async function enrolHost(settings: NodeSettings, output: StartOutput): Promise<HostIds | undefined> {
+  const logger = loggerOf(settings, output);
   const tls = openNodeTls(settings, { logger, clock: nodeClock });
   const { rpc, workerPool } = createNodePlatform({ rpc: createGrpcNetwork, logger });
   const platform = { rpc: tls?.withPeerChannels(rpc) ?? rpc, timers: keepAliveTimers, logger };
+  const watch = new StartWatch(platform);
+  void whenStopIsRequested(output).then(() => watch.stop());
   try {
-    return await enrolment(platform, { settings, watch: new StartWatch(platform) });
+    return await enrolment(platform, { settings, watch });
   } finally {
     tls?.close();
     await workerPool.close();
@@ -113,8 +104,8 @@ async function layoutOf(
 async function supervise(plan: HostPlan, { program, ...output }: RunOptions, undo: Undo): Promise<number> {
   const { layout } = plan;
   const { settings, firstId } = layout;
-  const logger = loggerOf(settings, output.json);
-  const signal = stopSignal();
+  const logger = loggerOf(settings, output);
+  const signal = whenStopIsRequested(output);
   for (const message of settings.warnings ?? []) logger.warn('settings.of_kafka', { message });
   for (const message of securityWarnings(settings)) logger.warn('security.open', { message });
   const lock = await plan.directory.lock();
