@@ -8,7 +8,7 @@
  * by sending such headers and resetting the connection.
  */
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { Server } from '@grpc/grpc-js';
 import { NetworkError, type Timers } from '@ottla/base';
 import { dropLongDeadline } from './long-deadline.ts';
@@ -18,7 +18,7 @@ import type { ReceiveWindows } from './receive-windows.ts';
 export class OpenSessions {
   /** Each session with its native part. */
   readonly #sessions = new Map<ServerHttp2Session, object | undefined>();
-  readonly #sockets = new Set<Socket>();
+  readonly #sockets = new Set<Duplex>();
   readonly #timers: Timers;
   #open = 0;
   /** The number of HTTP/2 servers that are not closed. */
@@ -44,7 +44,7 @@ export class OpenSessions {
         this.#servers -= 1;
         this.#checkClosed();
       });
-      http2Server.on('connection', (socket: Socket) => {
+      http2Server.on('connection', (socket: Duplex) => {
         this.#sockets.add(socket);
         socket.once('close', () => this.#sockets.delete(socket));
       });
