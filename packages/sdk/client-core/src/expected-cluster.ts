@@ -1,12 +1,16 @@
 /**
- * Decides which cluster a client with several addresses means. Each call says so, and any other cluster refuses it. An empty cluster that
- * replaces a lost site at the same addresses would otherwise acknowledge records that the real primary never gets.
+ * What a client with several addresses has learned about the cluster that it means. `ClusterCheck` sends `metadata` with each call, and
+ * reports here which cluster it has found behind each address.
  *
- *     addresses ──no paired site responds──▶ any unpaired cluster ──a paired site responds──┐
- *         └──────a paired site responds──▶ its pair for good, and one primary at a time ◀───┘
+ * The case: a client has the addresses of two paired sites, east and west. East is lost, west is promoted, and someone starts an empty
+ * cluster at east's addresses. That cluster must not acknowledge records. So once the client has seen a site of the pair, its calls state
+ * the id of the pair, and the empty cluster refuses them.
  *
- * Most clients never leave the first state. Only a paired or an empty cluster refuses it, and only if it lacks one of the addresses.
- * A client whose addresses all lead to one cluster expects nothing, and only `ClusterCheck` notices its replacement.
+ *     lists its addresses ──a comparison finds no paired site──▶ expects any unpaired cluster
+ *         └──a comparison finds a paired site──▶ expects that pair, and one primary at a time ◀──┘
+ *
+ * Most clients never leave the first state: only a paired or an empty cluster refuses it, and only if it lacks one of the addresses.
+ * A client whose addresses all lead to one cluster expects nothing.
  */
 import type { Logger } from '@ottla/base';
 import { expectedClusterKeys } from '@ottla/rpc';

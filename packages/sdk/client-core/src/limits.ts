@@ -101,3 +101,6 @@ export const switchGraceMs = 30_000;
 export const primaryAddressesMax = 256;
 /** Fields and elements below one class instance that are saved while a serializer loads. Above: the client reads the rest after the load. */
 export const instanceMembersMax = 1_000;
+
+/** Attempts of a unary call that interceptors repeat: the first, and one for each of the two refusals that `ClusterCheck` can resolve. Then it fails. */
+export const unaryAttemptsMax = 3;

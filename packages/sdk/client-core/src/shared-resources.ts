@@ -1,4 +1,11 @@
-/** The resources that a part gets through the option `client`. `@ottla/client` implements them, so other programs do not load that code. */
+/**
+ * What a `Client` lends to its *parts*: the producers, consumers, queues and other objects that are made with the option `client`.
+ *
+ * Take an application with one producer and ten queues. Without a client, each of them opens its own socket to each node, fetches its own
+ * login token and polls the metadata. As parts, they share all three, and `client.close()` closes them in a safe order.
+ *
+ * `@ottla/client` implements this interface, so a program without a `Client` does not load that code.
+ */
 
 import type { RpcChannel, RpcChannelOptions } from '@ottla/base';
 import type { GetMetadataRequest, GetMetadataResponse } from '@ottla/rpc';

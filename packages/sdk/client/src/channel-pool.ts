@@ -6,12 +6,13 @@ import type {
   RpcCallOptions,
   RpcChannel,
   RpcChannelOptions,
+  RpcError,
   RpcMethod,
   RpcNetwork,
   RpcStream,
   RpcStreamHandler,
 } from '@ottla/base';
-import { addressText, type PartChannel, type ServerAddress } from '@ottla/client-core';
+import { addressText, intercept, type PartChannel, type ServerAddress } from '@ottla/client-core';
 import { unaryCall } from '@ottla/rpc';
 import { callsPerConnectionMax, sharedCallsPerPartMax } from './limits.ts';
 
@@ -121,19 +122,11 @@ function openObserved<Request, Response>(
     isOver = true;
     over();
   };
-  const observer: RpcStreamHandler<Response> = {
-    message: (message, bufferRef) => handler.message(message, bufferRef),
-    drained: () => handler.drained(),
-    ended: () => {
-      finish();
-      handler.ended();
-    },
-    failed: (error) => {
-      finish();
-      handler.failed(error);
-    },
+  const failed = (error: RpcError): RpcError => {
+    finish();
+    return error;
   };
-  const stream = channel.open(method, observer, options);
+  const stream = intercept(channel, () => ({ ended: finish, failed })).open(method, handler, options);
   return {
     write: (message, released) => stream.write(message, released),
     pause: () => stream.pause(),

@@ -1,4 +1,7 @@
-/** The connections, the login and the metadata of one client. */
+/**
+ * The sockets, the login and the metadata that one `Client` lends to its parts, such as its producers and queues. For example, when ten
+ * queues refresh their metadata in the same turn, `readMetadata` sends one request for all their topics.
+ */
 
 import type { RpcChannelOptions } from '@ottla/base';
 import {
@@ -53,7 +56,7 @@ export class Resources implements SharedResources {
   }
 
   get expectedCluster(): SharedResources['expectedCluster'] {
-    return this.#connection.expectedCluster;
+    return this.#connection.channels.cluster.expected;
   }
 
   get nodes(): readonly ServerAddress[] {

@@ -1,60 +1,86 @@
-/** The channels to the servers that were used so far, by address. */
+/**
+ * The channels of one connection, by address. Each call passes three interceptors: `FirstContact` warns if no node responds at all,
+ * `ClusterCheck` makes sure that the node belongs to the right cluster, and `#checkNode` that it is the right node.
+ */
 
-import type { RpcChannel, RpcMethod, Timers } from '@ottla/base';
+import { ErrorCode, type RpcChannel, RpcError, type RpcMethod, type Timers } from '@ottla/base';
+import { nodeIdKey } from '@ottla/rpc';
 import { addressText, type ServerAddress } from '../address.ts';
-import { ExpectedCluster } from '../expected-cluster.ts';
 import { withContainedHandlers } from '../faults.ts';
+import { type CallHooks, intercept } from '../intercept.ts';
 import { messageBytesMax } from '../limits.ts';
+import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
 import type { PartChannel, SharedResources } from '../shared-resources.ts';
-import type { ClusterCheck } from './cluster-check.ts';
+import { ClusterCheck } from './cluster-check.ts';
 import { FirstContact } from './first-contact.ts';
 import type { OpensStream } from './request-stream.ts';
-import { SiteChoice, type SiteChoiceOptions } from './site-choice.ts';
-import { verifiedChannel } from './verified-channel.ts';
 
-interface ChannelsOptions
-  extends Partial<Pick<SiteChoiceOptions, 'bootstrapServers' | 'expected' | 'usesOnlyReachableSite'>> {
+/** The address leads to another node. The call has not begun there. */
+export class WrongNodeError extends RpcError {
+  static override readonly ottlaName: string = 'WrongNodeError';
+
+  constructor(address: ServerAddress, cause: RpcError) {
+    const advice = 'if this lasts, check the name in DNS and the advertised listeners';
+    const message = `${addressText(address)} leads to another node (${cause.message}); ${advice}`;
+    super('unavailable', message, { cause, isUnprocessed: true });
+  }
+}
+
+export interface ChannelsOptions {
+  /**
+   * The maximum time without any data from a node while a call to it is open, in milliseconds. Default: the limit of
+   * the network, which is long.
+   */
   readonly silenceMsMax?: number;
-  readonly clusterCheck?: ClusterCheck;
+  /** Whether to use a standby site while the other addresses are silent. Default: false. */
+  readonly usesOnlyReachableSite?: boolean;
 }
 
 export class Channels {
-  readonly sites: SiteChoice;
+  readonly cluster: ClusterCheck;
   readonly #rpc: Pick<SharedResources, 'channel'>;
   readonly #silenceMsMax: number | undefined;
   readonly #timers: Timers;
   readonly #firstContact: FirstContact;
-  readonly #clusterCheck: ClusterCheck | undefined;
   readonly #byAddress = new Map<string, PartChannel>();
-  #isClosed = false;
 
-  constructor(rpc: Pick<SharedResources, 'channel'>, platform: ClientPlatform, options: ChannelsOptions = {}) {
-    const { silenceMsMax, bootstrapServers = [], usesOnlyReachableSite = false } = options;
-    const { expected = new ExpectedCluster(bootstrapServers, platform.logger) } = options;
-    const plainChannel = (address: ServerAddress) => (this.#isClosed ? undefined : this.#channelTo(address));
-    this.sites = new SiteChoice({ platform, bootstrapServers, expected, usesOnlyReachableSite, plainChannel });
+  constructor(
+    rpc: Pick<SharedResources, 'channel'>,
+    settings: ClientSettings,
+    platform: ClientPlatform,
+    { silenceMsMax, usesOnlyReachableSite = false }: ChannelsOptions = {},
+  ) {
+    this.cluster = new ClusterCheck({ settings, platform, channels: this, usesOnlyReachableSite });
     this.#firstContact = new FirstContact(platform);
     this.#timers = platform.timers;
-    this.#clusterCheck = options.clusterCheck;
     this.#rpc = rpc;
     this.#silenceMsMax = silenceMsMax;
   }
 
   /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
   to(address: ServerAddress): RpcChannel {
-    const channel = this.#toNode(address);
-    return this.#clusterCheck?.apply(channel, addressText(address)) ?? channel;
+    const channel = this.unchecked(address);
+    const contained = withContainedHandlers(this.#timers, channel);
+    return intercept(
+      contained,
+      () => this.#firstContact.intercept(address, contained),
+      (call) => this.cluster.intercept(address, call),
+      () => this.#checkNode(address, channel),
+    );
   }
 
-  #toNode(address: ServerAddress): RpcChannel {
-    const channel = this.#channelTo(address);
-    const contained = withContainedHandlers(this.#timers, channel);
-    const watched = this.sites.apply(this.#firstContact.watch(contained, addressText(address)), address);
-    if (address.nodeId === undefined) return watched;
-    return verifiedChannel(watched, address, () => {
-      if (this.#byAddress.get(addressText(address)) === channel) this.reconnect(address);
-    });
+  /** Nodes may swap their IP addresses, as pods do. So a call states the id of its node, and any other node refuses it. Older nodes ignore the id. */
+  #checkNode(address: ServerAddress, channel: RpcChannel): CallHooks | undefined {
+    if (address.nodeId === undefined) return undefined;
+    return {
+      metadata: { [nodeIdKey]: String(address.nodeId) },
+      failed: (error) => {
+        if (error.kafkaCode !== ErrorCode.REBOOTSTRAP_REQUIRED) return error;
+        if (this.#byAddress.get(addressText(address)) === channel) this.reconnect(address);
+        return new WrongNodeError(address, error);
+      },
+    };
   }
 
   /** The next call to this address looks the host up again. Open calls may continue on the old connection. */
@@ -65,7 +91,8 @@ export class Channels {
     channel?.close();
   }
 
-  #channelTo({ host, port }: ServerAddress): RpcChannel {
+  /** The channel without the interceptors. */
+  unchecked({ host, port }: ServerAddress): RpcChannel {
     const key = addressText({ host, port });
     const known = this.#byAddress.get(key);
     if (known !== undefined) return known;
@@ -101,9 +128,8 @@ export class Channels {
   }
 
   close(): void {
-    this.#isClosed = true;
     this.#firstContact.end();
-    this.#clusterCheck?.close();
+    this.cluster.close();
     for (const channel of this.#byAddress.values()) channel.close();
     this.#byAddress.clear();
   }

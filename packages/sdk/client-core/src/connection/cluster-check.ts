@@ -1,130 +1,322 @@
 /**
- * Notices that another cluster has taken the client's addresses, as when a single node restarts without its volume. Each call carries the
- * identity of the cluster that the client has used so far, and any other cluster refuses the call before it reads a record.
+ * Keeps a client from using the wrong cluster. Each call states in its gRPC metadata what the client expects. A node that does not match
+ * refuses the call before it reads a record, and then counts as unreachable, so the caller tries the next address.
  *
- * With `clusterChange: 'warn'`, the client then forgets the identity, and the next attempt passes. With `'refuse'`, the node counts as
- * unreachable. So the client uses the remaining nodes of its cluster, and continues when the volume is back.
+ * | a call states        | it is refused by                     | for example                                            |
+ * |----------------------|--------------------------------------|--------------------------------------------------------|
+ * | "primary only"       | a standby site                       | east has become the standby in a planned switchover    |
+ * | the expected cluster | a cluster outside the client's pair  | east was lost, and an empty cluster has its addresses  |
+ * | the last identity    | any cluster but the one used so far  | a single node has restarted without its volume         |
+ *
+ * Only a client with several addresses states the first two. It cannot know whether they belong to one site or to two, so the first refusal
+ * starts a *comparison*: the client asks each address which cluster it belongs to. With `east1,west1` it finds two clusters, and keeps
+ * asking for the primary. With `west1,west2` it finds one, and stops asking, because its user means the standby itself, as in a drill.
+ *
+ * After a refusal of the identity, `clusterChange: 'warn'` forgets the identity, so the next attempt passes. With `'refuse'`, the client
+ * uses the remaining nodes of its cluster, and continues when the volume is back.
  */
-import { type RpcCallOptions, type RpcChannel, RpcError, ThrottledLog } from '@ottla/base';
-import { clusterIdentityKey, clusterService, type DescribeClusterResponse, isChangedClusterRefusal } from '@ottla/rpc';
-import { addressText } from '../address.ts';
+import { type RpcCallOptions, type RpcChannel, RpcError, ThrottledLog, type Timer } from '@ottla/base';
+import {
+  asRpcError,
+  clusterIdentityKey,
+  clusterService,
+  type DescribeClusterResponse,
+  isChangedClusterRefusal,
+  isNotPrimaryRefusal,
+  isOtherClusterRefusal,
+  noDrillKey,
+  primaryOnlyKey,
+} from '@ottla/rpc';
+import { addressText, type ServerAddress } from '../address.ts';
+import { ExpectedCluster, type SeenCluster } from '../expected-cluster.ts';
+import { detach } from '../faults.ts';
+import type { CallHooks, InterceptedCall } from '../intercept.ts';
+import { comparisonGraceMs, firstAnswerMsMax, onlyReachableSiteMs, primaryAddressesMax } from '../limits.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
+
+/** The node belongs to a site that is not the primary, or to another cluster. The call has not begun there. */
+export class NotPrimaryError extends RpcError {
+  static override readonly ottlaName: string = 'NotPrimaryError';
+  readonly isOtherCluster: boolean;
+
+  constructor(cause: RpcError) {
+    super('unavailable', cause.message, { cause, isUnprocessed: true });
+    this.isOtherCluster = isOtherClusterRefusal(cause);
+  }
+}
 
 /** The address leads to another cluster than before. The call has not begun there. */
 export class ChangedClusterError extends RpcError {
   static override readonly ottlaName: string = 'ChangedClusterError';
 }
 
-interface KnownCluster {
-  /** Undefined until a node has described its cluster. Empty if that had no identity. */
-  identity: string | undefined;
-  /** The number of open connections that share it. */
-  users: number;
+interface ClusterCheckDeps {
+  readonly settings: ClientSettings;
+  readonly platform: ClientPlatform;
+  /** `to` gives a channel whose calls pass this check. Those of `unchecked` state no expectation. */
+  readonly channels: Record<'to' | 'unchecked', (address: ServerAddress) => RpcChannel>;
+  /**
+   * Whether to use a standby while the other addresses are silent, as an operator must for a failover. Those addresses may be the
+   * primary's, so a client with records must not.
+   */
+  readonly usesOnlyReachableSite: boolean;
 }
 
-/** By owner, and then by bootstrap addresses. */
-const knownClusters = new WeakMap<object, Map<string, KnownCluster>>();
+/** The calls that only read, and those that start and end a drill. The end of a drill would discard the effect of any other call. */
+const safeInDrill = /\/(Describe|List|Get|Examine|Check|Find|Fetch|Propose|ChangeSite$|PairSite$)/;
+/** The calls whose response has the identity of the cluster. */
 const describingPaths = [clusterService.describeCluster.path, clusterService.getMetadata.path];
 
+/** Each connection has one. */
 export class ClusterCheck {
-  readonly #settings: ClientSettings;
-  readonly #refuses: boolean;
+  /** All parts of one client share it. */
+  readonly expected: ExpectedCluster;
+  readonly #deps: ClusterCheckDeps;
   readonly #log: ThrottledLog;
-  readonly #known: KnownCluster;
-  #release: (() => void) | undefined;
-  #isAsking = false;
+  readonly #identity: SharedIdentity;
+  /** Calls ask for the primary from this time on the monotonic clock. Infinity if all addresses belong to one site. */
+  #asksForPrimaryFromMs: number;
+  #knowsBothSites = false;
+  /** Set while a comparison runs. */
+  #comparison: Promise<void> | undefined;
+  /** The addresses that did not respond in the last comparison, separated by commas. */
+  #silentAddresses = '';
+  /** The addresses that have served a call as the primary since the last switch; at most `primaryAddressesMax`. */
+  readonly #primaryAddresses = new Set<string>();
+  #hasWarnedOfSilence = false;
+  #isFetchingIdentity = false;
+  #isClosed = false;
 
-  /** `client` is an object that all parts of one client have in common. */
-  constructor(settings: ClientSettings, { logger, clock }: ClientPlatform, client: object) {
-    this.#settings = settings;
-    this.#refuses = settings.clusterChange === 'refuse';
-    this.#log = new ThrottledLog(logger, clock);
+  constructor(deps: ClusterCheckDeps) {
+    const { settings, platform } = deps;
+    this.#deps = deps;
+    this.#log = new ThrottledLog(platform.logger, platform.clock);
+    this.expected = settings.shared?.expectedCluster ?? new ExpectedCluster(settings.bootstrapServers, platform.logger);
+    this.#asksForPrimaryFromMs = settings.bootstrapServers.length > 1 ? -Infinity : Infinity;
     // A queue or stream application without `client` creates producers later, which must not begin with the other cluster. So refusing
-    // connections share their knowledge across the process. The clock keeps virtual clusters apart, whose addresses are all the same.
-    const owner = this.#refuses ? clock : client;
-    const addresses = settings.bootstrapServers.map(addressText).join();
-    const ofOwner = knownClusters.get(owner) ?? new Map<string, KnownCluster>();
-    this.#known = ofOwner.get(addresses) ?? { identity: undefined, users: 0 };
-    knownClusters.set(owner, ofOwner.set(addresses, this.#known));
-    this.#known.users += 1;
-    this.#release = () => {
-      this.#known.users -= 1;
-      if (this.#known.users === 0) ofOwner.delete(addresses);
-    };
+    // connections share the identity across the process. The clock keeps virtual clusters apart, whose addresses are all the same.
+    this.#identity = shareIdentity(this.#refusesChange ? platform.clock : this.expected, settings.bootstrapServers);
   }
 
-  /** The same channel, whose calls carry the identity. */
-  apply(channel: RpcChannel, address: string): RpcChannel {
-    const checked: RpcChannel = {
-      unary: async (method, request, options) => {
-        let sent = this.#known.identity;
-        const response = await channel.unary(method, request, withIdentity(options, sent)).catch((thrown: unknown) => {
-          const error = thrown instanceof RpcError ? this.#failed(thrown, sent, address) : thrown;
-          if (this.#refuses || !(error instanceof ChangedClusterError)) throw error;
-          sent = undefined;
-          return channel.unary(method, request, options);
-        });
-        if (describingPaths.includes(method.path)) this.#learn(response as DescribeClusterResponse, sent, address);
-        else this.#askIfUnknown(checked, options);
-        return response;
+  get asksForPrimary(): boolean {
+    return this.#deps.platform.clock.monotonicMs() >= this.#asksForPrimaryFromMs;
+  }
+
+  /** Resolves when calls need not wait for a comparison of the addresses. Never rejects. */
+  async whenCompared(): Promise<void> {
+    await this.#comparison;
+  }
+
+  /** The interceptor for calls to this address. */
+  intercept(address: ServerAddress, { path, options, isUnary }: InterceptedCall): CallHooks {
+    const siteKey = this.#siteKeyFor(path);
+    const expectation = this.expected.metadata;
+    const identity = this.#identity.value;
+    return {
+      metadata: {
+        ...expectation,
+        ...(siteKey && { [siteKey]: '1' }),
+        ...(identity && { [clusterIdentityKey]: identity }),
       },
-      open: (method, handler, options) => {
-        const sent = this.#known.identity;
-        const observer: typeof handler = {
-          message: (message, bufferRef) => handler.message(message, bufferRef),
-          drained: () => handler.drained(),
-          ended: () => handler.ended(),
-          failed: (error) => handler.failed(this.#failed(error, sent, address)),
-        };
-        return channel.open(method, observer, withIdentity(options, sent));
+      responded: (response) => {
+        if (siteKey === primaryOnlyKey) this.#servedAsPrimary(address);
+        if (describingPaths.includes(path)) this.#learnIdentity(response as DescribeClusterResponse, identity, address);
+        else if (isUnary) this.#fetchIdentity(address, options);
       },
-      close: () => channel.close(),
+      failed: (error) => {
+        if (isChangedClusterRefusal(error)) return this.#refusedIdentity(error, identity, address);
+        if (isOtherClusterRefusal(error)) {
+          // If the expectation has changed since the call began, a comparison has already dealt with this refusal.
+          if (expectation === this.expected.metadata) this.#startComparison(error, address);
+          return new NotPrimaryError(error);
+        }
+        if (siteKey === undefined || !isNotPrimaryRefusal(error)) return error;
+        return siteKey === noDrillKey ? this.#refusedByDrill(error) : this.#refusedByStandby(error, address);
+      },
+      // The caller must not notice a refusal by a cluster that the client goes on to use.
+      shouldRepeat: async (error) => {
+        if (error instanceof ChangedClusterError) return !this.#refusesChange;
+        if (!(error instanceof NotPrimaryError && error.isOtherCluster)) return false;
+        await this.whenCompared();
+        return expectation !== this.expected.metadata;
+      },
     };
-    return checked;
   }
 
   close(): void {
-    this.#release?.();
-    this.#release = undefined;
+    if (!this.#isClosed) this.#identity.release();
+    this.#isClosed = true;
+  }
+
+  // The site
+
+  /** A client that uses a standby only because the other addresses are silent must still not change a drill. */
+  #siteKeyFor(path: string): string | undefined {
+    if (this.#asksForPrimaryFromMs === Infinity) return undefined;
+    if (this.asksForPrimary) return primaryOnlyKey;
+    return safeInDrill.test(path) ? undefined : noDrillKey;
+  }
+
+  #servedAsPrimary(address: ServerAddress): void {
+    if (this.#primaryAddresses.size >= primaryAddressesMax) this.#primaryAddresses.clear();
+    this.#primaryAddresses.add(addressText(address));
+  }
+
+  #refusedByStandby(refusal: RpcError, address: ServerAddress): RpcError {
+    if (this.#primaryAddresses.has(addressText(address))) {
+      this.#primaryAddresses.clear();
+      this.expected.sawSwitch(this.#deps.platform.clock.monotonicMs());
+    }
+    if (!this.#knowsBothSites && this.asksForPrimary) this.#startComparison(refusal, address);
+    return new NotPrimaryError(refusal);
+  }
+
+  #refusedByDrill(refusal: RpcError): RpcError {
+    // The primary may be back, so the next call looks for it.
+    if (this.#asksForPrimaryFromMs !== Infinity) this.#asksForPrimaryFromMs = -Infinity;
+    const message = `${refusal.message} Nothing was changed, because the end of the drill would discard it, and the primary may be at ${this.#silentAddresses}, which does not respond. Try again later, or remove these addresses to change the drill.`;
+    return new RpcError('failedPrecondition', message, { cause: refusal, isUnprocessed: true });
+  }
+
+  // The comparison of the addresses
+
+  #startComparison(refusal: RpcError, refusing: ServerAddress): void {
+    this.#comparison ??= new Promise<void>((release) => {
+      detach(this.#deps.platform.timers, this.#compare(refusal, refusing, release).finally(release));
+    }).then(() => {
+      this.#comparison = undefined;
+    });
+  }
+
+  /**
+   * The refusing node is asked too, because all bootstrap addresses may be silent, or lead to older nodes. `release` lets calls continue
+   * before a silent address has timed out.
+   */
+  async #compare(refusal: RpcError, refusing: ServerAddress, release: () => void): Promise<void> {
+    const { bootstrapServers } = this.#deps.settings;
+    const seen: SeenCluster[] = [];
+    let grace: Timer | undefined;
+    const decide = (): void => {
+      this.expected.learn(seen);
+      release();
+    };
+    const responds = async (address: ServerAddress): Promise<boolean> => {
+      const cluster = await this.#identify(address);
+      if (cluster === undefined) return false;
+      seen.push(cluster);
+      if (this.expected.isSettledBy(cluster)) decide();
+      else if (isOtherClusterRefusal(refusal)) grace ??= this.#deps.platform.timers.after(comparisonGraceMs, decide);
+      return true;
+    };
+    const [, ...responded] = await Promise.all([refusing, ...bootstrapServers].map(responds));
+    grace?.cancel();
+    const silent = bootstrapServers.filter((_, index) => !responded[index]);
+    this.expected.learn(seen, silent.length === 0);
+    if (silent.length === bootstrapServers.length) return;
+    this.#silentAddresses = silent.map(addressText).join(',');
+    if (seen.some(({ clusterId }) => clusterId !== seen[0]?.clusterId)) this.#knowsBothSites = true;
+    else if (silent.length === 0) this.#asksForPrimaryFromMs = Infinity;
+    else if (isNotPrimaryRefusal(refusal)) this.#onlyStandbyResponds(refusal.message);
+  }
+
+  /** Undefined if the address does not respond, or its cluster has not formed yet. */
+  async #identify(address: ServerAddress): Promise<SeenCluster | undefined> {
+    const describe = async (metadata: ReadonlyMap<string, string>): Promise<DescribeClusterResponse | undefined> => {
+      if (this.#isClosed) return undefined;
+      const options = { deadlineMs: firstAnswerMsMax, metadata };
+      return this.#deps.channels.unchecked(address).unary(clusterService.describeCluster, {}, options);
+    };
+    const asPrimary = await describe(new Map([[primaryOnlyKey, '1']])).catch(asRpcError);
+    const isPrimary = !(asPrimary instanceof RpcError);
+    if (!isPrimary && !isNotPrimaryRefusal(asPrimary)) return undefined;
+    const cluster = isPrimary ? asPrimary : await describe(new Map()).catch(() => undefined);
+    if (cluster === undefined || cluster.clusterId === '') return undefined;
+    // A standby of version 0.6.0 reports only its origin, and refuses no call.
+    const { clusterId, originClusterId, pairId = originClusterId } = cluster;
+    return { clusterId, pairId, isPrimary: isPrimary && pairId === cluster.pairId };
+  }
+
+  #onlyStandbyResponds(reason: string): void {
+    const { platform, usesOnlyReachableSite } = this.#deps;
+    if (usesOnlyReachableSite) this.#asksForPrimaryFromMs = platform.clock.monotonicMs() + onlyReachableSiteMs;
+    else if (!this.#hasWarnedOfSilence) {
+      this.#hasWarnedOfSilence = true;
+      platform.logger.warn('client.primary.unreachable', {
+        reason,
+        silent: this.#silentAddresses,
+        advice:
+          'the client waits, because a silent address may be that of the primary; add the addresses of the primary to bootstrapServers, or for a drill remove the silent ones',
+      });
+    }
+  }
+
+  // The identity
+
+  get #refusesChange(): boolean {
+    return this.#deps.settings.clusterChange === 'refuse';
   }
 
   /** A response counts only if its node has accepted the current identity. That changes with an upgrade, or a switch to the standby. */
-  #learn({ identity }: Pick<DescribeClusterResponse, 'identity'>, sent: string | undefined, address: string): void {
-    if (sent !== this.#known.identity) return;
-    this.#known.identity = identity || (sent ?? '');
-    if (identity !== undefined || !this.#refuses) return;
+  #learnIdentity({ identity }: DescribeClusterResponse, sent: string | undefined, address: ServerAddress): void {
+    if (sent !== this.#identity.value) return;
+    this.#identity.value = identity || (sent ?? '');
+    if (identity !== undefined || !this.#refusesChange) return;
     const advice = "clusterChange: 'refuse' has no effect on this node; upgrade the cluster to 0.8.0 or later";
-    this.#log.warn('unchecked', 'client.cluster.unchecked', { address, advice });
+    this.#log.warn('unchecked', 'client.cluster.unchecked', { address: addressText(address), advice });
   }
 
-  /** An admin client may never read metadata. After a failure, its next call asks again. */
-  #askIfUnknown(checked: RpcChannel, options: RpcCallOptions | undefined): void {
-    if (this.#known.identity !== undefined || this.#isAsking || this.#release === undefined) return;
-    this.#isAsking = true;
+  /** An admin client may never read metadata, so it asks for the identity after its first call. After a failure, its next call asks again. */
+  #fetchIdentity(address: ServerAddress, options: RpcCallOptions): void {
+    if (this.#identity.value !== undefined || this.#isFetchingIdentity || this.#isClosed) return;
+    this.#isFetchingIdentity = true;
     const done = (): void => {
-      this.#isAsking = false;
+      this.#isFetchingIdentity = false;
     };
-    const deadlineMs = this.#settings.requestTimeoutMs;
-    // oxlint-disable-next-line ottla/contained-callbacks -- `done` only clears a flag
-    checked.unary(clusterService.describeCluster, {}, { ...options, deadlineMs }).then(done, done);
+    const { channels, settings, platform } = this.#deps;
+    const deadlineMs = settings.requestTimeoutMs;
+    const call = channels.to(address).unary(clusterService.describeCluster, {}, { ...options, deadlineMs });
+    detach(platform.timers, call.then(done, done));
   }
 
-  #failed(error: RpcError, sent: string | undefined, address: string): RpcError {
-    if (!isChangedClusterRefusal(error)) return error;
-    const advice = this.#refuses
+  #refusedIdentity(refusal: RpcError, sent: string | undefined, server: ServerAddress): RpcError {
+    const address = addressText(server);
+    const advice = this.#refusesChange
       ? 'the client refuses it; start the node with its former data directory, or restart the application to use the new cluster'
       : "the client now uses this cluster, which may not have the earlier records; check the node's data directory, and set clusterChange: 'refuse' to prevent this";
-    if (sent === this.#known.identity) {
-      if (!this.#refuses) this.#known.identity = undefined;
-      this.#log.warn(sent ?? '', 'client.cluster.changed', { address, reason: error.message, advice });
+    if (sent === this.#identity.value) {
+      if (!this.#refusesChange) this.#identity.value = undefined;
+      this.#log.warn(sent ?? '', 'client.cluster.changed', { address, reason: refusal.message, advice });
     }
-    const message = `the cluster at ${address} has changed (${error.message}); ${advice}`;
-    return new ChangedClusterError('unavailable', message, { cause: error, isUnprocessed: true });
+    const message = `the cluster at ${address} has changed (${refusal.message}); ${advice}`;
+    return new ChangedClusterError('unavailable', message, { cause: refusal, isUnprocessed: true });
   }
 }
 
-function withIdentity(options: RpcCallOptions | undefined, identity: string | undefined): RpcCallOptions | undefined {
-  if (!identity) return options;
-  return { ...options, metadata: new Map([...(options?.metadata ?? []), [clusterIdentityKey, identity]]) };
+interface SharedIdentity {
+  /** Undefined until a node has described its cluster. Empty if that had no identity. */
+  value: string | undefined;
+  /** The number of open connections that share it. */
+  users: number;
+  /** The identity is forgotten when its last user has called this. */
+  release(): void;
+}
+
+/** By owner, and then by bootstrap addresses. */
+const identities = new WeakMap<object, Map<string, SharedIdentity>>();
+
+function shareIdentity(owner: object, bootstrapServers: readonly ServerAddress[]): SharedIdentity {
+  const key = bootstrapServers.map(addressText).join();
+  const ofOwner = identities.get(owner) ?? new Map<string, SharedIdentity>();
+  const identity: SharedIdentity = ofOwner.get(key) ?? {
+    value: undefined,
+    users: 0,
+    release: () => {
+      identity.users -= 1;
+      if (identity.users === 0) ofOwner.delete(key);
+    },
+  };
+  identities.set(owner, ofOwner.set(key, identity));
+  identity.users += 1;
+  return identity;
 }

@@ -1,10 +1,15 @@
-/** The connections of a client to the cluster: channels to the nodes, and calls to any node or to a specific one. */
+/**
+ * How one producer, consumer or other SDK object reaches the cluster. It keeps a channel to each node, and sends calls to any node or to a
+ * specific one.
+ *
+ * An object that is made with the option `client` is a *part* of that client. It still has its own `Connection`, but borrows sockets, the login
+ * and metadata from the client, through `settings.shared`. See `SharedResources`.
+ */
 import { doubledMs, RpcError, type RpcMethod, wait } from '@ottla/base';
 import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataResponse } from '@ottla/rpc';
 import { addressText, type ServerAddress } from '../address.ts';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
-import { ExpectedCluster } from '../expected-cluster.ts';
 import { attemptsPerCallMax, firstAnswerMsMax, notLeaderMsMax } from '../limits.ts';
 import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
@@ -13,22 +18,13 @@ import type { ClientPlatform } from '../platform.ts';
 import { retryPauseMs } from '../retry/retry-plan.ts';
 import { type ClosablePart, type PartKind, type SharedResources, type ViewOwner } from '../shared-resources.ts';
 import { withTls } from '../tls-options.ts';
-import { Channels } from './channels.ts';
-import { ClusterCheck } from './cluster-check.ts';
-import { NotPrimaryError } from './site-choice.ts';
-import { WrongNodeError } from './verified-channel.ts';
+import { Channels, type ChannelsOptions, WrongNodeError } from './channels.ts';
+import { NotPrimaryError } from './cluster-check.ts';
 
 /** Options that differ between clients. */
-export interface ConnectionOptions {
-  /**
-   * The maximum time without any data from a node while a call to it is open, in milliseconds. Default: the limit of
-   * the network, which is long.
-   */
-  readonly silenceMsMax?: number;
+export interface ConnectionOptions extends ChannelsOptions {
   /** Makes channels that have TLS and a login already. Default: the option `client`, if it is set. */
   readonly network?: Pick<SharedResources, 'channel'>;
-  /** See `SiteChoiceOptions`. Default: false. */
-  readonly usesOnlyReachableSite?: boolean;
 }
 
 /** open → closed. */
@@ -36,7 +32,6 @@ export class Connection {
   readonly platform: ClientPlatform;
   readonly settings: ClientSettings;
   readonly channels: Channels;
-  readonly expectedCluster: ExpectedCluster;
   readonly #callMetadata: ReadonlyMap<string, string>;
   readonly #login: ClientLogin | undefined;
   #learned: readonly ServerAddress[] = [];
@@ -55,16 +50,8 @@ export class Connection {
     if (shared === undefined)
       this.#login = credentials && new ClientLogin(credentials, platform, settings.requestTimeoutMs);
     const rpc = shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login);
-    const { bootstrapServers } = settings;
-    this.expectedCluster = settings.shared?.expectedCluster ?? new ExpectedCluster(bootstrapServers, platform.logger);
-    const clusterCheck = new ClusterCheck(settings, platform, this.expectedCluster);
-    this.channels = new Channels(rpc, platform, {
-      ...options,
-      bootstrapServers,
-      expected: this.expectedCluster,
-      clusterCheck,
-    });
-    this.#turn = platform.randomness.uint32() % bootstrapServers.length;
+    this.channels = new Channels(rpc, settings, platform, options);
+    this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }
 
@@ -74,9 +61,9 @@ export class Connection {
 
   /** The log level for a failure that a planned switch of sites also causes, and from which the client recovers by itself. */
   get interruptionLevel(): 'info' | 'warn' {
-    const isSwitching = this.expectedCluster.isSwitching(this.platform.clock.monotonicMs());
+    const isSwitching = this.channels.cluster.expected.isSwitching(this.platform.clock.monotonicMs());
     // A client with the addresses of only one site cannot follow the switch.
-    return isSwitching && this.channels.sites.asksForPrimary ? 'info' : 'warn';
+    return isSwitching && this.channels.cluster.asksForPrimary ? 'info' : 'warn';
   }
 
   /** With the option `client`, that client closes `part`, which owns this connection. */
@@ -95,7 +82,7 @@ export class Connection {
     const together = this.#closed ? undefined : this.settings.shared?.readMetadata(request, this.settings);
     const response = await (together ??
       this.readAny(clusterService.getMetadata, request, 'the metadata of the cluster'));
-    this.expectedCluster.sawMetadataOf(response.clusterId);
+    this.channels.cluster.expected.sawMetadataOf(response.clusterId);
     return response;
   }
 
@@ -196,9 +183,9 @@ export class Connection {
       } catch (thrown) {
         // The nodes of a standby respond at once, so an attempt goes through all of them without a pause.
         if (thrown instanceof NotPrimaryError && refusals < servers.length) {
-          if (attempt === 1 && refusals === 0) await this.channels.sites.whenCompared();
+          if (attempt === 1 && refusals === 0) await this.channels.cluster.whenCompared();
           refusals += 1;
-          if (thrown.isOtherCluster || this.channels.sites.asksForPrimary) this.avoid(server);
+          if (thrown.isOtherCluster || this.channels.cluster.asksForPrimary) this.avoid(server);
           continue;
         }
         const error = asRpcError(thrown);
@@ -232,8 +219,8 @@ export class Connection {
         // The second attempt has a new connection.
         if (thrown instanceof WrongNodeError) return call();
         if (!(thrown instanceof NotPrimaryError)) throw thrown;
-        await this.channels.sites.whenCompared();
-        if (!thrown.isOtherCluster && this.channels.sites.asksForPrimary) throw thrown;
+        await this.channels.cluster.whenCompared();
+        if (!thrown.isOtherCluster && this.channels.cluster.asksForPrimary) throw thrown;
         return call();
       });
     } catch (thrown) {

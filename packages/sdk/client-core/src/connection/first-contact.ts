@@ -2,10 +2,12 @@
  * Tells the user soon that a client reaches no node. Its calls retry for a minute or for ever, because the node may be starting, so a
  * wrong address would look like a program that hangs.
  *
- * unused → waiting → warned; the first response of a node, or the close, ends each of them. Channels are not wrapped after that.
+ * unused → waiting → warned; the first response of a node, or the close, ends each of them. Calls are not intercepted after that.
  */
 import { type RpcChannel, RpcError, type Timer } from '@ottla/base';
-import { asRpcError, healthService } from '@ottla/rpc';
+import { healthService } from '@ottla/rpc';
+import { addressText, type ServerAddress } from '../address.ts';
+import { type CallHooks, intercept } from '../intercept.ts';
 import { firstContactStepMs } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 
@@ -26,40 +28,17 @@ export class FirstContact {
     this.#platform = platform;
   }
 
-  watch(channel: RpcChannel, address: string): RpcChannel {
-    if (this.#isOver) return channel;
-    const begin = (): void => {
-      this.#tried.set(address, watched);
-      if (!this.#isOver) this.#timer ??= this.#step(1);
-    };
-    const watched: RpcChannel = {
-      unary: async (method, request, options) => {
-        begin();
-        try {
-          const response = await channel.unary(method, request, options);
-          this.end();
-          return response;
-        } catch (thrown) {
-          throw this.#failed(asRpcError(thrown), address);
-        }
-      },
-      open: (method, handler, options) => {
-        if (this.#isOver) return channel.open(method, handler, options);
-        begin();
-        const observer: typeof handler = {
-          message: (message, bufferRef) => {
-            this.end();
-            handler.message(message, bufferRef);
-          },
-          drained: () => handler.drained(),
-          ended: () => handler.ended(),
-          failed: (error) => handler.failed(this.#failed(error, address)),
-        };
-        return channel.open(method, observer, options);
-      },
-      close: () => channel.close(),
-    };
-    return watched;
+  /** The interceptor for calls on this channel. */
+  intercept(server: ServerAddress, channel: RpcChannel): CallHooks | undefined {
+    if (this.#isOver) return undefined;
+    const address = addressText(server);
+    const hooks: CallHooks = { responded: () => this.end(), failed: (error) => this.#failed(error, address) };
+    this.#tried.set(
+      address,
+      intercept(channel, () => hooks),
+    );
+    this.#timer ??= this.#step(1);
+    return hooks;
   }
 
   end(): void {
@@ -82,7 +61,7 @@ export class FirstContact {
     });
   }
 
-  /** The first call may be slow at a healthy node, as the creation of many topics is. `watch` sees the result of the probe. */
+  /** The first call may be slow at a healthy node, as the creation of many topics is. The hooks of the channel see the result. */
   #probe(): void {
     for (const channel of this.#tried.values())
       channel

@@ -2,9 +2,8 @@
 import { RpcError, type RpcMethod, type RpcStream } from '@ottla/base';
 import type { ServerAddress } from '../address.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
-import { ChangedClusterError } from './cluster-check.ts';
+import { ChangedClusterError, NotPrimaryError } from './cluster-check.ts';
 import type { Connection } from './connection.ts';
-import { NotPrimaryError } from './site-choice.ts';
 
 /** A call with several responses. */
 export interface StreamedCall<Request, Response> {
@@ -42,7 +41,7 @@ export async function* responsesOf<Request, Response>(
       const mayPass = thrown instanceof NotPrimaryError || thrown instanceof ChangedClusterError;
       if (mayPass && servers.length === bootstrapServers.length) {
         servers.push(server);
-        await connection.channels.sites.whenCompared();
+        await connection.channels.cluster.whenCompared();
       }
       const isAway = thrown.code === 'unavailable' || thrown.code === 'deadlineExceeded';
       if (hasBegun || !isAway || at === servers.length - 1) throw errorOfRpc(thrown, call.about);

@@ -1,6 +1,7 @@
 /** A channel whose calls carry the client's login. A call that needs a new token begins when the token is there. */
 import { type MessageCodec, type RpcChannel, RpcError, type RpcNetwork, type RpcStream } from '@ottla/base';
 import { asRpcError, unaryCall } from '@ottla/rpc';
+import { intercept } from '../intercept.ts';
 import type { ClientLogin } from './client-login.ts';
 
 /** The same network, whose channels use the login, if there is one. */
@@ -16,17 +17,11 @@ function loggedInChannel(channel: RpcChannel, login: ClientLogin): RpcChannel {
   const loggedIn: RpcChannel = {
     unary: (method, request, options = {}) => unaryCall(loggedIn, method, request, options),
     open: (method, handler, options = {}) => {
-      const begin = (header: string, isNew: boolean) =>
-        channel.open(
-          method,
-          {
-            message: (message, bufferRef) => handler.message(message, bufferRef),
-            drained: () => handler.drained(),
-            ended: () => handler.ended(),
-            failed: (error) => handler.failed(login.failure(error, header, isNew)),
-          },
-          { ...options, metadata: new Map([...(options.metadata ?? []), ['authorization', header]]) },
-        );
+      const begin = (authorization: string, isNew: boolean) =>
+        intercept(channel, () => ({
+          metadata: { authorization },
+          failed: (error) => login.failure(error, authorization, isNew),
+        })).open(method, handler, options);
       const header = login.header();
       if (typeof header === 'string') return begin(header, false);
       const waiting = new WaitingStream(method.request);

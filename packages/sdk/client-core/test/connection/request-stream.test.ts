@@ -1,14 +1,16 @@
 /** Requests get their responses in any order, and a failed stream ends all of them as unknown. */
+
 import { type RpcError, RpcError as RpcFailure, type RpcStream, type RpcStreamHandler, serve } from '@ottla/base';
 import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rpc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Channels } from '../../src/connection/channels.ts';
 import { RequestStream } from '../../src/index.ts';
 import { limitedStreamsMax, sharedInFlightBytesMax } from '../../src/limits.ts';
+import { resolveClientOptions } from '../../src/options.ts';
 import { limits, virtualPlatform } from '../virtual-client.ts';
 
 const platform = virtualPlatform();
-const channels = new Channels(platform.rpc, platform);
+const channels = new Channels(platform.rpc, resolveClientOptions({}), platform);
 let server: RpcStream<ProduceResponse> | undefined;
 let port = 0;
 let requested: ProduceRequest[] = [];
