@@ -21,7 +21,7 @@ import type { Answer } from './connection/answer.ts';
 import type { ConnectionLogin } from './connection/connection-login.ts';
 import type { KafkaConnection } from './connection/kafka-connection.ts';
 import { unsupportedApiVersions } from './handlers/18-api-versions.ts';
-import type { AnyApiHandler, EncodeResponse, KafkaCall, KafkaListenerParts } from './handlers/handler.ts';
+import type { ApiHandler, EncodeResponse, KafkaCall, KafkaListenerParts } from './handlers/handler.ts';
 import { handlersByKey } from './handlers/table.ts';
 import { elementsBytes, type LargeRequests } from './large-requests.ts';
 import { largeRequestBytesMin, plainRequestBytesMax } from './limits.ts';
@@ -166,15 +166,15 @@ class Dispatched implements KafkaCall {
   }
 
   /** Serves the request immediately. Large requests without records wait for their turn. */
-  take(handler: AnyApiHandler, body: Reader, frameBytes: number): void {
+  take(handler: ApiHandler, body: Reader, frameBytes: number): void {
     const answer = this.#answer;
-    answer.exclusive = handler.exclusive === true;
-    answer.keepsFrame = handler.keepsFrame === true;
-    answer.waits = handler.waits === true;
-    if (handler.bringsRecords === true || frameBytes < largeRequestBytesMin) {
+    answer.exclusive = handler.exclusive;
+    answer.keepsFrame = handler.keepsFrame;
+    answer.waits = handler.waits;
+    if (handler.bringsRecords || frameBytes < largeRequestBytesMin) {
       this.#serve(
         () => handler.open(body, this.version)(this, (encode) => this.#respond(encode)),
-        handler.bringsRecords === true ? frameBytes : 0,
+        handler.bringsRecords ? frameBytes : 0,
       );
       return;
     }
@@ -190,7 +190,7 @@ class Dispatched implements KafkaCall {
   }
 
   /** Decodes, handles and answers a large request, each in its own turn of the event loop. */
-  #serveInTurns(handler: AnyApiHandler, body: Reader, frameBytes: number): void {
+  #serveInTurns(handler: ApiHandler, body: Reader, frameBytes: number): void {
     const { largeRequests } = this.#parts;
     const answer = this.#answer;
     let isOver = false;

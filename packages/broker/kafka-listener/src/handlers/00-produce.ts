@@ -6,29 +6,23 @@
  */
 import { CodecId, ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
-  decodeProduceRequest,
-  encodeProduceResponse,
   type ProduceRequest,
   type ProduceResponseInput,
   type ProduceResponsePartitionProduceResponseInput,
+  produceApi,
 } from '@ottla/kafka-protocol';
 import { type Acks, topicNamed, topicWithId } from '@ottla/partitions';
 import { batchCodec, batchHeaderBytes } from '@ottla/record-batch';
 import type { ProducePartition, ProduceResult } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
 import { abortableIn } from './transaction-errors.ts';
 
-const handler: ApiHandler<ProduceRequest, ProduceResponseInput> = {
-  key: ApiKey.Produce,
-  minVersion: 3,
-  maxVersion: 13,
+export const produceHandler: ApiHandler = defineHandler(produceApi, {
+  versions: [3, 13],
   advertisedFrom: 0,
   keepsFrame: true,
   bringsRecords: true,
-  decode: decodeProduceRequest,
-  encode: encodeProduceResponse,
   handle(call, request, answer) {
     const acks = acksOf(request.acks);
     const partitions = partitionsOf(request, call.version);
@@ -74,10 +68,7 @@ const handler: ApiHandler<ProduceRequest, ProduceResponseInput> = {
     requested.bufferRef?.release();
     call.whenGone(cancel);
   },
-};
-
-/** Produce. */
-export const produceHandler: AnyApiHandler = sealed(handler);
+});
 
 /** Clients with older versions, and the consumers of their records, may not support zstd. */
 const zstdFromVersion = 7;

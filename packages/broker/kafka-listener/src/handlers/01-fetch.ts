@@ -6,27 +6,21 @@
  */
 import { ErrorCode, noTopicId, type TopicId } from '@ottla/base';
 import {
-  ApiKey,
-  decodeFetchRequest,
-  encodeFetchResponse,
   type FetchRequest,
   type FetchResponseInput,
   type FetchResponsePartitionDataInput,
+  fetchApi,
 } from '@ottla/kafka-protocol';
 import { topicNamed, topicWithId } from '@ottla/partitions';
 import { boundsWithin, type FetchResult } from '@ottla/services';
 import { unparkedFetchPauseMs } from '../limits.ts';
 import type { SessionPartition } from '../sessions/fetch-session.ts';
 import type { SessionAnswer, SessionFetch, SessionRequest } from '../sessions/fetch-sessions.ts';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
 
-const handler: ApiHandler<FetchRequest, FetchResponseInput> = {
-  key: ApiKey.Fetch,
-  minVersion: 4,
-  maxVersion: 18,
-  decode: decodeFetchRequest,
-  encode: encodeFetchResponse,
+export const fetchHandler: ApiHandler = defineHandler(fetchApi, {
+  versions: [4, 18],
   waits: true,
   handle(call, request, answer) {
     const session = call.listener.sessions.open(sessionRequest(request, call.version));
@@ -59,10 +53,7 @@ const handler: ApiHandler<FetchRequest, FetchResponseInput> = {
     call.whenGone(open.cancel);
     call.whenEnded(open.answerNow);
   },
-};
-
-/** Fetch. */
-export const fetchHandler: AnyApiHandler = sealed(handler);
+});
 
 function sessionRequest(request: FetchRequest, version: number): SessionRequest {
   const usesTopicIds = version >= 13;

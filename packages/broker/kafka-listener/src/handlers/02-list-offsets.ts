@@ -4,30 +4,15 @@
  * -6 the first that is not uploaded (from 11).
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeListOffsetsRequest,
-  encodeListOffsetsResponse,
-  type ListOffsetsRequest,
-  type ListOffsetsResponseInput,
-} from '@ottla/kafka-protocol';
+import { type ListOffsetsRequest, type ListOffsetsResponseInput, listOffsetsApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
 import type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<ListOffsetsRequest, ListOffsetsResponseInput> = {
-  key: ApiKey.ListOffsets,
-  minVersion: 1,
-  maxVersion: 11,
-  decode: decodeListOffsetsRequest,
-  encode: encodeListOffsetsResponse,
-  handle(call, request, answer) {
-    answerLater(call, listOffsets(call, request), answer);
-  },
-};
-
-/** ListOffsets. */
-export const listOffsetsHandler: AnyApiHandler = sealed(handler);
+export const listOffsetsHandler: ApiHandler = defineHandler(listOffsetsApi, {
+  versions: [1, 11],
+  respond: listOffsets,
+});
 
 /** Each topic and each partition has one result. */
 async function listOffsets(call: KafkaCall, request: ListOffsetsRequest): Promise<ListOffsetsResponseInput> {

@@ -5,26 +5,23 @@
  */
 import { ErrorCode, noTopicId, type ProtocolOutcome } from '@ottla/base';
 import {
-  ApiKey,
-  decodeMetadataRequest,
   type MetadataRequest,
   type MetadataResponseInput,
   type MetadataResponseTopicInput,
+  metadataApi,
 } from '@ottla/kafka-protocol';
 import type { TopicReference } from '@ottla/metadata-core';
 import { topicNamed, topicWithId } from '@ottla/partitions';
 import type { TopicDescription } from '@ottla/services';
 import { topicsDescribedPerTurnMax } from '../limits.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, answerLater, defineHandler, type KafkaCall } from './handler.ts';
 import { type EncodedTopics, encodeLongMetadata, encodeTopics, type LongMetadataResponse } from './long-metadata.ts';
 import { kafkaNodes, unreachableNodes } from './node-endpoints.ts';
 
-const handler: ApiHandler<MetadataRequest, LongMetadataResponse> = {
-  key: ApiKey.Metadata,
-  minVersion: 0,
-  maxVersion: 13,
-  decode: decodeMetadataRequest,
-  encode: encodeLongMetadata,
+const api = { ...metadataApi, encodeResponse: encodeLongMetadata };
+
+export const metadataHandler: ApiHandler = defineHandler(api, {
+  versions: [0, 13],
   handle(call, request, answer) {
     if (isMisnamed(request, call.version)) {
       answer(refusedOf(call.version, request));
@@ -40,10 +37,7 @@ const handler: ApiHandler<MetadataRequest, LongMetadataResponse> = {
       answer(responseOf(call, request, topicResponses(call, wanted, new Map())));
     else answerLater(call, respondInTurns(call, wanted, creating), answer);
   },
-};
-
-/** Metadata. */
-export const metadataHandler: AnyApiHandler = sealed(handler);
+});
 
 /** Each topic once. If ids are given, names are ignored. */
 function topicsOf(request: MetadataRequest, version: number): readonly TopicReference[] | 'all' {

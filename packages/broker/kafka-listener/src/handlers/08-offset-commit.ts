@@ -3,23 +3,13 @@
  * ids.
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeOffsetCommitRequest,
-  encodeOffsetCommitResponse,
-  type OffsetCommitRequest,
-  type OffsetCommitResponseInput,
-} from '@ottla/kafka-protocol';
+import { type OffsetCommitRequest, type OffsetCommitResponseInput, offsetCommitApi } from '@ottla/kafka-protocol';
 import { topicNamed, topicWithId } from '@ottla/partitions';
 import type { CommitItem } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<OffsetCommitRequest, OffsetCommitResponseInput> = {
-  key: ApiKey.OffsetCommit,
-  minVersion: 2,
-  maxVersion: 10,
-  decode: decodeOffsetCommitRequest,
-  encode: encodeOffsetCommitResponse,
+export const offsetCommitHandler: ApiHandler = defineHandler(offsetCommitApi, {
+  versions: [2, 10],
   handle(call, request, answer) {
     const { groupId, memberId, groupInstanceId: instanceId, generationIdOrMemberEpoch: generation } = request;
     const offsets = offsetsOf(request, call.version);
@@ -32,10 +22,7 @@ const handler: ApiHandler<OffsetCommitRequest, OffsetCommitResponseInput> = {
     );
     call.whenGone(cancel);
   },
-};
-
-/** OffsetCommit. */
-export const offsetCommitHandler: AnyApiHandler = sealed(handler);
+});
 
 function offsetsOf({ topics }: OffsetCommitRequest, version: number): readonly CommitItem[] {
   const offsets: CommitItem[] = [];

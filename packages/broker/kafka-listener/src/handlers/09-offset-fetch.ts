@@ -3,23 +3,13 @@
  * have ids. While the coordinator loads, the response is an error and never an offset of -1.
  */
 import { ErrorCode, noTopicId } from '@ottla/base';
-import {
-  ApiKey,
-  decodeOffsetFetchRequest,
-  encodeOffsetFetchResponse,
-  type OffsetFetchRequest,
-  type OffsetFetchResponseInput,
-} from '@ottla/kafka-protocol';
+import { type OffsetFetchResponseInput, offsetFetchApi } from '@ottla/kafka-protocol';
 import { topicNamed, topicWithId } from '@ottla/partitions';
 import type { GroupResult, OffsetItem, OffsetResult } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<OffsetFetchRequest, OffsetFetchResponseInput> = {
-  key: ApiKey.OffsetFetch,
-  minVersion: 1,
-  maxVersion: 10,
-  decode: decodeOffsetFetchRequest,
-  encode: encodeOffsetFetchResponse,
+export const offsetFetchHandler: ApiHandler = defineHandler(offsetFetchApi, {
+  versions: [1, 10],
   handle(call, request, answer) {
     const groups: readonly AskedGroup[] =
       call.version >= 8 ? request.groups : [{ groupId: request.groupId, topics: request.topics }];
@@ -39,10 +29,7 @@ const handler: ApiHandler<OffsetFetchRequest, OffsetFetchResponseInput> = {
       for (const cancel of cancels) cancel();
     });
   },
-};
-
-/** OffsetFetch. */
-export const offsetFetchHandler: AnyApiHandler = sealed(handler);
+});
 
 /** A group of the request. Null topics mean all topics. */
 interface AskedGroup {

@@ -4,28 +4,17 @@
  */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
-  decodeFindCoordinatorRequest,
-  encodeFindCoordinatorResponse,
   type FindCoordinatorRequest,
   type FindCoordinatorResponseInput,
+  findCoordinatorApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { kafkaNodes } from './node-endpoints.ts';
 
-const handler: ApiHandler<FindCoordinatorRequest, FindCoordinatorResponseInput> = {
-  key: ApiKey.FindCoordinator,
-  minVersion: 0,
-  maxVersion: 6,
-  decode: decodeFindCoordinatorRequest,
-  encode: encodeFindCoordinatorResponse,
-  handle(call, request, answer) {
-    answerLater(call, findCoordinators(call, request), answer);
-  },
-};
-
-/** FindCoordinator. */
-export const findCoordinatorHandler: AnyApiHandler = sealed(handler);
+export const findCoordinatorHandler: ApiHandler = defineHandler(findCoordinatorApi, {
+  versions: [0, 6],
+  respond: findCoordinators,
+});
 
 /** The key type of groups. */
 const groupType = 0;

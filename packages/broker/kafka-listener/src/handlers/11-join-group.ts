@@ -3,22 +3,12 @@
  * rebalance timeout.
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeJoinGroupRequest,
-  encodeJoinGroupResponse,
-  type JoinGroupRequest,
-  type JoinGroupResponseInput,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { type JoinGroupRequest, type JoinGroupResponseInput, joinGroupApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<JoinGroupRequest, JoinGroupResponseInput> = {
-  key: ApiKey.JoinGroup,
-  minVersion: 0,
-  maxVersion: 9,
+export const joinGroupHandler: ApiHandler = defineHandler(joinGroupApi, {
+  versions: [0, 9],
   waits: true,
-  decode: decodeJoinGroupRequest,
-  encode: encodeJoinGroupResponse,
   handle(call, request, answer) {
     const { caller, version } = call;
     const join = {
@@ -37,10 +27,7 @@ const handler: ApiHandler<JoinGroupRequest, JoinGroupResponseInput> = {
       answer(inVersion(version, refused(request, ErrorCode.REBALANCE_IN_PROGRESS)));
     });
   },
-};
-
-/** JoinGroup. */
-export const joinGroupHandler: AnyApiHandler = sealed(handler);
+});
 
 function refused({ memberId }: JoinGroupRequest, errorCode: ErrorCode): JoinGroupResponseInput {
   const isDenied = errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED;

@@ -1,29 +1,16 @@
 /** Heartbeat (12), versions 0 to 4: a member of a group is alive, and learns whether it must join again. */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeHeartbeatRequest,
-  encodeHeartbeatResponse,
-  type HeartbeatRequest,
-  type HeartbeatResponseInput,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { heartbeatApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<HeartbeatRequest, HeartbeatResponseInput> = {
-  key: ApiKey.Heartbeat,
-  minVersion: 0,
-  maxVersion: 4,
-  decode: decodeHeartbeatRequest,
-  encode: encodeHeartbeatResponse,
+export const heartbeatHandler: ApiHandler = defineHandler(heartbeatApi, {
+  versions: [0, 4],
   handle(call, request, answer) {
     call.listener.services.groups.ask(call.caller, 'heartbeat', { request }, (result) =>
       call.resume(() => answer({ errorCode: result.ok ? result.reply : whileLoading(result.error) })),
     );
   },
-};
-
-/** Heartbeat. */
-export const heartbeatHandler: AnyApiHandler = sealed(handler);
+});
 
 /** Old clients do not know the error of a loading coordinator. The load extends all sessions, so nothing is lost. */
 function whileLoading(error: ErrorCode): ErrorCode {

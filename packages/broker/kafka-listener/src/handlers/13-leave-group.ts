@@ -1,20 +1,10 @@
 /** LeaveGroup (13), versions 0 to 5. From version 3 on, one request removes several members. */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeLeaveGroupRequest,
-  encodeLeaveGroupResponse,
-  type LeaveGroupRequest,
-  type LeaveGroupResponseInput,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { leaveGroupApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<LeaveGroupRequest, LeaveGroupResponseInput> = {
-  key: ApiKey.LeaveGroup,
-  minVersion: 0,
-  maxVersion: 5,
-  decode: decodeLeaveGroupRequest,
-  encode: encodeLeaveGroupResponse,
+export const leaveGroupHandler: ApiHandler = defineHandler(leaveGroupApi, {
+  versions: [0, 5],
   handle(call, request, answer) {
     const { groupId, memberId } = request;
     const isSingle = call.version < 3;
@@ -27,7 +17,4 @@ const handler: ApiHandler<LeaveGroupRequest, LeaveGroupResponseInput> = {
       }),
     );
   },
-};
-
-/** LeaveGroup. */
-export const leaveGroupHandler: AnyApiHandler = sealed(handler);
+});

@@ -4,21 +4,14 @@
  */
 import { describeError, ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeGroupsRequest,
   type DescribeGroupsResponseDescribedGroupInput,
-  type DescribeGroupsResponseInput,
-  decodeDescribeGroupsRequest,
-  encodeDescribeGroupsResponse,
+  describeGroupsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DescribeGroupsRequest, DescribeGroupsResponseInput> = {
-  key: ApiKey.DescribeGroups,
-  minVersion: 0,
-  maxVersion: 6,
-  decode: decodeDescribeGroupsRequest,
-  encode: encodeDescribeGroupsResponse,
+export const describeGroupsHandler: ApiHandler = defineHandler(describeGroupsApi, {
+  versions: [0, 6],
   handle(call, request, answer) {
     const groups: DescribeGroupsResponseDescribedGroupInput[] = [];
     // The coordinator answers immediately.
@@ -29,10 +22,7 @@ const handler: ApiHandler<DescribeGroupsRequest, DescribeGroupsResponseInput> = 
       });
     answer({ groups });
   },
-};
-
-/** DescribeGroups. */
-export const describeGroupsHandler: AnyApiHandler = sealed(handler);
+});
 
 function operationsOf(
   call: KafkaCall,

@@ -1,20 +1,10 @@
 /** ListGroups (16), versions 0 to 5: the groups that this broker coordinates, with filters for state and type. */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeListGroupsRequest,
-  encodeListGroupsResponse,
-  type ListGroupsRequest,
-  type ListGroupsResponseInput,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { listGroupsApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<ListGroupsRequest, ListGroupsResponseInput> = {
-  key: ApiKey.ListGroups,
-  minVersion: 0,
-  maxVersion: 5,
-  decode: decodeListGroupsRequest,
-  encode: encodeListGroupsResponse,
+export const listGroupsHandler: ApiHandler = defineHandler(listGroupsApi, {
+  versions: [0, 5],
   handle(call, { statesFilter, typesFilter }, answer) {
     const isWanted = { state: matches(statesFilter), type: matches(typesFilter) };
     call.listener.services.groups.list(call.caller, (result) => {
@@ -30,10 +20,7 @@ const handler: ApiHandler<ListGroupsRequest, ListGroupsResponseInput> = {
       answer({ errorCode: result.ok ? ErrorCode.NONE : result.error, groups });
     });
   },
-};
-
-/** ListGroups. */
-export const listGroupsHandler: AnyApiHandler = sealed(handler);
+});
 
 /** An empty filter matches everything. Clients use different cases. */
 function matches(filter: readonly string[]): (value: string) => boolean {

@@ -6,35 +6,19 @@
  * `transaction.version` has Kafka's name and meaning: with level 2, producers use an epoch for each transaction.
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  type ApiVersionsRequest,
-  type ApiVersionsResponseInput,
-  decodeApiVersionsRequest,
-  encodeApiVersionsResponse,
-} from '@ottla/kafka-protocol';
+import { type ApiVersionsRequest, type ApiVersionsResponseInput, apiVersionsApi } from '@ottla/kafka-protocol';
 import { levelOf, metadataFeature } from '@ottla/metadata-core';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, type ServedApi, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, type ServedApi } from './handler.ts';
 
-const handler: ApiHandler<ApiVersionsRequest, ApiVersionsResponseInput> = {
-  key: ApiKey.ApiVersions,
-  minVersion: 0,
-  maxVersion: 5,
-  decode: decodeApiVersionsRequest,
-  encode: encodeApiVersionsResponse,
-  handle(call, request, answer) {
+export const apiVersionsHandler: ApiHandler = defineHandler(apiVersionsApi, {
+  versions: [0, 5],
+  respond(call, request) {
     const errorCode = errorOf(call, request);
-    if (errorCode !== ErrorCode.NONE) {
-      answer({ errorCode, apiKeys: [] });
-      return;
-    }
+    if (errorCode !== ErrorCode.NONE) return { errorCode, apiKeys: [] };
     const versions = { errorCode: ErrorCode.NONE, apiKeys: call.listener.served() };
-    answer(call.version < 3 ? versions : { ...versions, ...featuresOf(call) });
+    return call.version < 3 ? versions : { ...versions, ...featuresOf(call) };
   },
-};
-
-/** ApiVersions. */
-export const apiVersionsHandler: AnyApiHandler = sealed(handler);
+});
 
 /**
  * From version 5 on, a client names the cluster and the node that it expects at this address, or neither (KIP-1242). So it notices when

@@ -1,30 +1,15 @@
 /** CreateTopics (19), versions 2 to 7. The response is sent when the topics accept writes, or at the timeout. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
 import { ErrorCode, noTopicId, outcome } from '@ottla/base';
-import {
-  ApiKey,
-  type CreateTopicsRequest,
-  type CreateTopicsResponseInput,
-  decodeCreateTopicsRequest,
-  encodeCreateTopicsResponse,
-} from '@ottla/kafka-protocol';
+import { type CreateTopicsRequest, type CreateTopicsResponseInput, createTopicsApi } from '@ottla/kafka-protocol';
 import { type CreatedTopic, type NewTopic, repeatedNames } from '@ottla/metadata-core';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<CreateTopicsRequest, CreateTopicsResponseInput> = {
-  key: ApiKey.CreateTopics,
-  minVersion: 2,
-  maxVersion: 7,
+export const createTopicsHandler: ApiHandler = defineHandler(createTopicsApi, {
+  versions: [2, 7],
   exclusive: true,
-  decode: decodeCreateTopicsRequest,
-  encode: encodeCreateTopicsResponse,
-  handle(call, request, answer) {
-    answerLater(call, createTopics(call, request), answer);
-  },
-};
-
-/** CreateTopics. */
-export const createTopicsHandler: AnyApiHandler = sealed(handler);
+  respond: createTopics,
+});
 
 async function createTopics(call: KafkaCall, request: CreateTopicsRequest): Promise<CreateTopicsResponseInput> {
   const { validateOnly, timeoutMs } = request;

@@ -1,30 +1,15 @@
 /** DeleteTopics (20), versions 1 to 6. From version 6 on, topics can be given by id. */
 import { ErrorCode, noTopicId } from '@ottla/base';
-import {
-  ApiKey,
-  type DeleteTopicsRequest,
-  type DeleteTopicsResponseInput,
-  decodeDeleteTopicsRequest,
-  encodeDeleteTopicsResponse,
-} from '@ottla/kafka-protocol';
+import { type DeleteTopicsRequest, type DeleteTopicsResponseInput, deleteTopicsApi } from '@ottla/kafka-protocol';
 import type { DeletedTopic, TopicReference } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<DeleteTopicsRequest, DeleteTopicsResponseInput> = {
-  key: ApiKey.DeleteTopics,
-  minVersion: 1,
-  maxVersion: 6,
+export const deleteTopicsHandler: ApiHandler = defineHandler(deleteTopicsApi, {
+  versions: [1, 6],
   exclusive: true,
-  decode: decodeDeleteTopicsRequest,
-  encode: encodeDeleteTopicsResponse,
-  handle(call, request, answer) {
-    answerLater(call, deleteTopics(call, request), answer);
-  },
-};
-
-/** DeleteTopics. */
-export const deleteTopicsHandler: AnyApiHandler = sealed(handler);
+  respond: deleteTopics,
+});
 
 async function deleteTopics(call: KafkaCall, request: DeleteTopicsRequest): Promise<DeleteTopicsResponseInput> {
   const topics: readonly TopicReference[] =

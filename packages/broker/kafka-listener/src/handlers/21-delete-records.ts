@@ -1,28 +1,13 @@
 /** DeleteRecords (21), versions 0 to 2. Offset -1 means all records up to the high watermark. */
-import {
-  ApiKey,
-  type DeleteRecordsRequest,
-  type DeleteRecordsResponse,
-  decodeDeleteRecordsRequest,
-  encodeDeleteRecordsResponse,
-} from '@ottla/kafka-protocol';
+import { type DeleteRecordsRequest, type DeleteRecordsResponse, deleteRecordsApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse> = {
-  key: ApiKey.DeleteRecords,
-  minVersion: 0,
-  maxVersion: 2,
+export const deleteRecordsHandler: ApiHandler = defineHandler(deleteRecordsApi, {
+  versions: [0, 2],
   exclusive: true,
-  decode: decodeDeleteRecordsRequest,
-  encode: encodeDeleteRecordsResponse,
-  handle(call, request, answer) {
-    answerLater(call, deleteRecords(call, request), answer);
-  },
-};
-
-/** DeleteRecords. */
-export const deleteRecordsHandler: AnyApiHandler = sealed(handler);
+  respond: deleteRecords,
+});
 
 /** Each partition has one result. If it has several offsets, the last one applies. */
 async function deleteRecords(call: KafkaCall, request: DeleteRecordsRequest): Promise<DeleteRecordsResponse> {

@@ -2,29 +2,11 @@
  * InitProducerId (22), versions 0 to 5. Without a transactional id, each request gets a new producer id with epoch 0.
  * With one, it gets the next epoch, after an open transaction of the id was aborted.
  */
-import {
-  ApiKey,
-  decodeInitProducerIdRequest,
-  encodeInitProducerIdResponse,
-  type InitProducerIdRequest,
-  type InitProducerIdResponseInput,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type InitProducerIdRequest, type InitProducerIdResponseInput, initProducerIdApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { fencedIn } from './transaction-errors.ts';
 
-const handler: ApiHandler<InitProducerIdRequest, InitProducerIdResponseInput> = {
-  key: ApiKey.InitProducerId,
-  minVersion: 0,
-  maxVersion: 5,
-  decode: decodeInitProducerIdRequest,
-  encode: encodeInitProducerIdResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** InitProducerId. */
-export const initProducerIdHandler: AnyApiHandler = sealed(handler);
+export const initProducerIdHandler: ApiHandler = defineHandler(initProducerIdApi, { versions: [0, 5], respond });
 
 async function respond(call: KafkaCall, request: InitProducerIdRequest): Promise<InitProducerIdResponseInput> {
   const { producers, transactions } = call.listener.services;

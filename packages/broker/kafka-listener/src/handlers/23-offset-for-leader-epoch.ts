@@ -1,27 +1,16 @@
 /** OffsetForLeaderEpoch (23), versions 2 to 4: the end offset of a leader epoch in this log (KIP-320). */
 import {
-  ApiKey,
-  decodeOffsetForLeaderEpochRequest,
-  encodeOffsetForLeaderEpochResponse,
   type OffsetForLeaderEpochRequest,
   type OffsetForLeaderEpochResponseInput,
+  offsetForLeaderEpochApi,
 } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponseInput> = {
-  key: ApiKey.OffsetForLeaderEpoch,
-  minVersion: 2,
-  maxVersion: 4,
-  decode: decodeOffsetForLeaderEpochRequest,
-  encode: encodeOffsetForLeaderEpochResponse,
-  handle(call, request, answer) {
-    answer(epochEnds(call, request));
-  },
-};
-
-/** OffsetForLeaderEpoch. */
-export const offsetForLeaderEpochHandler: AnyApiHandler = sealed(handler);
+export const offsetForLeaderEpochHandler: ApiHandler = defineHandler(offsetForLeaderEpochApi, {
+  versions: [2, 4],
+  respond: epochEnds,
+});
 
 function epochEnds(call: KafkaCall, request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResponseInput {
   const requested = request.topics.flatMap(({ topic, partitions }) =>

@@ -7,26 +7,15 @@ import { ErrorCode } from '@ottla/base';
 import {
   type AddPartitionsToTxnRequest,
   type AddPartitionsToTxnResponseInput,
-  ApiKey,
-  decodeAddPartitionsToTxnRequest,
-  encodeAddPartitionsToTxnResponse,
+  addPartitionsToTxnApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { fencedIn } from './transaction-errors.ts';
 
-const handler: ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponseInput> = {
-  key: ApiKey.AddPartitionsToTxn,
-  minVersion: 0,
-  maxVersion: 5,
-  decode: decodeAddPartitionsToTxnRequest,
-  encode: encodeAddPartitionsToTxnResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** AddPartitionsToTxn. */
-export const addPartitionsToTxnHandler: AnyApiHandler = sealed(handler);
+export const addPartitionsToTxnHandler: ApiHandler = defineHandler(addPartitionsToTxnApi, {
+  versions: [0, 5],
+  respond,
+});
 
 async function respond(call: KafkaCall, request: AddPartitionsToTxnRequest): Promise<AddPartitionsToTxnResponseInput> {
   if (call.version >= 4) {

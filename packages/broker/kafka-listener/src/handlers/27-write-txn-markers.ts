@@ -4,28 +4,10 @@
  */
 
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeWriteTxnMarkersRequest,
-  encodeWriteTxnMarkersResponse,
-  type WriteTxnMarkersRequest,
-  type WriteTxnMarkersResponse,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type WriteTxnMarkersRequest, type WriteTxnMarkersResponse, writeTxnMarkersApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = {
-  key: ApiKey.WriteTxnMarkers,
-  minVersion: 1,
-  maxVersion: 2,
-  decode: decodeWriteTxnMarkersRequest,
-  encode: encodeWriteTxnMarkersResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** WriteTxnMarkers. */
-export const writeTxnMarkersHandler: AnyApiHandler = sealed(handler);
+export const writeTxnMarkersHandler: ApiHandler = defineHandler(writeTxnMarkersApi, { versions: [1, 2], respond });
 
 async function respond(call: KafkaCall, request: WriteTxnMarkersRequest): Promise<WriteTxnMarkersResponse> {
   return { markers: await Promise.all(request.markers.map((marker) => write(call, marker))) };

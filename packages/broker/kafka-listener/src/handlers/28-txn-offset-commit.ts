@@ -4,30 +4,12 @@
  */
 
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeTxnOffsetCommitRequest,
-  encodeTxnOffsetCommitResponse,
-  type TxnOffsetCommitRequest,
-  type TxnOffsetCommitResponse,
-} from '@ottla/kafka-protocol';
+import { type TxnOffsetCommitRequest, type TxnOffsetCommitResponse, txnOffsetCommitApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { abortableIn } from './transaction-errors.ts';
 
-const handler: ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = {
-  key: ApiKey.TxnOffsetCommit,
-  minVersion: 0,
-  maxVersion: 5,
-  decode: decodeTxnOffsetCommitRequest,
-  encode: encodeTxnOffsetCommitResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** TxnOffsetCommit. */
-export const txnOffsetCommitHandler: AnyApiHandler = sealed(handler);
+export const txnOffsetCommitHandler: ApiHandler = defineHandler(txnOffsetCommitApi, { versions: [0, 5], respond });
 
 async function respond(call: KafkaCall, request: TxnOffsetCommitRequest): Promise<TxnOffsetCommitResponse> {
   const { transactionalId, producerId, producerEpoch, groupId, memberId } = request;

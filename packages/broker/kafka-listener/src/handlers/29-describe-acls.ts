@@ -1,27 +1,9 @@
 /** DescribeAcls (29), versions 1 to 3: the ACLs that match a filter, by resource pattern. */
-import {
-  ApiKey,
-  type DescribeAclsRequest,
-  type DescribeAclsResponseInput,
-  decodeDescribeAclsRequest,
-  encodeDescribeAclsResponse,
-} from '@ottla/kafka-protocol';
+import { type DescribeAclsRequest, type DescribeAclsResponseInput, describeAclsApi } from '@ottla/kafka-protocol';
 import { filterOf, securityDisabled } from './acl-filters.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<DescribeAclsRequest, DescribeAclsResponseInput> = {
-  key: ApiKey.DescribeAcls,
-  minVersion: 1,
-  maxVersion: 3,
-  decode: decodeDescribeAclsRequest,
-  encode: encodeDescribeAclsResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** DescribeAcls. */
-export const describeAclsHandler: AnyApiHandler = sealed(handler);
+export const describeAclsHandler: ApiHandler = defineHandler(describeAclsApi, { versions: [1, 3], respond });
 
 async function respond(
   { listener, caller }: KafkaCall,

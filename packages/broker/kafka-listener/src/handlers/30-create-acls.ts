@@ -1,28 +1,13 @@
 /** CreateAcls (30), versions 1 to 3. An ACL that exists already is a success. */
-import {
-  ApiKey,
-  type CreateAclsRequest,
-  type CreateAclsResponse,
-  decodeCreateAclsRequest,
-  encodeCreateAclsResponse,
-} from '@ottla/kafka-protocol';
+import { type CreateAclsRequest, type CreateAclsResponse, createAclsApi } from '@ottla/kafka-protocol';
 import { kafkaType, securityDisabled } from './acl-filters.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<CreateAclsRequest, CreateAclsResponse> = {
-  key: ApiKey.CreateAcls,
-  minVersion: 1,
-  maxVersion: 3,
+export const createAclsHandler: ApiHandler = defineHandler(createAclsApi, {
+  versions: [1, 3],
   exclusive: true,
-  decode: decodeCreateAclsRequest,
-  encode: encodeCreateAclsResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** CreateAcls. */
-export const createAclsHandler: AnyApiHandler = sealed(handler);
+  respond,
+});
 
 async function respond({ listener, caller }: KafkaCall, request: CreateAclsRequest): Promise<CreateAclsResponse> {
   const { acls } = listener.services;

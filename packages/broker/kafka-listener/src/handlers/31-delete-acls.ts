@@ -1,28 +1,13 @@
 /** DeleteAcls (31), versions 1 to 3: deletes the ACLs that match filters, and returns them. */
-import {
-  ApiKey,
-  type DeleteAclsRequest,
-  type DeleteAclsResponseInput,
-  decodeDeleteAclsRequest,
-  encodeDeleteAclsResponse,
-} from '@ottla/kafka-protocol';
+import { type DeleteAclsRequest, type DeleteAclsResponseInput, deleteAclsApi } from '@ottla/kafka-protocol';
 import { filterOf, securityDisabled } from './acl-filters.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<DeleteAclsRequest, DeleteAclsResponseInput> = {
-  key: ApiKey.DeleteAcls,
-  minVersion: 1,
-  maxVersion: 3,
+export const deleteAclsHandler: ApiHandler = defineHandler(deleteAclsApi, {
+  versions: [1, 3],
   exclusive: true,
-  decode: decodeDeleteAclsRequest,
-  encode: encodeDeleteAclsResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** DeleteAcls. */
-export const deleteAclsHandler: AnyApiHandler = sealed(handler);
+  respond,
+});
 
 async function respond({ listener, caller }: KafkaCall, request: DeleteAclsRequest): Promise<DeleteAclsResponseInput> {
   const { acls } = listener.services;

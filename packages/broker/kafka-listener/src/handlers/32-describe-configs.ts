@@ -5,17 +5,16 @@
  */
 import { ErrorCode, type SettingKind } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeConfigsRequest,
   type DescribeConfigsResponseInput,
-  decodeDescribeConfigsRequest,
+  describeConfigsApi,
   encodeDescribeConfigsResponse,
   Writer,
 } from '@ottla/kafka-protocol';
 import { ConfigSource } from '@ottla/metadata-core';
 import type { ConfigDescription, KnownDescriptions } from '@ottla/services';
 import { resourcesDescribedPerTurnMax } from '../limits.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
 type Result = DescribeConfigsResponseInput['results'][number];
 type Config = Result['configs'][number];
@@ -28,23 +27,9 @@ interface EncodedResponse {
   readonly results: readonly EncodedResult[];
 }
 
-const handler: ApiHandler<DescribeConfigsRequest, EncodedResponse> = {
-  key: ApiKey.DescribeConfigs,
-  minVersion: 1,
-  maxVersion: 4,
-  decode: decodeDescribeConfigsRequest,
-  encode(writer, { throttleTimeMs, results }, version) {
-    writer.int32(throttleTimeMs);
-    writer.array(version >= 4, results, encodeResult, version);
-    if (version >= 4) writer.uvarint(0);
-  },
-  handle(call, request, answer) {
-    answerLater(call, describeConfigs(call, request), answer);
-  },
-};
+const api = { ...describeConfigsApi, encodeResponse };
 
-/** DescribeConfigs. */
-export const describeConfigsHandler: AnyApiHandler = sealed(handler);
+export const describeConfigsHandler: ApiHandler = defineHandler(api, { versions: [1, 4], respond: describeConfigs });
 
 /** Kafka's codes of value types. */
 const configTypes: Readonly<Record<SettingKind, number>> = {
@@ -155,4 +140,10 @@ function configResult(version: number, request: DescribeConfigsRequest, config: 
   if (version < 3) return base;
   const documentation = request.includeDocumentation ? declaration.documentation : null;
   return { ...base, configType: configTypes[declaration.kind], documentation };
+}
+
+function encodeResponse(writer: Writer, { throttleTimeMs, results }: EncodedResponse, version: number): void {
+  writer.int32(throttleTimeMs);
+  writer.array(version >= 4, results, encodeResult, version);
+  if (version >= 4) writer.uvarint(0);
 }

@@ -1,30 +1,15 @@
 /** AlterConfigs (33), versions 0 to 2: replaces all configs of a resource. */
 import { ErrorCode, outcome } from '@ottla/base';
-import {
-  type AlterConfigsRequest,
-  type AlterConfigsResponse,
-  ApiKey,
-  decodeAlterConfigsRequest,
-  encodeAlterConfigsResponse,
-} from '@ottla/kafka-protocol';
+import { type AlterConfigsRequest, type AlterConfigsResponse, alterConfigsApi } from '@ottla/kafka-protocol';
 import { repeatedResources, resourceKey } from '@ottla/metadata-core';
 import type { AlteredResource } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<AlterConfigsRequest, AlterConfigsResponse> = {
-  key: ApiKey.AlterConfigs,
-  minVersion: 0,
-  maxVersion: 2,
+export const alterConfigsHandler: ApiHandler = defineHandler(alterConfigsApi, {
+  versions: [0, 2],
   exclusive: true,
-  decode: decodeAlterConfigsRequest,
-  encode: encodeAlterConfigsResponse,
-  handle(call, request, answer) {
-    answerLater(call, replace(call, request), answer);
-  },
-};
-
-/** AlterConfigs. */
-export const alterConfigsHandler: AnyApiHandler = sealed(handler);
+  respond: replace,
+});
 
 async function replace(call: KafkaCall, request: AlterConfigsRequest): Promise<AlterConfigsResponse> {
   const { validateOnly } = request;

@@ -5,25 +5,14 @@
 import {
   type AlterReplicaLogDirsRequest,
   type AlterReplicaLogDirsResponse,
-  ApiKey,
-  decodeAlterReplicaLogDirsRequest,
-  encodeAlterReplicaLogDirsResponse,
+  alterReplicaLogDirsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> = {
-  key: ApiKey.AlterReplicaLogDirs,
-  minVersion: 1,
-  maxVersion: 2,
-  decode: decodeAlterReplicaLogDirsRequest,
-  encode: encodeAlterReplicaLogDirsResponse,
-  handle(call, request, answer) {
-    answer(place(call, request));
-  },
-};
-
-/** AlterReplicaLogDirs. */
-export const alterReplicaLogDirsHandler: AnyApiHandler = sealed(handler);
+export const alterReplicaLogDirsHandler: ApiHandler = defineHandler(alterReplicaLogDirsApi, {
+  versions: [1, 2],
+  respond: place,
+});
 
 /** If a partition is listed under several directories, the last one counts. */
 function place({ listener, caller }: KafkaCall, { dirs }: AlterReplicaLogDirsRequest): AlterReplicaLogDirsResponse {

@@ -1,34 +1,21 @@
 /** DescribeLogDirs (35), versions 1 to 5: the log directory and its sizes. */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeLogDirsRequest,
   type DescribeLogDirsResponseInput,
-  decodeDescribeLogDirsRequest,
-  encodeDescribeLogDirsResponse,
+  describeLogDirsApi,
 } from '@ottla/kafka-protocol';
 import type { LogDirectoryDescription } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, answerLater, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponseInput> = {
-  key: ApiKey.DescribeLogDirs,
-  minVersion: 1,
-  maxVersion: 5,
-  decode: decodeDescribeLogDirsRequest,
-  encode: encodeDescribeLogDirsResponse,
-  handle(call, request, answer) {
+export const describeLogDirsHandler: ApiHandler = defineHandler(describeLogDirsApi, {
+  versions: [1, 5],
+  async respond(call, request) {
     const wanted = request.topics === null ? undefined : partitionsByTopic(request.topics);
-    const described = call.listener.services.cluster.describeLogDirectory(call.caller, wanted);
-    answerLater(
-      call,
-      described.then((directory) => responseOf(call.version, directory)),
-      answer,
-    );
+    const directory = await call.listener.services.cluster.describeLogDirectory(call.caller, wanted);
+    return responseOf(call.version, directory);
   },
-};
-
-/** DescribeLogDirs. */
-export const describeLogDirsHandler: AnyApiHandler = sealed(handler);
+});
 
 /** A topic may be in several entries. */
 function partitionsByTopic(

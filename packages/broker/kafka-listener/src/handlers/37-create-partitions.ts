@@ -1,28 +1,17 @@
 /** CreatePartitions (37), versions 0 to 3: adds partitions to topics. */
 import type { BrokerId } from '@ottla/base';
 import {
-  ApiKey,
   type CreatePartitionsRequest,
   type CreatePartitionsResponseInput,
-  decodeCreatePartitionsRequest,
-  encodeCreatePartitionsResponse,
+  createPartitionsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<CreatePartitionsRequest, CreatePartitionsResponseInput> = {
-  key: ApiKey.CreatePartitions,
-  minVersion: 0,
-  maxVersion: 3,
+export const createPartitionsHandler: ApiHandler = defineHandler(createPartitionsApi, {
+  versions: [0, 3],
   exclusive: true,
-  decode: decodeCreatePartitionsRequest,
-  encode: encodeCreatePartitionsResponse,
-  handle(call, request, answer) {
-    answerLater(call, createPartitions(call, request), answer);
-  },
-};
-
-/** CreatePartitions. */
-export const createPartitionsHandler: AnyApiHandler = sealed(handler);
+  respond: createPartitions,
+});
 
 async function createPartitions(
   call: KafkaCall,

@@ -4,53 +4,23 @@
  */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
   type CreateDelegationTokenRequest,
   type CreateDelegationTokenResponse,
-  decodeCreateDelegationTokenRequest,
-  decodeDescribeDelegationTokenRequest,
-  decodeExpireDelegationTokenRequest,
-  decodeRenewDelegationTokenRequest,
-  encodeCreateDelegationTokenResponse,
-  encodeDescribeDelegationTokenResponse,
-  encodeExpireDelegationTokenResponse,
-  encodeRenewDelegationTokenResponse,
+  createDelegationTokenApi,
+  describeDelegationTokenApi,
+  expireDelegationTokenApi,
   type RenewDelegationTokenResponse,
+  renewDelegationTokenApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-export const delegationTokenHandlers: readonly AnyApiHandler[] = [
-  sealed({
-    key: ApiKey.CreateDelegationToken,
-    minVersion: 1,
-    maxVersion: 3,
-    decode: decodeCreateDelegationTokenRequest,
-    encode: encodeCreateDelegationTokenResponse,
-    handle: (call, request, answer) => answer(refusedCreation(call, request)),
-  }),
-  sealed({
-    key: ApiKey.RenewDelegationToken,
-    minVersion: 1,
-    maxVersion: 2,
-    decode: decodeRenewDelegationTokenRequest,
-    encode: encodeRenewDelegationTokenResponse,
-    handle: (call, _request, answer) => answer(refusal(call)),
-  }),
-  sealed({
-    key: ApiKey.ExpireDelegationToken,
-    minVersion: 1,
-    maxVersion: 2,
-    decode: decodeExpireDelegationTokenRequest,
-    encode: encodeExpireDelegationTokenResponse,
-    handle: (call, _request, answer) => answer(refusal(call)),
-  }),
-  sealed({
-    key: ApiKey.DescribeDelegationToken,
-    minVersion: 1,
-    maxVersion: 3,
-    decode: decodeDescribeDelegationTokenRequest,
-    encode: encodeDescribeDelegationTokenResponse,
-    handle: (call, _request, answer) => answer({ errorCode: refusal(call).errorCode, tokens: [], throttleTimeMs: 0 }),
+export const delegationTokenHandlers: readonly ApiHandler[] = [
+  defineHandler(createDelegationTokenApi, { versions: [1, 3], respond: refusedCreation }),
+  defineHandler(renewDelegationTokenApi, { versions: [1, 2], respond: refusal }),
+  defineHandler(expireDelegationTokenApi, { versions: [1, 2], respond: refusal }),
+  defineHandler(describeDelegationTokenApi, {
+    versions: [1, 3],
+    respond: (call) => ({ errorCode: refusal(call).errorCode, tokens: [], throttleTimeMs: 0 }),
   }),
 ];
 

@@ -1,32 +1,15 @@
 /** DeleteGroups (42), versions 0 to 2: deletes groups without members, and their committed offsets. */
-import {
-  ApiKey,
-  type DeleteGroupsRequest,
-  type DeleteGroupsResponse,
-  decodeDeleteGroupsRequest,
-  encodeDeleteGroupsResponse,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type DeleteGroupsResponse, deleteGroupsApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DeleteGroupsRequest, DeleteGroupsResponse> = {
-  key: ApiKey.DeleteGroups,
-  minVersion: 0,
-  maxVersion: 2,
+export const deleteGroupsHandler: ApiHandler = defineHandler(deleteGroupsApi, {
+  versions: [0, 2],
   exclusive: true,
-  decode: decodeDeleteGroupsRequest,
-  encode: encodeDeleteGroupsResponse,
-  handle(call, { groupsNames }, answer) {
+  async respond(call, { groupsNames }) {
     const deletions = [...new Set(groupsNames)].map((groupId) => deleteOne(call, groupId));
-    answerLater(
-      call,
-      Promise.all(deletions).then((results) => ({ throttleTimeMs: 0, results })),
-      answer,
-    );
+    return { throttleTimeMs: 0, results: await Promise.all(deletions) };
   },
-};
-
-/** DeleteGroups. */
-export const deleteGroupsHandler: AnyApiHandler = sealed(handler);
+});
 
 function deleteOne(call: KafkaCall, groupId: string): Promise<DeleteGroupsResponse['results'][number]> {
   return new Promise((resolve) => {

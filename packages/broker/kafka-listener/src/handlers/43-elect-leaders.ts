@@ -3,32 +3,17 @@
  * (type 1).
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeElectLeadersRequest,
-  type ElectLeadersRequest,
-  type ElectLeadersResponseInput,
-  encodeElectLeadersResponse,
-} from '@ottla/kafka-protocol';
+import { type ElectLeadersRequest, type ElectLeadersResponseInput, electLeadersApi } from '@ottla/kafka-protocol';
 import type { ElectLeaders } from '@ottla/metadata-core';
 import type { PartitionResults } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 import { byTopic } from './partition-topics.ts';
 
-const handler: ApiHandler<ElectLeadersRequest, ElectLeadersResponseInput> = {
-  key: ApiKey.ElectLeaders,
-  minVersion: 0,
-  maxVersion: 2,
+export const electLeadersHandler: ApiHandler = defineHandler(electLeadersApi, {
+  versions: [0, 2],
   exclusive: true,
-  decode: decodeElectLeadersRequest,
-  encode: encodeElectLeadersResponse,
-  handle(call, request, answer) {
-    answerLater(call, elect(call, request), answer);
-  },
-};
-
-/** ElectLeaders. */
-export const electLeadersHandler: AnyApiHandler = sealed(handler);
+  respond: elect,
+});
 
 const elections: ReadonlyMap<number, ElectLeaders['election']> = new Map([
   [0, 'preferred'],

@@ -1,30 +1,19 @@
 /** IncrementalAlterConfigs (44), versions 0 to 1: changes single configs and keeps the others (KIP-339). */
 import { ErrorCode, outcome } from '@ottla/base';
 import {
-  ApiKey,
-  decodeIncrementalAlterConfigsRequest,
-  encodeIncrementalAlterConfigsResponse,
   type IncrementalAlterConfigsRequest,
   type IncrementalAlterConfigsResponse,
+  incrementalAlterConfigsApi,
 } from '@ottla/kafka-protocol';
 import { type ConfigOperation, repeatedResources, resourceKey } from '@ottla/metadata-core';
 import { alteredResponse } from './33-alter-configs.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> = {
-  key: ApiKey.IncrementalAlterConfigs,
-  minVersion: 0,
-  maxVersion: 1,
+export const incrementalAlterConfigsHandler: ApiHandler = defineHandler(incrementalAlterConfigsApi, {
+  versions: [0, 1],
   exclusive: true,
-  decode: decodeIncrementalAlterConfigsRequest,
-  encode: encodeIncrementalAlterConfigsResponse,
-  handle(call, request, answer) {
-    answerLater(call, alter(call, request), answer);
-  },
-};
-
-/** IncrementalAlterConfigs. */
-export const incrementalAlterConfigsHandler: AnyApiHandler = sealed(handler);
+  respond: alter,
+});
 
 const operations: ReadonlyMap<number, ConfigOperation['operation']> = new Map([
   [0, 'set'],

@@ -6,27 +6,16 @@ import { type BrokerId, ErrorCode } from '@ottla/base';
 import {
   type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsResponseInput,
-  ApiKey,
-  decodeAlterPartitionReassignmentsRequest,
-  encodeAlterPartitionReassignmentsResponse,
+  alterPartitionReassignmentsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 import { byTopic } from './partition-topics.ts';
 
-const handler: ApiHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponseInput> = {
-  key: ApiKey.AlterPartitionReassignments,
-  minVersion: 0,
-  maxVersion: 1,
+export const alterPartitionReassignmentsHandler: ApiHandler = defineHandler(alterPartitionReassignmentsApi, {
+  versions: [0, 1],
   exclusive: true,
-  decode: decodeAlterPartitionReassignmentsRequest,
-  encode: encodeAlterPartitionReassignmentsResponse,
-  handle(call, request, answer) {
-    answerLater(call, reassign(call, request), answer);
-  },
-};
-
-/** AlterPartitionReassignments. */
-export const alterPartitionReassignmentsHandler: AnyApiHandler = sealed(handler);
+  respond: reassign,
+});
 
 async function reassign(
   call: KafkaCall,

@@ -1,28 +1,17 @@
 /** ListPartitionReassignments (46), version 0: the partitions whose replicas are being moved. */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
-  decodeListPartitionReassignmentsRequest,
-  encodeListPartitionReassignmentsResponse,
   type ListPartitionReassignmentsRequest,
   type ListPartitionReassignmentsResponse,
+  listPartitionReassignmentsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 import { byTopic } from './partition-topics.ts';
 
-const handler: ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> = {
-  key: ApiKey.ListPartitionReassignments,
-  minVersion: 0,
-  maxVersion: 0,
-  decode: decodeListPartitionReassignmentsRequest,
-  encode: encodeListPartitionReassignmentsResponse,
-  handle(call, request, answer) {
-    answer(list(call, request));
-  },
-};
-
-/** ListPartitionReassignments. */
-export const listPartitionReassignmentsHandler: AnyApiHandler = sealed(handler);
+export const listPartitionReassignmentsHandler: ApiHandler = defineHandler(listPartitionReassignmentsApi, {
+  versions: [0, 0],
+  respond: list,
+});
 
 function list(call: KafkaCall, request: ListPartitionReassignmentsRequest): ListPartitionReassignmentsResponse {
   const found = call.listener.services.replicas.reassignments(call.caller);

@@ -1,22 +1,12 @@
 /** OffsetDelete (47), version 0: deletes committed offsets of topics that the group does not subscribe to. */
 import { ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  decodeOffsetDeleteRequest,
-  encodeOffsetDeleteResponse,
-  type OffsetDeleteRequest,
-  type OffsetDeleteResponse,
-} from '@ottla/kafka-protocol';
+import { type OffsetDeleteRequest, type OffsetDeleteResponse, offsetDeleteApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse> = {
-  key: ApiKey.OffsetDelete,
-  minVersion: 0,
-  maxVersion: 0,
+export const offsetDeleteHandler: ApiHandler = defineHandler(offsetDeleteApi, {
+  versions: [0, 0],
   exclusive: true,
-  decode: decodeOffsetDeleteRequest,
-  encode: encodeOffsetDeleteResponse,
   handle(call, request, answer) {
     const partitions = request.topics.flatMap(({ name, partitions: requested }) => {
       const topic = topicNamed(name);
@@ -31,10 +21,7 @@ const handler: ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse> = {
     );
     call.whenGone(cancel);
   },
-};
-
-/** OffsetDelete. */
-export const offsetDeleteHandler: AnyApiHandler = sealed(handler);
+});
 
 function responseOf(request: OffsetDeleteRequest, codes: readonly ErrorCode[]): OffsetDeleteResponse {
   const inOrder = codes.values();

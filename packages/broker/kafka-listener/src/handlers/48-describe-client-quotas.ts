@@ -1,21 +1,15 @@
 /** DescribeClientQuotas (48), versions 0 to 1: the limits of users and client ids that match a filter (KIP-546). */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeClientQuotasRequest,
   type DescribeClientQuotasResponse,
-  decodeDescribeClientQuotasRequest,
-  encodeDescribeClientQuotasResponse,
+  describeClientQuotasApi,
 } from '@ottla/kafka-protocol';
 import type { ClientQuota, QuotaCondition } from '@ottla/metadata-core';
-import { type AnyApiHandler, type ApiHandler, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse> = {
-  key: ApiKey.DescribeClientQuotas,
-  minVersion: 0,
-  maxVersion: 1,
-  decode: decodeDescribeClientQuotasRequest,
-  encode: encodeDescribeClientQuotasResponse,
+export const describeClientQuotasHandler: ApiHandler = defineHandler(describeClientQuotasApi, {
+  versions: [0, 1],
   handle(call, request, answer) {
     const conditions = conditionsOf(request);
     const all = 'code' in conditions ? [] : conditions.all;
@@ -27,10 +21,7 @@ const handler: ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasRespo
       answer({ throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries });
     }
   },
-};
-
-/** DescribeClientQuotas. */
-export const describeClientQuotasHandler: AnyApiHandler = sealed(handler);
+});
 
 /** The order of Kafka's responses, on which the tests of some clients depend. */
 const limitOrder = ['consumer_byte_rate', 'request_percentage', 'producer_byte_rate'];

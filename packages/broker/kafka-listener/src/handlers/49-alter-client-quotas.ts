@@ -2,26 +2,15 @@
 import {
   type AlterClientQuotasRequest,
   type AlterClientQuotasResponse,
-  ApiKey,
-  decodeAlterClientQuotasRequest,
-  encodeAlterClientQuotasResponse,
+  alterClientQuotasApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<AlterClientQuotasRequest, AlterClientQuotasResponse> = {
-  key: ApiKey.AlterClientQuotas,
-  minVersion: 0,
-  maxVersion: 1,
+export const alterClientQuotasHandler: ApiHandler = defineHandler(alterClientQuotasApi, {
+  versions: [0, 1],
   exclusive: true,
-  decode: decodeAlterClientQuotasRequest,
-  encode: encodeAlterClientQuotasResponse,
-  handle(call, request, answer) {
-    answerLater(call, alter(call, request), answer);
-  },
-};
-
-/** AlterClientQuotas. */
-export const alterClientQuotasHandler: AnyApiHandler = sealed(handler);
+  respond: alter,
+});
 
 async function alter(call: KafkaCall, request: AlterClientQuotasRequest): Promise<AlterClientQuotasResponse> {
   const { validateOnly } = request;

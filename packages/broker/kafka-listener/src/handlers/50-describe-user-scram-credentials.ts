@@ -1,29 +1,14 @@
 /** DescribeUserScramCredentials (50), version 0: the mechanisms and iterations of users (KIP-554). */
 import { ErrorCode, outcome, success } from '@ottla/base';
-import {
-  ApiKey,
-  type DescribeUserScramCredentialsRequest,
-  type DescribeUserScramCredentialsResponse,
-  decodeDescribeUserScramCredentialsRequest,
-  encodeDescribeUserScramCredentialsResponse,
-} from '@ottla/kafka-protocol';
+import { type DescribeUserScramCredentialsResponse, describeUserScramCredentialsApi } from '@ottla/kafka-protocol';
 import { unknownUser } from '@ottla/metadata-core';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> = {
-  key: ApiKey.DescribeUserScramCredentials,
-  minVersion: 0,
-  maxVersion: 0,
+export const describeUserScramCredentialsHandler: ApiHandler = defineHandler(describeUserScramCredentialsApi, {
+  versions: [0, 0],
   exclusive: true,
-  decode: decodeDescribeUserScramCredentialsRequest,
-  encode: encodeDescribeUserScramCredentialsResponse,
-  handle(call, request, answer) {
-    answerLater(call, describe(call, request.users?.map(({ name }) => name) ?? []), answer);
-  },
-};
-
-/** DescribeUserScramCredentials. */
-export const describeUserScramCredentialsHandler: AnyApiHandler = sealed(handler);
+  respond: (call, request) => describe(call, request.users?.map(({ name }) => name) ?? []),
+});
 
 const twice = outcome(ErrorCode.DUPLICATE_RESOURCE, 'The request names this user twice.');
 

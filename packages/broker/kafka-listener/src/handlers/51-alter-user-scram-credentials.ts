@@ -2,26 +2,15 @@
 import {
   type AlterUserScramCredentialsRequest,
   type AlterUserScramCredentialsResponse,
-  ApiKey,
-  decodeAlterUserScramCredentialsRequest,
-  encodeAlterUserScramCredentialsResponse,
+  alterUserScramCredentialsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
-const handler: ApiHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> = {
-  key: ApiKey.AlterUserScramCredentials,
-  minVersion: 0,
-  maxVersion: 0,
+export const alterUserScramCredentialsHandler: ApiHandler = defineHandler(alterUserScramCredentialsApi, {
+  versions: [0, 0],
   exclusive: true,
-  decode: decodeAlterUserScramCredentialsRequest,
-  encode: encodeAlterUserScramCredentialsResponse,
-  handle(call, request, answer) {
-    answerLater(call, alter(call, request), answer);
-  },
-};
-
-/** AlterUserScramCredentials. */
-export const alterUserScramCredentialsHandler: AnyApiHandler = sealed(handler);
+  respond: alter,
+});
 
 async function alter(
   { listener, caller }: KafkaCall,

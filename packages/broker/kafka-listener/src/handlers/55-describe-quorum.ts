@@ -3,35 +3,18 @@
  * offsets are exclusive, so they are one higher than our log positions. Every node forwards the question to the leader.
  */
 import { ErrorCode, noTopicId } from '@ottla/base';
-import {
-  ApiKey,
-  type DescribeQuorumRequest,
-  type DescribeQuorumResponseInput,
-  decodeDescribeQuorumRequest,
-  encodeDescribeQuorumResponse,
-} from '@ottla/kafka-protocol';
+import { type DescribeQuorumRequest, type DescribeQuorumResponseInput, describeQuorumApi } from '@ottla/kafka-protocol';
 import type { QuorumDescription, QuorumMember } from '@ottla/metadata-core';
 import type { ClusterHealth } from '@ottla/services';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DescribeQuorumRequest, DescribeQuorumResponseInput> = {
-  key: ApiKey.DescribeQuorum,
-  minVersion: 0,
-  maxVersion: 2,
-  decode: decodeDescribeQuorumRequest,
-  encode: encodeDescribeQuorumResponse,
-  handle(call, request, answer) {
-    const described = call.listener.services.quorum.describe(call.caller);
-    answerLater(
-      call,
-      described.then((health) => ('code' in health ? refusal(call, health) : responseOf(call, request, health))),
-      answer,
-    );
+export const describeQuorumHandler: ApiHandler = defineHandler(describeQuorumApi, {
+  versions: [0, 2],
+  async respond(call, request) {
+    const health = await call.listener.services.quorum.describe(call.caller);
+    return 'code' in health ? refusal(call, health) : responseOf(call, request, health);
   },
-};
-
-/** DescribeQuorum. */
-export const describeQuorumHandler: AnyApiHandler = sealed(handler);
+});
 
 type TopicResponse = DescribeQuorumResponseInput['topics'][number];
 type PartitionResponse = TopicResponse['partitions'][number];

@@ -1,28 +1,17 @@
 /** DescribeCluster (60), versions 0 to 2. Only brokers (endpoint type 1) are supported. */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeClusterRequest,
   type DescribeClusterResponseInput,
-  decodeDescribeClusterRequest,
-  encodeDescribeClusterResponse,
+  describeClusterApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { kafkaNodes } from './node-endpoints.ts';
 
-const handler: ApiHandler<DescribeClusterRequest, DescribeClusterResponseInput> = {
-  key: ApiKey.DescribeCluster,
-  minVersion: 0,
-  maxVersion: 2,
-  decode: decodeDescribeClusterRequest,
-  encode: encodeDescribeClusterResponse,
-  handle(call, request, answer) {
-    answer(describeCluster(call, request));
-  },
-};
-
-/** DescribeCluster. */
-export const describeClusterHandler: AnyApiHandler = sealed(handler);
+export const describeClusterHandler: ApiHandler = defineHandler(describeClusterApi, {
+  versions: [0, 2],
+  respond: describeCluster,
+});
 
 /** The endpoint type of brokers. */
 const brokers = 1;

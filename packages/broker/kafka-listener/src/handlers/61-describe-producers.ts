@@ -1,37 +1,22 @@
 /** DescribeProducers (61), version 0: the idempotent producers that a partition has state of. */
 
 import { describeError, ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  type DescribeProducersRequest,
-  type DescribeProducersResponseInput,
-  decodeDescribeProducersRequest,
-  encodeDescribeProducersResponse,
-} from '@ottla/kafka-protocol';
+import { type DescribeProducersResponseInput, describeProducersApi } from '@ottla/kafka-protocol';
 import type { ProducerDescription } from '@ottla/log';
 import { topicNameProblem } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DescribeProducersRequest, DescribeProducersResponseInput> = {
-  key: ApiKey.DescribeProducers,
-  minVersion: 0,
-  maxVersion: 0,
-  decode: decodeDescribeProducersRequest,
-  encode: encodeDescribeProducersResponse,
-  handle(call, request, answer) {
-    answer({
-      throttleTimeMs: 0,
-      topics: request.topics.map(({ name, partitionIndexes }) => ({
-        name,
-        partitions: partitionIndexes.map((index) => partitionResponse(call, name, index)),
-      })),
-    });
-  },
-};
-
-/** DescribeProducers. */
-export const describeProducersHandler: AnyApiHandler = sealed(handler);
+export const describeProducersHandler: ApiHandler = defineHandler(describeProducersApi, {
+  versions: [0, 0],
+  respond: (call, request) => ({
+    throttleTimeMs: 0,
+    topics: request.topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((index) => partitionResponse(call, name, index)),
+    })),
+  }),
+});
 
 function partitionResponse(
   call: KafkaCall,

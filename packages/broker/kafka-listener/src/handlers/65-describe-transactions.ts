@@ -4,27 +4,16 @@
 
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeTransactionsRequest,
   type DescribeTransactionsResponse,
-  decodeDescribeTransactionsRequest,
-  encodeDescribeTransactionsResponse,
+  describeTransactionsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DescribeTransactionsRequest, DescribeTransactionsResponse> = {
-  key: ApiKey.DescribeTransactions,
-  minVersion: 0,
-  maxVersion: 0,
-  decode: decodeDescribeTransactionsRequest,
-  encode: encodeDescribeTransactionsResponse,
-  handle(call, request, answer) {
-    answerLater(call, respond(call, request), answer);
-  },
-};
-
-/** DescribeTransactions. */
-export const describeTransactionsHandler: AnyApiHandler = sealed(handler);
+export const describeTransactionsHandler: ApiHandler = defineHandler(describeTransactionsApi, {
+  versions: [0, 0],
+  respond,
+});
 
 async function respond(call: KafkaCall, request: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {
   const states = request.transactionalIds.map((transactionalId) => describe(call, transactionalId));

@@ -5,21 +5,11 @@
 
 import { ErrorCode } from '@ottla/base';
 import { ExpressionError, matchingTopics, type Transaction, transactionStates } from '@ottla/coordinators';
-import {
-  ApiKey,
-  decodeListTransactionsRequest,
-  encodeListTransactionsResponse,
-  type ListTransactionsRequest,
-  type ListTransactionsResponse,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ListTransactionsRequest, listTransactionsApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<ListTransactionsRequest, ListTransactionsResponse> = {
-  key: ApiKey.ListTransactions,
-  minVersion: 0,
-  maxVersion: 2,
-  decode: decodeListTransactionsRequest,
-  encode: encodeListTransactionsResponse,
+export const listTransactionsHandler: ApiHandler = defineHandler(listTransactionsApi, {
+  versions: [0, 2],
   handle(call, request, answer) {
     const refusal = { throttleTimeMs: 0, unknownStateFilters: [], transactionStates: [] };
     const result = call.listener.services.transactionAdmin.list(call.caller);
@@ -39,10 +29,7 @@ const handler: ApiHandler<ListTransactionsRequest, ListTransactionsResponse> = {
       })),
     });
   },
-};
-
-/** ListTransactions. */
-export const listTransactionsHandler: AnyApiHandler = sealed(handler);
+});
 
 /** Kafka has two more states, which it never stores. */
 const stateNames: ReadonlySet<string> = new Set([...transactionStates, 'Dead', 'PrepareEpochFence']);

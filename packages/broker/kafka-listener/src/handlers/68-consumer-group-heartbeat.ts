@@ -3,21 +3,11 @@
  * and receives its partitions. From version 1 on, clients choose their member ids.
  */
 import { describeError, ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  type ConsumerGroupHeartbeatRequest,
-  type ConsumerGroupHeartbeatResponseInput,
-  decodeConsumerGroupHeartbeatRequest,
-  encodeConsumerGroupHeartbeatResponse,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { type ConsumerGroupHeartbeatResponseInput, consumerGroupHeartbeatApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponseInput> = {
-  key: ApiKey.ConsumerGroupHeartbeat,
-  minVersion: 0,
-  maxVersion: 1,
-  decode: decodeConsumerGroupHeartbeatRequest,
-  encode: encodeConsumerGroupHeartbeatResponse,
+export const consumerGroupHeartbeatHandler: ApiHandler = defineHandler(consumerGroupHeartbeatApi, {
+  versions: [0, 1],
   handle(call, request, answer) {
     if (call.version >= 1 && request.memberId === '') {
       answer(refused(ErrorCode.INVALID_REQUEST, 'The client must choose a member id.'));
@@ -30,10 +20,7 @@ const handler: ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatR
     );
     call.whenGone(cancel);
   },
-};
-
-/** ConsumerGroupHeartbeat. */
-export const consumerGroupHeartbeatHandler: AnyApiHandler = sealed(handler);
+});
 
 function refused(
   errorCode: ErrorCode,

@@ -1,21 +1,10 @@
 /** ConsumerGroupDescribe (69), versions 0 and 1: groups with server-side assignment, their members and partitions. */
 import { describeError, ErrorCode } from '@ottla/base';
-import {
-  ApiKey,
-  type ConsumerGroupDescribeRequest,
-  type ConsumerGroupDescribeResponseDescribedGroupInput,
-  type ConsumerGroupDescribeResponseInput,
-  decodeConsumerGroupDescribeRequest,
-  encodeConsumerGroupDescribeResponse,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+import { type ConsumerGroupDescribeResponseDescribedGroupInput, consumerGroupDescribeApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
-const handler: ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponseInput> = {
-  key: ApiKey.ConsumerGroupDescribe,
-  minVersion: 0,
-  maxVersion: 1,
-  decode: decodeConsumerGroupDescribeRequest,
-  encode: encodeConsumerGroupDescribeResponse,
+export const consumerGroupDescribeHandler: ApiHandler = defineHandler(consumerGroupDescribeApi, {
+  versions: [0, 1],
   handle(call, { groupIds, includeAuthorizedOperations }, answer) {
     const { groups } = call.listener.services;
     const described: ConsumerGroupDescribeResponseDescribedGroupInput[] = [];
@@ -33,10 +22,7 @@ const handler: ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeRes
       });
     answer({ throttleTimeMs: 0, groups: described });
   },
-};
-
-/** ConsumerGroupDescribe. */
-export const consumerGroupDescribeHandler: AnyApiHandler = sealed(handler);
+});
 
 function failed(groupId: string, errorCode: ErrorCode): ConsumerGroupDescribeResponseDescribedGroupInput {
   return {

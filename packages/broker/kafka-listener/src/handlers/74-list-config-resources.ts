@@ -4,28 +4,17 @@
  */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
-  decodeListConfigResourcesRequest,
-  encodeListConfigResourcesResponse,
   type ListConfigResourcesRequest,
   type ListConfigResourcesResponseInput,
+  listConfigResourcesApi,
 } from '@ottla/kafka-protocol';
 import { ConfigResourceType } from '@ottla/metadata-core';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponseInput> = {
-  key: ApiKey.ListConfigResources,
-  minVersion: 0,
-  maxVersion: 1,
-  decode: decodeListConfigResourcesRequest,
-  encode: encodeListConfigResourcesResponse,
-  handle(call, request, answer) {
-    answer(list(call, request));
-  },
-};
-
-/** ListConfigResources. */
-export const listConfigResourcesHandler: AnyApiHandler = sealed(handler);
+export const listConfigResourcesHandler: ApiHandler = defineHandler(listConfigResourcesApi, {
+  versions: [0, 1],
+  respond: list,
+});
 
 /** Broker loggers and client metrics: Kafka lists these types, but they do not exist here. */
 const typesWithoutResources: readonly number[] = [8, 16];

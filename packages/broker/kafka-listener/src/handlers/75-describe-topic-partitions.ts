@@ -4,32 +4,21 @@
  */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeTopicPartitionsRequest,
   type DescribeTopicPartitionsResponseCursor,
   type DescribeTopicPartitionsResponseInput,
   type DescribeTopicPartitionsResponseTopicInput,
-  decodeDescribeTopicPartitionsRequest,
-  encodeDescribeTopicPartitionsResponse,
+  describeTopicPartitionsApi,
 } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
 import type { PartitionDescription, TopicDescription } from '@ottla/services';
 import { describedPartitionsMax } from '../limits.ts';
-import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponseInput> = {
-  key: ApiKey.DescribeTopicPartitions,
-  minVersion: 0,
-  maxVersion: 0,
-  decode: decodeDescribeTopicPartitionsRequest,
-  encode: encodeDescribeTopicPartitionsResponse,
-  handle(call, request, answer) {
-    answer(describe(call, request));
-  },
-};
-
-/** DescribeTopicPartitions. */
-export const describeTopicPartitionsHandler: AnyApiHandler = sealed(handler);
+export const describeTopicPartitionsHandler: ApiHandler = defineHandler(describeTopicPartitionsApi, {
+  versions: [0, 0],
+  respond: describe,
+});
 
 function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): DescribeTopicPartitionsResponseInput {
   const names = [...new Set(request.topics.map(({ name }) => name))].sort();

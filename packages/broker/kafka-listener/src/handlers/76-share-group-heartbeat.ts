@@ -1,25 +1,16 @@
 /** ShareGroupHeartbeat (76), version 1: a member of a share group joins, stays or leaves. It gets all partitions of its topics. */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
-  decodeShareGroupHeartbeatRequest,
-  encodeShareGroupHeartbeatResponse,
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponseInput,
+  shareGroupHeartbeatApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponseInput> = {
-  key: ApiKey.ShareGroupHeartbeat,
-  minVersion: 1,
-  maxVersion: 1,
-  decode: decodeShareGroupHeartbeatRequest,
-  encode: encodeShareGroupHeartbeatResponse,
-  handle: (call, request, answer) => answerLater(call, serve(call, request), answer),
-};
-
-/** ShareGroupHeartbeat. */
-export const shareGroupHeartbeatHandler: AnyApiHandler = sealed(handler);
+export const shareGroupHeartbeatHandler: ApiHandler = defineHandler(shareGroupHeartbeatApi, {
+  versions: [1, 1],
+  respond: serve,
+});
 
 async function serve(call: KafkaCall, request: ShareGroupHeartbeatRequest): Promise<ShareGroupHeartbeatResponseInput> {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topics } = request;

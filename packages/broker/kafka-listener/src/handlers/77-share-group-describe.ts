@@ -1,25 +1,16 @@
 /** ShareGroupDescribe (77), version 1: share groups with their members. */
 import { ErrorCode } from '@ottla/base';
 import {
-  ApiKey,
-  decodeShareGroupDescribeRequest,
-  encodeShareGroupDescribeResponse,
   type ShareGroupDescribeRequest,
   type ShareGroupDescribeResponseInput,
+  shareGroupDescribeApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-const handler: ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponseInput> = {
-  key: ApiKey.ShareGroupDescribe,
-  minVersion: 1,
-  maxVersion: 1,
-  decode: decodeShareGroupDescribeRequest,
-  encode: encodeShareGroupDescribeResponse,
-  handle: (call, request, answer) => answerLater(call, serve(call, request), answer),
-};
-
-/** ShareGroupDescribe. */
-export const shareGroupDescribeHandler: AnyApiHandler = sealed(handler);
+export const shareGroupDescribeHandler: ApiHandler = defineHandler(shareGroupDescribeApi, {
+  versions: [1, 1],
+  respond: serve,
+});
 
 async function serve(call: KafkaCall, request: ShareGroupDescribeRequest): Promise<ShareGroupDescribeResponseInput> {
   const { queues, groups } = call.listener.services;

@@ -3,17 +3,11 @@
  * more than `maxRecords`, in either mode, and is sent as soon as it has one record.
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import {
-  ApiKey,
-  decodeShareFetchRequest,
-  encodeShareFetchResponse,
-  type ShareFetchRequest,
-  type ShareFetchResponseInput,
-} from '@ottla/kafka-protocol';
+import { type ShareFetchRequest, type ShareFetchResponseInput, shareFetchApi } from '@ottla/kafka-protocol';
 import type { Delivery, SessionPartition, Taken } from '@ottla/services';
 import { sharePartitionsPerSessionMax, shareWaitMsMax } from '../limits.ts';
 import type { ShareSession } from '../sessions/share-sessions.ts';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
 import {
   type Acknowledged,
@@ -25,22 +19,14 @@ import {
   sessionOf,
 } from './share-requests.ts';
 
-const handler: ApiHandler<ShareFetchRequest, ShareFetchResponseInput> = {
-  key: ApiKey.ShareFetch,
-  minVersion: 1,
-  maxVersion: 2,
-  decode: decodeShareFetchRequest,
-  encode: encodeShareFetchResponse,
+export const shareFetchHandler: ApiHandler = defineHandler(shareFetchApi, {
+  versions: [1, 2],
   waits: true,
-  handle(call, request, answer) {
+  respond(call, request) {
     const session = problemOf(request) ?? sessionOf(call, request);
-    if ('code' in session) answer(refused(session));
-    else answerLater(call, serve(call, session, request), answer);
+    return 'code' in session ? refused(session) : serve(call, session, request);
   },
-};
-
-/** ShareFetch. */
-export const shareFetchHandler: AnyApiHandler = sealed(handler);
+});
 
 const nothing: Taken = { deliveries: [], lockedAtMs: 0, bytes: 0, bufferRefs: [] };
 const keyOf = ({ topicId, partition }: SessionPartition): string => `${topicId}:${partition}`;

@@ -1,24 +1,14 @@
 /** ShareAcknowledge (79), versions 1 and 2: accepts, releases, rejects or renews records of a share group. */
 import { ErrorCode, outcome } from '@ottla/base';
-import {
-  ApiKey,
-  decodeShareAcknowledgeRequest,
-  encodeShareAcknowledgeResponse,
-  type ShareAcknowledgeRequest,
-  type ShareAcknowledgeResponseInput,
-} from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, sealed } from './handler.ts';
+import { shareAcknowledgeApi } from '@ottla/kafka-protocol';
+import { type ApiHandler, answerLater, defineHandler } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
 import { acknowledge, byTopic, leaderOf, sentenceOrNull, sessionOf } from './share-requests.ts';
 
 const cannotOpen = outcome(ErrorCode.INVALID_SHARE_SESSION_EPOCH, 'Only ShareFetch opens a share session.');
 
-const handler: ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponseInput> = {
-  key: ApiKey.ShareAcknowledge,
-  minVersion: 1,
-  maxVersion: 2,
-  decode: decodeShareAcknowledgeRequest,
-  encode: encodeShareAcknowledgeResponse,
+export const shareAcknowledgeHandler: ApiHandler = defineHandler(shareAcknowledgeApi, {
+  versions: [1, 2],
   handle(call, request, answer) {
     const { services, shareSessions } = call.listener;
     const session = request.shareSessionEpoch === 0 ? cannotOpen : sessionOf(call, request);
@@ -49,7 +39,4 @@ const handler: ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponseInput
     if (request.shareSessionEpoch === -1) shareSessions.close(session, 'closed');
     answerLater(call, response, answer);
   },
-};
-
-/** ShareAcknowledge. */
-export const shareAcknowledgeHandler: AnyApiHandler = sealed(handler);
+});

@@ -1,26 +1,17 @@
 /** DescribeShareGroupOffsets (90), versions 0 and 1: the first unfinished record of each partition, and the number of unfinished ones. */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import {
-  ApiKey,
   type DescribeShareGroupOffsetsRequest,
   type DescribeShareGroupOffsetsResponseInput,
-  decodeDescribeShareGroupOffsetsRequest,
-  encodeDescribeShareGroupOffsetsResponse,
+  describeShareGroupOffsetsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { byTopic, sentenceOrNull } from './share-requests.ts';
 
-const handler: ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponseInput> = {
-  key: ApiKey.DescribeShareGroupOffsets,
-  minVersion: 0,
-  maxVersion: 1,
-  decode: decodeDescribeShareGroupOffsetsRequest,
-  encode: encodeDescribeShareGroupOffsetsResponse,
-  handle: (call, request, answer) => answerLater(call, serve(call, request), answer),
-};
-
-/** DescribeShareGroupOffsets. */
-export const describeShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
+export const describeShareGroupOffsetsHandler: ApiHandler = defineHandler(describeShareGroupOffsetsApi, {
+  versions: [0, 1],
+  respond: serve,
+});
 
 async function serve(
   call: KafkaCall,

@@ -3,25 +3,16 @@ import { ErrorCode, noTopicId } from '@ottla/base';
 import {
   type AlterShareGroupOffsetsRequest,
   type AlterShareGroupOffsetsResponseInput,
-  ApiKey,
-  decodeAlterShareGroupOffsetsRequest,
-  encodeAlterShareGroupOffsetsResponse,
+  alterShareGroupOffsetsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { byTopic, sentenceOrNull } from './share-requests.ts';
 
-const handler: ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponseInput> = {
-  key: ApiKey.AlterShareGroupOffsets,
-  minVersion: 0,
-  maxVersion: 0,
+export const alterShareGroupOffsetsHandler: ApiHandler = defineHandler(alterShareGroupOffsetsApi, {
+  versions: [0, 0],
   exclusive: true,
-  decode: decodeAlterShareGroupOffsetsRequest,
-  encode: encodeAlterShareGroupOffsetsResponse,
-  handle: (call, request, answer) => answerLater(call, serve(call, request), answer),
-};
-
-/** AlterShareGroupOffsets. */
-export const alterShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
+  respond: serve,
+});
 
 async function serve(
   call: KafkaCall,

@@ -1,27 +1,18 @@
 /** DeleteShareGroupOffsets (92), version 0: makes a share group without members forget these topics. */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import {
-  ApiKey,
   type DeleteShareGroupOffsetsRequest,
   type DeleteShareGroupOffsetsResponseInput,
-  decodeDeleteShareGroupOffsetsRequest,
-  encodeDeleteShareGroupOffsetsResponse,
+  deleteShareGroupOffsetsApi,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { sentenceOrNull } from './share-requests.ts';
 
-const handler: ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponseInput> = {
-  key: ApiKey.DeleteShareGroupOffsets,
-  minVersion: 0,
-  maxVersion: 0,
+export const deleteShareGroupOffsetsHandler: ApiHandler = defineHandler(deleteShareGroupOffsetsApi, {
+  versions: [0, 0],
   exclusive: true,
-  decode: decodeDeleteShareGroupOffsetsRequest,
-  encode: encodeDeleteShareGroupOffsetsResponse,
-  handle: (call, request, answer) => answerLater(call, serve(call, request), answer),
-};
-
-/** DeleteShareGroupOffsets. */
-export const deleteShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
+  respond: serve,
+});
 
 async function serve(
   call: KafkaCall,

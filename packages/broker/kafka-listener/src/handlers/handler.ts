@@ -92,13 +92,8 @@ export interface KafkaCall {
   refuseSilentProduce(detail: string): void;
 }
 
-/** How one API is served. Request and response are the messages of the protocol. */
-export interface ApiHandler<Request, Response> {
-  readonly key: number;
-  readonly minVersion: number;
-  readonly maxVersion: number;
-  /** The first advertised version, if it is below `minVersion`. Versions between the two are not served. */
-  readonly advertisedFrom?: number;
+/** How the connection treats the requests of an API. */
+interface RequestTraits {
   /**
    * No later request of the connection begins before this one has its response, because later requests may depend on
    * the change.
@@ -113,11 +108,32 @@ export interface ApiHandler<Request, Response> {
   readonly waits?: boolean;
   /** The request contains records, so its bytes count against `producer_byte_rate`. */
   readonly bringsRecords?: boolean;
-  decode(body: Reader, version: number): Request;
-  /** Calls `answer` once, immediately or later. `undefined` means that no response is sent. */
-  handle(call: KafkaCall, request: Request, answer: (response: Response | undefined) => void): void;
-  encode(writer: Writer, response: Response, version: number): void;
 }
+
+/** The parts of an API's generated descriptor that a server needs. */
+interface ServerCodec<Request, Response> {
+  readonly key: number;
+  readonly decodeRequest: (body: Reader, version: number) => Request;
+  readonly encodeResponse: (writer: Writer, response: Response, version: number) => void;
+}
+
+/** How one API is served. It has either `respond` or `handle`. */
+type HandlerDefinition<Request, Response> = RequestTraits & {
+  /** The first and the last served version. They are not taken from the schema, because a new version may need new behaviour. */
+  readonly versions: readonly [min: number, max: number];
+  /** The first advertised version, if it is below the first served one. */
+  readonly advertisedFrom?: number;
+} & ({ readonly respond: Respond<Request, Response> } | { readonly handle: Handle<Request, Response> });
+
+/** Returns the response. One that is no promise is encoded immediately. */
+type Respond<Request, Response> = (call: KafkaCall, request: Request) => Response | Promise<Response>;
+
+/** For services that take a callback. Calls `answer` once, immediately or later. `undefined` means that no response is sent. */
+type Handle<Request, Response> = (
+  call: KafkaCall,
+  request: Request,
+  answer: (response: Response | undefined) => void,
+) => void;
 
 /** Writes the body of a response. `throttleMs` is the throttle time to report to the client. */
 export type EncodeResponse = (writer: Writer, throttleMs: number) => void;
@@ -128,38 +144,59 @@ export type EncodeResponse = (writer: Writer, throttleMs: number) => void;
  */
 export type HandleRequest = (call: KafkaCall, respond: (encode: EncodeResponse | undefined) => void) => void;
 
-/** A handler with its message types hidden. */
-export interface AnyApiHandler extends Omit<ApiHandler<never, never>, 'decode' | 'handle' | 'encode'> {
+/** Serves one API. The types of its messages are hidden, so that all handlers fit into one table. */
+export interface ApiHandler extends Required<RequestTraits> {
+  readonly key: number;
+  readonly minVersion: number;
+  readonly maxVersion: number;
+  readonly advertisedFrom: number;
   /** Decodes a request and returns the function that handles it. */
   open(body: Reader, version: number): HandleRequest;
 }
 
-/** Hides the message types of a handler, so that all handlers fit into one table. */
-export function sealed<Request, Response>(handler: ApiHandler<Request, Response>): AnyApiHandler {
-  const { key, minVersion, maxVersion, advertisedFrom = minVersion, exclusive = false, keepsFrame = false } = handler;
-  const { bringsRecords = false, waits = false } = handler;
+/** Makes the handler of an API from its descriptor, which also gives the request and the response their types. */
+export function defineHandler<Request, Response>(
+  api: ServerCodec<Request, Response>,
+  definition: NoInfer<HandlerDefinition<Request, Response>>,
+): ApiHandler {
+  const { key, decodeRequest, encodeResponse } = api;
+  const [minVersion, maxVersion] = definition.versions;
+  const handle = 'handle' in definition ? definition.handle : withCallback(definition.respond);
   return {
     key,
     minVersion,
     maxVersion,
-    advertisedFrom,
-    exclusive,
-    keepsFrame,
-    bringsRecords,
-    waits,
+    advertisedFrom: definition.advertisedFrom ?? minVersion,
+    exclusive: definition.exclusive ?? false,
+    keepsFrame: definition.keepsFrame ?? false,
+    bringsRecords: definition.bringsRecords ?? false,
+    waits: definition.waits ?? false,
     open(body, version) {
-      const request = handler.decode(body, version);
+      const request = decodeRequest(body, version);
       return (call, respond) => {
-        handler.handle(call, request, (response) => {
+        handle(call, request, (response) => {
           respond(
             response === undefined
               ? undefined
-              : (writer, throttleMs) => handler.encode(writer, throttled(response, throttleMs), version),
+              : (writer, throttleMs) => encodeResponse(writer, throttled(response, throttleMs), version),
           );
         });
       };
     },
   };
+}
+
+function withCallback<Request, Response>(respond: Respond<Request, Response>): Handle<Request, Response> {
+  return (call, request, answer) => {
+    const response = respond(call, request);
+    if (isPromise(response)) answerLater(call, response, answer);
+    else answer(response);
+  };
+}
+
+/** `instanceof Promise` would fail under Jest, which runs an embedded node in another realm. */
+function isPromise<Response>(response: Response | Promise<Response>): response is Promise<Response> {
+  return typeof (response as Partial<Promise<Response>>).then === 'function';
 }
 
 /** Sets the throttle time. All responses use the same field name, and codecs omit it in versions without the field. */

@@ -61,9 +61,9 @@ import { shareAcknowledgeHandler } from './79-share-acknowledge.ts';
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts';
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts';
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts';
-import type { AnyApiHandler, ServedApi } from './handler.ts';
+import type { ApiHandler, ServedApi } from './handler.ts';
 
-const handlers: readonly AnyApiHandler[] = [
+const handlers: readonly ApiHandler[] = [
   produceHandler,
   fetchHandler,
   listOffsetsHandler,
@@ -129,15 +129,15 @@ const handlers: readonly AnyApiHandler[] = [
 ];
 
 /** Handlers by API key. */
-export const handlersByKey: ReadonlyMap<number, AnyApiHandler> = new Map(
+export const handlersByKey: ReadonlyMap<number, ApiHandler> = new Map(
   handlers.map((handler) => [handler.key, handler]),
 );
 
 /** The versions that ApiVersions reports. */
 export const servedApis: readonly ServedApi[] = Object.freeze(
-  handlers.map(({ key, advertisedFrom, minVersion, maxVersion }) => ({
+  handlers.map(({ key, advertisedFrom, maxVersion }) => ({
     apiKey: key,
-    minVersion: advertisedFrom ?? minVersion,
+    minVersion: advertisedFrom,
     maxVersion,
   })),
 );

@@ -248,7 +248,8 @@ function writeTags(tagged: readonly Field[], struct: Struct, model: Model, guard
   return `  ${guard}{\n${present.join('\n')}\n    w.uvarint(${count});\n${writes.join('\n')}\n  }`;
 }
 
-function inputName(struct: Struct, model: Model): string {
+/** The name of the type that the encoder takes. */
+export function inputName(struct: Struct, model: Model): string {
   return struct.name + (needsInput(struct, model) ? 'Input' : '');
 }
 

@@ -9,6 +9,7 @@ import {
   readInt32,
   writeInt32,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** AlterReplicaLogDirsRequest, versions 1 to 2. */
 export interface AlterReplicaLogDirsRequest {
@@ -1285,3 +1286,115 @@ function writeRemoveRaftVoterResponse(w: Writer, o: RemoveRaftVoterResponse, _v:
   w.nullableString(true, o.errorMessage);
   w.uvarint(0);
 }
+
+/** The key and the codecs of AlterReplicaLogDirs. */
+export const alterReplicaLogDirsApi: ApiDescriptor<
+  AlterReplicaLogDirsRequest,
+  AlterReplicaLogDirsRequest,
+  AlterReplicaLogDirsResponse,
+  AlterReplicaLogDirsResponse
+> = {
+  key: 34,
+  decodeRequest: decodeAlterReplicaLogDirsRequest,
+  encodeRequest: encodeAlterReplicaLogDirsRequest,
+  decodeResponse: decodeAlterReplicaLogDirsResponse,
+  encodeResponse: encodeAlterReplicaLogDirsResponse,
+};
+
+/** The key and the codecs of DescribeLogDirs. */
+export const describeLogDirsApi: ApiDescriptor<
+  DescribeLogDirsRequest,
+  DescribeLogDirsRequest,
+  DescribeLogDirsResponse,
+  DescribeLogDirsResponseInput
+> = {
+  key: 35,
+  decodeRequest: decodeDescribeLogDirsRequest,
+  encodeRequest: encodeDescribeLogDirsRequest,
+  decodeResponse: decodeDescribeLogDirsResponse,
+  encodeResponse: encodeDescribeLogDirsResponse,
+};
+
+/** The key and the codecs of DescribeQuorum. */
+export const describeQuorumApi: ApiDescriptor<
+  DescribeQuorumRequest,
+  DescribeQuorumRequest,
+  DescribeQuorumResponse,
+  DescribeQuorumResponseInput
+> = {
+  key: 55,
+  decodeRequest: decodeDescribeQuorumRequest,
+  encodeRequest: encodeDescribeQuorumRequest,
+  decodeResponse: decodeDescribeQuorumResponse,
+  encodeResponse: encodeDescribeQuorumResponse,
+};
+
+/** The key and the codecs of UpdateFeatures. */
+export const updateFeaturesApi: ApiDescriptor<
+  UpdateFeaturesRequest,
+  UpdateFeaturesRequestInput,
+  UpdateFeaturesResponse,
+  UpdateFeaturesResponseInput
+> = {
+  key: 57,
+  decodeRequest: decodeUpdateFeaturesRequest,
+  encodeRequest: encodeUpdateFeaturesRequest,
+  decodeResponse: decodeUpdateFeaturesResponse,
+  encodeResponse: encodeUpdateFeaturesResponse,
+};
+
+/** The key and the codecs of DescribeCluster. */
+export const describeClusterApi: ApiDescriptor<
+  DescribeClusterRequest,
+  DescribeClusterRequestInput,
+  DescribeClusterResponse,
+  DescribeClusterResponseInput
+> = {
+  key: 60,
+  decodeRequest: decodeDescribeClusterRequest,
+  encodeRequest: encodeDescribeClusterRequest,
+  decodeResponse: decodeDescribeClusterResponse,
+  encodeResponse: encodeDescribeClusterResponse,
+};
+
+/** The key and the codecs of UnregisterBroker. */
+export const unregisterBrokerApi: ApiDescriptor<
+  UnregisterBrokerRequest,
+  UnregisterBrokerRequest,
+  UnregisterBrokerResponse,
+  UnregisterBrokerResponse
+> = {
+  key: 64,
+  decodeRequest: decodeUnregisterBrokerRequest,
+  encodeRequest: encodeUnregisterBrokerRequest,
+  decodeResponse: decodeUnregisterBrokerResponse,
+  encodeResponse: encodeUnregisterBrokerResponse,
+};
+
+/** The key and the codecs of AddRaftVoter. */
+export const addRaftVoterApi: ApiDescriptor<
+  AddRaftVoterRequest,
+  AddRaftVoterRequestInput,
+  AddRaftVoterResponse,
+  AddRaftVoterResponse
+> = {
+  key: 80,
+  decodeRequest: decodeAddRaftVoterRequest,
+  encodeRequest: encodeAddRaftVoterRequest,
+  decodeResponse: decodeAddRaftVoterResponse,
+  encodeResponse: encodeAddRaftVoterResponse,
+};
+
+/** The key and the codecs of RemoveRaftVoter. */
+export const removeRaftVoterApi: ApiDescriptor<
+  RemoveRaftVoterRequest,
+  RemoveRaftVoterRequest,
+  RemoveRaftVoterResponse,
+  RemoveRaftVoterResponse
+> = {
+  key: 81,
+  decodeRequest: decodeRemoveRaftVoterRequest,
+  encodeRequest: encodeRemoveRaftVoterRequest,
+  decodeResponse: decodeRemoveRaftVoterResponse,
+  encodeResponse: encodeRemoveRaftVoterResponse,
+};

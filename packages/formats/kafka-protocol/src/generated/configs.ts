@@ -12,6 +12,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** DescribeConfigsRequest, versions 1 to 4. */
 export interface DescribeConfigsRequest {
@@ -1079,3 +1080,87 @@ function writeListConfigResourcesResponseConfigResource(
   if (v >= 1) w.int8(o.resourceType ?? 16);
   w.uvarint(0);
 }
+
+/** The key and the codecs of DescribeConfigs. */
+export const describeConfigsApi: ApiDescriptor<
+  DescribeConfigsRequest,
+  DescribeConfigsRequestInput,
+  DescribeConfigsResponse,
+  DescribeConfigsResponseInput
+> = {
+  key: 32,
+  decodeRequest: decodeDescribeConfigsRequest,
+  encodeRequest: encodeDescribeConfigsRequest,
+  decodeResponse: decodeDescribeConfigsResponse,
+  encodeResponse: encodeDescribeConfigsResponse,
+};
+
+/** The key and the codecs of AlterConfigs. */
+export const alterConfigsApi: ApiDescriptor<
+  AlterConfigsRequest,
+  AlterConfigsRequest,
+  AlterConfigsResponse,
+  AlterConfigsResponse
+> = {
+  key: 33,
+  decodeRequest: decodeAlterConfigsRequest,
+  encodeRequest: encodeAlterConfigsRequest,
+  decodeResponse: decodeAlterConfigsResponse,
+  encodeResponse: encodeAlterConfigsResponse,
+};
+
+/** The key and the codecs of IncrementalAlterConfigs. */
+export const incrementalAlterConfigsApi: ApiDescriptor<
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+  IncrementalAlterConfigsResponse
+> = {
+  key: 44,
+  decodeRequest: decodeIncrementalAlterConfigsRequest,
+  encodeRequest: encodeIncrementalAlterConfigsRequest,
+  decodeResponse: decodeIncrementalAlterConfigsResponse,
+  encodeResponse: encodeIncrementalAlterConfigsResponse,
+};
+
+/** The key and the codecs of DescribeClientQuotas. */
+export const describeClientQuotasApi: ApiDescriptor<
+  DescribeClientQuotasRequest,
+  DescribeClientQuotasRequest,
+  DescribeClientQuotasResponse,
+  DescribeClientQuotasResponse
+> = {
+  key: 48,
+  decodeRequest: decodeDescribeClientQuotasRequest,
+  encodeRequest: encodeDescribeClientQuotasRequest,
+  decodeResponse: decodeDescribeClientQuotasResponse,
+  encodeResponse: encodeDescribeClientQuotasResponse,
+};
+
+/** The key and the codecs of AlterClientQuotas. */
+export const alterClientQuotasApi: ApiDescriptor<
+  AlterClientQuotasRequest,
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse,
+  AlterClientQuotasResponse
+> = {
+  key: 49,
+  decodeRequest: decodeAlterClientQuotasRequest,
+  encodeRequest: encodeAlterClientQuotasRequest,
+  decodeResponse: decodeAlterClientQuotasResponse,
+  encodeResponse: encodeAlterClientQuotasResponse,
+};
+
+/** The key and the codecs of ListConfigResources. */
+export const listConfigResourcesApi: ApiDescriptor<
+  ListConfigResourcesRequest,
+  ListConfigResourcesRequestInput,
+  ListConfigResourcesResponse,
+  ListConfigResourcesResponseInput
+> = {
+  key: 74,
+  decodeRequest: decodeListConfigResourcesRequest,
+  encodeRequest: encodeListConfigResourcesRequest,
+  decodeResponse: decodeListConfigResourcesResponse,
+  encodeResponse: encodeListConfigResourcesResponse,
+};

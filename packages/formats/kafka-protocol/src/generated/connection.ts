@@ -11,6 +11,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** SaslHandshakeRequest, versions 0 to 1. */
 export interface SaslHandshakeRequest {
@@ -567,3 +568,73 @@ function writePushTelemetryResponse(w: Writer, o: PushTelemetryResponse, _v: num
   w.int16(o.errorCode);
   w.uvarint(0);
 }
+
+/** The key and the codecs of SaslHandshake. */
+export const saslHandshakeApi: ApiDescriptor<
+  SaslHandshakeRequest,
+  SaslHandshakeRequest,
+  SaslHandshakeResponse,
+  SaslHandshakeResponse
+> = {
+  key: 17,
+  decodeRequest: decodeSaslHandshakeRequest,
+  encodeRequest: encodeSaslHandshakeRequest,
+  decodeResponse: decodeSaslHandshakeResponse,
+  encodeResponse: encodeSaslHandshakeResponse,
+};
+
+/** The key and the codecs of ApiVersions. */
+export const apiVersionsApi: ApiDescriptor<
+  ApiVersionsRequest,
+  ApiVersionsRequestInput,
+  ApiVersionsResponse,
+  ApiVersionsResponseInput
+> = {
+  key: 18,
+  decodeRequest: decodeApiVersionsRequest,
+  encodeRequest: encodeApiVersionsRequest,
+  decodeResponse: decodeApiVersionsResponse,
+  encodeResponse: encodeApiVersionsResponse,
+};
+
+/** The key and the codecs of SaslAuthenticate. */
+export const saslAuthenticateApi: ApiDescriptor<
+  SaslAuthenticateRequest,
+  SaslAuthenticateRequest,
+  SaslAuthenticateResponse,
+  SaslAuthenticateResponseInput
+> = {
+  key: 36,
+  decodeRequest: decodeSaslAuthenticateRequest,
+  encodeRequest: encodeSaslAuthenticateRequest,
+  decodeResponse: decodeSaslAuthenticateResponse,
+  encodeResponse: encodeSaslAuthenticateResponse,
+};
+
+/** The key and the codecs of GetTelemetrySubscriptions. */
+export const getTelemetrySubscriptionsApi: ApiDescriptor<
+  GetTelemetrySubscriptionsRequest,
+  GetTelemetrySubscriptionsRequest,
+  GetTelemetrySubscriptionsResponse,
+  GetTelemetrySubscriptionsResponse
+> = {
+  key: 71,
+  decodeRequest: decodeGetTelemetrySubscriptionsRequest,
+  encodeRequest: encodeGetTelemetrySubscriptionsRequest,
+  decodeResponse: decodeGetTelemetrySubscriptionsResponse,
+  encodeResponse: encodeGetTelemetrySubscriptionsResponse,
+};
+
+/** The key and the codecs of PushTelemetry. */
+export const pushTelemetryApi: ApiDescriptor<
+  PushTelemetryRequest,
+  PushTelemetryRequest,
+  PushTelemetryResponse,
+  PushTelemetryResponse
+> = {
+  key: 72,
+  decodeRequest: decodePushTelemetryRequest,
+  encodeRequest: encodePushTelemetryRequest,
+  decodeResponse: decodePushTelemetryResponse,
+  encodeResponse: encodePushTelemetryResponse,
+};

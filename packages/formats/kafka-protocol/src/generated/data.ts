@@ -13,6 +13,7 @@ import {
   readInt32,
   writeInt32,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** ProduceRequest, versions 3 to 13. */
 export interface ProduceRequest {
@@ -2216,3 +2217,91 @@ function writeDescribeTopicPartitionsResponsePartition(
   w.array(true, o.offlineReplicas, writeInt32, v);
   w.uvarint(0);
 }
+
+/** The key and the codecs of Produce. */
+export const produceApi: ApiDescriptor<ProduceRequest, ProduceRequestInput, ProduceResponse, ProduceResponseInput> = {
+  key: 0,
+  decodeRequest: decodeProduceRequest,
+  encodeRequest: encodeProduceRequest,
+  decodeResponse: decodeProduceResponse,
+  encodeResponse: encodeProduceResponse,
+};
+
+/** The key and the codecs of Fetch. */
+export const fetchApi: ApiDescriptor<FetchRequest, FetchRequestInput, FetchResponse, FetchResponseInput> = {
+  key: 1,
+  decodeRequest: decodeFetchRequest,
+  encodeRequest: encodeFetchRequest,
+  decodeResponse: decodeFetchResponse,
+  encodeResponse: encodeFetchResponse,
+};
+
+/** The key and the codecs of ListOffsets. */
+export const listOffsetsApi: ApiDescriptor<
+  ListOffsetsRequest,
+  ListOffsetsRequestInput,
+  ListOffsetsResponse,
+  ListOffsetsResponseInput
+> = {
+  key: 2,
+  decodeRequest: decodeListOffsetsRequest,
+  encodeRequest: encodeListOffsetsRequest,
+  decodeResponse: decodeListOffsetsResponse,
+  encodeResponse: encodeListOffsetsResponse,
+};
+
+/** The key and the codecs of Metadata. */
+export const metadataApi: ApiDescriptor<
+  MetadataRequest,
+  MetadataRequestInput,
+  MetadataResponse,
+  MetadataResponseInput
+> = {
+  key: 3,
+  decodeRequest: decodeMetadataRequest,
+  encodeRequest: encodeMetadataRequest,
+  decodeResponse: decodeMetadataResponse,
+  encodeResponse: encodeMetadataResponse,
+};
+
+/** The key and the codecs of DeleteRecords. */
+export const deleteRecordsApi: ApiDescriptor<
+  DeleteRecordsRequest,
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+  DeleteRecordsResponse
+> = {
+  key: 21,
+  decodeRequest: decodeDeleteRecordsRequest,
+  encodeRequest: encodeDeleteRecordsRequest,
+  decodeResponse: decodeDeleteRecordsResponse,
+  encodeResponse: encodeDeleteRecordsResponse,
+};
+
+/** The key and the codecs of OffsetForLeaderEpoch. */
+export const offsetForLeaderEpochApi: ApiDescriptor<
+  OffsetForLeaderEpochRequest,
+  OffsetForLeaderEpochRequestInput,
+  OffsetForLeaderEpochResponse,
+  OffsetForLeaderEpochResponseInput
+> = {
+  key: 23,
+  decodeRequest: decodeOffsetForLeaderEpochRequest,
+  encodeRequest: encodeOffsetForLeaderEpochRequest,
+  decodeResponse: decodeOffsetForLeaderEpochResponse,
+  encodeResponse: encodeOffsetForLeaderEpochResponse,
+};
+
+/** The key and the codecs of DescribeTopicPartitions. */
+export const describeTopicPartitionsApi: ApiDescriptor<
+  DescribeTopicPartitionsRequest,
+  DescribeTopicPartitionsRequestInput,
+  DescribeTopicPartitionsResponse,
+  DescribeTopicPartitionsResponseInput
+> = {
+  key: 75,
+  decodeRequest: decodeDescribeTopicPartitionsRequest,
+  encodeRequest: encodeDescribeTopicPartitionsRequest,
+  decodeResponse: decodeDescribeTopicPartitionsResponse,
+  encodeResponse: encodeDescribeTopicPartitionsResponse,
+};

@@ -14,6 +14,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** OffsetCommitRequest, versions 2 to 10. */
 export interface OffsetCommitRequest {
@@ -2394,3 +2395,185 @@ function writeConsumerGroupDescribeResponseTopicPartitions(
   w.array(true, o.partitions, writeInt32, v);
   w.uvarint(0);
 }
+
+/** The key and the codecs of OffsetCommit. */
+export const offsetCommitApi: ApiDescriptor<
+  OffsetCommitRequest,
+  OffsetCommitRequestInput,
+  OffsetCommitResponse,
+  OffsetCommitResponseInput
+> = {
+  key: 8,
+  decodeRequest: decodeOffsetCommitRequest,
+  encodeRequest: encodeOffsetCommitRequest,
+  decodeResponse: decodeOffsetCommitResponse,
+  encodeResponse: encodeOffsetCommitResponse,
+};
+
+/** The key and the codecs of OffsetFetch. */
+export const offsetFetchApi: ApiDescriptor<
+  OffsetFetchRequest,
+  OffsetFetchRequestInput,
+  OffsetFetchResponse,
+  OffsetFetchResponseInput
+> = {
+  key: 9,
+  decodeRequest: decodeOffsetFetchRequest,
+  encodeRequest: encodeOffsetFetchRequest,
+  decodeResponse: decodeOffsetFetchResponse,
+  encodeResponse: encodeOffsetFetchResponse,
+};
+
+/** The key and the codecs of FindCoordinator. */
+export const findCoordinatorApi: ApiDescriptor<
+  FindCoordinatorRequest,
+  FindCoordinatorRequestInput,
+  FindCoordinatorResponse,
+  FindCoordinatorResponseInput
+> = {
+  key: 10,
+  decodeRequest: decodeFindCoordinatorRequest,
+  encodeRequest: encodeFindCoordinatorRequest,
+  decodeResponse: decodeFindCoordinatorResponse,
+  encodeResponse: encodeFindCoordinatorResponse,
+};
+
+/** The key and the codecs of JoinGroup. */
+export const joinGroupApi: ApiDescriptor<
+  JoinGroupRequest,
+  JoinGroupRequestInput,
+  JoinGroupResponse,
+  JoinGroupResponseInput
+> = {
+  key: 11,
+  decodeRequest: decodeJoinGroupRequest,
+  encodeRequest: encodeJoinGroupRequest,
+  decodeResponse: decodeJoinGroupResponse,
+  encodeResponse: encodeJoinGroupResponse,
+};
+
+/** The key and the codecs of Heartbeat. */
+export const heartbeatApi: ApiDescriptor<
+  HeartbeatRequest,
+  HeartbeatRequestInput,
+  HeartbeatResponse,
+  HeartbeatResponseInput
+> = {
+  key: 12,
+  decodeRequest: decodeHeartbeatRequest,
+  encodeRequest: encodeHeartbeatRequest,
+  decodeResponse: decodeHeartbeatResponse,
+  encodeResponse: encodeHeartbeatResponse,
+};
+
+/** The key and the codecs of LeaveGroup. */
+export const leaveGroupApi: ApiDescriptor<
+  LeaveGroupRequest,
+  LeaveGroupRequestInput,
+  LeaveGroupResponse,
+  LeaveGroupResponseInput
+> = {
+  key: 13,
+  decodeRequest: decodeLeaveGroupRequest,
+  encodeRequest: encodeLeaveGroupRequest,
+  decodeResponse: decodeLeaveGroupResponse,
+  encodeResponse: encodeLeaveGroupResponse,
+};
+
+/** The key and the codecs of SyncGroup. */
+export const syncGroupApi: ApiDescriptor<
+  SyncGroupRequest,
+  SyncGroupRequestInput,
+  SyncGroupResponse,
+  SyncGroupResponseInput
+> = {
+  key: 14,
+  decodeRequest: decodeSyncGroupRequest,
+  encodeRequest: encodeSyncGroupRequest,
+  decodeResponse: decodeSyncGroupResponse,
+  encodeResponse: encodeSyncGroupResponse,
+};
+
+/** The key and the codecs of DescribeGroups. */
+export const describeGroupsApi: ApiDescriptor<
+  DescribeGroupsRequest,
+  DescribeGroupsRequestInput,
+  DescribeGroupsResponse,
+  DescribeGroupsResponseInput
+> = {
+  key: 15,
+  decodeRequest: decodeDescribeGroupsRequest,
+  encodeRequest: encodeDescribeGroupsRequest,
+  decodeResponse: decodeDescribeGroupsResponse,
+  encodeResponse: encodeDescribeGroupsResponse,
+};
+
+/** The key and the codecs of ListGroups. */
+export const listGroupsApi: ApiDescriptor<
+  ListGroupsRequest,
+  ListGroupsRequestInput,
+  ListGroupsResponse,
+  ListGroupsResponseInput
+> = {
+  key: 16,
+  decodeRequest: decodeListGroupsRequest,
+  encodeRequest: encodeListGroupsRequest,
+  decodeResponse: decodeListGroupsResponse,
+  encodeResponse: encodeListGroupsResponse,
+};
+
+/** The key and the codecs of DeleteGroups. */
+export const deleteGroupsApi: ApiDescriptor<
+  DeleteGroupsRequest,
+  DeleteGroupsRequest,
+  DeleteGroupsResponse,
+  DeleteGroupsResponse
+> = {
+  key: 42,
+  decodeRequest: decodeDeleteGroupsRequest,
+  encodeRequest: encodeDeleteGroupsRequest,
+  decodeResponse: decodeDeleteGroupsResponse,
+  encodeResponse: encodeDeleteGroupsResponse,
+};
+
+/** The key and the codecs of OffsetDelete. */
+export const offsetDeleteApi: ApiDescriptor<
+  OffsetDeleteRequest,
+  OffsetDeleteRequest,
+  OffsetDeleteResponse,
+  OffsetDeleteResponse
+> = {
+  key: 47,
+  decodeRequest: decodeOffsetDeleteRequest,
+  encodeRequest: encodeOffsetDeleteRequest,
+  decodeResponse: decodeOffsetDeleteResponse,
+  encodeResponse: encodeOffsetDeleteResponse,
+};
+
+/** The key and the codecs of ConsumerGroupHeartbeat. */
+export const consumerGroupHeartbeatApi: ApiDescriptor<
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatRequestInput,
+  ConsumerGroupHeartbeatResponse,
+  ConsumerGroupHeartbeatResponseInput
+> = {
+  key: 68,
+  decodeRequest: decodeConsumerGroupHeartbeatRequest,
+  encodeRequest: encodeConsumerGroupHeartbeatRequest,
+  decodeResponse: decodeConsumerGroupHeartbeatResponse,
+  encodeResponse: encodeConsumerGroupHeartbeatResponse,
+};
+
+/** The key and the codecs of ConsumerGroupDescribe. */
+export const consumerGroupDescribeApi: ApiDescriptor<
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeResponse,
+  ConsumerGroupDescribeResponseInput
+> = {
+  key: 69,
+  decodeRequest: decodeConsumerGroupDescribeRequest,
+  encodeRequest: encodeConsumerGroupDescribeRequest,
+  decodeResponse: decodeConsumerGroupDescribeResponse,
+  encodeResponse: encodeConsumerGroupDescribeResponse,
+};

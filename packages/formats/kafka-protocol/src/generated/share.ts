@@ -13,6 +13,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** ShareGroupHeartbeatRequest, versions 1 to 1. */
 export interface ShareGroupHeartbeatRequest {
@@ -2818,3 +2819,171 @@ function writeDeleteShareGroupOffsetsResponseTopic(
   w.nullableString(true, o.errorMessage ?? null);
   w.uvarint(0);
 }
+
+/** The key and the codecs of ShareGroupHeartbeat. */
+export const shareGroupHeartbeatApi: ApiDescriptor<
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatRequestInput,
+  ShareGroupHeartbeatResponse,
+  ShareGroupHeartbeatResponseInput
+> = {
+  key: 76,
+  decodeRequest: decodeShareGroupHeartbeatRequest,
+  encodeRequest: encodeShareGroupHeartbeatRequest,
+  decodeResponse: decodeShareGroupHeartbeatResponse,
+  encodeResponse: encodeShareGroupHeartbeatResponse,
+};
+
+/** The key and the codecs of ShareGroupDescribe. */
+export const shareGroupDescribeApi: ApiDescriptor<
+  ShareGroupDescribeRequest,
+  ShareGroupDescribeRequest,
+  ShareGroupDescribeResponse,
+  ShareGroupDescribeResponseInput
+> = {
+  key: 77,
+  decodeRequest: decodeShareGroupDescribeRequest,
+  encodeRequest: encodeShareGroupDescribeRequest,
+  decodeResponse: decodeShareGroupDescribeResponse,
+  encodeResponse: encodeShareGroupDescribeResponse,
+};
+
+/** The key and the codecs of ShareFetch. */
+export const shareFetchApi: ApiDescriptor<
+  ShareFetchRequest,
+  ShareFetchRequestInput,
+  ShareFetchResponse,
+  ShareFetchResponseInput
+> = {
+  key: 78,
+  decodeRequest: decodeShareFetchRequest,
+  encodeRequest: encodeShareFetchRequest,
+  decodeResponse: decodeShareFetchResponse,
+  encodeResponse: encodeShareFetchResponse,
+};
+
+/** The key and the codecs of ShareAcknowledge. */
+export const shareAcknowledgeApi: ApiDescriptor<
+  ShareAcknowledgeRequest,
+  ShareAcknowledgeRequestInput,
+  ShareAcknowledgeResponse,
+  ShareAcknowledgeResponseInput
+> = {
+  key: 79,
+  decodeRequest: decodeShareAcknowledgeRequest,
+  encodeRequest: encodeShareAcknowledgeRequest,
+  decodeResponse: decodeShareAcknowledgeResponse,
+  encodeResponse: encodeShareAcknowledgeResponse,
+};
+
+/** The key and the codecs of InitializeShareGroupState. */
+export const initializeShareGroupStateApi: ApiDescriptor<
+  InitializeShareGroupStateRequest,
+  InitializeShareGroupStateRequest,
+  InitializeShareGroupStateResponse,
+  InitializeShareGroupStateResponseInput
+> = {
+  key: 83,
+  decodeRequest: decodeInitializeShareGroupStateRequest,
+  encodeRequest: encodeInitializeShareGroupStateRequest,
+  decodeResponse: decodeInitializeShareGroupStateResponse,
+  encodeResponse: encodeInitializeShareGroupStateResponse,
+};
+
+/** The key and the codecs of ReadShareGroupState. */
+export const readShareGroupStateApi: ApiDescriptor<
+  ReadShareGroupStateRequest,
+  ReadShareGroupStateRequest,
+  ReadShareGroupStateResponse,
+  ReadShareGroupStateResponseInput
+> = {
+  key: 84,
+  decodeRequest: decodeReadShareGroupStateRequest,
+  encodeRequest: encodeReadShareGroupStateRequest,
+  decodeResponse: decodeReadShareGroupStateResponse,
+  encodeResponse: encodeReadShareGroupStateResponse,
+};
+
+/** The key and the codecs of WriteShareGroupState. */
+export const writeShareGroupStateApi: ApiDescriptor<
+  WriteShareGroupStateRequest,
+  WriteShareGroupStateRequestInput,
+  WriteShareGroupStateResponse,
+  WriteShareGroupStateResponseInput
+> = {
+  key: 85,
+  decodeRequest: decodeWriteShareGroupStateRequest,
+  encodeRequest: encodeWriteShareGroupStateRequest,
+  decodeResponse: decodeWriteShareGroupStateResponse,
+  encodeResponse: encodeWriteShareGroupStateResponse,
+};
+
+/** The key and the codecs of DeleteShareGroupState. */
+export const deleteShareGroupStateApi: ApiDescriptor<
+  DeleteShareGroupStateRequest,
+  DeleteShareGroupStateRequest,
+  DeleteShareGroupStateResponse,
+  DeleteShareGroupStateResponseInput
+> = {
+  key: 86,
+  decodeRequest: decodeDeleteShareGroupStateRequest,
+  encodeRequest: encodeDeleteShareGroupStateRequest,
+  decodeResponse: decodeDeleteShareGroupStateResponse,
+  encodeResponse: encodeDeleteShareGroupStateResponse,
+};
+
+/** The key and the codecs of ReadShareGroupStateSummary. */
+export const readShareGroupStateSummaryApi: ApiDescriptor<
+  ReadShareGroupStateSummaryRequest,
+  ReadShareGroupStateSummaryRequest,
+  ReadShareGroupStateSummaryResponse,
+  ReadShareGroupStateSummaryResponseInput
+> = {
+  key: 87,
+  decodeRequest: decodeReadShareGroupStateSummaryRequest,
+  encodeRequest: encodeReadShareGroupStateSummaryRequest,
+  decodeResponse: decodeReadShareGroupStateSummaryResponse,
+  encodeResponse: encodeReadShareGroupStateSummaryResponse,
+};
+
+/** The key and the codecs of DescribeShareGroupOffsets. */
+export const describeShareGroupOffsetsApi: ApiDescriptor<
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsResponse,
+  DescribeShareGroupOffsetsResponseInput
+> = {
+  key: 90,
+  decodeRequest: decodeDescribeShareGroupOffsetsRequest,
+  encodeRequest: encodeDescribeShareGroupOffsetsRequest,
+  decodeResponse: decodeDescribeShareGroupOffsetsResponse,
+  encodeResponse: encodeDescribeShareGroupOffsetsResponse,
+};
+
+/** The key and the codecs of AlterShareGroupOffsets. */
+export const alterShareGroupOffsetsApi: ApiDescriptor<
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsResponse,
+  AlterShareGroupOffsetsResponseInput
+> = {
+  key: 91,
+  decodeRequest: decodeAlterShareGroupOffsetsRequest,
+  encodeRequest: encodeAlterShareGroupOffsetsRequest,
+  decodeResponse: decodeAlterShareGroupOffsetsResponse,
+  encodeResponse: encodeAlterShareGroupOffsetsResponse,
+};
+
+/** The key and the codecs of DeleteShareGroupOffsets. */
+export const deleteShareGroupOffsetsApi: ApiDescriptor<
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsResponse,
+  DeleteShareGroupOffsetsResponseInput
+> = {
+  key: 92,
+  decodeRequest: decodeDeleteShareGroupOffsetsRequest,
+  encodeRequest: encodeDeleteShareGroupOffsetsRequest,
+  decodeResponse: decodeDeleteShareGroupOffsetsResponse,
+  encodeResponse: encodeDeleteShareGroupOffsetsResponse,
+};

@@ -10,6 +10,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** StreamsGroupHeartbeatRequest, versions 0 to 0. */
 export interface StreamsGroupHeartbeatRequest {
@@ -978,3 +979,31 @@ function writeStreamsGroupDescribeResponseTopicInfo(
   w.array(true, o.topicConfigs, writeStreamsGroupDescribeResponseKeyValue, v);
   w.uvarint(0);
 }
+
+/** The key and the codecs of StreamsGroupHeartbeat. */
+export const streamsGroupHeartbeatApi: ApiDescriptor<
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatRequestInput,
+  StreamsGroupHeartbeatResponse,
+  StreamsGroupHeartbeatResponseInput
+> = {
+  key: 88,
+  decodeRequest: decodeStreamsGroupHeartbeatRequest,
+  encodeRequest: encodeStreamsGroupHeartbeatRequest,
+  decodeResponse: decodeStreamsGroupHeartbeatResponse,
+  encodeResponse: encodeStreamsGroupHeartbeatResponse,
+};
+
+/** The key and the codecs of StreamsGroupDescribe. */
+export const streamsGroupDescribeApi: ApiDescriptor<
+  StreamsGroupDescribeRequest,
+  StreamsGroupDescribeRequest,
+  StreamsGroupDescribeResponse,
+  StreamsGroupDescribeResponseInput
+> = {
+  key: 89,
+  decodeRequest: decodeStreamsGroupDescribeRequest,
+  encodeRequest: encodeStreamsGroupDescribeRequest,
+  decodeResponse: decodeStreamsGroupDescribeResponse,
+  encodeResponse: encodeStreamsGroupDescribeResponse,
+};

@@ -15,6 +15,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** CreateTopicsRequest, versions 2 to 7. */
 export interface CreateTopicsRequest {
@@ -1230,3 +1231,87 @@ function writeListPartitionReassignmentsResponseOngoingPartitionReassignment(
   w.array(true, o.removingReplicas, writeInt32, v);
   w.uvarint(0);
 }
+
+/** The key and the codecs of CreateTopics. */
+export const createTopicsApi: ApiDescriptor<
+  CreateTopicsRequest,
+  CreateTopicsRequestInput,
+  CreateTopicsResponse,
+  CreateTopicsResponseInput
+> = {
+  key: 19,
+  decodeRequest: decodeCreateTopicsRequest,
+  encodeRequest: encodeCreateTopicsRequest,
+  decodeResponse: decodeCreateTopicsResponse,
+  encodeResponse: encodeCreateTopicsResponse,
+};
+
+/** The key and the codecs of DeleteTopics. */
+export const deleteTopicsApi: ApiDescriptor<
+  DeleteTopicsRequest,
+  DeleteTopicsRequestInput,
+  DeleteTopicsResponse,
+  DeleteTopicsResponseInput
+> = {
+  key: 20,
+  decodeRequest: decodeDeleteTopicsRequest,
+  encodeRequest: encodeDeleteTopicsRequest,
+  decodeResponse: decodeDeleteTopicsResponse,
+  encodeResponse: encodeDeleteTopicsResponse,
+};
+
+/** The key and the codecs of CreatePartitions. */
+export const createPartitionsApi: ApiDescriptor<
+  CreatePartitionsRequest,
+  CreatePartitionsRequest,
+  CreatePartitionsResponse,
+  CreatePartitionsResponseInput
+> = {
+  key: 37,
+  decodeRequest: decodeCreatePartitionsRequest,
+  encodeRequest: encodeCreatePartitionsRequest,
+  decodeResponse: decodeCreatePartitionsResponse,
+  encodeResponse: encodeCreatePartitionsResponse,
+};
+
+/** The key and the codecs of ElectLeaders. */
+export const electLeadersApi: ApiDescriptor<
+  ElectLeadersRequest,
+  ElectLeadersRequestInput,
+  ElectLeadersResponse,
+  ElectLeadersResponseInput
+> = {
+  key: 43,
+  decodeRequest: decodeElectLeadersRequest,
+  encodeRequest: encodeElectLeadersRequest,
+  decodeResponse: decodeElectLeadersResponse,
+  encodeResponse: encodeElectLeadersResponse,
+};
+
+/** The key and the codecs of AlterPartitionReassignments. */
+export const alterPartitionReassignmentsApi: ApiDescriptor<
+  AlterPartitionReassignmentsRequest,
+  AlterPartitionReassignmentsRequestInput,
+  AlterPartitionReassignmentsResponse,
+  AlterPartitionReassignmentsResponseInput
+> = {
+  key: 45,
+  decodeRequest: decodeAlterPartitionReassignmentsRequest,
+  encodeRequest: encodeAlterPartitionReassignmentsRequest,
+  decodeResponse: decodeAlterPartitionReassignmentsResponse,
+  encodeResponse: encodeAlterPartitionReassignmentsResponse,
+};
+
+/** The key and the codecs of ListPartitionReassignments. */
+export const listPartitionReassignmentsApi: ApiDescriptor<
+  ListPartitionReassignmentsRequest,
+  ListPartitionReassignmentsRequestInput,
+  ListPartitionReassignmentsResponse,
+  ListPartitionReassignmentsResponse
+> = {
+  key: 46,
+  decodeRequest: decodeListPartitionReassignmentsRequest,
+  encodeRequest: encodeListPartitionReassignmentsRequest,
+  decodeResponse: decodeListPartitionReassignmentsResponse,
+  encodeResponse: encodeListPartitionReassignmentsResponse,
+};

@@ -12,6 +12,7 @@ import {
   readCompactString,
   writeCompactString,
 } from '../wire/common.ts';
+import type { ApiDescriptor } from './apis.ts';
 
 /** InitProducerIdRequest, versions 0 to 6. */
 export interface InitProducerIdRequest {
@@ -1496,3 +1497,124 @@ function writeListTransactionsResponseTransactionState(
   w.string(true, o.transactionState);
   w.uvarint(0);
 }
+
+/** The key and the codecs of InitProducerId. */
+export const initProducerIdApi: ApiDescriptor<
+  InitProducerIdRequest,
+  InitProducerIdRequestInput,
+  InitProducerIdResponse,
+  InitProducerIdResponseInput
+> = {
+  key: 22,
+  decodeRequest: decodeInitProducerIdRequest,
+  encodeRequest: encodeInitProducerIdRequest,
+  decodeResponse: decodeInitProducerIdResponse,
+  encodeResponse: encodeInitProducerIdResponse,
+};
+
+/** The key and the codecs of AddPartitionsToTxn. */
+export const addPartitionsToTxnApi: ApiDescriptor<
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnRequestInput,
+  AddPartitionsToTxnResponse,
+  AddPartitionsToTxnResponseInput
+> = {
+  key: 24,
+  decodeRequest: decodeAddPartitionsToTxnRequest,
+  encodeRequest: encodeAddPartitionsToTxnRequest,
+  decodeResponse: decodeAddPartitionsToTxnResponse,
+  encodeResponse: encodeAddPartitionsToTxnResponse,
+};
+
+/** The key and the codecs of AddOffsetsToTxn. */
+export const addOffsetsToTxnApi: ApiDescriptor<
+  AddOffsetsToTxnRequest,
+  AddOffsetsToTxnRequest,
+  AddOffsetsToTxnResponse,
+  AddOffsetsToTxnResponse
+> = {
+  key: 25,
+  decodeRequest: decodeAddOffsetsToTxnRequest,
+  encodeRequest: encodeAddOffsetsToTxnRequest,
+  decodeResponse: decodeAddOffsetsToTxnResponse,
+  encodeResponse: encodeAddOffsetsToTxnResponse,
+};
+
+/** The key and the codecs of EndTxn. */
+export const endTxnApi: ApiDescriptor<EndTxnRequest, EndTxnRequest, EndTxnResponse, EndTxnResponseInput> = {
+  key: 26,
+  decodeRequest: decodeEndTxnRequest,
+  encodeRequest: encodeEndTxnRequest,
+  decodeResponse: decodeEndTxnResponse,
+  encodeResponse: encodeEndTxnResponse,
+};
+
+/** The key and the codecs of WriteTxnMarkers. */
+export const writeTxnMarkersApi: ApiDescriptor<
+  WriteTxnMarkersRequest,
+  WriteTxnMarkersRequestInput,
+  WriteTxnMarkersResponse,
+  WriteTxnMarkersResponse
+> = {
+  key: 27,
+  decodeRequest: decodeWriteTxnMarkersRequest,
+  encodeRequest: encodeWriteTxnMarkersRequest,
+  decodeResponse: decodeWriteTxnMarkersResponse,
+  encodeResponse: encodeWriteTxnMarkersResponse,
+};
+
+/** The key and the codecs of TxnOffsetCommit. */
+export const txnOffsetCommitApi: ApiDescriptor<
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitRequestInput,
+  TxnOffsetCommitResponse,
+  TxnOffsetCommitResponse
+> = {
+  key: 28,
+  decodeRequest: decodeTxnOffsetCommitRequest,
+  encodeRequest: encodeTxnOffsetCommitRequest,
+  decodeResponse: decodeTxnOffsetCommitResponse,
+  encodeResponse: encodeTxnOffsetCommitResponse,
+};
+
+/** The key and the codecs of DescribeProducers. */
+export const describeProducersApi: ApiDescriptor<
+  DescribeProducersRequest,
+  DescribeProducersRequest,
+  DescribeProducersResponse,
+  DescribeProducersResponseInput
+> = {
+  key: 61,
+  decodeRequest: decodeDescribeProducersRequest,
+  encodeRequest: encodeDescribeProducersRequest,
+  decodeResponse: decodeDescribeProducersResponse,
+  encodeResponse: encodeDescribeProducersResponse,
+};
+
+/** The key and the codecs of DescribeTransactions. */
+export const describeTransactionsApi: ApiDescriptor<
+  DescribeTransactionsRequest,
+  DescribeTransactionsRequest,
+  DescribeTransactionsResponse,
+  DescribeTransactionsResponse
+> = {
+  key: 65,
+  decodeRequest: decodeDescribeTransactionsRequest,
+  encodeRequest: encodeDescribeTransactionsRequest,
+  decodeResponse: decodeDescribeTransactionsResponse,
+  encodeResponse: encodeDescribeTransactionsResponse,
+};
+
+/** The key and the codecs of ListTransactions. */
+export const listTransactionsApi: ApiDescriptor<
+  ListTransactionsRequest,
+  ListTransactionsRequestInput,
+  ListTransactionsResponse,
+  ListTransactionsResponse
+> = {
+  key: 66,
+  decodeRequest: decodeListTransactionsRequest,
+  encodeRequest: encodeListTransactionsRequest,
+  decodeResponse: decodeListTransactionsResponse,
+  encodeResponse: encodeListTransactionsResponse,
+};
