@@ -6,15 +6,13 @@ type Fields = Omit<KnownOptions, 'event'>;
 export const newTopicFields: Fields = {
   of: 'a topic of createTopics',
   names: { name: true, partitions: true, replicationFactor: true, configs: true },
-  renamed: { topic: 'name', numPartitions: 'partitions', configEntries: 'configs' },
-  advice: { validateOnly: 'the call is createTopics(topics, { validateOnly })' },
+  advice: { topic: 'use the option name', validateOnly: 'the call is createTopics(topics, { validateOnly })' },
 };
 
 export const offsetResetFields: Fields = {
   of: 'a reset of offsets',
   // The result of a preview is a valid reset.
   names: { to: true, topics: true, offsets: true, groupId: true, groupExists: true, memberCount: true },
-  renamed: { topic: 'topics', partition: 'topics', partitions: 'topics' },
   restricting: ['topics'],
   advice: { dryRun: 'use previewOffsetReset', validateOnly: 'use previewOffsetReset' },
 };
@@ -23,7 +21,6 @@ export const quotaEntityFields: Fields = {
   of: 'the entity of alterQuota',
   // A listed quota is a valid entity.
   names: { user: true, clientId: true, limits: true },
-  renamed: { username: 'user', client: 'clientId' },
   restricting: ['user', 'clientId'],
 };
 
@@ -37,7 +34,6 @@ export const memberChangeFields: Fields = {
 export const siteAddressFields: Fields = {
   of: 'an address of pair',
   names: { servers: true, tls: true },
-  renamed: { bootstrapServers: 'servers', ssl: 'tls' },
   restricting: ['servers', 'tls'],
 };
 

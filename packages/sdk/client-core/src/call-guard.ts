@@ -144,7 +144,6 @@ export class CallGuard {
 
 const advice = { timeout: 'use signal: AbortSignal.timeout(milliseconds)' };
 
-/** `ids.map(queue.cancel, queue)` passes an index and an array. */
 function isOptions(options: unknown): options is AbortOptions {
   return typeof options === 'object' && options !== null && !Array.isArray(options);
 }

@@ -52,3 +52,4 @@ export * from './transactional-reader.ts';
 export * from './transactional-writer.ts';
 export * from './unknown-options.ts';
 export * from './waiting.ts';
+export * from './warn-once.ts';

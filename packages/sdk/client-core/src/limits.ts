@@ -79,9 +79,8 @@ export const spanLinksMax = 128;
 /** A client warns if no node has responded within three such steps after its first call. It goes on trying. */
 export const firstContactStepMs = 550;
 
-/** Unknown options of calls that are named only once. Further ones are named at each call. */
-export const warnedOptionsMax = 100;
-
+/** Warnings that a logger remembers, so that it logs each only once. With more, it starts over. */
+export const onceWarningsMax = 100;
 /** Milliseconds by which a job can be delayed. Above: `InvalidOptionError`. */
 export const delayMsMax: number = 366 * 86_400_000;
 

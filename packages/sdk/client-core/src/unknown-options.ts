@@ -1,36 +1,41 @@
 /**
- * Warns of options that a client does not know. JavaScript accepts any property, so KafkaJS's `autoCommit: false` would be ignored in
- * silence. It is no error, because programs pass objects with further properties.
+ * Finds the options that a constructor or call does not know. JavaScript accepts any property, so KafkaJS's `autoCommit: false` would
+ * otherwise be ignored in silence.
+ *
+ * - `warnOfUnknownOptions` only warns, because programs pass whole config objects to constructors.
+ * - `checkCallOptions` warns too, but rejects an option that is dangerous to ignore, as in `deleteTopics(names, { dryRun: true })`.
+ * - `rejectUnknownOptions` rejects every one, as for the options of a job.
  */
 
 import { type Logger, nearestName } from '@ottla/base';
 import type { Duration } from './duration.ts';
 import { InvalidOptionError } from './errors/errors.ts';
-import { warnedOptionsMax } from './limits.ts';
 import { bootstrapServerDefault, type ClientOptions } from './options.ts';
+import { otherOptionNames } from './other-option-names.ts';
 import { isDatabaseHandle } from './outbox.ts';
 import { optionalWriterOf } from './transactional-writer.ts';
+import { warnOnce } from './warn-once.ts';
 
 /** The options of a constructor or call. */
 export interface KnownOptions<Options = unknown> {
   /** The event of the warning. */
   readonly event: string;
-  /** The constructor or call, for the warning. */
+  /** The name of the constructor or call, for messages. */
   readonly of: string;
-  /** All names. The type checker refuses a list that is not complete. */
+  /** All names. The type checker rejects a list that is not complete. */
   readonly names: Readonly<Record<keyof Options, true>>;
-  /** Our option for each name of another client. */
-  readonly renamed?: Readonly<Record<string, string>>;
-  /** What to do, for names that have no such option. */
+  /** What to do instead, for names that match none of our options. */
   readonly advice?: Readonly<Record<string, string>>;
-  /** Options without which the call changes more than its caller wants. A misspelling of one is rejected. */
+  /** What to do for any other unknown name. Default: a list of the options. */
+  readonly usage?: string;
+  /** Options without which the call changes more than its caller wants, such as `topics` of a reset. A misspelling of one is rejected. */
   readonly restricting?: readonly string[];
-  /** The options of the constructor, if this is a call. */
+  /** The options of the constructor, if this is a call. The unknown option may belong there. */
   readonly outer?: KnownOptions;
 }
 
 /** The options of every client. */
-export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'names' | 'renamed' | 'advice'>> = {
+export const clientOptionNames: Pick<KnownOptions<ClientOptions>, 'names'> = {
   names: {
     client: true,
     bootstrapServers: true,
@@ -46,52 +51,7 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
     clusterChange: true,
     platform: true,
   },
-  renamed: {
-    brokers: 'bootstrapServers',
-    ssl: 'tls',
-    bootstrapBrokers: 'bootstrapServers',
-    metadataBrokerList: 'bootstrapServers',
-    hosts: 'bootstrapServers',
-    requestTimeout: 'requestTimeoutMs',
-    connectionTimeout: 'requestTimeoutMs',
-    metadataMaxAge: 'metadataMaxAgeMs',
-    retry: 'retryBackoffMs and retryBackoffMaxMs',
-    logLevel: 'logger',
-    logCreator: 'logger',
-    tracing: 'openTelemetry',
-    telemetry: 'openTelemetry',
-  },
-  advice: {},
 };
-
-/** Logs one warning for each unknown option that has a value. */
-export function warnOfUnknownOptions(logger: Logger, options: object, known: KnownOptions): void {
-  for (const [option, value] of Object.entries(options)) {
-    if (value === undefined || Object.hasOwn(known.names, option)) continue;
-    const { outer } = known;
-    const advice =
-      exactAdvice(option, known, '') ??
-      (outer === undefined ? undefined : exactAdvice(option, outer, ` of ${outer.of}`)) ??
-      nearestAdvice(option, known);
-    const lacksServers =
-      /bootstrapServers\??$/.test(advice) &&
-      ((options as ClientOptions<Duration>).bootstrapServers ?? (options as ClientOptions<Duration>).client) ===
-        undefined;
-    const effect = lacksServers ? ` and connects to ${bootstrapServerDefault}` : '';
-    logger.warn(known.event, { option, advice: `${known.of} ignores this option${effect}; ${advice}` });
-  }
-}
-
-/** Logs one warning for each of these options that has a value other than false. They are known, but have nothing to act on. */
-export function warnOfIgnoredOptions(
-  logger: Logger,
-  options: object | undefined,
-  { event, names, advice }: { readonly event: string; readonly names: readonly string[]; readonly advice: string },
-): void {
-  for (const option of names)
-    if (((options as Record<string, unknown> | undefined)?.[option] ?? false) !== false)
-      logger.warn(event, { option, advice });
-}
 
 /** A caller that passes one of these relies on it: ignoring `transaction` would store a record whose transaction is aborted. */
 const safetyOptions = [
@@ -104,31 +64,6 @@ const safetyOptions = [
   'validateOnly',
   'dryRun',
 ];
-
-/**
- * Checks the options of a call. It warns of unknown ones, and throws an `InvalidOptionError` for an unknown one that promises safety,
- * or that is a misspelling of such an option of the call. Without unknown options it allocates nothing.
- */
-export function checkCallOptions(logger: Logger, options: object, known: KnownOptions): void {
-  // Kysely's transaction has only private fields, so the loop would not see it.
-  if (isDatabaseHandle(options) && isWrite(known)) throw misplacedDatabase(known);
-  for (const option in options) {
-    if (option in known.names) continue;
-    const value = (options as Record<string, unknown>)[option];
-    if (value === undefined) continue;
-    if ((optionalWriterOf(options) ?? optionalWriterOf(value)) !== undefined) throw misplacedTransaction(known);
-    if (isWrite(known) && isDatabaseHandle(value)) throw misplacedDatabase(known);
-    const meant = nearestName(option, Object.keys(known.names));
-    // `validateOnly: false` asks for nothing, but `expected: null` asks for a new key.
-    const isOff = value === false || (value === null && (meant ?? option) !== 'expected');
-    const restricts = known.restricting?.some((name) => name === meant || name === known.renamed?.[option]) ?? false;
-    if (!isOff && (restricts || safetyOptions.some((name) => name === option || name === meant)))
-      throw new InvalidOptionError(
-        `${known.of} cannot honour the option ${option}, and has done nothing; ${exactAdvice(option, known, '') ?? nearestAdvice(option, known)}`,
-      );
-    if (isFirstWarning(logger, `${known.of} ${option}`)) warnOfUnknownOptions(logger, { [option]: value }, known);
-  }
-}
 
 /** Calls that change an application's jobs or keys, and cannot join a transaction. */
 const immediateWrites = [
@@ -146,52 +81,117 @@ const immediateWrites = [
   'deletePrefix',
 ];
 
-/** Its effect would survive a rollback. Other calls may get an application's context, with its signal and its database. */
-function isWrite({ of, names }: KnownOptions): boolean {
-  return 'db' in names || 'transaction' in names || immediateWrites.includes(of);
+/** Logs a warning for each unknown option. */
+export function warnOfUnknownOptions(logger: Logger, options: object, known: KnownOptions): void {
+  for (const option in options) if (isUnknown(option, options, known)) warn(logger, option, options, known);
+}
+
+/** Logs a warning for each unknown option, or throws an `InvalidOptionError`. Without unknown options it allocates nothing. */
+export function checkCallOptions(logger: Logger, options: object, known: KnownOptions): void {
+  // Kysely's transaction has only private fields, so the loop would not see it.
+  rejectDatabase(options, known);
+  for (const option in options) {
+    if (!isUnknown(option, options, known)) continue;
+    const value: unknown = Reflect.get(options, option);
+    rejectTransaction(options, known);
+    rejectTransaction(value, known);
+    rejectDatabase(value, known);
+    if (isDangerousToIgnore(option, value, known)) throw cannotHonour(`option ${option}`, known, advise(option, known));
+    warn(logger, option, options, known);
+  }
+}
+
+/** Throws an `InvalidOptionError` for the first unknown option. */
+export function rejectUnknownOptions(options: object, known: Omit<KnownOptions, 'event'>): void {
+  for (const option in options)
+    if (isUnknown(option, options, known))
+      throw new InvalidOptionError(`${known.of} has no option "${option}"; ${advise(option, known)}`);
+}
+
+/** Logs a warning for each of these options that has a value other than false. They are known, but have nothing to act on. */
+export function warnOfIgnoredOptions(
+  logger: Logger,
+  options: object | undefined,
+  { event, names, advice }: { readonly event: string; readonly names: readonly string[]; readonly advice: string },
+): void {
+  for (const option of names)
+    if (((options as Record<string, unknown> | undefined)?.[option] ?? false) !== false)
+      logger.warn(event, { option, advice });
+}
+
+function isUnknown(option: string, options: object, { names }: Pick<KnownOptions, 'names'>): boolean {
+  return !Object.hasOwn(names, option) && Reflect.get(options, option) !== undefined;
+}
+
+function warn(logger: Logger, option: string, options: ClientOptions<Duration>, known: KnownOptions): void {
+  warnOnce(logger, known.event, `${known.of} ${option}`, () => {
+    const usesDefaultServer =
+      intendedOption(option, known) === 'bootstrapServers' &&
+      (options.bootstrapServers ?? options.client) === undefined;
+    const effect = usesDefaultServer ? ` and connects to ${bootstrapServerDefault}` : '';
+    return { option, advice: `${known.of} ignores this option${effect}; ${advise(option, known)}` };
+  });
+}
+
+function isDangerousToIgnore(option: string, value: unknown, known: KnownOptions): boolean {
+  const nearest = nearestName(option, Object.keys(known.names));
+  // `validateOnly: false` asks for nothing, but `expected: null` asks for a new key.
+  if (value === false || (value === null && (nearest ?? option) !== 'expected')) return false;
+  return (
+    safetyOptions.some((name) => name === option || name === nearest) ||
+    (known.restricting ?? []).some((name) => name === nearest || otherOptionNames[name]?.includes(option) === true)
+  );
 }
 
 /** As in `update(key, decide, transaction)`, or with Knex's `{ trx }`. */
-function misplacedTransaction({ of, names, advice }: KnownOptions): InvalidOptionError {
-  const remedy =
-    'transaction' in names ? 'pass it as { transaction }' : (advice?.['transaction'] ?? 'this call takes none');
-  return new InvalidOptionError(`${of} cannot honour the transaction, and has done nothing; ${remedy}`);
+function rejectTransaction(value: unknown, known: KnownOptions): void {
+  if (optionalWriterOf(value) === undefined) return;
+  const otherwise = known.advice?.['transaction'] ?? 'this call takes none';
+  throw cannotHonour('transaction', known, 'transaction' in known.names ? 'pass it as { transaction }' : otherwise);
 }
 
-/** As in `send(record, tx)`, or with pg-boss's `{ db }` on a call that has no such option. */
-function misplacedDatabase({ of, names }: KnownOptions): InvalidOptionError {
-  const remedy =
-    'db' in names
-      ? 'pass it in the options of the call, as { db }'
-      : 'only add, addMany and the sends of a producer take one, so make this call after the commit';
-  return new InvalidOptionError(`${of} cannot honour the transaction of a database, and has done nothing; ${remedy}`);
+/** As in `send(record, tx)`: the write would survive a rollback. A read may get an application's context, with its signal and its database. */
+function rejectDatabase(value: unknown, known: KnownOptions): void {
+  if (!isDatabaseHandle(value)) return;
+  const subject = 'transaction of a database';
+  if ('db' in known.names) throw cannotHonour(subject, known, 'pass it in the options of the call, as { db }');
+  if ('transaction' in known.names || immediateWrites.includes(known.of))
+    throw cannotHonour(
+      subject,
+      known,
+      'only add, addMany and the sends of a producer take one, so make this call after the commit',
+    );
 }
 
-const warned = new WeakMap<Logger, Set<string>>();
+function cannotHonour(subject: string, { of }: KnownOptions, advice: string): InvalidOptionError {
+  return new InvalidOptionError(`${of} cannot honour the ${subject}, and has done nothing; ${advice}`);
+}
 
-/** A loop of sends would otherwise log a line for each record. */
-export function isFirstWarning(logger: Logger, subject: string): boolean {
-  const subjects = warned.get(logger) ?? new Set();
-  if (subjects.has(subject)) return false;
-  if (subjects.size < warnedOptionsMax) warned.set(logger, subjects.add(subject));
-  return true;
+function advise(option: string, known: Omit<KnownOptions, 'event'>): string {
+  for (const place of known.outer === undefined ? [known] : [known, known.outer]) {
+    const advice = Object.entries(place.advice ?? {}).find(([name]) => isSameName(name, option));
+    if (advice !== undefined) return advice[1];
+    const ours = ourNameFor(option, place);
+    if (ours !== undefined) return `use the option ${ours}${place === known ? '' : ` of ${place.of}`}`;
+  }
+  const names = Object.keys(known.names);
+  const nearest = nearestName(option, names);
+  return known.usage ?? (nearest === undefined ? `its options are ${names.join(', ')}` : `did you mean ${nearest}?`);
+}
+
+function intendedOption(option: string, known: KnownOptions): string | undefined {
+  return ourNameFor(option, known) ?? nearestName(option, Object.keys(known.names));
+}
+
+/** The last match wins, because the options of a producer follow those of every client: its `retry` means `retries`. */
+function ourNameFor(option: string, { names }: Pick<KnownOptions, 'names'>): string | undefined {
+  return Object.keys(names).findLast((ours) =>
+    [ours, ...(otherOptionNames[ours] ?? [])].some((name) => isSameName(name, option)),
+  );
 }
 
 /** `group.id`, `group_id` and `groupID` all mean `groupId`. */
-function exactAdvice(
-  option: string,
-  { names, renamed = {}, advice = {} }: KnownOptions,
-  where: string,
-): string | undefined {
+function isSameName(one: string, other: string): boolean {
   const plain = (name: string): string => name.toLowerCase().replace(/[-_.]/g, '');
-  const isMeant = (name: string): boolean => plain(name) === plain(option);
-  const valueIn = (table: Readonly<Record<string, string>>) =>
-    Object.entries(table).find(([name]) => isMeant(name))?.[1];
-  const ours = Object.keys(names).find(isMeant) ?? valueIn(renamed);
-  return ours === undefined ? valueIn(advice) : `use the option ${ours}${where}`;
-}
-
-function nearestAdvice(option: string, { names }: KnownOptions): string {
-  const nearest = nearestName(option, Object.keys(names));
-  return nearest === undefined ? `its options are ${Object.keys(names).join(', ')}` : `did you mean ${nearest}?`;
+  return plain(one) === plain(other);
 }

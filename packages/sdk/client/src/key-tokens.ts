@@ -48,7 +48,6 @@ const optionNames: KnownOptions<KeyTokenOptions> = {
   event: 'client.option.unknown',
   of: 'keyToken',
   names: { key: true, prefix: true, expiresIn: true, signal: true },
-  renamed: { ttl: 'expiresIn' },
 };
 
 interface TokenRequest {

@@ -1,5 +1,5 @@
 /** The open parts of a client, and the order in which they close. */
-import { type ClientPlatform, type ClosablePart, ClosedError, type PartKind } from '@ottla/client-core';
+import { type ClientPlatform, type ClosablePart, ClosedError, type PartKind, warnOnce } from '@ottla/client-core';
 import { closeStepMsMin, partsBeforeWarningMax } from './limits.ts';
 
 /**
@@ -11,7 +11,6 @@ const closeOrder: readonly PartKind[] = ['streams', 'reader', 'transactions', 'q
 export class OpenParts {
   readonly #platform: ClientPlatform;
   readonly #kinds = new Map<ClosablePart, PartKind>();
-  #hasWarned = false;
   #isClosed = false;
 
   constructor(platform: ClientPlatform) {
@@ -22,11 +21,11 @@ export class OpenParts {
   adopt(kind: PartKind, part: ClosablePart): () => void {
     this.checkOpen();
     this.#kinds.set(part, kind);
-    if (this.#kinds.size >= partsBeforeWarningMax && !this.#hasWarned) {
-      this.#hasWarned = true;
-      const advice = 'each call such as client.producer() makes a new part; keep and reuse it, or close it';
-      this.#platform.logger.warn('client.parts.many', { parts: this.#kinds.size, advice });
-    }
+    if (this.#kinds.size >= partsBeforeWarningMax)
+      warnOnce(this.#platform.logger, 'client.parts.many', '', () => ({
+        parts: this.#kinds.size,
+        advice: 'each call such as client.producer() makes a new part; keep and reuse it, or close it',
+      }));
     return () => void this.#kinds.delete(part);
   }
 

@@ -64,7 +64,6 @@ export const newClientOptionNames: KnownOptions<NewClientOptions> = {
   event: 'client.option.unknown',
   of: 'new Client',
   names: { ...commonNames, ...writeLimitNames, httpUrl: true, transactions: true },
-  renamed: { ...clientOptionNames.renamed, servers: 'bootstrapServers', url: 'bootstrapServers' },
   advice: {
     profile: 'only connect reads a profile',
     groupId: 'give it to client.consumer',

@@ -1,7 +1,6 @@
 /** A call reads its records, jobs, offsets and options at once, and also if they are the getters of a class. */
 
 import { Admin } from '@ottla/admin';
-import { type Logger, silentLogger } from '@ottla/base';
 import { serdes } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
@@ -183,15 +182,12 @@ test('addMany with common options reads the getters of a job', async () => {
   expect(await settle(queue.getJob(id!))).toMatchObject({ data: 1, key: 'a', name: 'mail' });
 });
 
-test('add names an inherited option, and does not store it', async () => {
-  const options: unknown[] = [];
-  const logger: Logger = { ...silentLogger, warn: (_, fields) => options.push(fields?.['option']) };
-  const queue = kept(new Queue('requests', { ...online(), partitions: 1, logger }));
+test('add does not store an inherited option, such as a field of a Request', async () => {
+  const queue = kept(new Queue('requests', { ...online(), partitions: 1 }));
 
   const id = await settle(queue.add(1, behindGetters({ name: 'request', signal: new AbortController().signal })));
 
   expect((await settle(queue.getJob(id)))?.name).toBeUndefined();
-  expect(options).toEqual(['name']);
 });
 
 test.each([

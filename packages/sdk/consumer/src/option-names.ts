@@ -1,4 +1,4 @@
-/** The names of the consumer's options, and those that other clients have for them. */
+/** The names of the consumer's options. */
 import { clientOptionNames, type KnownOptions } from '@ottla/client-core';
 import type { ConsumerOptions } from './options.ts';
 
@@ -30,24 +30,8 @@ export const consumerOptionNames: KnownOptions<ConsumerOptions<never, never>> = 
     enableAutoCommit: true,
     autoCommitIntervalMs: true,
   },
-  renamed: {
-    ...clientOptionNames.renamed,
-    autoCommit: 'enableAutoCommit',
-    autoCommitInterval: 'autoCommitIntervalMs',
-    autoCommitThreshold: 'autoCommitIntervalMs',
-    fromBeginning: "autoOffsetReset: 'earliest'",
-    sessionTimeout: 'sessionTimeoutMs',
-    rebalanceTimeout: 'maxPollIntervalMs',
-    minBytes: 'fetchMinBytes',
-    maxBytes: 'fetchMaxBytes',
-    maxBytesPerPartition: 'maxPartitionFetchBytes',
-    maxWaitTimeInMs: 'fetchMaxWaitMs',
-    readUncommitted: 'isolationLevel',
-    rackId: 'rack',
-    clientRack: 'rack',
-  },
   advice: {
-    ...clientOptionNames.advice,
+    fromBeginning: "use the option autoOffsetReset: 'earliest' of new Consumer",
     heartbeatInterval: 'the coordinator sets the interval of heartbeats',
     partitionAssigners: 'the coordinator assigns the partitions',
     allowAutoTopicCreation: 'a consumer never creates a topic',

@@ -21,7 +21,6 @@ import type {
 
 const event = 'keys.option.unknown';
 export const optionNames: KnownOptions<KeyedTopicOptions<unknown>> = {
-  ...clientOptionNames,
   event,
   of: 'new KeyedTopic',
   names: {
@@ -32,7 +31,6 @@ export const optionNames: KnownOptions<KeyedTopicOptions<unknown>> = {
     timeoutMs: true,
     onAmbiguousPosition: true,
   },
-  renamed: { ...clientOptionNames.renamed, valueSerializer: 'serde', valueDeserializer: 'serde' },
 };
 export const historyNames: KnownOptions<HistoryOptions> = {
   event,
@@ -65,7 +63,6 @@ export const appendNames: KnownOptions<AppendOptions> = {
   event,
   of: 'append',
   names: { ...lastNames.names, expected: true, lifeId: true, id: true, deduplicate: true },
-  renamed: { idempotencyKey: 'id', customId: 'id', tx: 'transaction' },
 };
 export const updateNames: KnownOptions<UpdateOptions> = {
   ...appendNames,

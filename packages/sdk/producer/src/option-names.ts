@@ -1,4 +1,4 @@
-/** The names of the producer's options, and those that other clients have for them. */
+/** The names of the producer's options. */
 import { clientOptionNames, type KnownOptions } from '@ottla/client-core';
 import type { ProducerOptions } from './options.ts';
 
@@ -26,16 +26,4 @@ export const producerOptionNames: KnownOptions<ProducerOptions<never, never>> = 
     transactionTimeoutMs: true,
     awaitVisibility: true,
   },
-  renamed: {
-    ...clientOptionNames.renamed,
-    idempotent: 'enableIdempotence',
-    maxInFlightRequests: 'maxInFlightRequestsPerConnection',
-    createPartitioner: 'partitioner',
-    compression: 'compressionType',
-    compressionCodec: 'compressionType',
-    timeout: 'deliveryTimeoutMs',
-    retry: 'retries',
-    transactionTimeout: 'transactionTimeoutMs',
-  },
-  advice: clientOptionNames.advice,
 };

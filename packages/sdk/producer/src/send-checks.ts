@@ -1,4 +1,4 @@
-/** Names the options of a send, and the fields of its records, that the producer does not know. */
+/** Reports the options of a send, and the fields of its records, that the producer does not know. */
 import type { Logger } from '@ottla/base';
 import {
   type AbortOptions,
@@ -31,7 +31,7 @@ const databaseFields = ['db', 'tx', 'trx', 'transaction'];
 export class SendChecks {
   readonly #logger: Logger;
   /** Fields that need no further warning. A program may pass on the record of a consumer. */
-  readonly #named = new Set([...Object.keys(recordNames.names), 'offset', 'leaderEpoch']);
+  readonly #reported = new Set([...Object.keys(recordNames.names), 'offset', 'leaderEpoch']);
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -44,13 +44,13 @@ export class SendChecks {
       checkCallOptions(this.#logger, options, sendNames);
   }
 
-  /** The same for another call. */
+  /** Checks the options of a call whose only option is `signal`, and returns that. */
   signalOf(call: string, options: AbortOptions | undefined): AbortSignal | undefined {
     if (typeof options === 'object') checkCallOptions(this.#logger, options, { ...optionNames, of: call });
     return options?.signal;
   }
 
-  /** The same for a record. `prepare` refuses one that is no object. */
+  /** Checks the fields of a record. `prepare` rejects a record that is no object. */
   record(record: object): void {
     if (typeof record !== 'object') return;
     for (const field in record)
@@ -65,8 +65,8 @@ export class SendChecks {
     if (databaseFields.includes(field) && isDatabaseHandle(value))
       checkCallOptions(this.#logger, { record: value }, sendNames);
     if (isTransaction || isCondition) checkCallOptions(this.#logger, { [field]: value }, recordNames);
-    if (value === undefined || this.#named.has(field) || this.#named.size >= unknownFieldsMax) return;
-    this.#named.add(field);
+    if (value === undefined || this.#reported.has(field) || this.#reported.size >= unknownFieldsMax) return;
+    this.#reported.add(field);
     warnOfUnknownOptions(this.#logger, { [field]: value }, recordNames);
   }
 }

@@ -1,7 +1,7 @@
 import { isInstance } from '@ottla/base';
 import { ownFields } from '@ottla/client-core';
 import { headerEntries } from './job-headers.ts';
-import { addOptionNames, type CommonJobOptions, commonJobNames, type NewJob } from './options.ts';
+import { type CommonJobOptions, commonJobNames, type NewJob, newJobNames } from './options.ts';
 
 /** These options exclude each other, so a job's own `at` also replaces a common `delay`. */
 const timeNames: readonly string[] = ['delay', 'at', 'debounce'];
@@ -16,7 +16,10 @@ export function withCommonOptions<Data, Key>(
   );
   if (common.length === 0) return jobs;
   return jobs.map((job) => {
-    const merged = (isInstance(job) ? ownFields(job, addOptionNames) : { ...job }) as NewJob<Data, Key> &
+    const merged = (isInstance(job) ? ownFields(job, Object.keys(newJobNames.names)) : { ...job }) as NewJob<
+      Data,
+      Key
+    > &
       Record<string, unknown>;
     const hasTime = timeNames.some((name) => merged[name] !== undefined);
     for (const [name, value] of common)

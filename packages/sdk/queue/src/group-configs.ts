@@ -1,9 +1,16 @@
 /** The configs of a share group that follow from the options of its queue. */
 import { deadLetterTopicOf } from '@ottla/base';
-import { flagOption, InvalidOptionError, integerOption, objectArgument, textArgument } from '@ottla/client-core';
+import {
+  flagOption,
+  InvalidOptionError,
+  integerOption,
+  objectArgument,
+  rejectUnknownOptions,
+  textArgument,
+} from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
 import { activeJobsMax, delayMsMax } from './limits.ts';
-import { checkAttempts, checkBackoff, checkNames, given, type QueueOptions, type RateLimit } from './options.ts';
+import { checkAttempts, checkBackoff, given, type QueueOptions, type RateLimit } from './options.ts';
 
 /**
  * The configs of a queue's share group, for tools that create it before its first worker. `chosen` follow from the options;
@@ -72,7 +79,7 @@ export function chosenConfigs(options: QueueOptions<Duration>): Record<string, s
 function rateConfigs(prefix: string, name: string, limit: RateLimit | false | undefined): [string, string][] {
   if (limit === undefined || limit === false) return given(`${prefix}.limit`, limit, () => 0);
   const { max, per } = objectArgument(name, limit, "an object, for example { max: 10, per: '1s' }");
-  checkNames(limit, ['max', 'per'], name);
+  rejectUnknownOptions(limit, { of: name, names: { max: true, per: true } });
   return [
     [`${prefix}.limit`, String(integerOption(`${name}.max`, max, 1, 1_000_000_000))],
     [`${prefix}.window.ms`, String(msOf(`${name}.per`, per, 10, delayMsMax))],

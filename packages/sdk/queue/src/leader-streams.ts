@@ -8,6 +8,7 @@ import {
   leaderOf,
   MetadataView,
   RequestFailedError,
+  warnOnce,
 } from '@ottla/client-core';
 import { type WorkCancellation, type WorkDelivery, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
 import { type HeldJob, jobsOf, type LockDuration, lockTimesOf } from './held-job.ts';
@@ -72,7 +73,6 @@ export class LeaderStreams implements WorkStreamEvents {
   #failingSinceMs = Infinity;
   #needsRefresh = true;
   #isRefreshing = false;
-  #hasWarnedOfRenewals = false;
   #isFlushScheduled = false;
   #timer: Timer | undefined;
   #state: 'open' | 'stopping' | 'ending' | 'closed' = 'open';
@@ -235,12 +235,10 @@ export class LeaderStreams implements WorkStreamEvents {
 
   #stopRenewing(jobs: readonly HeldJob[]): void {
     for (const { lock } of jobs) lock.renewal = 'disabled';
-    if (this.#hasWarnedOfRenewals) return;
-    this.#hasWarnedOfRenewals = true;
-    this.#connection.platform.logger.warn('queue.renewal.disabled', {
+    warnOnce(this.#connection.platform.logger, 'queue.renewal.disabled', this.#start.topic, () => ({
       queue: this.#start.topic,
       advice: `a handler loses its job after lockDuration, and its progress is not stored; to change that, run "ottla config set group ${this.#start.groupId} share.renew.acknowledge.enable=true"`,
-    });
+    }));
   }
 
   /** `putBack` is valid only on the stream of the delivery, and a job with an outcome needs no renewal. */

@@ -10,6 +10,7 @@ import {
   integerOption,
   type KnownOptions,
   objectArgument,
+  rejectUnknownOptions,
   shown,
   type WriteLimits,
   wordArgument,
@@ -188,7 +189,6 @@ export interface ScheduleTimes<Key = string> extends JobOptions {
 const event = 'queue.option.unknown';
 
 export const queueOptionNames: KnownOptions<QueueOptions> = {
-  ...clientOptionNames,
   event,
   of: 'new Queue',
   names: {
@@ -207,14 +207,6 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     keyRateLimit: true,
     keyConcurrency: true,
     keepResults: true,
-  },
-  renamed: {
-    ...clientOptionNames.renamed,
-    maxBlockMs: 'addTimeout',
-    deliveryTimeoutMs: 'addTimeout',
-    connection: 'bootstrapServers',
-    groupId: 'group',
-    limiter: 'rateLimit',
   },
   advice: {
     concurrency: 'the call is work(handler, { concurrency })',
@@ -235,6 +227,15 @@ export type AddManyOptions = Pick<AddOptions, 'transaction'> & Partial<InDatabas
 /** The job options that `addMany` takes for all its jobs. A job's own options take precedence. */
 export type CommonJobOptions<Key = string> = Omit<AddOptions<Key>, 'transaction' | 'customId'>;
 
+/** The options that jobs and schedules share. */
+export const jobOptionNames: Readonly<Record<keyof JobOptions, true>> = {
+  name: true,
+  priority: true,
+  attempts: true,
+  backoff: true,
+  timeout: true,
+};
+
 export const commonJobNames: Readonly<Record<keyof CommonJobOptions, true>> = {
   key: true,
   delay: true,
@@ -243,11 +244,7 @@ export const commonJobNames: Readonly<Record<keyof CommonJobOptions, true>> = {
   keepOneMore: true,
   deduplicateFor: true,
   debounce: true,
-  name: true,
-  priority: true,
-  attempts: true,
-  backoff: true,
-  timeout: true,
+  ...jobOptionNames,
 };
 
 export const addManyNames: KnownOptions<AddManyOptions & CommonJobOptions & { ids: true }> = {
@@ -257,59 +254,27 @@ export const addManyNames: KnownOptions<AddManyOptions & CommonJobOptions & { id
   advice: { customId: 'jobs with one id are duplicates, so give each job its own' },
 };
 
-export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];
-export const addOptionNames: readonly string[] = [
-  'data',
-  'key',
-  'delay',
-  'at',
-  'headers',
-  'transaction',
-  'customId',
-  'keepOneMore',
-  'deduplicateFor',
-  'debounce',
-  ...jobOptionNames,
-];
-
-const jobAdvice: Readonly<Record<string, string>> = {
-  db: 'give it to addMany, beside the list, or give add an open transaction',
-  tx: 'the transaction of a database is the option db',
-  trx: 'the transaction of a database is the option db',
-  id: 'use customId',
-  jobId: 'use customId',
-  deduplication: 'use customId, with deduplicateFor, debounce or keepOneMore',
-  removeOnComplete: 'see keepResults of new Queue',
-  repeat: 'use the method schedule',
+/** The fields of a job in `addMany`. `add` merges its data and its options into such an object. */
+export const newJobNames: Omit<KnownOptions<NewJob & AddOptions>, 'event'> = {
+  of: 'a job',
+  names: { data: true, transaction: true, customId: true, ...commonJobNames },
+  advice: {
+    db: 'give it to addMany, beside the list, or give add an open transaction',
+    tx: 'the transaction of a database is the option db',
+    trx: 'the transaction of a database is the option db',
+    deduplication: 'use customId, with deduplicateFor, debounce or keepOneMore',
+    removeOnComplete: 'see keepResults of new Queue',
+    repeat: 'use the method schedule',
+  },
+  usage: `the call is add(data, { ${Object.keys(commonJobNames).join(', ')}, customId, transaction, db, signal })`,
 };
-
-/** An option that would be ignored is refused. */
-export function checkNames(
-  options: object,
-  known: readonly string[],
-  of: string,
-  adviceOf?: (name: string) => string,
-): void {
-  for (const name in options) {
-    if (known.includes(name) || (options as Record<string, unknown>)[name] === undefined) continue;
-    throw new InvalidOptionError(`${of} has no option "${name}"; ${adviceOf?.(name) ?? `it has ${known.join(', ')}`}`);
-  }
-}
-
-/** From JavaScript, BullMQ's `add('mail', {}, { delay })` would store 'mail' as the data, and run at once. */
-export function checkNoSurplus(surplusCount: number, message: string): void {
-  if (surplusCount > 0) throw new InvalidOptionError(message);
-}
-
-const adviceForJob = (name: string): string =>
-  jobAdvice[name] ?? `the call is add(data, { ${addOptionNames.slice(1).join(', ')}, db, signal })`;
 
 /** Below it, a time in milliseconds is in early 1970, and most likely one in seconds. */
 const atMsMin = 1e11;
 
 /** The time of the job's first attempt; undefined if it need not wait. */
 export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
-  checkNames(options, addOptionNames, 'a job', adviceForJob);
+  rejectUnknownOptions(options, newJobNames);
   const { delay, at, debounce } = options;
   if (debounce !== undefined) {
     if ((delay ?? at) !== undefined)
@@ -348,7 +313,7 @@ export function checkBackoff(
     backoff,
     "an object, for example { type: 'fixed', delay: '5s' }",
   );
-  checkNames(backoff, ['type', 'delay', 'maxDelay', 'jitter'], 'backoff');
+  rejectUnknownOptions(backoff, { of: 'backoff', names: { type: true, delay: true, maxDelay: true, jitter: true } });
   if (type !== undefined) wordArgument('backoff.type', type, ['fixed', 'exponential']);
   const delayMs = delay === undefined ? undefined : msOf('backoff.delay', delay, 0, delayMsMax);
   const maxDelayMs = maxDelay === undefined ? undefined : msOf('backoff.maxDelay', maxDelay, 0, delayMsMax);

@@ -24,13 +24,14 @@ import {
   objectArgument,
   ownFields,
   platformOf,
+  rejectUnknownOptions,
   textArgument,
   timeoutArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import type { Receipt, RecordMetadata } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
-import { checkNewJobs, dataFirstCheck, idHeaderCheck, warnOfInheritedOptions } from './call-checks.ts';
+import { checkNewJobs, warnIfNameComesFirst } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
@@ -51,11 +52,9 @@ import {
   type AddManyOptions,
   type AddOptions,
   addManyNames,
-  addOptionNames,
   type CommonJobOptions,
-  checkNames,
-  checkNoSurplus,
   type NewJob,
+  newJobNames,
   type QueueOptions,
   queueOptionNames,
   type ScheduleTimes,
@@ -93,8 +92,6 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #sender: JobSender;
   readonly #outbox: OutboxJobs;
   readonly #jobs: JobAdmin;
-  readonly #checkDataFirst: (data: unknown, options: AddOptions<Key>) => void;
-  readonly #checkHeaders: (options: AddOptions<Key>) => void;
   readonly #feed: EventFeed;
   readonly #results: JobResults;
   readonly #leaveClient: () => void;
@@ -116,8 +113,6 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#platform = platformOf(options);
     warnOfUnknownOptions(this.#platform.logger, options, queueOptionNames);
     this.#guard = new CallGuard(this.#platform, queueOptionNames.event);
-    this.#checkDataFirst = dataFirstCheck(this.#platform.logger, this.name);
-    this.#checkHeaders = idHeaderCheck(this.#platform.logger, this.name);
     this.#admin = new Admin(this.#client);
     const isClosed = (): boolean => this.#isClosed;
     this.#setUp = new SetUp({
@@ -162,11 +157,10 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
   async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
-    checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
+    if (arguments.length > 2)
+      throw new InvalidOptionError('add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
-    this.#checkDataFirst(data, options);
-    this.#checkHeaders(options);
-    warnOfInheritedOptions(this.#platform.logger, options);
+    warnIfNameComesFirst(this.#platform.logger, this.name, data, options);
     if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
     return await this.#add(data, options);
   }
@@ -195,11 +189,10 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError(
         'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
-    this.#checkHeaders(options);
     // This rejects an empty `db`.
     this.#outbox.takes(options);
     const { signal } = options;
-    const own = ownFields(options, [...addOptionNames, 'signal']);
+    const own = ownFields(options, [...Object.keys(newJobNames.names), 'signal']);
     // Without keepResults, there are no events.
     const id = await this.#add(data, own, () => this.#withJobs((jobs) => jobs.events(0)));
     return abortable(signal, () => addedJob(this.#jobs, id, this.#platform, this.#addTimeoutMs));
@@ -218,9 +211,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   ): Promise<unknown> {
     checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);
-    warnOfInheritedOptions(this.#platform.logger, options);
     const jobs = withCommonOptions(given, options);
-    for (const job of jobs) this.#checkHeaders(job);
     if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
     const { transaction, signal } = options;
@@ -327,7 +318,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     options: { readonly timeout?: Duration; readonly signal?: AbortSignal } = {},
   ): Promise<Result> {
     const { timeout, signal } = objectArgument('options', options, "an object, for example { timeout: '30s' }");
-    checkNames(options, ['timeout', 'signal'], 'result');
+    rejectUnknownOptions(options, { of: 'result', names: { timeout: true, signal: true } });
     return this.#results.wait(id, timeLimitMsOf(timeout), signal) as Promise<Result>;
   }
 
@@ -348,10 +339,10 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    */
   async schedule(name: string, times: ScheduleTimes<Key> & AbortOptions, data: Data): Promise<Date> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
-    checkNoSurplus(
-      arguments.length - 3,
-      'schedule has no fourth argument; give the options of its jobs beside cron or every',
-    );
+    if (arguments.length > 3)
+      throw new InvalidOptionError(
+        'schedule has no fourth argument; give the options of its jobs beside cron or every',
+      );
     const parts = { topic: this.name, admin: this.#admin, sender: this.#sender, setUp: this.#setUp };
     return putSchedule(parts, name, times, data);
   }
@@ -442,7 +433,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#guard.run('delete', options, async () => {
       // `delete(id)` or `delete(job)` is meant for one job.
       objectArgument('options', options, 'an object; delete removes the whole queue, and cancel(id) one job');
-      checkNames(options, ['signal'], 'delete', () => 'it removes the whole queue, and cancel(id) one job');
+      rejectUnknownOptions(options, {
+        of: 'delete',
+        names: { signal: true },
+        usage: 'it removes the whole queue, and cancel(id) one job',
+      });
       const other = (await this.#admin.queues.describe(this.group)).find(({ topic }) => topic !== this.name);
       if (other !== undefined)
         throw new InvalidOptionError(

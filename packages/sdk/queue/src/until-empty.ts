@@ -1,10 +1,16 @@
 /** Decides when a worker stops that runs only until its queue is empty, or until its time is up. */
 import type { QueueDescription } from '@ottla/admin';
 import type { Timer } from '@ottla/base';
-import { type ClientPlatform, detach, objectArgument, RequestFailedError, TimedOutError } from '@ottla/client-core';
+import {
+  type ClientPlatform,
+  detach,
+  objectArgument,
+  RequestFailedError,
+  rejectUnknownOptions,
+  TimedOutError,
+} from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
 import { emptyCheckMs, timeLimitMarginMs, timeoutMsMax } from './limits.ts';
-import { checkNames } from './options.ts';
 
 /** The options of `Worker.untilEmpty`. */
 export interface UntilEmptyOptions {
@@ -30,7 +36,7 @@ interface WatchedWorker {
 /** The time for which handlers may run. */
 export function workingMsOf(options: UntilEmptyOptions): number {
   const { timeLimit } = objectArgument('options', options, "an object, for example { timeLimit: '50s' }");
-  checkNames(options, ['timeLimit'], 'untilEmpty');
+  rejectUnknownOptions(options, { of: 'untilEmpty', names: { timeLimit: true } });
   return timeLimit === undefined
     ? Infinity
     : msOf('timeLimit', timeLimit, 2 * timeLimitMarginMs, timeoutMsMax) - timeLimitMarginMs;

@@ -262,9 +262,9 @@ test('invalid options are refused with advice', async () => {
 
   await expect(queue.add('x', { priority: 1 as never })).rejects.toThrow('urgent');
   await expect(queue.add('x', { customId: '2027-01' })).rejects.toThrow('put a word before it');
-  await expect(queue.add('x', { jobId: 'a' } as never)).rejects.toThrow('use customId');
+  await expect(queue.add('x', { jobId: 'a' } as never)).rejects.toThrow('use the option customId');
   await expect(queue.add('x', { keepOneMore: true })).rejects.toThrow('needs a customId');
-  expect(() => queueOf({ rateLimit: { max: 1, duration: 1 } as never })).toThrow('it has max, per');
+  expect(() => queueOf({ rateLimit: { max: 1, duration: 1 } as never })).toThrow('its options are max, per');
   expect(() => queueOf({ keyConcurrency: 2, orderByKey: true })).toThrow('leave it out');
 });
 

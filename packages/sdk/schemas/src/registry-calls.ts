@@ -91,7 +91,6 @@ export class RegistryCalls {
         logger: true,
         platform: true,
       },
-      renamed: { host: 'url', baseURLs: 'url', auth: 'sasl', basicAuthCredentials: 'sasl', ssl: 'tls' },
     });
   }
 

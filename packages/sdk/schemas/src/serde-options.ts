@@ -66,12 +66,10 @@ const shared = {
 export function checkSerdeOptions(options: SerdeOptions, of: string): void {
   objectArgument('options', options, "an object, for example { registry: 'http://127.0.0.1:9095' }");
   const own = of === 'fromRegistry' ? { version: true } : { references: true, autoRegister: true, normalize: true };
-  const renamed = { url: 'registry', autoRegisterSchemas: 'autoRegister', subjectNameStrategy: 'subjectStrategy' };
   warnOfUnknownOptions(platformOf({}).logger, options, {
     event: 'serde.option.unknown',
     of,
     names: { ...shared, ...own },
-    renamed,
   });
   if (options.subject !== undefined)
     warnOfIgnoredOptions(platformOf({}).logger, options, {

@@ -130,15 +130,6 @@ export const streamsOptionNames: KnownOptions<StreamsOptions> = {
     ...{ maxRequestSize: true, maxDecompressedBatchBytes: true, stateCleanupDelayMs: true, onMissedInput: true },
     ...{ partitionIdleMs: true, maxAheadMs: true, onAhead: true },
   },
-  renamed: {
-    ...clientOptionNames.renamed,
-    groupId: 'applicationId',
-    stateDir: 'stateDirectory',
-    processingGuarantee: 'guarantee',
-    numStandbyReplicas: 'standbys',
-    applicationServer: 'address',
-  },
-  advice: clientOptionNames.advice,
 };
 
 /** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */

@@ -43,7 +43,6 @@ export async function resetApplication(
     ...clientOptionNames,
     event: 'streams.option.unknown',
     of: 'resetApplication',
-    renamed: { dryRun: 'preview', validateOnly: 'preview' },
   });
   const admin = new Admin(client);
   try {

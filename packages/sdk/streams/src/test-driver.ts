@@ -74,7 +74,6 @@ const optionNames: KnownOptions<TestDriverOptions> = {
 const recordNames: KnownOptions<TestRecord<unknown, unknown>> = {
   ...{ event: 'streams.option.unknown', of: 'TestDriver.write' },
   names: { key: true, value: true, timestamp: true, partition: true, headers: true },
-  renamed: { timestampMs: 'timestamp' },
 };
 
 type Written = InputRecord & { readonly partition: number };

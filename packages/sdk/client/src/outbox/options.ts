@@ -49,7 +49,6 @@ export const outboxOptionNames: KnownOptions<OutboxOptions> = {
   event: 'outbox.option.unknown',
   of: 'outbox',
   names: { pool: true, schema: true, createTables: true, relay: true, pollInterval: true, lockDuration: true },
-  renamed: { db: 'pool', connectionString: 'pool', migrate: 'createTables' },
 };
 
 /** The topic of the relays, and the prefix of their locks, transactional ids and keys. So one ACL with a prefix covers all. */

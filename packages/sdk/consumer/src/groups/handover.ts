@@ -1,6 +1,6 @@
 /** Takes, releases and loses partitions: waits for the coordinator, the handlers and the rebalance listener. */
 import { messageOf } from '@ottla/base';
-import { asClientError, type Connection, detach, type OttlaClientError, wait } from '@ottla/client-core';
+import { asClientError, type Connection, detach, type OttlaClientError, wait, warnOnce } from '@ottla/client-core';
 import type { Conditions } from '../conditions.ts';
 import type { OffsetFinder } from '../fetching/offset-finder.ts';
 import type { ConsumerSettings, GroupSettings } from '../options.ts';
@@ -34,7 +34,6 @@ export class Handover {
   #topics: Promise<KnownTopics> = Promise.resolve(new Map());
   /** Lost partitions whose listener was not called yet. */
   #stopped: readonly Ownership[] = [];
-  #hasWarnedOfStart = false;
 
   constructor(parts: HandoverParts, settings: GroupSettings) {
     this.#parts = parts;
@@ -159,17 +158,16 @@ export class Handover {
       await wait(connection.platform.timers, connection.settings.retryBackoffMaxMs);
   }
 
-  /** Once for each consumer. With manual commits, only the application may store the start. */
+  /** With manual commits, only the application may store the start. */
   #warnOfUnstoredStart(owners: readonly Ownership[]): void {
     const { connection, settings } = this.#parts;
-    if (this.#hasWarnedOfStart || this.#settings.enableAutoCommit || settings.autoOffsetReset !== 'latest') return;
+    if (this.#settings.enableAutoCommit || settings.autoOffsetReset !== 'latest') return;
     const owner = owners.find(({ startsByPolicy }) => startsByPolicy);
     if (owner === undefined) return;
-    this.#hasWarnedOfStart = true;
-    connection.platform.logger.warn('consumer.start.uncommitted', {
+    warnOnce(connection.platform.logger, 'consumer.start.uncommitted', this.#settings.groupId, () => ({
       reason: `group ${this.#settings.groupId} has no offset for ${owner.topic}-${owner.partition}, so until the first commit, a restart or a rebalance skips to the end of the log`,
       advice: "await commit() in the listener assigned, or set autoOffsetReset: 'earliest'",
-    });
+    }));
   }
 
   #findTopics(): Promise<KnownTopics> {

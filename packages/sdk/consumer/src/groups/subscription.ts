@@ -44,7 +44,6 @@ const listenerNames: KnownOptions<RebalanceListener> = {
   event: 'consumer.option.unknown',
   of: 'the listener of subscribe',
   names: { assigned: true, revoked: true, lost: true },
-  renamed: { onPartitionsAssigned: 'assigned', onPartitionsRevoked: 'revoked', onPartitionsLost: 'lost' },
   outer: consumerOptionNames,
 };
 

@@ -52,7 +52,6 @@ const known: KnownOptions<RunOptions<never, never>> = {
   event: 'consumer.option.unknown',
   of: 'run',
   names: { eachRecord: true, eachBatch: true, concurrency: true, orderBy: true, signal: true },
-  renamed: { eachMessage: 'eachRecord', partitionsConsumedConcurrently: 'concurrency' },
   advice: {
     eachBatchAutoResolve: 'a batch is finished when its handler is done; seek to a record to get it again',
   },

@@ -51,11 +51,10 @@ export interface Transaction {
   readonly otherwise?: readonly Operation[];
 }
 
-/** Without its conditions, a transaction would always write. The other names are those of etcd. */
+/** Without its conditions, a transaction would always write. */
 export const transactionFields: Omit<KnownOptions<Transaction>, 'event'> = {
   of: 'transaction',
   names: { conditions: true, operations: true, otherwise: true },
-  renamed: { if: 'conditions', compare: 'conditions', success: 'operations', else: 'otherwise', failure: 'otherwise' },
   restricting: ['conditions'],
 };
 
