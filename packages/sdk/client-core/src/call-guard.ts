@@ -11,9 +11,9 @@
 
 import { isError, messageOf } from '@ottla/base';
 import { onRejection } from './callbacks.ts';
+import { copyFields } from './copy-fields.ts';
 import { markAsClientError, OttlaClientError } from './errors/client-error.ts';
 import { unlessFault } from './faults.ts';
-import { ownData, ownFields } from './own-fields.ts';
 import type { ClientPlatform } from './platform.ts';
 import { checkCallOptions, type KnownOptions } from './unknown-options.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
@@ -56,7 +56,7 @@ export class CallGuard {
     work: (options: Options) => Promise<Result>,
   ): Promise<Result> {
     return this.#track(options, () =>
-      abortable(this.#check(call, options), () => work(this.#ownOptions(call, options))),
+      abortable(this.#check(call, options), () => work(this.#copyOptions(call, options))),
     );
   }
 
@@ -68,7 +68,7 @@ export class CallGuard {
   ): Promise<Result>[] {
     const signal = this.#check(call, options);
     if (signal !== undefined) checkSignal(signal);
-    return work(this.#ownOptions(call, options)).map((one) => {
+    return work(this.#copyOptions(call, options)).map((one) => {
       const tracked = this.#track(options, () => abortable(signal, () => one));
       // A caller that awaits them one by one has no handler on the second when both fail.
       tracked.catch(() => undefined);
@@ -83,7 +83,7 @@ export class CallGuard {
     work: (options: Options) => AsyncGenerator<Item, void, undefined>,
   ): AsyncGenerator<Item, void, undefined> {
     const signal = this.#check(call, options);
-    const items = work(this.#ownOptions(call, options));
+    const items = work(this.#copyOptions(call, options));
     return signal === undefined ? items : untilAborted(items, signal);
   }
 
@@ -107,22 +107,22 @@ export class CallGuard {
     return readsSignal === true ? undefined : ((options as AbortOptions).signal ?? undefined);
   }
 
-  #ownOptions<Options>(call: string | CallRule, options: Options): Options {
+  #copyOptions<Options>(call: string | CallRule, options: Options): Options {
     if (!isOptions(options)) return options;
     const names = typeof call === 'string' ? [] : Object.keys(call.names ?? {});
-    const own = ownFields(options, [...names, 'signal']) as Record<string, unknown>;
+    const copy = copyFields(options, [...names, 'signal']) as Record<string, unknown>;
     for (const option of names) {
-      const value = own[option];
-      if (Array.isArray(value)) own[option] = ownData(value);
+      const value = copy[option];
+      if (Array.isArray(value)) copy[option] = value.slice();
       if (typeof value !== 'function') continue;
       const callback = (...values: unknown[]): unknown => value.apply(options, values);
       const failed = (thrown: unknown): void =>
         this.#platform.logger.error('client.callback.failed', { option, reason: messageOf(thrown) });
-      own[option] = /^on[A-Z]/.test(option)
+      copy[option] = /^on[A-Z]/.test(option)
         ? (...values: unknown[]): void => onRejection(callback(...values), failed)
         : callback;
     }
-    return own as Options;
+    return copy as Options;
   }
 
   async #track<Result>(options: AbortOptions | undefined, call: () => Promise<Result>): Promise<Result> {

@@ -1,5 +1,5 @@
 import { isInstance } from '@ottla/base';
-import { ownFields } from '@ottla/client-core';
+import { copyFields } from '@ottla/client-core';
 import { headerEntries } from './job-headers.ts';
 import { type CommonJobOptions, commonJobNames, type NewJob, newJobNames } from './options.ts';
 
@@ -16,7 +16,7 @@ export function withCommonOptions<Data, Key>(
   );
   if (common.length === 0) return jobs;
   return jobs.map((job) => {
-    const merged = (isInstance(job) ? ownFields(job, Object.keys(newJobNames.names)) : { ...job }) as NewJob<
+    const merged = (isInstance(job) ? copyFields(job, Object.keys(newJobNames.names)) : { ...job }) as NewJob<
       Data,
       Key
     > &

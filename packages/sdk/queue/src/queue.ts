@@ -18,11 +18,11 @@ import {
   type ClientPlatform,
   checkCallOptions,
   closeWithClient,
+  copyFields,
   flagOption,
   type InDatabase,
   InvalidOptionError,
   objectArgument,
-  ownFields,
   platformOf,
   rejectUnknownOptions,
   textArgument,
@@ -192,7 +192,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     // This rejects an empty `db`.
     this.#outbox.takes(options);
     const { signal } = options;
-    const own = ownFields(options, [...Object.keys(newJobNames.names), 'signal']);
+    const own = copyFields(options, [...Object.keys(newJobNames.names), 'signal']);
     // Without keepResults, there are no events.
     const id = await this.#add(data, own, () => this.#withJobs((jobs) => jobs.events(0)));
     return abortable(signal, () => addedJob(this.#jobs, id, this.#platform, this.#addTimeoutMs));

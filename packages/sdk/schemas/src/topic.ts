@@ -2,11 +2,11 @@
 import {
   type AbortOptions,
   type ClientOptions,
+  copyFields,
   type Deserializer,
   type Duration,
   InvalidOptionError,
   objectArgument,
-  ownFields,
   platformOf,
   type Serializer,
   serdes,
@@ -162,7 +162,7 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
 
   #withTopic(record: TopicRecord<Key, Value>): ProducerRecord<Key, Value> {
     const isPlain = Object(record) !== record || Object.getPrototypeOf(record) === Object.prototype;
-    return { topic: this.#topic, ...(isPlain ? record : ownFields(record, recordNames)) };
+    return { topic: this.#topic, ...(isPlain ? record : copyFields(record, recordNames)) };
   }
 
   /** The producer refuses what is no array. */
