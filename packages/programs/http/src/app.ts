@@ -2,7 +2,6 @@
 import { isError, messageOf } from '@ottla/base';
 import {
   Bodies,
-  Budget,
   checkConsoleOrigin,
   checkContentType,
   checkHost,
@@ -10,6 +9,7 @@ import {
   HttpError,
   hasBody,
   parsedBytesOf,
+  RequestBudget,
 } from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import { getPathNoStrict } from 'hono/utils/url';
@@ -42,8 +42,8 @@ export interface HttpRoutes {
 export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   const pool = new ClientPool(node);
   const bodies = new Bodies();
-  const parsing = new Budget(httpParsedBytesMax, node.platform.timers);
-  const pages = new Budget(httpPagesAtOnceMax, node.platform.timers);
+  const parsing = new RequestBudget(httpParsedBytesMax, node.platform.timers);
+  const pages = new RequestBudget(httpPagesAtOnceMax, node.platform.timers);
   const sessions = new LoginSessions(node);
   const live = new LiveReaders(node, (record) => recordJson(record, 'text'));
   const tokens = new KeyTokens(node);

@@ -1,6 +1,6 @@
 /** What the routes know about a request. */
 
-import type { Budget } from '@ottla/http-guards';
+import type { RequestBudget } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
 import type { CallerClients } from './caller-clients.ts';
 import type { LoginSessions } from './guards/login-sessions.ts';
@@ -23,7 +23,7 @@ export interface HttpEnv {
     readonly sessions: LoginSessions;
     readonly body: Uint8Array;
     /** For the pages of records of all requests. */
-    readonly pages: Budget;
+    readonly pages: RequestBudget;
     /** The SDKs, with the rights of the caller. */
     readonly clients: CallerClients;
   };

@@ -1,6 +1,6 @@
 /** The routes of the REST API. */
 import type { Timers } from '@ottla/base';
-import { Budget, HttpError } from '@ottla/http-guards';
+import { HttpError, RequestBudget } from '@ottla/http-guards';
 import type { Ajv, ErrorObject } from 'ajv';
 import { type Context, Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
@@ -63,7 +63,7 @@ export function restRoutes(timers: Timers): Hono<HttpEnv> {
   for (const operation of restOperations) {
     const query = members(operation.query ?? {});
     // A node answers all calls that wait for the metadata leader in one turn of its event loop. So only a few of one kind wait there.
-    const turns = new Budget(operation.method === 'get' ? sameReadsAtOnceMax : sameChangesAtOnceMax, timers);
+    const turns = new RequestBudget(operation.method === 'get' ? sameReadsAtOnceMax : sameChangesAtOnceMax, timers);
     routes.on(operation.method, routeOf(operation.path), (c) => {
       const work = (): Promise<Response> => perform(c, operation, query);
       return recordOperations.includes(operation) ? work() : turns.briefly(slowRequestMs, work);

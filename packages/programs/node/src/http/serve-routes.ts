@@ -8,7 +8,7 @@ import {
   type RegistryAccess,
   type SignInProvider,
 } from '@ottla/http';
-import { Budget, HttpError } from '@ottla/http-guards';
+import { HttpError, RequestBudget } from '@ottla/http-guards';
 import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { createSchemaThreads, type SchemaThreads } from '../schemas/schema-workers.ts';
 import type { SignInSettings } from '../settings/sign-in-settings.ts';
@@ -100,11 +100,11 @@ function accessOf(
 /** The node continues all calls that wait for the metadata leader in one turn, and holds their schemas. So they wait here instead. */
 function registryOf(link: Link<NodeFunctions>, threads: SchemaThreads): RegistryAccess {
   const [reads, checks] = [
-    new Budget(registryReadsAtOnceMax, nodeTimers),
-    new Budget(registryChecksAtOnceMax, nodeTimers),
+    new RequestBudget(registryReadsAtOnceMax, nodeTimers),
+    new RequestBudget(registryChecksAtOnceMax, nodeTimers),
   ];
   const within =
-    <Name extends keyof NodeFunctions>(budget: Budget, name: Name) =>
+    <Name extends keyof NodeFunctions>(budget: RequestBudget, name: Name) =>
     (...parameters: Parameters<NodeFunctions[Name]>): Promise<Awaited<ReturnType<NodeFunctions[Name]>>> =>
       budget.with(1, () => link.ask(name, ...parameters));
   return {

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { isError, ThrottledLog } from '@ottla/base';
 import type { SignIn, SignInProvider } from '@ottla/http';
-import { Budget, HttpError } from '@ottla/http-guards';
+import { HttpError, RequestBudget } from '@ottla/http-guards';
 import type * as OpenId from 'openid-client';
 import { loggedClaimCharsMax, signInsAtOnceMax } from '../limits.ts';
 import type { SignInSettings } from '../settings/sign-in-settings.ts';
@@ -23,7 +23,7 @@ class OpenIdProvider implements SignInProvider {
   readonly #library: typeof OpenId;
   readonly #settings: SignInSettings;
   readonly #log: ThrottledLog;
-  readonly #turns: Budget;
+  readonly #turns: RequestBudget;
   /** Undefined again after a failure. */
   #discovered: Promise<OpenId.Configuration> | undefined;
 
@@ -32,7 +32,7 @@ class OpenIdProvider implements SignInProvider {
     this.#settings = settings;
     // This process passes only errors to the node's log.
     this.#log = new ThrottledLog({ ...logger, warn: (event, fields) => logger.error(event, fields) }, clock);
-    this.#turns = new Budget(signInsAtOnceMax, timers);
+    this.#turns = new RequestBudget(signInsAtOnceMax, timers);
   }
 
   start(): ReturnType<SignInProvider['start']> {

@@ -1,7 +1,7 @@
 import type { Timers } from '@ottla/base';
 import { expect, it } from 'vitest';
-import { Budget } from '../src/budget.ts';
 import { httpTurnMsMax } from '../src/limits.ts';
+import { RequestBudget } from '../src/request-budget.ts';
 
 /** A budget of 10 whose works end when the test says so, with timers that run when the test says so. */
 function rig() {
@@ -14,7 +14,7 @@ function rig() {
   const ends = new Map<string, () => void>();
   const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   return {
-    budget: new Budget(10, { after } as unknown as Timers),
+    budget: new RequestBudget(10, { after } as unknown as Timers),
     work: (name: string) => () => new Promise<void>((resolve) => void ends.set(name, resolve)),
     begun: () => settled().then(() => [...ends.keys()].join(' ')),
     end: (name: string) => ends.get(name)!(),
@@ -27,11 +27,11 @@ it('starts work in its order, large work alone, and work that needs nothing at o
 
   for (const [name, amount] of Object.entries({ a: 6, large: 99, b: 1, free: 0 })) void budget.with(amount, work(name));
 
-  expect(await begun()).toBe('a free');
+  expect(await begun()).toBe('free a');
   end('a');
-  expect(await begun()).toBe('a free large');
+  expect(await begun()).toBe('free a large');
   end('large');
-  expect(await begun()).toBe('a free large b');
+  expect(await begun()).toBe('free a large b');
 });
 
 it('refuses work that has waited too long, and starts what fits behind it', async () => {
@@ -39,6 +39,7 @@ it('refuses work that has waited too long, and starts what fits behind it', asyn
   void budget.with(6, work('a'));
   const late = budget.with(6, work('late'));
   void budget.with(1, work('b'));
+  expect(await begun()).toBe('a');
 
   pass(httpTurnMsMax);
 
