@@ -13,8 +13,7 @@ import type { HeldJob } from './held-job.ts';
 import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
 import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
 import { abortedHandlerMsMax, jobValueCharsMax, timeoutMsMax } from './limits.ts';
-import { stackOf } from './stack.ts';
-import { isRejection, postponementMsOf, reasonOf } from './thrown.ts';
+import { isRejection, postponementMsOf, reasonOf, stackOf } from './thrown.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 
 /** The worker, as its attempts see it. */

@@ -2,8 +2,7 @@ import type { Logger, Timers } from '@ottla/base';
 import { detach } from '@ottla/client-core';
 import type { HeldJob } from './held-job.ts';
 import type { WorkOptions } from './options.ts';
-import { originOf, stackOf } from './stack.ts';
-import { reasonOf } from './thrown.ts';
+import { originOf, reasonOf, stackOf } from './thrown.ts';
 
 interface ReportParts {
   readonly logger: Logger;

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { originOf, stackOf } from '../src/stack.ts';
-import { reasonOf } from '../src/thrown.ts';
+import { originOf, reasonOf, stackOf } from '../src/thrown.ts';
 
 const errorOf = (message: string, rest: object = {}): Error =>
   Object.assign(new Error(message), { stack: `Error: ${message}\n    at ${message.slice(0, 5)} (app.js:1:1)` }, rest);
