@@ -1,6 +1,12 @@
 /**
- * The id of a job is its partition and offset, such as `0-42`. A restore or a second creation uses offsets again, so a later job also
- * names the life of its topic: `0-42@1a2b3c4d5e6f`. A job keeps its id through later restores.
+ * A job's id is the partition and offset of its record, such as `0-42`. A restored or recreated topic reuses offsets, so an id may also
+ * name the incarnation of the topic (its `TopicLife`) in which the job was added.
+ *
+ * Say a topic has the jobs `0-0` to `0-99`, and is restored to offset 50:
+ *
+ * - `0-42` has survived, and keeps its id.
+ * - `0-70` is gone. Looking it up finds nothing, also after offset 70 is used again.
+ * - The new job at offset 70 is `0-70@1a2b3c4d5e6f`. The tag is the end of the new incarnation's id.
  */
 import { isValidPosition, type TopicLife } from './topic-life.ts';
 
@@ -10,16 +16,20 @@ const tagDigits = 12;
 export interface JobPosition {
   readonly partition: number;
   readonly offset: number;
-  /** The end of the id of the life in which the job was added. Undefined: the first life. */
+  /** The part after the `@`. Undefined for a job of the first incarnation. */
   readonly lifeTag?: string | undefined;
 }
 
-/** With `isUnique`, a job of the first life names that too. So no other topic has the id, also none with the same name. */
+/**
+ * The id of the job at this offset of the present incarnation. With `isUnique` (the `uniqueIds` option), a job of the first incarnation
+ * gets a tag too: `0-42@9f8e7d6c5b4a` instead of `0-42`. Then no job of any other topic has the same id.
+ */
 export function jobIdOf(life: TopicLife, partition: number, offset: number, isUnique = false): string {
   if (!isUnique && isValidPosition(life, { lifeId: undefined, partition, endOffset: offset + 1 }))
     return `${partition}-${offset}`;
-  const { id } = life.continues.findLast(({ endOffsets }) => offset < (endOffsets[partition] ?? 0)) ?? life;
-  return `${partition}-${offset}@${id.slice(-tagDigits)}`;
+  // The job was added in the oldest incarnation that shares its offset with the present one.
+  const addedIn = life.continues.findLast(({ endOffsets }) => offset < (endOffsets[partition] ?? 0)) ?? life;
+  return `${partition}-${offset}@${addedIn.id.slice(-tagDigits)}`;
 }
 
 /** Undefined if the text has another form, as a `customId` has. */
@@ -28,7 +38,7 @@ export function parseJobId(id: string): JobPosition | undefined {
   return offset === undefined ? undefined : { partition: Number(partition), offset: Number(offset), lifeTag };
 }
 
-/** Whether the offset has the job in this life. Otherwise the job is gone, and the offset may have another one. */
+/** Whether the present incarnation still has this job at its offset. Otherwise the job is gone, and the offset may hold another one. */
 export function isJobOf(life: TopicLife, { partition, offset, lifeTag }: JobPosition): boolean {
   const lifeId =
     lifeTag === undefined ? life.originId : [life, ...life.continues].find(({ id }) => id.endsWith(lifeTag))?.id;

@@ -1,37 +1,44 @@
 /**
- * Within one life of a topic, an offset names one record. A restore or a new creation uses offsets again, and so begins another life. A
- * program that stores a position stores the id of the life beside it.
+ * Within one incarnation of a topic, each offset refers to one record. A topic that is restored or recreated reuses offsets, and so
+ * starts a new incarnation. The API calls it a life. A program that stores a position stores the `lifeId` beside it.
+ *
+ * Say incarnation A has the offsets 0 to 99, and a restore to offset 50 starts incarnation B:
+ *
+ *     { id: B, originId: A, continues: [{ id: A, endOffsets: [50] }] }
+ *
+ * A reader that stored "A, next offset 40" can go on. "A, next offset 70" is stale: in B, the offsets 50 to 69 hold records that this
+ * reader has never seen.
  */
 
-/** The present life of a topic. */
+/** The present incarnation of a topic. */
 export interface TopicLife {
   /** 32 hexadecimal digits. It is the id of the topic, except after a restore of the whole cluster, which keeps the ids of topics. */
   readonly id: string;
-  /** The life in which a chain of restores began. It equals `id` only in the first life of the first topic with this name. */
+  /** The incarnation in which a chain of restores began. It equals `id` only in the first incarnation of the first topic with this name. */
   readonly originId: string;
-  /** The lives that this one was restored or mirrored from, and those that it has replaced. The most recent ones come first. */
+  /** The incarnations that this one was restored or mirrored from, and those that it has replaced. The most recent ones come first. */
   readonly continues: readonly ContinuedLife[];
 }
 
-/** Another life, and the part that it has in common with the present one. */
+/** Another incarnation, and the part that it has in common with the present one. */
 export interface ContinuedLife {
   readonly id: string;
-  /** By partition. Below its end, each offset names the same record in both lives. A missing end is 0. */
+  /** By partition. Below this offset, each offset names the same record in both incarnations. A missing end is 0. */
   readonly endOffsets: readonly number[];
-  /** Where the other life had come to when a restore replaced it. Missing if that is unknown. */
+  /** The end offsets of the other incarnation when a restore replaced it. Missing if that is unknown. */
   readonly replacedAt?: { readonly endOffsets: readonly number[] } | undefined;
 }
 
 /** A stored position in a partition. */
 export interface LifePosition {
-  /** The life in which it was read. Undefined: it was stored without one, and belongs to the life `originId`. */
+  /** The incarnation in which it was read. Undefined: it was stored without one, and belongs to the incarnation `originId`. */
   readonly lifeId: string | undefined;
   readonly partition: number;
   /** The offset after the last record that it covers: the next offset of a reader, or the offset of a record plus 1. */
   readonly endOffset: number;
 }
 
-/** The life of a topic that was created empty. */
+/** The incarnation of a topic that was created empty. */
 export function firstLife(topicId: string): TopicLife {
   return { id: topicId, originId: topicId, continues: [] };
 }
@@ -48,7 +55,7 @@ export function awaitsSharedEnd(life: TopicLife | undefined, partition: number):
   return life?.continues[0]?.endOffsets[partition] === openEndOffset && life.id !== life.originId;
 }
 
-/** The offset below which two lives have the same records: `Infinity` for the same life, and 0 for an unrelated one. */
+/** The offset below which two incarnations have the same records: `Infinity` for the same incarnation, and 0 for an unrelated one. */
 export function sharedEndOffset(life: TopicLife, lifeId: string | undefined, partition: number): number {
   const otherId = lifeId ?? life.originId;
   if (otherId === life.id) return Infinity;
@@ -56,7 +63,7 @@ export function sharedEndOffset(life: TopicLife, lifeId: string | undefined, par
 }
 
 /**
- * Whether a position means the same in this life as in its own. Otherwise it is stale: it covers records that the topic has lost, and
+ * Whether a position means the same in this incarnation as in its own. Otherwise it is stale: it covers records that the topic has lost, and
  * their offsets may belong to other records.
  *
  * @example

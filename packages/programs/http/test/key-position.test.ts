@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { EventBuffer, sharedEvent } from '../src/live/event-buffer.ts';
 import { KeyPosition } from '../src/live/key-position.ts';
-import { Outbox, sharedEvent } from '../src/live/outbox.ts';
 
 const steps = [
   'write',
@@ -23,9 +23,9 @@ it('a reader gets each record once and in order, however pages, the feed and rec
     let endOffset = 0;
     let fed = 0;
     let reader = positionAt(undefined);
-    let page: Parameters<KeyPosition['paged']>[0] | undefined;
+    let page: Parameters<KeyPosition['acceptPage']>[0] | undefined;
     const feed = (hasRoom: boolean): void => {
-      if (written.includes(fed) && reader.offered(0, fed, hasRoom)) received.push(fed);
+      if (written.includes(fed) && reader.acceptFromFeed(0, fed, hasRoom)) received.push(fed);
       fed = Math.min(fed + 1, endOffset);
     };
     const actions: Record<(typeof steps)[number], () => unknown> = {
@@ -41,10 +41,10 @@ it('a reader gets each record once and in order, however pages, the feed and rec
       applyPage: () => {
         if (page === undefined) return;
         received.push(...page.records.map(({ position }) => position));
-        reader.paged(page);
+        reader.acceptPage(page);
         page = undefined;
       },
-      keepAlive: () => reader.fedUpTo([fed]),
+      keepAlive: () => reader.advanceWithFeed([fed]),
       reconnect: () => {
         reader = positionAt(reader.offset);
         page = undefined;
@@ -60,10 +60,10 @@ it('a reader gets each record once and in order, however pages, the feed and rec
 
 it('an event counts once for all its readers, and until the last one has taken or dropped it', () => {
   const unsent = { bytes: 0 };
-  const taking = new Outbox(unsent);
-  const dropping = new Outbox(unsent);
+  const taking = new EventBuffer(unsent);
+  const dropping = new EventBuffer(unsent);
   const texts = ['a', 'é'.repeat(10_000), 'b'];
-  for (const event of texts.map(sharedEvent)) for (const outbox of [taking, dropping]) outbox.add(event);
+  for (const event of texts.map(sharedEvent)) for (const buffer of [taking, dropping]) buffer.add(event);
   expect(unsent.bytes).toBeLessThan(21_000);
 
   expect(Buffer.concat([taking.take(), taking.take(), taking.take()]).toString()).toBe(texts.join(''));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { sharedEvent } from '../src/live/event-buffer.ts';
 import { liveQuietMsMax, liveStallMsMax } from '../src/live/limits.ts';
 import { LiveReader } from '../src/live/live-reader.ts';
-import { sharedEvent } from '../src/live/outbox.ts';
 
 /** A live reader at offset 0, whose feed is at 7. */
 async function started(expiresAtMs = Infinity) {
@@ -15,7 +15,7 @@ async function started(expiresAtMs = Infinity) {
     { key: 'k', tokenId: undefined, expiresAtMs },
     { lifeId: 't', partition: 0, offset: 0, isPinned: false, skipsDeleted: false },
   );
-  reader.position.paged({ records: [], isFull: false, endOffset: 0, logStartOffset: 0 });
+  reader.position.acceptPage({ records: [], isFull: false, endOffset: 0, logStartOffset: 0 });
   reader.announceIfLive();
   await reader.read();
   return { reader, time, removals, unsent };

@@ -279,8 +279,8 @@ export class TestDriver {
       const metadata = this.#metadata.get(`${input.topic}/${partition}`) ?? '';
       snapshot.get(input.source)?.push({ offset: input.nextOffset, endOffset: input.position, metadata });
     }
-    const verdictOf = this.#board.judge(snapshot, this.#wallMs);
-    for (const { input, partition } of inputs) input.clock.hear(verdictOf(input.source, partition));
+    const updateFor = this.#board.computeUpdates(snapshot, this.#wallMs);
+    for (const { input, partition } of inputs) input.clock.receive(updateFor(input.source, partition));
   }
 
   #deliver(output: OutputRecord, isReadable: boolean): void {

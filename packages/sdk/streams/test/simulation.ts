@@ -147,9 +147,10 @@ export class Simulation {
     const snapshot = new Map(
       [...this.#times.tracked].map((source) => [source, progressOf(this.#setup.plan.topicOf(source.topic))]),
     );
-    const verdictOf = board.judge(snapshot, this.nowMs);
+    const updateFor = board.computeUpdates(snapshot, this.nowMs);
     for (const { task, partition } of hearers)
-      for (const { source, clock } of task.inputs) if (snapshot.has(source)) clock.hear(verdictOf(source, partition));
+      for (const { source, clock } of task.inputs)
+        if (snapshot.has(source)) clock.receive(updateFor(source, partition));
   }
 
   /** Runs these tasks until none has anything left to do. */

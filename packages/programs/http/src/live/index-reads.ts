@@ -1,4 +1,8 @@
-/** Reads the index of a topic for the readers of one caller, with the rights and quotas of that caller. */
+/**
+ * Gets the stored records for live readers from the key index of a topic. There is one instance for each caller (a login with its
+ * address), because the reads use that caller's rights and quotas. A new reader first searches for the partition of its key, and then
+ * reads pages until it has caught up with the feed, which delivers the new records.
+ */
 import { type Budget, silentLogger } from '@ottla/base';
 import type { ClientOptions } from '@ottla/client-core';
 import type { ConsumerRecord } from '@ottla/consumer';
@@ -9,14 +13,14 @@ import { eventText } from './events.ts';
 import { liveLookUpMsMax, liveLookUpsMax, livePageRecordsMax } from './limits.ts';
 import type { LiveReader } from './live-reader.ts';
 
-export type FedRecord = ConsumerRecord<Uint8Array | null, Uint8Array | null>;
+export type FeedRecord = ConsumerRecord<Uint8Array | null, Uint8Array | null>;
 
 interface Feed {
   readonly topic: string;
   readonly topicId: string;
   readonly offsets: readonly number[];
   readonly lookUps: Budget;
-  eventOf(record: FedRecord): string;
+  eventOf(record: FeedRecord): string;
 }
 
 export class IndexReads {
@@ -72,7 +76,7 @@ export class IndexReads {
     reader.send(
       stored.map((record) => this.#feed.eventOf({ topic, key, offset: record.position, ...record })).join(''),
     );
-    position.paged(page);
+    position.acceptPage(page);
     reader.announceIfLive();
   }
 

@@ -1,8 +1,14 @@
 /**
- * Decides which records one reader gets from the index, and which from the feed of its topic. It does no I/O.
+ * The position of one live reader, such as a browser that follows the key `order-7`. It does no I/O.
+ *
+ * A reader has two sources. The key index has the stored records, and is read in pages. The feed is one consumer of the whole topic, which
+ * offers each new record to the readers of its key. This class decides which source the next record comes from:
  *
  *     catching up ── a page reaches the end, and the feed has offered nothing beyond it ──▶ live
- *                 ◀── the reader has no room for an offered record ────────────────────────
+ *      (index)    ◀── the reader's buffer has no room for an offered record ─────────────  (feed)
+ *
+ * Say the feed offers offset 120 while a page that ends at 100 is in flight. The reader skips the offer, because an earlier record may
+ * still be missing. The page then ends below 120, so the reader reads another page, which has 120, and only then goes live.
  *
  * There is no gap, because the feed offers every record from the moment at which the reader is added, and a page that is not full ends at
  * or above the offset that the feed had then. There is no repetition, because the offset only grows.
@@ -14,6 +20,7 @@ import { type Cursor, outOfRange } from './events.ts';
 export interface KeyStart extends Cursor {
   /** The request names the partition, so records of the key in others do not matter. */
   readonly isPinned: boolean;
+  /** The reader continues if retention has deleted records that it has not seen. */
   readonly skipsDeleted: boolean;
 }
 
@@ -24,10 +31,11 @@ export class KeyPosition implements Cursor {
   readonly #skipsDeleted: boolean;
   /** Never changes once it is known. */
   #partition: number | undefined;
+  /** The next offset that the reader needs. Undefined: from the first record that the key still has. */
   #offset: number | undefined;
   #isLive = false;
-  /** The last offset that the feed has offered and the reader has not taken. While it is live: `#missed < #offset`. */
-  #missed = -1;
+  /** The last offset that the feed has offered and the reader has not taken. While it is live: `#lastSkipped < #offset`. */
+  #lastSkipped = -1;
 
   constructor(start: KeyStart) {
     this.lifeId = start.lifeId;
@@ -71,16 +79,21 @@ export class KeyPosition implements Cursor {
   }
 
   /** Whether the reader gets this record of the feed now. */
-  offered(partition: number, offset: number, hasRoom: boolean): boolean {
+  acceptFromFeed(partition: number, offset: number, hasRoom: boolean): boolean {
     this.foundIn(partition);
     if (partition !== this.#partition || offset < (this.#offset ?? 0)) return false;
-    if (this.#isLive) this.#offset = hasRoom ? offset + 1 : offset;
-    this.#isLive &&= hasRoom;
-    if (!this.#isLive) this.#missed = offset;
-    return this.#isLive;
+    if (this.#isLive && hasRoom) {
+      this.#offset = offset + 1;
+      return true;
+    }
+    // A live reader without room falls back to the index, starting with this record.
+    if (this.#isLive) this.#offset = offset;
+    this.#isLive = false;
+    this.#lastSkipped = offset;
+    return false;
   }
 
-  /** Call it before `paged`. Returns whether offsets were skipped, which the reader must be told. */
+  /** Call it before `acceptPage`. Returns whether offsets were skipped, which the reader must be told. */
   skipDeleted(logStartOffset: number): boolean {
     if ((this.#offset ?? 0) >= logStartOffset) return false;
     if (this.#offset !== undefined && !this.#skipsDeleted)
@@ -92,17 +105,17 @@ export class KeyPosition implements Cursor {
   }
 
   /** The reader gets all records of this page, which was read from `offset`. */
-  paged({ records, isFull, endOffset }: KeyPage): void {
+  acceptPage({ records, isFull, endOffset }: KeyPage): void {
     const last = isFull ? records.at(-1) : undefined;
     this.#offset = Math.max(this.#offset ?? 0, last === undefined ? endOffset : last.position + 1);
-    this.#isLive = !isFull && this.#missed < this.#offset;
+    this.#isLive = !isFull && this.#lastSkipped < this.#offset;
   }
 
   /**
    * The feed has offered all records below these offsets, by partition. If the cursor of a quiet key stayed at its last record, retention
    * would pass it, and the next reconnect would report a gap that does not exist.
    */
-  fedUpTo(offsets: readonly number[]): void {
+  advanceWithFeed(offsets: readonly number[]): void {
     if (this.#isLive && this.#partition !== undefined)
       this.#offset = Math.max(this.#offset ?? 0, offsets[this.#partition] ?? 0);
   }

@@ -3,10 +3,10 @@ import type { Timer } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
 import type { CutOffReason, NodeAccess, PulledBody, TopicAccess } from '../node-access.ts';
+import type { Unsent } from './event-buffer.ts';
 import type { KeyStart } from './key-position.ts';
 import { liveCheckMs, liveReadersPerTokenMax, liveRetryMs, liveTopicsMax, liveUnsentBytesMax } from './limits.ts';
 import { LiveReader, type ReaderTerms } from './live-reader.ts';
-import type { Unsent } from './outbox.ts';
 import { errorOfRefusal, type FeedOwner, TopicFeed } from './topic-feed.ts';
 
 interface Opening {

@@ -1,6 +1,9 @@
 /**
- * One consumer of a topic feeds all its live readers on this node. It reads every partition, because a producer may put a new key into any.
- * It runs as one of the callers behind the readers. So the node checks the rights of all callers before each delivery.
+ * The feed of a topic: one consumer that passes each new record to the live readers of its key on this node. A thousand browsers that
+ * follow their orders thus cost one fetch. It reads every partition, because a producer may put a new key into any.
+ *
+ * Each reader belongs to a caller, which is a login with its address. The consumer runs with the rights of one of them. If it runs as Ada
+ * and Bob loses his `read` permission, no fetch fails. So the rights of all callers are checked before each delivery.
  */
 import { Budget, type Clock, messageOf } from '@ottla/base';
 import { OffsetOutOfRangeError } from '@ottla/client-core';
@@ -9,8 +12,9 @@ import { HttpError, refusalOf } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
 import { httpBatchBytesMax, readerPrefetchBytes } from '../limits.ts';
 import type { CutOffReason, NodeAccess, ReadRefusal, TopicAccess } from '../node-access.ts';
+import { sharedEvent, type Unsent } from './event-buffer.ts';
 import { eventText, outOfRange, topicDeleted } from './events.ts';
-import { type FedRecord, IndexReads } from './index-reads.ts';
+import { type FeedRecord, IndexReads } from './index-reads.ts';
 import {
   liveCallersMax,
   liveCheckMs,
@@ -20,14 +24,13 @@ import {
   liveStallMsMax,
 } from './limits.ts';
 import type { LiveReader, ReaderSource } from './live-reader.ts';
-import { sharedEvent, type Unsent } from './outbox.ts';
 
 /** What the feeds of a node share. */
 export interface FeedOwner {
   readonly node: NodeAccess;
   readonly unsent: Unsent;
-  readonly jsonOf: (record: FedRecord) => object;
-  /** Call it after events were added to outboxes. */
+  readonly jsonOf: (record: FeedRecord) => object;
+  /** Call it after events were added to buffers. */
   limitUnsent(): void;
   readerEnded(reader: LiveReader, cutOff: CutOffReason | undefined): void;
   feedEnded(feed: TopicFeed): void;
@@ -49,10 +52,12 @@ export class TopicFeed implements ReaderSource {
   /** By login and address. */
   readonly #callers = new Map<string, IndexReads>();
   readonly #callerOf = new Map<LiveReader, IndexReads>();
-  /** Replaced after each delivery, and never changed. Empty before the start. */
+  /** By partition, the next offset to deliver. Replaced after each delivery, and never changed. Empty before the start. */
   #offsets: readonly number[] = [];
+  /** The consumer, and the caller whose rights it uses. */
   #reading: { readonly consumer: Consumer; readonly as: IndexReads } | undefined;
   #started: Promise<void> | undefined;
+  /** Readers that still wait for their first page. */
   #openings = 0;
   #isClosed = false;
 
@@ -107,7 +112,7 @@ export class TopicFeed implements ReaderSource {
     this.#owner.readerEnded(reader, cutOff);
   }
 
-  eventOf(record: FedRecord): string {
+  eventOf(record: FeedRecord): string {
     const { partition, offset } = record;
     return eventText({ lifeId: this.#lifeId, partition, offset: offset + 1 }, undefined, {
       position: offset,
@@ -187,7 +192,7 @@ export class TopicFeed implements ReaderSource {
     }
   }
 
-  #deliver(record: FedRecord): void {
+  #deliver(record: FeedRecord): void {
     const { key, partition, offset } = record;
     const readers =
       key === null

@@ -96,10 +96,10 @@ async function spreadTime({ platform }: InstanceParts, member: Member, progress:
   // The ends are at least as new as this moment, so a slow response makes no partition idle.
   const askedMs = platform.clock.monotonicMs();
   const snapshot = await progress.snapshot(member.layout);
-  const verdictOf = progress.boardOf(member.layout).judge(snapshot, askedMs);
+  const updateFor = progress.boardOf(member.layout).computeUpdates(snapshot, askedMs);
   member.request(() => {
     for (const { inputs, partition } of tasks)
-      for (const { source, clock } of inputs) if (snapshot.has(source)) clock.hear(verdictOf(source, partition));
+      for (const { source, clock } of inputs) if (snapshot.has(source)) clock.receive(updateFor(source, partition));
   });
 }
 

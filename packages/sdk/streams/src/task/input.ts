@@ -90,7 +90,7 @@ export class Input {
     this.#isDecoded = false;
     const record = this.#records[this.#next] as InputRecord;
     this.#next += 1;
-    this.clock.took();
+    this.clock.countRecord();
     // Processed records would otherwise survive until the next poll of this partition, and be copied by the garbage collector.
     if (this.size === 0) [this.#records, this.#next] = [[], 0];
     return record;

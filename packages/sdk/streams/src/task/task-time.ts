@@ -1,13 +1,14 @@
 /**
- * Event time within one task. It flows along the operators from the inputs to the stores and repartition topics. The time of a store is
- * that of its latest record, but never beyond the slowest input that leads to it.
+ * The watermarks within one task. They flow along the operators, from the inputs to the stores and repartition topics. The time of a
+ * store is that of its latest record, but never beyond the watermark of the slowest input that leads to it. If the inputs of a join have
+ * reached 10:05 and 10:01, its store stays at 10:01, and keeps the records that may still find a partner.
  */
 import type { Node, Source, StoreSpec, Timing, TopicRef } from '../graph/graph.ts';
 import type { Stage } from '../graph/plan.ts';
 import type { Store } from '../state/store.ts';
 import { type Clock, slowestOf } from '../time/clocks.ts';
-import { packMarks, type ResultMark, unpackMarks } from '../time/marks.ts';
 import type { TimePlan } from '../time/time-plan.ts';
+import { decodeWatermarks, encodeWatermarks, type OutputWatermark } from '../time/watermarks.ts';
 import type { Input } from './input.ts';
 
 /** The idle timeout of an operator. */
@@ -21,7 +22,7 @@ export interface IdleHook {
 
 const absent: Clock = { timeMs: -1, isIdle: true };
 
-/** The time behind an operator that emits results later than their records. It moves only when the operator is at rest. */
+/** The watermark after an operator that emits results later than their records, such as a final window. It moves only while no call is in flight. */
 class HeldClock implements Clock {
   timeMs = -1;
   readonly #input: Clock;
@@ -103,20 +104,20 @@ export class TaskTime {
   /** The earliest time of the further records for a store, if the input topics have reached `inputTimeMs`. */
   limitOf(spec: StoreSpec, inputTimeMs: number): number {
     if (inputTimeMs === Infinity) return Infinity;
-    const timeBehind = (node: Node): number => {
+    const timeAfter = (node: Node): number => {
       const timeMs = timeBefore(node);
       return this.#timings.get(node)?.resultsFrom?.(timeMs, false) ?? timeMs;
     };
     const timeBefore = (node: Node): number => {
       const repartitioned = this.#inputs.find(({ source }) => source.node === node && source.topic.isInternal);
-      const parentTimes = this.#times.parentsOf(node).map(timeBehind);
+      const parentTimes = this.#times.parentsOf(node).map(timeAfter);
       return Math.min(inputTimeMs, repartitioned?.clock.timeMs ?? Infinity, ...parentTimes);
     };
     return Math.min(...this.#times.nodesOf(spec).map(timeBefore));
   }
 
   /**
-   * When an idle input topic gets records, no input counts as idle until the next verdict. An outage may have ended, and the partners
+   * When an idle input topic gets records, no input counts as idle until the next update. An outage may have ended, and the partners
    * of these records may be about to come.
    */
   wakeTogether(): void {
@@ -128,20 +129,20 @@ export class TaskTime {
   /** The metadata for the offset of an input. Call it after `settle`. */
   metadataOf({ source, clock: { timeMs, reachedMs, isIdle } }: Input): string {
     if (!this.#times.commitsTimeOf(source)) return '';
-    const results = new Map<string, ResultMark>();
+    const outputs = new Map<string, OutputWatermark>();
     for (const [{ name }, { clock, writtenMs }] of this.#results)
-      results.set(name, { timeMs: clock.timeMs, writtenMs, isIdle: clock.isIdle });
-    return packMarks({ timeMs, reachedMs, wasIdle: isIdle, results });
+      outputs.set(name, { timeMs: clock.timeMs, writtenMs, isIdle: clock.isIdle });
+    return encodeWatermarks({ timeMs, reachedMs, wasIdle: isIdle, outputs });
   }
 
   /** Continues with the committed times of an input. */
   resume({ source, clock }: Input, metadata: string): void {
     if (!this.#times.commitsTimeOf(source)) return;
-    const marks = unpackMarks(metadata);
-    clock.timeMs = marks.timeMs;
-    clock.reachedMs = marks.reachedMs;
+    const committed = decodeWatermarks(metadata);
+    clock.timeMs = committed.timeMs;
+    clock.reachedMs = committed.reachedMs;
     for (const [{ name }, result] of this.#results)
-      result.writtenMs = Math.max(result.writtenMs, marks.results.get(name)?.writtenMs ?? -1);
+      result.writtenMs = Math.max(result.writtenMs, committed.outputs.get(name)?.writtenMs ?? -1);
   }
 
   #inputsOf(sources: readonly Source[]): Input[] {

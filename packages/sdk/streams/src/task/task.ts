@@ -6,7 +6,7 @@
  * 2. Start the `calls` of `mapAsync`, and `resume` each in their order.
  * 3. To commit, `flush` until no call is left. Write `outputs`, the changes of `stores` and the positions of `inputs` with
  *    the metadata of `time` together. Then write the changes to the shelves.
- * 4. Give the verdicts of a `TimeBoard` to the clocks of the `inputs`.
+ * 4. Give the updates of a `TimeBoard` to the clocks of the `inputs`.
  */
 import { messageOf } from '@ottla/base';
 import type { Codec, Header } from '../encoding/codec.ts';

@@ -1,4 +1,10 @@
-/** Event time at one point of a task. Later records are no further behind it than the disorder of the input. */
+/**
+ * A clock holds the watermark at one point of a task: the event time that its records have reached. A record with an earlier time comes
+ * only if the input itself is out of order.
+ *
+ * The clock of an input topic follows the timestamps of its records. The clock of a repartition topic follows updates, which are computed
+ * from the commits of all tasks. "At offset 500, the slowest writer had reached 10:01" takes effect when the task has taken offset 499.
+ */
 import { shown } from '@ottla/client-core';
 import { eventTimeMsMax, leadRecordsMax, leadStepRecords, waitingTimesMax } from '../limits.ts';
 
@@ -10,15 +16,15 @@ export interface Clock {
 }
 
 /** What the commits of all tasks say about one input partition. */
-export interface Verdict {
-  /** The rest holds when the task has taken all records below this offset. */
+export interface TimeUpdate {
+  /** `isIdle` and `upstream` take effect when the task has taken all records below this offset. */
   readonly endOffset: number;
   readonly isIdle: boolean;
-  /** For a repartition topic: the time of its slowest writer, and the latest time of a record up to that. */
+  /** For a repartition topic: the watermark of its slowest writer, and the latest time of a record up to that. */
   readonly upstream?: { readonly timeMs: number; readonly reachedMs: number };
   /** The time of the slowest partition whose records meet those of this one. */
   readonly slowestMs: number;
-  /** A repartition topic behind it whose readers are too far behind, so that this input must wait. */
+  /** A repartition topic downstream whose readers are too far behind, so that this input must wait. */
   readonly congestedTopic: string | undefined;
   /** Whether the writers of this repartition topic wait for this partition. */
   readonly isAwaited: boolean;
@@ -43,21 +49,21 @@ export function slowestOf(clocks: readonly Clock[]): Clock {
   };
 }
 
-/** The time of an input partition: that of its latest record, or for a repartition topic that of its slowest writer. */
+/** The watermark of an input partition: the time of its latest record, or for a repartition topic the watermark of its slowest writer. */
 export class InputClock implements Clock {
   timeMs = -1;
   isIdle = false;
-  /** Operators behind a repartition topic advance to this time without a record of their own. */
+  /** Operators that read a repartition topic advance to this time without a record of their own. */
   reachedMs = -1;
   /** Whether there is anything to commit, even without a processed record. */
   hasChanged = false;
   congestedTopic: string | undefined;
   isAwaited = false;
   slowestMs = -1;
-  /** The end of the partition in the last verdict, if that found it idle. */
+  /** The end of the partition in the last update, if that found it idle. */
   idleEndOffset: number = Infinity;
-  /** Verdicts whose records are not all taken, oldest first. */
-  readonly #waiting: Verdict[] = [];
+  /** Updates whose records are not all taken, oldest first. */
+  readonly #waiting: TimeUpdate[] = [];
   /** The time after each `leadStepRecords` records, as far as it is beyond `slowestMs`. */
   #lead: number[] = [];
   #taken = 0;
@@ -73,24 +79,25 @@ export class InputClock implements Clock {
     this.hasChanged = true;
   }
 
-  took(): void {
+  /** Call it for each record that the task takes. */
+  countRecord(): void {
     this.#taken += 1;
     if (this.#taken % leadStepRecords === 0 && this.timeMs > this.slowestMs && !this.isFarAhead)
       this.#lead.push(this.timeMs);
   }
 
-  hear(verdict: Verdict): void {
-    this.slowestMs = verdict.slowestMs;
-    this.idleEndOffset = verdict.isIdle ? verdict.endOffset : Infinity;
-    this.congestedTopic = verdict.congestedTopic;
-    this.isAwaited = verdict.isAwaited;
+  receive(update: TimeUpdate): void {
+    this.slowestMs = update.slowestMs;
+    this.idleEndOffset = update.isIdle ? update.endOffset : Infinity;
+    this.congestedTopic = update.congestedTopic;
+    this.isAwaited = update.isAwaited;
     // The time of a repartition topic goes back when an idle writer wakes up with old records. No reader is behind then.
-    const isAnyBehind = (verdict.upstream?.timeMs ?? Infinity) > verdict.slowestMs;
-    this.#lead = this.#lead.filter((timeMs) => isAnyBehind && timeMs > verdict.slowestMs);
-    if (!verdict.isIdle) this.wake();
+    const isAnyBehind = (update.upstream?.timeMs ?? Infinity) > update.slowestMs;
+    this.#lead = this.#lead.filter((timeMs) => isAnyBehind && timeMs > update.slowestMs);
+    if (!update.isIdle) this.wake();
     const last = this.#waiting.at(-1);
-    if (last?.endOffset === verdict.endOffset || this.#waiting.length >= waitingTimesMax) this.#waiting.pop();
-    this.#waiting.push(verdict);
+    if (last?.endOffset === update.endOffset || this.#waiting.length >= waitingTimesMax) this.#waiting.pop();
+    this.#waiting.push(update);
   }
 
   wake(): void {
@@ -101,9 +108,9 @@ export class InputClock implements Clock {
   /** The task has taken all records below `nextOffset`, and has received all below `position`. */
   reach(nextOffset: number, position: number): void {
     while ((this.#waiting[0]?.endOffset ?? Infinity) <= nextOffset) {
-      const { upstream, endOffset, ...verdict } = this.#waiting.shift() as Verdict;
+      const { upstream, endOffset, ...update } = this.#waiting.shift() as TimeUpdate;
       const { timeMs, reachedMs } = upstream ?? this;
-      const isIdle = verdict.isIdle && position <= endOffset && this.#waiting.length === 0;
+      const isIdle = update.isIdle && position <= endOffset && this.#waiting.length === 0;
       this.hasChanged ||= timeMs !== this.timeMs || reachedMs !== this.reachedMs || isIdle !== this.isIdle;
       this.timeMs = timeMs;
       this.reachedMs = reachedMs;

@@ -3,8 +3,8 @@
  * busy. Closing all its windows would make the next record of that key late, so it only follows the time of the busy partitions.
  */
 import type { Source } from '../graph/graph.ts';
-import { unpackMarks } from './marks.ts';
 import type { Snapshot } from './time-board.ts';
+import { decodeWatermarks } from './watermarks.ts';
 
 interface Activity {
   readonly endOffset: number;
@@ -25,7 +25,7 @@ export class InputActivity {
       const activities = all.map(({ offset, endOffset, metadata }, partition): Activity => {
         const known = this.#partitions.get(source)?.[partition];
         const isQuiet = known?.endOffset === endOffset && Math.max(0, offset) >= endOffset;
-        return { endOffset, activeAtMs: isQuiet ? known.activeAtMs : nowMs, timeMs: unpackMarks(metadata).timeMs };
+        return { endOffset, activeAtMs: isQuiet ? known.activeAtMs : nowMs, timeMs: decodeWatermarks(metadata).timeMs };
       });
       this.#partitions.set(source, activities);
     }

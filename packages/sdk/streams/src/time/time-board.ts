@@ -1,15 +1,17 @@
 /**
- * Computes the time of each input partition from the committed offsets of the application, without I/O.
+ * Computes the watermark of each input partition (the event time that it has reached) from the application's committed offsets, without I/O.
  *
- * A task commits its times together with its results (`marks.ts`). The ends of the topics are read after the offsets, so all those
- * results are below these ends. A task that has processed a repartition topic up to its end may therefore adopt the time of its writers.
+ * A task commits its watermarks in the same transaction as its results. Say two tasks write a repartition topic, and have committed 10:05
+ * and 10:01. The end of a partition of that topic is read after the commits, and is 500. So every result of those commits is below
+ * offset 500, and the partition's reader may adopt 10:01 when it gets there.
+ *
  * Nothing here is stored, and an aborted transaction changes nothing.
  */
 import type { Node, Source } from '../graph/graph.ts';
 import { repartitionLagMax } from '../limits.ts';
-import { type Clock, slowestOf, type Verdict } from './clocks.ts';
-import { type Marks, noResult, unpackMarks } from './marks.ts';
+import { type Clock, slowestOf, type TimeUpdate } from './clocks.ts';
 import type { TimePlan } from './time-plan.ts';
+import { decodeWatermarks, noOutput, type Watermarks } from './watermarks.ts';
 
 /** A partition as the cluster has it. */
 export interface PartitionProgress {
@@ -22,14 +24,15 @@ export interface PartitionProgress {
 /** For each tracked source, by partition. */
 export type Snapshot = ReadonlyMap<Source, readonly PartitionProgress[]>;
 
-interface Row extends Marks, Clock {
+/** A partition with its committed watermarks. It is idle if its task has nothing left to do. */
+interface PartitionTime extends Watermarks, Clock {
   readonly lag: number;
   readonly endOffset: number;
 }
 
-/** A source. A row is idle if its task has nothing left to do. */
-interface Column {
-  readonly rows: readonly Row[];
+/** A topic that the application reads. Only a repartition topic has `upstream`, the watermark of its slowest writer. */
+interface SourceTime {
+  readonly partitions: readonly PartitionTime[];
   readonly upstream?: Clock & { readonly reachedMs: number };
 }
 
@@ -55,31 +58,33 @@ export class TimeBoard {
     this.#idleMs = partitionIdleMs;
   }
 
-  /** Returns a function for the verdicts. `nowMs` is on a monotonic clock. */
-  judge(snapshot: Snapshot, nowMs: number): (source: Source, partition: number) => Verdict {
-    const columns = this.#columnsOf(snapshot, nowMs);
-    const columnOf = (source: Source): Column => columns.get(source) as Column;
+  /** Returns a function that gives the update for each partition. `nowMs` is on a monotonic clock. */
+  computeUpdates(snapshot: Snapshot, nowMs: number): (source: Source, partition: number) => TimeUpdate {
+    const sources = this.#sourceTimes(snapshot, nowMs);
+    const timeOf = (source: Source): SourceTime => sources.get(source) as SourceTime;
     const times = this.#times;
     const awaited = new Map<Source, readonly boolean[]>();
     const congested = new Map<Source, string>();
-    for (const [source, { rows }] of columns) {
-      if (source.topic.isInternal) awaited.set(source, this.#awaited(source, rows));
+    for (const [source, { partitions }] of sources) {
+      if (source.topic.isInternal) awaited.set(source, this.#awaited(source, partitions));
       if (awaited.get(source)?.includes(true) !== true) continue;
       for (const writer of times.sourcesOf(times.writersOf(source.topic)))
         congested.set(writer, times.plan.topicOf(source.topic));
     }
     return (source, partition) => {
-      const { rows, upstream } = columnOf(source);
+      const { partitions, upstream } = timeOf(source);
       let slowestMs = Infinity;
       for (const peer of times.peersOf(source))
-        for (const [index, { timeMs, isIdle }] of columnOf(peer.source).rows.entries())
+        for (const [index, { timeMs, isIdle }] of timeOf(peer.source).partitions.entries())
           if (!isIdle && (index === partition || !peer.isLocal)) slowestMs = Math.min(slowestMs, timeMs);
-      const row = rows[partition] as Row;
+      const own = partitions[partition] as PartitionTime;
       return {
-        ...{ endOffset: row.endOffset, isIdle: (upstream ?? row).isIdle },
-        ...{ congestedTopic: congested.get(source), isAwaited: awaited.get(source)?.[partition] === true },
-        // An idle partition that wakes up is compared with itself until the next verdict.
-        slowestMs: slowestMs === Infinity ? row.timeMs : slowestMs,
+        endOffset: own.endOffset,
+        isIdle: (upstream ?? own).isIdle,
+        congestedTopic: congested.get(source),
+        isAwaited: awaited.get(source)?.[partition] === true,
+        // An idle partition that wakes up is compared with itself until the next update.
+        slowestMs: slowestMs === Infinity ? own.timeMs : slowestMs,
         ...(upstream && { upstream }),
       };
     };
@@ -87,34 +92,34 @@ export class TimeBoard {
 
   /** Whether event time has gone as far as it can without further records, and all tasks have committed that. */
   isSettled(snapshot: Snapshot, nowMs: number): boolean {
-    const columns = this.#columnsOf(snapshot, nowMs);
-    return [...columns].every(([source, { rows, upstream }]) => {
+    const sources = this.#sourceTimes(snapshot, nowMs);
+    return [...sources].every(([source, { partitions, upstream }]) => {
       if (upstream !== undefined)
-        return rows.every(
+        return partitions.every(
           ({ lag, timeMs, reachedMs, wasIdle }) =>
             lag <= 0 && timeMs === upstream.timeMs && reachedMs === upstream.reachedMs && wasIdle === upstream.isIdle,
         );
-      const peers = this.#times.peersOf(source).flatMap((peer) => columns.get(peer.source)?.rows ?? []);
+      const peers = this.#times.peersOf(source).flatMap((peer) => sources.get(peer.source)?.partitions ?? []);
       const latestMs = Math.max(...peers.map(({ timeMs }) => timeMs));
-      return rows.every(({ isIdle, wasIdle, timeMs }) => (isIdle && wasIdle) || timeMs >= latestMs);
+      return partitions.every(({ isIdle, wasIdle, timeMs }) => (isIdle && wasIdle) || timeMs >= latestMs);
     });
   }
 
-  #columnsOf(snapshot: Snapshot, nowMs: number): Map<Source, Column> {
-    const columns = new Map<Source, Column>();
+  #sourceTimes(snapshot: Snapshot, nowMs: number): Map<Source, SourceTime> {
+    const sources = new Map<Source, SourceTime>();
     const inputs = [...snapshot.keys()].filter(({ topic }) => !topic.isInternal);
     this.#quiet = new Map(inputs.map((source) => [source, this.#quietOf(source, snapshot, nowMs)]));
     // The operators have no cycle, even if stages have one, as in a join by a foreign key.
-    const columnOf = (source: Source): Column => {
+    const timeOf = (source: Source): SourceTime => {
       const all = snapshot.get(source) ?? [];
-      const column =
-        columns.get(source) ??
-        (source.topic.isInternal ? this.#internal(source, all, columnOf) : this.#external(source, all, nowMs));
-      columns.set(source, column);
-      return column;
+      const time =
+        sources.get(source) ??
+        (source.topic.isInternal ? this.#repartitionTime(source, all, timeOf) : this.#inputTime(source, all, nowMs));
+      sources.set(source, time);
+      return time;
     };
-    for (const source of snapshot.keys()) columnOf(source);
-    return columns;
+    for (const source of snapshot.keys()) timeOf(source);
+    return sources;
   }
 
   /**
@@ -143,13 +148,17 @@ export class TimeBoard {
   }
 
   /** A partition is idle if it is processed to its end, and has had no record for a while. A backlog is never idleness. */
-  #external(source: Source, all: readonly PartitionProgress[], nowMs: number): Column {
+  #inputTime(source: Source, all: readonly PartitionProgress[], nowMs: number): SourceTime {
     const quiet = this.#quiet.get(source) ?? [];
     const isQuiet = (partition: number): boolean => nowMs - (quiet[partition]?.sinceMs ?? nowMs) >= this.#idleMs;
-    return { rows: all.map((one, partition) => rowOf(one, () => isQuiet(partition))) };
+    return { partitions: all.map((one, partition) => decodePartition(one, () => isQuiet(partition))) };
   }
 
-  #internal(source: Source, all: readonly PartitionProgress[], columnOf: (source: Source) => Column): Column {
+  #repartitionTime(
+    source: Source,
+    all: readonly PartitionProgress[],
+    timeOf: (source: Source) => SourceTime,
+  ): SourceTime {
     const times = this.#times;
     const stages = new Map<number, Node[]>();
     for (const node of times.writersOf(source.topic)) {
@@ -157,18 +166,19 @@ export class TimeBoard {
       stages.set(index, [...(stages.get(index) ?? []), node]);
     }
     const writers = [...stages].flatMap(([index, nodes]) => {
-      const inputs = times.sourcesOf(nodes).map(columnOf);
+      const inputs = times.sourcesOf(nodes).map(timeOf);
       return Array.from({ length: times.taskCounts[index] ?? 0 }, (_, partition) => {
-        const own = inputs.flatMap(({ rows }) => rows[partition] ?? []);
-        const mark = own[0]?.results.get(source.topic.name) ?? noResult;
+        const own = inputs.flatMap(({ partitions }) => partitions[partition] ?? []);
+        const output = own[0]?.outputs.get(source.topic.name) ?? noOutput;
         // The task may have stopped while it was idle, and have a backlog by now.
-        return own.length === 0 ? [] : [{ ...mark, isIdle: mark.isIdle && own.every(({ isIdle }) => isIdle) }];
+        return own.length === 0 ? [] : [{ ...output, isIdle: output.isIdle && own.every(({ isIdle }) => isIdle) }];
       }).flat();
     });
     const { timeMs, isIdle } = slowestOf(writers);
     const reachedMs = Math.min(timeMs, Math.max(-1, ...writers.map(({ writtenMs }) => writtenMs)));
-    const isCurrent = (marks: Marks): boolean => isIdle && marks.timeMs === timeMs && marks.reachedMs === reachedMs;
-    return { rows: all.map((one) => rowOf(one, isCurrent)), upstream: { timeMs, isIdle, reachedMs } };
+    const isCurrent = (watermarks: Watermarks): boolean =>
+      isIdle && watermarks.timeMs === timeMs && watermarks.reachedMs === reachedMs;
+    return { partitions: all.map((one) => decodePartition(one, isCurrent)), upstream: { timeMs, isIdle, reachedMs } };
   }
 
   /**
@@ -176,23 +186,26 @@ export class TimeBoard {
    * backlog, so the backlog must be bounded. A reader that stands still holds the time back, also with few records, so the records that
    * the other readers get meanwhile must be bounded too.
    */
-  #awaited(source: Source, rows: readonly Row[]): boolean[] {
+  #awaited(source: Source, partitions: readonly PartitionTime[]): boolean[] {
     const isBefore = (ends: readonly number[], partition: number): boolean => {
-      const { endOffset, lag } = rows[partition] as Row;
+      const { endOffset, lag } = partitions[partition] as PartitionTime;
       return endOffset - lag < (ends[partition] ?? 0);
     };
     const known = this.#goals.get(source) ?? [];
-    const goals = rows.some((_, partition) => isBefore(known, partition))
+    const goals = partitions.some((_, partition) => isBefore(known, partition))
       ? known
-      : rows.map(({ endOffset }) => endOffset);
+      : partitions.map(({ endOffset }) => endOffset);
     this.#goals.set(source, goals);
-    const hasGrown = rows.some(({ endOffset }, partition) => endOffset - (goals[partition] ?? 0) > this.#lagMax);
-    return rows.map(({ lag }, partition) => lag > this.#lagMax || (hasGrown && isBefore(goals, partition)));
+    const hasGrown = partitions.some(({ endOffset }, partition) => endOffset - (goals[partition] ?? 0) > this.#lagMax);
+    return partitions.map(({ lag }, partition) => lag > this.#lagMax || (hasGrown && isBefore(goals, partition)));
   }
 }
 
-function rowOf({ offset, metadata, endOffset }: PartitionProgress, isQuiet: (marks: Marks) => boolean): Row {
-  const marks = unpackMarks(metadata);
+function decodePartition(
+  { offset, metadata, endOffset }: PartitionProgress,
+  isQuiet: (watermarks: Watermarks) => boolean,
+): PartitionTime {
+  const watermarks = decodeWatermarks(metadata);
   const lag = endOffset - Math.max(0, offset);
-  return { ...marks, lag, endOffset, isIdle: lag <= 0 && isQuiet(marks) };
+  return { ...watermarks, lag, endOffset, isIdle: lag <= 0 && isQuiet(watermarks) };
 }

@@ -1,25 +1,25 @@
-/** The events that wait for their readers. */
+/** Buffers the events of a live reader until its client takes them. An event that a thousand readers wait for is in memory only once. */
 import { livePartBytesMax } from './limits.ts';
 
 /** All readers of a key share the bytes of its event. */
 export interface SharedEvent {
   readonly bytes: Uint8Array;
-  /** The outboxes that have it. */
+  /** The buffers that have it. */
   holders: number;
 }
 
 export const sharedEvent = (text: string): SharedEvent => ({ bytes: Buffer.from(text), holders: 0 });
 
-/** The memory of all outboxes of a node. */
+/** The memory of all buffers of a node. */
 export interface Unsent {
   bytes: number;
 }
 
-/** About the heap for an event beside its bytes, and for its place in one outbox. */
+/** About the heap for an event beside its bytes, and for its place in one buffer. */
 const eventBytes = 160;
 const entryBytes = 16;
 
-export class Outbox {
+export class EventBuffer {
   readonly #unsent: Unsent;
   readonly #events: SharedEvent[] = [];
   /** The bytes of the first event that are taken. */
