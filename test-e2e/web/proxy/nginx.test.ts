@@ -1,10 +1,12 @@
 /** The HTTP and gRPC ports behind nginx: with its defaults, and with the configuration of the manual. */
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
 import { expect, onTestFinished } from 'vitest';
 import { freePort } from '../../support/ports.ts';
+import { root } from '../../support/processes.ts';
 import { serversOfManual, startNginxWith } from '../../support/programs/nginx.ts';
 import { findProgram } from '../../support/requirements.ts';
 import { test } from '../../support/test.ts';
@@ -60,6 +62,44 @@ test("with the manual's configuration, a foreign name that points at the proxy r
 
   expect((await page.goto(`http://ottla.test:${port}/api/v1/topics`))?.status()).toBe(200);
   expect((await page.goto(`http://shop.test:${port}/api/v1/topics`))?.status()).toBe(403);
+});
+
+test("below a path, the manual's locations reach names with a slash", async ({ need, folder, startNode }) => {
+  const program = need(await findProgram('nginx', 'nginx'));
+  const page = await openPage(need(await findProgram('chromium', 'chromium')));
+  const node = await startNode();
+  const port = await freePort();
+  const [locations] = /^location \/ottla\/[^`]+/m.exec(readFileSync(`${root}docs/operations/proxy.md`, 'utf8')) ?? [];
+  const nginx = await startNginxWith(
+    { program, folder, port },
+    `upstream ottla { server ${node.at('http')}; }
+    server {
+      listen 127.0.0.1:${port};
+      ${locations}
+      location /short/ { proxy_pass http://ottla/; proxy_set_header Host $http_host; }
+    }`,
+  );
+  onTestFinished(() => nginx.close());
+  await using admin = new Admin({ bootstrapServers: node.bootstrap() });
+  await admin.createTopics([{ name: 'orders' }]);
+  await admin.setGroupOffsets('shop/billing', [{ topic: 'orders', partition: 0, offset: 0 }]);
+  const url = `http://127.0.0.1:${port}`;
+  const statusOf = async (path: string): Promise<number> => (await fetch(url + path)).status;
+
+  const registered = await fetch(`${url}/ottla/subjects/shop%2Forder/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schema: '"string"' }),
+  });
+
+  expect(registered.status).toBe(200);
+  for (const path of ['api/v1/groups/shop%2Fbilling', 'subjects/shop%2Forder/versions/1'])
+    expect([await statusOf(`/ottla/${path}`), await statusOf(`/short/${path}`)], path).toEqual([200, 404]);
+  expect(await (await fetch(`${url}/ottla/subjects?subjectPrefix=other`)).json()).toEqual([]);
+  expect(await statusOf('/ottla/metrics')).toBe(404);
+  await page.goto(`${url}/ottla#/groups`);
+  await page.getByRole('link', { name: 'shop/billing' }).click();
+  await page.getByRole('link', { name: 'orders' }).first().waitFor();
 });
 
 test("the manual's configuration carries large requests, events and gRPC streams", async ({
