@@ -13,6 +13,8 @@ type Kind = keyof typeof auditEventsPerSecondMax;
 /** The facts of an event. They must contain no secret. */
 export type AuditFields = Readonly<Record<string, string | number | boolean | undefined>>;
 
+type Level = 'info' | 'warn';
+
 export class AuditLog {
   readonly #platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly #isSecured: boolean;
@@ -27,7 +29,7 @@ export class AuditLog {
   }
 
   loggedIn({ host, listener }: Client, { name, mechanism }: Principal): void {
-    this.#merged('login', { user: name, remote: host, listener, mechanism });
+    this.#merged('login', 'info', { user: name, remote: host, listener, mechanism });
   }
 
   /** `user` must be a known user. Any other name may be a password that was typed into the wrong field. */
@@ -35,18 +37,29 @@ export class AuditLog {
     { host, listener }: Client,
     failure: { mechanism?: string; user?: string | undefined; reason: string },
   ): void {
-    this.#merged('login_failed', { remote: host, listener, ...failure });
+    this.#merged('login_failed', 'warn', { remote: host, listener, ...failure });
   }
 
-  /** The caller lacks a right. */
+  /** A request has no credentials. Over HTTP that is no warning: browsers and the console send them only after a challenge. */
+  loginMissing({ host, listener }: Client, reason: string): void {
+    this.#merged('login_failed', listener === 'http' ? 'info' : 'warn', { remote: host, listener, reason });
+  }
+
+  /** The caller lacks a right. A denied description is no warning over HTTP: the console's pages request all that they could show. */
   refused(caller: Caller, { operation, resource }: { operation: Operation; resource: Resource }): void {
-    this.#merged('refused', { ...who(caller), operation, resourceType: resource.kind, resourceName: resource.name });
+    const level = caller.listener === 'http' && operation.startsWith('describe') ? 'info' : 'warn';
+    this.#merged('refused', level, {
+      ...who(caller),
+      operation,
+      resourceType: resource.kind,
+      resourceName: resource.name,
+    });
   }
 
   /** The caller has changed the cluster. `action` is like `topic.create`. */
   changed(caller: Caller, action: string, fields: AuditFields = {}): void {
     if (this.#hasRoom('changed'))
-      this.#write('changed', shown({ action, ...fields, ...who(caller), clientId: caller.clientId }));
+      this.#write('changed', 'info', shown({ action, ...fields, ...who(caller), clientId: caller.clientId }));
   }
 
   /** Reports the events that were dropped in the current second, and leaves no timer. */
@@ -55,7 +68,7 @@ export class AuditLog {
   }
 
   /** The next event that is logged has the number of repeats that were left out before it. */
-  #merged(kind: Kind, facts: AuditFields): void {
+  #merged(kind: Kind, level: Level, facts: AuditFields): void {
     const fields = shown(facts);
     const key = kind + JSON.stringify(fields);
     const nowMs = this.#platform.clock.monotonicMs();
@@ -63,7 +76,11 @@ export class AuditLog {
     if (before !== undefined && nowMs - before.loggedMs < auditRepeatMs) before.count += 1;
     else if (this.#hasRoom(kind)) {
       this.#repeats.set(key, { loggedMs: nowMs, count: 0 });
-      this.#write(kind, before === undefined || before.count === 0 ? fields : { ...fields, repeats: before.count });
+      this.#write(
+        kind,
+        level,
+        before === undefined || before.count === 0 ? fields : { ...fields, repeats: before.count },
+      );
     }
   }
 
@@ -82,13 +99,11 @@ export class AuditLog {
     const count = (this.#counts.get(kind) ?? 0) - auditEventsPerSecondMax[kind];
     this.#counts.delete(kind);
     this.#seconds.get(kind)?.cancel();
-    if (count > 0) this.#write('dropped', { kind, count });
+    if (count > 0) this.#write('dropped', 'warn', { kind, count });
   }
 
-  #write(kind: Kind | 'dropped', fields: LogFields): void {
-    const isRoutine = kind === 'login' || kind === 'changed';
-    const level = !this.#isSecured && kind !== 'refused' ? 'debug' : isRoutine ? 'info' : 'warn';
-    this.#platform.logger[level](`audit.${kind}`, fields);
+  #write(kind: Kind | 'dropped', level: Level, fields: LogFields): void {
+    this.#platform.logger[this.#isSecured || kind === 'refused' ? level : 'debug'](`audit.${kind}`, fields);
   }
 }
 

@@ -181,7 +181,12 @@ export class Authenticator {
     const [, name = '', value = ''] =
       (authorization.length > credentialCharsMax ? null : header.exec(authorization)) ?? [];
     const scheme = this.#schemes.find((one) => one.toLowerCase() === name.toLowerCase());
-    if (scheme === undefined) return this.refuse(request, this.#lacksLogin(authorization));
+    if (authorization === '') {
+      const reason = this.#lacksLogin('this listener requires a login');
+      this.#parts.audit.loginMissing(request, reason);
+      return refused(reason);
+    }
+    if (scheme === undefined) return this.refuse(request, this.#lacksLogin('this kind of login is not accepted'));
     this.#digestKey ??= Buffer.from(this.nonce());
     const digest = Buffer.from(this.hashing.hmac('sha256', this.#digestKey, Buffer.from(authorization)));
     const ofHost = `${digest.toString('base64')} ${host}`;
@@ -228,11 +233,10 @@ export class Authenticator {
     return isValid ? known : undefined;
   }
 
-  #lacksLogin(authorization: string): string {
+  #lacksLogin(cause: string): string {
     const words = this.#schemes.map((name) =>
       name === 'Basic' ? 'a user name and password (Basic)' : 'a token (Bearer)',
     );
-    const cause = authorization === '' ? 'this listener requires a login' : 'this kind of login is not accepted';
     return `Authentication failed: ${cause}; send ${words.join(' or ')}.`;
   }
 }

@@ -2,6 +2,7 @@ import { createRecordingLogger, VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { AuditLog } from '../src/audit-log.ts';
 import { auditEventsPerSecondMax, auditRepeatMs } from '../src/limits.ts';
+import type { Client } from '../src/login-types.ts';
 import type { Caller } from '../src/principal.ts';
 
 const caller: Caller = { principal: { kind: 'user', name: 'alice' }, clientId: 'app', host: 'host', listener: 'grpc' };
@@ -36,4 +37,21 @@ test('a flood of refusals displaces no change, and the dropped events are counte
     { event: 'audit.changed', fields: { action: 'topic.delete', user: 'alice' } },
     { event: 'audit.dropped', fields: { kind: 'refused', count: 5 } },
   ]);
+});
+
+test("the console's requests before a login, and its denied descriptions, are logged without a warning", () => {
+  const { audit, events } = auditLog();
+  const resource = { kind: 'topic', name: 'orders' } as const;
+
+  for (const listener of ['http', 'grpc'] as const) {
+    const client: Client = { listener, host: 'host', port: 1, security: { protocol: 'SASL_SSL' } };
+    audit.loginMissing(client, 'no login');
+    audit.loginFailed(client, { reason: 'wrong password' });
+    for (const operation of ['describeConfigs', 'read'] as const)
+      audit.refused({ ...caller, listener }, { operation, resource });
+  }
+
+  const levels = events.map(({ level }) => level);
+  expect(levels.slice(0, 4)).toEqual(['info', 'warn', 'info', 'warn']);
+  expect(levels.slice(4)).toEqual(['warn', 'warn', 'warn', 'warn']);
 });

@@ -74,7 +74,7 @@ export class LoginSessions {
           ? this.#sessions.keys()
           : [];
     if (oldest !== undefined) this.#sessions.delete(oldest);
-    this.#sessions.set(id, { user, sealed, untilMs: clock.monotonicMs() + loginSessionMsMax });
+    this.#sessions.set(id, { user, sealed, untilMs: clock.monotonicMs() + durationMsOf(login, clock.wallMs()) });
     return this.#cookie(request, id + secret);
   }
 
@@ -157,6 +157,12 @@ export class LoginSessions {
   #nameOf({ localPort }: Incoming): string {
     return `ottla-${this.#node.nodeId}-${localPort}`;
   }
+}
+
+/** A sign-in that cannot be renewed ends a second before its token, because the node logs an expired token as a failed login. */
+function durationMsOf(login: Login, nowMs: number): number {
+  if (!('subject' in login) || login.refreshToken !== undefined) return loginSessionMsMax;
+  return Math.min(loginSessionMsMax, login.expiresAtMs - nowMs - 1000);
 }
 
 async function unseal({ iv, bytes }: SealedLogin, secret: string): Promise<Login> {
