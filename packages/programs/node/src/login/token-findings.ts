@@ -15,7 +15,10 @@ export function tokenFindings(resolved: ResolvedSettings, image: MetadataImage):
       (user) => !issuers.some(({ userPrefix }) => userPrefix !== '' && user.startsWith(userPrefix)),
     ),
   );
-  return [...issuers.flatMap((issuer) => claimableUsers(issuer, local, image)), ...emptyGroups(issuers, principals)];
+  return [
+    ...issuers.flatMap((issuer) => claimableUsers(issuer, issuers, local, image)),
+    ...emptyGroups(issuers, principals),
+  ];
 }
 
 /** A rule for `Group:ops` has no effect if the group arrives as `sso:ops`, or if this node reads no groups. */
@@ -44,6 +47,7 @@ function emptyGroups(issuers: readonly TokenSettings[], principals: readonly str
 /** The issuer's users could take the names, and so the permissions, of these local ones. */
 function claimableUsers(
   tokens: TokenSettings,
+  issuers: readonly TokenSettings[],
   superUsers: ReadonlySet<string>,
   { credentials }: MetadataImage,
 ): NodeFinding[] {
@@ -62,7 +66,20 @@ function claimableUsers(
       check: 'token names',
       found: `by its claim "${userClaim}", a token from ${issuer} can log in as ${listed.join(', ')}${rest}`,
       remedy:
-        "grant the issuer's users their permissions as sso:NAME, in ACLs and super.users; then restart each node with sasl.oauthbearer.user.prefix=sso:",
+        userPrefix === ''
+          ? prefixAdvice(tokens, issuers)
+          : `replace these local users with ones whose names do not start with ${userPrefix}`,
     },
   ];
+}
+
+/** A prefix renames the issuer's users and groups, and makes `email` need `email_verified`. The advice must lock nobody out. */
+function prefixAdvice({ userClaim, groupClaims }: TokenSettings, issuers: readonly TokenSettings[]): string {
+  let prefix = 'sso:';
+  const isTaken = ({ userPrefix }: TokenSettings): boolean => userPrefix.startsWith(prefix);
+  for (let number = 2; issuers.some(isTaken); number += 1) prefix = `sso${number}:`;
+  const principals = `User:${prefix}NAME${groupClaims.length > 0 ? ` and Group:${prefix}NAME` : ''}`;
+  const steps = `copy the issuer's entries in ACLs and super.users to ${principals}; then restart each node with sasl.oauthbearer.user.prefix=${prefix}`;
+  if (userClaim !== 'email') return steps;
+  return `a prefix rejects e-mail addresses without "email_verified": true, such as those from Entra, Okta and Authentik. With such an issuer, take NAME from the claim preferred_username, and add sasl.oauthbearer.sub.claim.name=preferred_username to the restart. With any issuer, ${steps}`;
 }
