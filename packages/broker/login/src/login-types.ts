@@ -26,7 +26,7 @@ export interface ClientRequest extends Client {
 
 /** Why a client is not logged in. */
 export interface LoginRefusal {
-  /** A sentence for the client. It contains nothing that the client has sent. */
+  /** A sentence for the client. It contains nothing that the client has sent, except the names of claims that an issuer has signed. */
   readonly message: string;
   /** The credentials were not checked, and may be accepted later. */
   readonly isRetriable: boolean;

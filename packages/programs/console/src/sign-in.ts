@@ -9,24 +9,36 @@ interface Attempt {
   readonly verifier: string;
   /** The page of the console that the user had opened. */
   readonly hash: string;
+  /** Whether the node has asked the provider for a refresh token. */
+  readonly isRenewable: boolean;
 }
 
 /** Leaves the page. */
-export async function startSignIn(): Promise<void> {
-  const { url, consoleUrl, verifier } = await send<SignInStart>('POST', 'console/sign-in/start');
+export async function startSignIn(isRenewable = true): Promise<void> {
+  const { url, consoleUrl, verifier } = await send<SignInStart>(
+    'POST',
+    `console/sign-in/start?renewable=${isRenewable}`,
+  );
   if (new URL(consoleUrl).origin !== location.origin)
     throw new Error(`Single sign-on works only at ${consoleUrl} (http.public.url). Open the console there.`);
-  sessionStorage.setItem(attemptKey, JSON.stringify({ verifier, hash: location.hash } satisfies Attempt));
+  sessionStorage.setItem(attemptKey, JSON.stringify({ verifier, hash: location.hash, isRenewable } satisfies Attempt));
   location.assign(url);
 }
 
 /** Does nothing unless the provider has just sent the browser back. */
 export async function finishSignIn(): Promise<void> {
   const query = location.search;
-  if (!new URLSearchParams(query).has('state')) return;
-  const { verifier = '', hash = '' } = JSON.parse(sessionStorage.getItem(attemptKey) ?? '{}') as Partial<Attempt>;
+  const parameters = new URLSearchParams(query);
+  if (!parameters.has('state')) return;
+  const {
+    verifier = '',
+    hash = '',
+    isRenewable = false,
+  } = JSON.parse(sessionStorage.getItem(attemptKey) ?? '{}') as Partial<Attempt>;
   sessionStorage.removeItem(attemptKey);
   history.replaceState(null, '', location.origin + location.pathname + hash);
+  // Authelia and Hydra list the scope offline_access, but reject it unless the client is registered with it.
+  if (isRenewable && parameters.get('error') === 'invalid_scope') return startSignIn(false);
   // These were requested without the session.
   window.earlyResponses?.clear();
   await send('POST', 'console/sign-in/finish', { body: { verifier, query } satisfies SignInResponse });

@@ -87,7 +87,8 @@ export interface SignIn {
 
 /** The provider of single sign-on. Its functions reject with an `HttpError`: 401 if it refuses the user, and otherwise 503. */
 export interface SignInProvider {
-  start(): Promise<SignInStart>;
+  /** Asks for a refresh token too, unless `isRenewable` is false. */
+  start(options?: { readonly isRenewable: boolean }): Promise<SignInStart>;
   finish(response: SignInResponse): Promise<SignIn>;
   /** If the provider fails after it has replaced the refresh token, the result has the new one with the current ID token. */
   renew(current: SignIn & { readonly refreshToken: string }): Promise<SignIn>;

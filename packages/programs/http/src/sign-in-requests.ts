@@ -15,7 +15,8 @@ export async function signInStep(c: Context<HttpEnv>, sessions: LoginSessions, b
   const provider = await c.var.node.signInProvider?.();
   if (provider === undefined)
     throw new HttpError(404, 'this node has no single sign-on; set http.oidc.client.id on all nodes');
-  if (c.req.path.endsWith('/start')) return c.json(await provider.start());
+  if (c.req.path.endsWith('/start'))
+    return c.json(await provider.start({ isRenewable: c.req.query('renewable') !== 'false' }));
   checkContentType((name) => c.req.header(name));
   if (Number(c.req.header('content-length') ?? Infinity) > signInBodyBytesMax)
     throw new HttpError(400, `the body needs a Content-Length of at most ${signInBodyBytesMax}`);

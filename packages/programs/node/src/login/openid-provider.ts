@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { isError, ThrottledLog } from '@ottla/base';
+import type { TokenSettings } from '@ottla/broker';
 import type { SignIn, SignInProvider } from '@ottla/http';
 import { HttpError, RequestBudget } from '@ottla/http-guards';
 import type * as OpenId from 'openid-client';
@@ -11,9 +12,18 @@ import { loggedClaimCharsMax, signInsAtOnceMax } from '../limits.ts';
 import type { SignInSettings } from '../settings/sign-in-settings.ts';
 import type { KeysPlatform } from './issuer-keys.ts';
 import { reasonOf, requestIssuer } from './issuer-request.ts';
-import { isEmptyClaim } from './token-groups.ts';
+import { withOfflineAccess } from './offline-access.ts';
+import { claimAdvice, isEmptyClaim } from './token-groups.ts';
 
 type Tokens = OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers;
+type Extension = (config: OpenId.Configuration) => void;
+
+/** The console as a client of the provider. The two configurations differ in how they send the secret. */
+interface Client {
+  /** The one that was accepted last. */
+  config: OpenId.Configuration;
+  alternative?: OpenId.Configuration;
+}
 
 export async function openIdProvider(settings: SignInSettings, platform: KeysPlatform): Promise<SignInProvider> {
   return new OpenIdProvider(await import('openid-client'), settings, platform);
@@ -25,7 +35,7 @@ class OpenIdProvider implements SignInProvider {
   readonly #log: ThrottledLog;
   readonly #turns: RequestBudget;
   /** Undefined again after a failure. */
-  #discovered: Promise<OpenId.Configuration> | undefined;
+  #discovered: Promise<Client> | undefined;
 
   constructor(library: typeof OpenId, settings: SignInSettings, { logger, clock, timers }: KeysPlatform) {
     this.#library = library;
@@ -35,13 +45,13 @@ class OpenIdProvider implements SignInProvider {
     this.#turns = new RequestBudget(signInsAtOnceMax, timers);
   }
 
-  start(): ReturnType<SignInProvider['start']> {
-    return this.#call(async (config) => {
-      const { consoleUrl, scope } = this.#settings;
+  start({ isRenewable = true } = {}): ReturnType<SignInProvider['start']> {
+    return this.#call(async ({ config }) => {
+      const { consoleUrl, scopes } = this.#settings;
       const verifier = this.#library.randomPKCECodeVerifier();
       const { href } = this.#library.buildAuthorizationUrl(config, {
         redirect_uri: consoleUrl,
-        scope,
+        ...(isRenewable ? withOfflineAccess(scopes, config.serverMetadata()) : { scope: scopes.join(' ') }),
         state: digestOf('state', verifier),
         nonce: digestOf('nonce', verifier),
         code_challenge: await this.#library.calculatePKCECodeChallenge(verifier),
@@ -62,21 +72,25 @@ class OpenIdProvider implements SignInProvider {
     if (verifier === '' || url.searchParams.get('state') !== checks.expectedState)
       throw new HttpError(401, 'this sign-in was not started in this tab; sign in again');
     return this.#turns.with(1, () =>
-      this.#call(async (config) => {
-        const tokens = await this.#library.authorizationCodeGrant(config, url, checks);
-        await this.#checkGroups(config, tokens);
+      this.#call(async (client) => {
+        const tokens = await this.#requestTokens(client, (config) =>
+          this.#library.authorizationCodeGrant(config, url, checks),
+        );
+        await this.#checkGroups(client.config, tokens);
         return signInOf(tokens);
       }),
     );
   }
 
   async renew(current: Parameters<SignInProvider['renew']>[0]): Promise<SignIn> {
-    const tokens = await this.#call((config) => this.#library.refreshTokenGrant(config, current.refreshToken));
+    const tokens = await this.#call((client) =>
+      this.#requestTokens(client, (config) => this.#library.refreshTokenGrant(config, current.refreshToken)),
+    );
     if (claimsOf(tokens).sub !== current.subject)
       throw new HttpError(401, 'the identity provider has sent the token of another user; sign in again');
     const refreshToken = tokens.refresh_token ?? current.refreshToken;
     try {
-      await this.#call((config) => this.#checkGroups(config, tokens));
+      await this.#call(({ config }) => this.#checkGroups(config, tokens));
     } catch (error) {
       // The new ID token is unchecked, so the current one stays. The next attempt needs the new refresh token: the old one is used up.
       if (error instanceof HttpError && error.status === 503) return { ...current, refreshToken };
@@ -95,11 +109,33 @@ class OpenIdProvider implements SignInProvider {
     if (omitted === undefined) return;
     throw new HttpError(
       401,
-      `your groups are missing from the ID token; an administrator must add the claim "${omitted}" to it at the identity provider`,
+      `your groups are missing from the ID token; an administrator must add the claim "${omitted}" to it at the identity provider, or ${claimAdvice('groups', claims)}`,
     );
   }
 
-  async #call<Result>(work: (config: OpenId.Configuration) => Promise<Result>): Promise<Result> {
+  /**
+   * A provider may accept the secret only in the way that is registered for the client, which its discovery document does not show.
+   * It checks the secret first, so a rejected request has used up neither the code nor the refresh token.
+   */
+  async #requestTokens(client: Client, grant: (config: OpenId.Configuration) => Promise<Tokens>): Promise<Tokens> {
+    const { config, alternative } = client;
+    try {
+      return await grant(config);
+    } catch (error) {
+      if (alternative === undefined || !this.#rejectsClient(error)) throw error;
+    }
+    const tokens = await grant(alternative);
+    client.config = alternative;
+    client.alternative = config;
+    return tokens;
+  }
+
+  #rejectsClient(error: unknown): boolean {
+    if (!(error instanceof this.#library.ResponseBodyError) || error.error === 'invalid_grant') return false;
+    return error.status === 401 || error.error.endsWith('_client');
+  }
+
+  async #call<Result>(work: (client: Client) => Promise<Result>): Promise<Result> {
     this.#discovered ??= this.#discover().catch((error: unknown) => {
       this.#discovered = undefined;
       throw error;
@@ -114,52 +150,64 @@ class OpenIdProvider implements SignInProvider {
   /** An outage or a wrong client secret is no refusal of the user, whose token stays in use. */
   #failureOf(error: unknown): HttpError {
     const isOfBrowser = error instanceof this.#library.AuthorizationResponseError;
-    let reason = reasonOf(isError(error) && isError(error.cause) ? error.cause : error);
-    if (isOfBrowser || error instanceof this.#library.ResponseBodyError) {
-      reason = `${error.error} (${error.error_description ?? 'no description'})`.slice(0, loggedClaimCharsMax);
-      if (isOfBrowser || error.error === 'invalid_grant')
-        return new HttpError(401, `the identity provider has refused the login: ${reason}`);
-      if (error.error.endsWith('_client')) reason += '; check http.oidc.client.id and http.oidc.client.secret';
-    }
-    this.#log.warn(reason, 'login.provider_failed', { issuer: this.#settings.tokens.issuer, reason });
+    if (!isOfBrowser && !(error instanceof this.#library.ResponseBodyError))
+      return this.#failure(reasonOf(isError(error) && isError(error.cause) ? error.cause : error));
+    const reason = `${error.error} (${error.error_description ?? 'no description'})`.slice(0, loggedClaimCharsMax);
+    if (this.#rejectsClient(error)) return this.#failure(reason, 'http.oidc.client.id and http.oidc.client.secret');
+    if (!isOfBrowser && error.error !== 'invalid_grant') return this.#failure(reason);
+    const advice = error.error === 'invalid_scope' ? '; an administrator must check http.oidc.scopes' : '';
+    return new HttpError(401, `the identity provider has refused the login: ${reason}${advice}`);
+  }
+
+  /** Anyone can start a sign-in, so the response has only the names of the settings at fault, and the log has the reason. */
+  #failure(reason: string, settingNames?: string): HttpError {
+    const advice = settingNames === undefined ? '' : `; check ${settingNames}`;
+    this.#log.warn(reason, 'login.provider_failed', { issuer: this.#settings.tokens.issuer, reason: reason + advice });
     return new HttpError(
       503,
-      "the request to the identity provider has failed; the node's log has the cause, as login.provider_failed",
+      `the request to the identity provider has failed${advice}; the node's log has the cause, as login.provider_failed`,
     );
   }
 
-  async #discover(): Promise<OpenId.Configuration> {
-    const { tokens, clientId } = this.#settings;
+  async #discover(): Promise<Client> {
+    const { tokens, clientId, clientSecret } = this.#settings;
+    const { Configuration, None, ClientSecretPost, ClientSecretBasic } = this.#library;
     const url = new URL(`${tokens.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
-    const config = await this.#library.discovery(url, clientId, undefined, this.#clientLogin(), {
-      // oxlint-disable-next-line typescript/no-deprecated -- marked only to stand out; the operator has chosen an http: issuer
-      execute: url.protocol === 'http:' ? [this.#library.allowInsecureRequests] : [],
-      [this.#library.customFetch]: async (target, { method, headers, body }) => {
-        const form = (body as URLSearchParams | undefined)?.toString();
-        const response = await requestIssuer(tokens, new URL(target), { method, headers, body: form });
-        if (response.status !== 200 && !(method === 'POST' && response.type.includes('json')))
-          throw new Error(`${target} has responded with the status ${response.status}`);
-        return new Response(response.body, { status: response.status, headers: { 'content-type': response.type } });
-      },
+    // oxlint-disable-next-line typescript/no-deprecated -- marked only to stand out; the operator has chosen an http: issuer
+    const execute: Extension[] = url.protocol === 'http:' ? [this.#library.allowInsecureRequests] : [];
+    const fetch = fetchOf(tokens);
+    const discovered = await this.#library.discovery(url, clientId, undefined, None(), {
+      execute,
+      [this.#library.customFetch]: fetch,
     });
-    const { issuer } = config.serverMetadata();
-    if (issuer !== tokens.issuer)
-      throw new Error(
-        `the provider's issuer is "${issuer}", but sasl.oauthbearer.expected.issuer is "${tokens.issuer}"; they must be identical`,
+    const server = discovered.serverMetadata();
+    if (server.issuer !== tokens.issuer)
+      throw this.#failure(
+        `the provider's issuer is "${server.issuer}", but sasl.oauthbearer.expected.issuer is "${tokens.issuer}"; they must be identical`,
+        'sasl.oauthbearer.expected.issuer',
       );
-    return config;
-  }
-
-  /** Providers disagree about escapes in a Basic header, so the secret goes into the body where that is allowed. */
-  #clientLogin(): OpenId.ClientAuth {
-    const { None, ClientSecretPost, ClientSecretBasic } = this.#library;
-    const { clientSecret } = this.#settings;
-    if (clientSecret === '') return None();
-    return (server, ...request) => {
-      const takesBody = server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
-      (takesBody ? ClientSecretPost : ClientSecretBasic)(clientSecret)(server, ...request);
+    if (clientSecret === '') return { config: discovered };
+    const configWith = (method: typeof ClientSecretPost): OpenId.Configuration => {
+      const config = new Configuration(server, clientId, undefined, method(clientSecret));
+      config[this.#library.customFetch] = fetch;
+      for (const extend of execute) extend(config);
+      return config;
     };
+    // Providers disagree about escapes in a Basic header, so the body comes first where it is allowed.
+    return server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true
+      ? { config: configWith(ClientSecretPost), alternative: configWith(ClientSecretBasic) }
+      : { config: configWith(ClientSecretBasic) };
   }
+}
+
+function fetchOf(tokens: TokenSettings): OpenId.CustomFetch {
+  return async (target, { method, headers, body }) => {
+    const form = (body as URLSearchParams | undefined)?.toString();
+    const response = await requestIssuer(tokens, new URL(target), { method, headers, body: form });
+    if (response.status !== 200 && !(method === 'POST' && response.type.includes('json')))
+      throw new Error(`${target} has responded with the status ${response.status}`);
+    return new Response(response.body, { status: response.status, headers: { 'content-type': response.type } });
+  };
 }
 
 function claimsOf(tokens: Tokens): OpenId.IDToken {

@@ -1,7 +1,9 @@
 /** Reads the groups of a token. A list that may be incomplete is a fault, because a deny rule could be missed. Pure. */
 import { nearestName } from '@ottla/base';
 import type { TokenSettings } from '@ottla/broker';
-import { tokenGroupsBytesMax } from '../limits.ts';
+import { loggedClaimCharsMax, tokenGroupsBytesMax } from '../limits.ts';
+
+const claimSettings = { user: 'sasl.oauthbearer.sub.claim.name', groups: 'sasl.oauthbearer.groups.claim.names' };
 
 /** A fault continues the words "the token". A missing claim is none: Keycloak omits it for a user without groups. */
 export function groupsOf(
@@ -22,9 +24,12 @@ export function groupsOf(
     const value = claimAt(claims, claim);
     const similar = value === undefined ? similarClaim(claims, claim, groupClaims) : undefined;
     if (similar !== undefined)
-      return { fault: `has the claim "${similar}", but not "${claim}"; correct the name in the settings of the nodes` };
+      return { fault: `has the claim "${similar}", but not "${claim}"; correct the name in ${claimSettings.groups}` };
     for (const name of [value ?? []].flat()) {
-      if (typeof name !== 'string') return { fault: `has neither a text nor a list of texts in its claim "${claim}"` };
+      if (typeof name !== 'string')
+        return {
+          fault: `has neither a text nor a list of texts in its claim "${claim}"; ${claimAdvice('groups', claims)}`,
+        };
       if (name !== '') found.add(userPrefix + name);
     }
   }
@@ -33,6 +38,12 @@ export function groupsOf(
   return {
     fault: `has more than ${tokenGroupsBytesMax} bytes of groups; let the issuer send only the groups of this application`,
   };
+}
+
+/** The end of a refusal for a token whose signature is valid. It has the names of the claims, and none of their values. */
+export function claimAdvice(purpose: keyof typeof claimSettings, claims: object): string {
+  const names = textClaimsOf(claims).join(', ').slice(0, loggedClaimCharsMax);
+  return `set ${claimSettings[purpose]} to another of the token's claims: ${names}`;
 }
 
 /** Whether the claim is missing or lists nothing. */
@@ -51,7 +62,7 @@ function similarClaim(claims: object, claim: string, configured: readonly string
   return word === undefined ? undefined : start + word;
 }
 
-/** The paths of the claims that could hold groups. */
+/** The paths of the claims that could hold a user name or groups. */
 export function textClaimsOf(claims: object): string[] {
   return Object.entries(claims).flatMap(([name, value]: [string, unknown]) => {
     if (Array.isArray(value) || typeof value === 'string') return [name];

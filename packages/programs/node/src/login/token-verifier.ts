@@ -5,7 +5,7 @@ import { credentialUserCharsMax } from '@ottla/metadata-core';
 import type * as Jose from 'jose';
 import { loggedClaimCharsMax, tokenClockSkewSeconds } from '../limits.ts';
 import { IssuerKeys, type KeysPlatform } from './issuer-keys.ts';
-import { groupsOf, textClaimsOf } from './token-groups.ts';
+import { claimAdvice, groupsOf, textClaimsOf } from './token-groups.ts';
 
 /** Only signatures with a private key. With a shared secret, everyone who knows the public keys could sign. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
@@ -133,10 +133,12 @@ async function verified(
   if (expiresAtMs <= nowMs) return refusedToken('has expired');
   const subject = payload[userClaim];
   if (typeof subject !== 'string' || subject === '' || userPrefix.length + subject.length > credentialUserCharsMax)
-    return refusedToken(`has no user name in its claim "${userClaim}"`);
+    return refusedToken(`has no user name in its claim "${userClaim}"; ${claimAdvice('user', payload)}`);
   // Many issuers let a user enter any address. Released configurations have no prefix, and must keep their logins.
   if (userPrefix !== '' && userClaim === 'email' && String(payload['email_verified']) !== 'true')
-    return refusedToken('has an e-mail address that its issuer has not verified ("email_verified")');
+    return refusedToken(
+      `has an e-mail address that its issuer has not verified ("email_verified"); verify it there, or ${claimAdvice('user', payload)}`,
+    );
   const { groups, fault } = groupsOf(payload, { groupClaims, userPrefix });
   return fault === undefined ? { user: userPrefix + subject, subject, groups, expiresAtMs } : refusedToken(fault);
 }

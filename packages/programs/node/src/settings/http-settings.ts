@@ -111,7 +111,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpOidcScopes: {
     name: 'http.oidc.scopes',
     documentation:
-      'The scopes that single sign-on requests in addition to `openid`. Some providers need `groups` for the groups, and `offline_access` for a refresh token.',
+      'The scopes that single sign-on requests in addition to `openid`. Some providers need `groups` for the groups. The node adds or omits `offline_access` according to the discovery document of the provider.',
     kind: 'list',
     default: ['profile', 'email'],
     applies: 'restart',

@@ -13,7 +13,7 @@ export interface SignInSettings {
   readonly clientId: string;
   /** Empty for a public client. */
   readonly clientSecret: string;
-  readonly scope: string;
+  readonly scopes: readonly string[];
 }
 
 /** Undefined without single sign-on. */
@@ -26,7 +26,7 @@ export function signInSettings(resolved: ResolvedSettings): SignInSettings | und
     consoleUrl: new URL(settingValue(resolved, httpPublicUrl)).href.replace(/\/*$/, '/'),
     clientId,
     clientSecret: settingValue(resolved, httpOidcClientSecret),
-    scope: [...new Set(['openid', ...settingValue(resolved, httpOidcScopes)])].join(' '),
+    scopes: [...new Set(['openid', ...settingValue(resolved, httpOidcScopes)])],
   };
 }
 

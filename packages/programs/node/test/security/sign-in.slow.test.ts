@@ -257,6 +257,13 @@ test.each([
   expect(log.text).not.toContain('hunter');
 });
 
+test.each([
+  ['http.oidc.client.secret', 'hunter3'],
+  ['sasl.oauthbearer.expected.issuer', `${issuer}/`],
+])('the user is told that %s is wrong', async (name, value) => {
+  await expect((await providerWith({ [name]: value })).renew(current)).rejects.toThrow(name);
+});
+
 test("the log explains that the issuer's own URL has no keys", async () => {
   const { tokens } = signInSettings(resolve({ 'sasl.oauthbearer.jwks.endpoint.url': issuer }))!;
 

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { withOfflineAccess } from '../../src/login/offline-access.ts';
+
+const basic = ['openid', 'profile', 'email'];
+const keycloak = { authorization_endpoint: 'https://login.test/realms/company/protocol/openid-connect/auth' };
+const google = { authorization_endpoint: 'https://login.test/o/oauth2/v2/auth' };
+const withScope = { scope: 'openid offline_access' };
+
+test.each([
+  ['lists the scope', { scopes_supported: [...basic, 'offline_access'] }, withScope, withScope],
+  ['is Keycloak', { ...keycloak, scopes_supported: [...basic, 'offline_access'] }, { scope: 'openid' }, withScope],
+  ['lists no scopes', {}, { scope: 'openid' }, withScope],
+  ['lists only openid', { scopes_supported: ['openid'] }, { scope: 'openid' }, withScope],
+])('a provider that %s gets a configured offline_access', (_, metadata, byDefault, ifConfigured) => {
+  const server = { issuer: 'https://login.test', ...metadata };
+
+  expect(withOfflineAccess(['openid'], server)).toEqual(byDefault);
+  expect(withOfflineAccess(['openid', 'offline_access'], server)).toEqual(ifConfigured);
+});
+
+test('a provider without the scope never gets it, and only Google is asked for its consent page', () => {
+  const server = { issuer: 'https://login.test', scopes_supported: basic };
+  const scopes = ['openid', 'offline_access'];
+  const expected = { scope: 'openid', access_type: 'offline' };
+
+  expect(withOfflineAccess(scopes, server)).toEqual(expected);
+  expect(withOfflineAccess(scopes, { ...server, ...google })).toEqual({ ...expected, prompt: 'consent' });
+});
