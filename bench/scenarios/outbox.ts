@@ -110,7 +110,7 @@ async function compareRates(
   return measures;
 }
 
-/** Both systems wait at the same time, because the machine is idle meanwhile. `remote` cannot wake the relay, which is that of `ours`. */
+/** Both systems wait at the same time, because the machine is idle meanwhile. `remote` wakes the relay of `ours` through the cluster. */
 async function compareDelays(
   { ours, remote, theirs }: Readonly<Record<'ours' | 'remote' | 'theirs', Candidate>>,
   { options, progress }: BenchContext,

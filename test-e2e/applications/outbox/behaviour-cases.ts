@@ -261,14 +261,14 @@ export const behaviourCases: Cases = {
     deepEqual((await trial.pool.query('select from ottla.outbox')).rows, []);
   },
 
-  'add takes one round trip, and precedes a commit that does not wait for it': async (trial) => {
+  'after a write, add takes one round trip, and precedes a commit that does not wait for it': async (trial) => {
     const client = await trial.connect();
     const outbox = await client.outbox({ pool: trial.pool });
     const queue = await client.queue(trial.name, { partitions: 1 });
     const db = new pg.Client(trial.urlOf());
     await db.connect();
     trial.atEnd(() => db.end());
-    await db.query('begin');
+    await db.query('begin; create table orders ()');
     let responses = 0;
     db.connection.on('readyForQuery', () => (responses += 1));
 
@@ -278,6 +278,57 @@ export const behaviourCases: Cases = {
     equal(responses, 2);
     deepEqual(await trial.values(), [1, 2]);
     deepEqual((await trial.pool.query('select from pg_trigger where not tgisinternal')).rows, []);
+  },
+
+  'pg: add sends one statement at a time, and none with the data of its job': async (trial) => {
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue(trial.name, { partitions: 1 });
+    const texts = new Set<string>();
+    let isRunning = false;
+    const strict = (db: pg.PoolClient): object => ({
+      connect: () => undefined,
+      query: (text: string, values: unknown[]) => {
+        ok(!isRunning, 'two statements overlap');
+        isRunning = true;
+        texts.add(text);
+        return db.query(text, values).finally(() => (isRunning = false));
+      },
+    });
+
+    for (const data of [1, 2, 3]) await trial.commit((db) => queue.add(data, { db: strict(db) }));
+    await outbox.flush();
+
+    equal(texts.size, 2);
+    deepEqual(await trial.values(), [1, 2, 3]);
+  },
+
+  'pg: an add that is overtaken by a rollback does not join the next transaction': async (trial) => {
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue(trial.name, { partitions: 1 });
+
+    await trial.commit(async (db) => {
+      const overtaken = rejects(queue.add('overtaken', { db }), /not an open transaction/);
+      await Promise.all([overtaken, db.query('rollback; begin; create table orders ()')]);
+      await queue.add('next', { db });
+    });
+    await outbox.flush();
+
+    deepEqual(await trial.values(), ['next']);
+  },
+
+  'pg: concurrent adds keep their order around the first write of a transaction': async (trial) => {
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue(trial.name, { partitions: 1 });
+
+    await trial.commit((db) =>
+      Promise.all([queue.add(1, { db }), db.query('create table orders ()'), queue.add(2, { db })]),
+    );
+    await outbox.flush();
+
+    deepEqual(await trial.values(), [1, 2]);
   },
 
   'the jobs of a key keep the order of their commits, with many writers and full batches': async (trial) => {

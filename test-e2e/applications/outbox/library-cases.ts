@@ -1,11 +1,14 @@
 /** Each database library, with a commit and a rollback, directly and behind PgBouncer. */
-import { deepEqual, equal, rejects } from 'node:assert/strict';
+import { deepEqual, equal, match, rejects } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
+import { messageOf } from '@ottla/base';
 import type pg from 'pg';
 import { runToEnd } from '../../support/processes.ts';
 import { installed } from '../../support/programs/npm-packages.ts';
 import { findPgBouncer, startPgBouncer } from '../../support/programs/pgbouncer.ts';
+import { loadFromOrms, openMikroOrm, pgVersion } from './orms.ts';
 import type { Cases, Trial } from './stage.ts';
 
 interface Library {
@@ -17,22 +20,12 @@ interface Library {
 
 type Open = (trial: Trial, url: string) => Promise<Library>;
 
-const small = {
-  'drizzle-orm': '0.45.4',
-  kysely: '0.28.17',
-  pg: '8.23.1',
-  'old-pg': 'npm:pg@8.11.5',
-  knex: '3.3.0',
-  'pg-promise': '12.7.1',
-  postgres: '4.4.0',
-  typeorm: '0.3.31',
-};
 const prismaVersion = '7.10.1';
 
 const libraries: Readonly<Record<string, Open>> = {
   pg: (trial, url) => Promise.resolve(ofPool(trial, trial.newPool(url))),
   'an old pg': async (trial, url) => {
-    const { Pool } = (await installed('e2e-orms', small)).load('old-pg');
+    const { Pool } = await loadFromOrms('old-pg');
     const pool: pg.Pool = new Pool({ connectionString: url });
     const idle = await pool.connect();
     trial.atEnd(() => pool.end());
@@ -40,18 +33,18 @@ const libraries: Readonly<Record<string, Open>> = {
     return { ...ofPool(trial, pool), outside: [idle] };
   },
   Drizzle: async (trial, url) => {
-    const db = (await installed('e2e-orms', small)).load('drizzle-orm/node-postgres').drizzle(url);
+    const db = (await loadFromOrms('drizzle-orm/node-postgres')).drizzle(url);
     trial.atEnd(() => db.$client.end());
     return { outside: [db], transaction: (work) => db.transaction(work) };
   },
   Kysely: async (trial, url) => {
-    const { Kysely, PostgresDialect, CamelCasePlugin } = (await installed('e2e-orms', small)).load('kysely');
+    const { Kysely, PostgresDialect, CamelCasePlugin } = await loadFromOrms('kysely');
     const dialect = new PostgresDialect({ pool: trial.newPool(url) });
     const db = new Kysely({ dialect, plugins: [new CamelCasePlugin()] });
     return { outside: [db], transaction: (work) => db.transaction().execute(work) };
   },
   Knex: async (trial, url) => {
-    const db = (await installed('e2e-orms', small)).load('knex')({ client: 'pg', connection: url });
+    const db = (await loadFromOrms('knex'))({ client: 'pg', connection: url });
     trial.atEnd(() => db.destroy());
     return { outside: [db], transaction: (work) => db.transaction(work) };
   },
@@ -60,24 +53,44 @@ const libraries: Readonly<Record<string, Open>> = {
     return { outside: [sql], transaction: (work) => sql.begin(work) };
   },
   'Drizzle on postgres.js': async (trial, url) => {
-    const { drizzle } = (await installed('e2e-orms', small)).load('drizzle-orm/postgres-js');
+    const { drizzle } = await loadFromOrms('drizzle-orm/postgres-js');
     const db = drizzle(await openPostgresJs(trial, url));
     return { outside: [db], transaction: (work) => db.transaction(work) };
   },
   'pg-promise': async (trial, url) => {
-    const db = (await installed('e2e-orms', small)).load('pg-promise')()(url);
+    const db = (await loadFromOrms('pg-promise'))()(url);
     trial.atEnd(() => db.$pool.end());
     return { outside: [db], transaction: (work) => db.tx(work) };
   },
   TypeORM: async (trial, url) => {
-    const { DataSource } = (await installed('e2e-orms', small)).load('typeorm');
+    const { DataSource } = await loadFromOrms('typeorm');
     const source = await new DataSource({ type: 'postgres', url }).initialize();
     trial.atEnd(() => source.destroy());
     const outside = [source, source.manager, source.createQueryRunner()];
     return { outside, transaction: (work) => source.transaction(work) };
   },
+  Sequelize: async (trial, url) => {
+    const { Sequelize } = await loadFromOrms('sequelize');
+    // By default, Sequelize leaves settings of its own in the session, which the case behind PgBouncer would take for ours.
+    const options = { keepDefaultTimezone: true, dialectOptions: { clientMinMessages: 'ignore' } };
+    const sequelize = new Sequelize(url, { logging: false, ...options });
+    trial.atEnd(() => sequelize.close());
+    return { outside: [], transaction: (work) => sequelize.transaction(work) };
+  },
+  "Sequelize's connection": async (trial, url) => {
+    const { transaction } = await (libraries['Sequelize'] as Open)(trial, url);
+    return { outside: [], transaction: (work) => transaction((t) => work((t as { connection: object }).connection)) };
+  },
+  MikroORM: async (trial, url) => {
+    const { em } = await openMikroOrm(trial, { clientUrl: url });
+    return {
+      outside: [em, em.getKysely()],
+      transaction: (work) =>
+        em.fork().transactional((inner: { getTransactionContext(): object }) => work(inner.getTransactionContext())),
+    };
+  },
   'Prisma 8': async (trial, url) => {
-    const { load } = await installed('e2e-prisma-8', { '@prisma/orm-postgres': '8.0.1', pg: small.pg });
+    const { load } = await installed('e2e-prisma-8', { '@prisma/orm-postgres': '8.0.1', pg: pgVersion });
     const { defineContract, postgres15, postgresDriver } = load('@prisma/orm-postgres/contract-builder');
     const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] });
     // With a URL, Prisma sends a startup parameter that PgBouncer rejects.
@@ -93,6 +106,13 @@ const libraries: Readonly<Record<string, Open>> = {
       outside: [prisma],
       transaction: (work) => prisma.$transaction(work, { maxWait: 60_000, timeout: 60_000 }),
     };
+  },
+  "pg with OpenTelemetry's SQL comments": async (trial, url) => {
+    instrumentedPg ??= instrumentPg();
+    const pool: pg.Pool = new (await instrumentedPg).Pool({ connectionString: url });
+    trial.atEnd(() => pool.end());
+    match((await pool.query('select current_query() as text')).rows[0].text, /traceparent/);
+    return ofPool(trial, pool);
   },
 };
 
@@ -175,7 +195,10 @@ async function commitAndRollBack(trial: Trial, open: Open, url: string): Promise
   await transaction((db) => write((finished = db), 'committed'));
   for (const db of outside)
     await rejects(queue.add('outside', { db }), /not an open transaction, so nothing was added; pass/);
-  await rejects(queue.add('too late', { db: finished }), /transaction|released/i);
+  // Drizzle has the reason in `cause`.
+  await rejects(queue.add('too late', { db: finished }), (error: Error) =>
+    /transaction|released/i.test(messageOf(error.cause ?? error)),
+  );
   await outbox.flush();
 
   deepEqual(await trial.values(), [{ name: 'committed', odd }, 'committed 2', 'committed 3']);
@@ -193,7 +216,7 @@ async function commitAndRollBack(trial: Trial, open: Open, url: string): Promise
 }
 
 async function openPostgresJs(trial: Trial, url: string): Promise<ReturnType<NodeJS.Require>> {
-  const loaded = (await installed('e2e-orms', small)).load('postgres');
+  const loaded = await loadFromOrms('postgres');
   const sql = (loaded.default ?? loaded)(url, { prepare: false });
   trial.atEnd(() => sql.end());
   return sql;
@@ -201,6 +224,16 @@ async function openPostgresJs(trial: Trial, url: string): Promise<ReturnType<Nod
 
 function ofPool(trial: Trial, pool: pg.Pool): Library {
   return { outside: [pool], transaction: (work) => trial.commit(work, pool) };
+}
+
+/** The instrumentation patches a module only once. */
+let instrumentedPg: Promise<ReturnType<NodeJS.Require>> | undefined;
+
+async function instrumentPg(): Promise<ReturnType<NodeJS.Require>> {
+  const { load } = await installed('e2e-traced-pg', { '@opentelemetry/instrumentation-pg': '0.79.1', pg: pgVersion });
+  const { PgInstrumentation } = load('@opentelemetry/instrumentation-pg');
+  new PgInstrumentation({ addSqlCommenterCommentToQueries: true }).setTracerProvider(new NodeTracerProvider());
+  return load('pg');
 }
 
 let prisma: Promise<ReturnType<NodeJS.Require>> | undefined;

@@ -371,7 +371,8 @@ export const mistakeCases: Cases = {
       trial.connect({ bootstrapServers: node.grpcBootstrap }),
     ]);
     const [ourOutbox, theirOutbox] = await Promise.all([
-      ours.outbox({ pool: trial.pool }),
+      // No process wakes this relay for the rows of the other cluster.
+      ours.outbox({ pool: trial.pool, pollInterval: 100 }),
       theirs.outbox({ pool: trial.pool }),
     ]);
     const [ourQueue, theirQueue] = await Promise.all([

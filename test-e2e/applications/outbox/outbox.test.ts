@@ -6,12 +6,16 @@ import { testWithNode } from '../../support/test.ts';
 import { behaviourCases } from './behaviour-cases.ts';
 import { crashCases } from './crashes.ts';
 import { databaseCases } from './database-cases.ts';
+import { idleCases } from './idle-cases.ts';
 import { libraryCases } from './library-cases.ts';
 import { mistakeCases } from './mistake-cases.ts';
+import { otherDatabaseCases } from './other-database-cases.ts';
+import { schemaToolCases } from './schema-tool-cases.ts';
 import { nodeEnv, Trial } from './stage.ts';
 
 /** These install nothing, and wait for no periodic check. */
-const smallCases = /^pg:|sample|only after its commit|misplaced|0\.7\.0|reused|oversized|kill -9 of the relay/;
+const smallCases =
+  /^pg:|sample|only after its commit|misplaced|0\.7\.0|reused|oversized|copied schema|kill -9 of the relay/;
 
 let trials = 0;
 
@@ -35,7 +39,17 @@ const test = testWithNode({ env: nodeEnv }).extend<{ server: Found<Postgres>; tr
   },
 });
 
-const cases = { ...libraryCases, ...behaviourCases, ...mistakeCases, ...databaseCases, ...crashCases };
+const cases = {
+  // These copy the server, which takes longer with the database of each earlier case.
+  ...otherDatabaseCases,
+  ...schemaToolCases,
+  ...libraryCases,
+  ...behaviourCases,
+  ...idleCases,
+  ...mistakeCases,
+  ...databaseCases,
+  ...crashCases,
+};
 
 for (const [name, run] of Object.entries(cases))
   if (!isSmall || smallCases.test(name)) test(name, ({ trial }) => run(trial));

@@ -1,20 +1,8 @@
 /**
- * Runs an insert in the transaction of a database library. It imports none of them, so it recognizes them by their methods. The statement
- * has one text parameter, because the libraries differ in arrays and JSON.
- *
- * Only the database knows whether a transaction is open. A library still says so while its rollback is in flight, and an insert behind
- * that rollback would commit by itself.
+ * Runs a statement in the transaction of a database library. It imports none of them, so it recognizes them by their methods. A statement
+ * has one text parameter, and only the number of its rows is read, because the libraries differ in arrays, JSON and the shape of results.
  */
 import { InvalidOptionError, shown } from '@ottla/client-core';
-import { insertBehindSavepoint, isPlainPgClient } from './pg-insert.ts';
-
-export interface Statement {
-  /** An `insert … select` to which a `where` clause can be appended. */
-  readonly text: string;
-  readonly parameter: string;
-  /** The number of rows that it inserts. */
-  readonly rowCount: number;
-}
 
 type Method = 'query' | 'execute' | 'executeQuery' | '$executeRawUnsafe' | 'raw' | 'unsafe';
 type Handle = Readonly<Record<Method, (...values: unknown[]) => PromiseLike<unknown>>>;
@@ -23,8 +11,8 @@ interface Library {
   readonly methods: readonly string[];
   /** What the user should pass. */
   readonly transaction: string;
-  /** A pool is rejected without a statement, because the caller's transaction may hold its last connection. */
-  isPool?(db: Readonly<Record<string, unknown>>): boolean;
+  /** True if `db` is plainly no open transaction. A pool gets no statement, because the caller may hold its last connection. */
+  isOutside?(db: Readonly<Record<string, unknown>>): boolean;
   run(db: Handle, text: string, values: readonly string[]): PromiseLike<unknown>;
 }
 
@@ -38,7 +26,7 @@ const query: Library['run'] = (db, text, values) => db.query(text, values);
 const libraries: Readonly<Record<string, Library>> = {
   Prisma: {
     methods: ['$executeRawUnsafe'],
-    isPool: (db) => db['$connect'] !== undefined,
+    isOutside: (db) => db['$connect'] !== undefined,
     transaction: 'tx from prisma.$transaction(async (tx) => …)',
     run: (db, text, values) => db.$executeRawUnsafe(text, ...values),
   },
@@ -55,7 +43,7 @@ const libraries: Readonly<Record<string, Library>> = {
   },
   Kysely: {
     methods: ['executeQuery', 'selectFrom'],
-    isPool: (db) => db['isTransaction'] !== true,
+    isOutside: (db) => db['isTransaction'] !== true,
     transaction: 'trx from db.transaction().execute(async (trx) => …)',
     run: (db, sql, parameters) => {
       const node = { kind: 'RawNode', sqlFragments: [sql], parameters: [] };
@@ -64,7 +52,7 @@ const libraries: Readonly<Record<string, Library>> = {
   },
   Drizzle: {
     methods: ['execute', 'select'],
-    isPool: (db) => db['rollback'] === undefined,
+    isOutside: (db) => db['rollback'] === undefined,
     transaction: 'tx from db.transaction(async (tx) => …)',
     run: (db, sql, params) => db.execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) }),
   },
@@ -88,41 +76,60 @@ const libraries: Readonly<Record<string, Library>> = {
     transaction: 'the query runner after await runner.startTransaction()',
     run: query,
   },
+  Sequelize: {
+    methods: ['afterCommit', 'rollback'],
+    isOutside: (db) => db['finished'] !== undefined,
+    transaction: 't from sequelize.transaction(async (t) => …)',
+    run: (db, text, values) => query((db as Handle & { connection: Handle }).connection, text, values),
+  },
+  MikroORM: {
+    methods: ['getTransactionContext'],
+    // The context is a transaction of Kysely or Knex.
+    isOutside: () => true,
+    transaction: 'em.getTransactionContext() in em.transactional(async (em) => …)',
+    run: query,
+  },
   'pg-promise': { methods: ['query', 'tx'], transaction: 't from db.tx(async (t) => …)', run: query },
   pg: {
     methods: ['query', 'connect'],
-    isPool: (db) => db['totalCount'] !== undefined,
+    isOutside: (db) => db['totalCount'] !== undefined,
     transaction: "the client from pool.connect(), after await client.query('begin')",
     run: query,
   },
 };
 
-/** Rejects with an `InvalidOptionError`, and inserts nothing, unless `db` is an open transaction. */
-export async function runInTransaction(db: unknown, statement: Statement): Promise<void> {
-  const has = (method: string): boolean => typeof (db as Record<string, unknown> | null)?.[method] === 'function';
-  const library = Object.values(libraries).find(({ methods }) => methods.every(has));
-  if (library === undefined)
-    throw new InvalidOptionError(
-      `db is ${shown(db)}; it must be an open transaction, and not a promise of one. These libraries work: ${Object.keys(libraries).join(', ')}`,
-    );
-  const inserted = rowCountOf(await insert(library, db as Handle, statement));
-  if (inserted === statement.rowCount) return;
-  throw new InvalidOptionError(
-    inserted === 0
-      ? `db is not an open transaction, so nothing was added; pass ${library.transaction}, and await the call before the commit or rollback`
-      : `db has not confirmed the insert into the outbox; roll the transaction back, and pass ${library.transaction}`,
-  );
-}
+export class DatabaseTransaction {
+  readonly #db: Handle;
+  readonly #library: Library;
 
-async function insert(library: Library, db: Handle, { text, parameter }: Statement): Promise<unknown> {
-  if (library.isPool?.(db) === true) return 0;
-  if (isPlainPgClient(db)) return insertBehindSavepoint(db, text, parameter);
-  // A local setting reaches the next statement only in a transaction. Both are queued at once, so that no commit comes between them.
-  const [, result] = await Promise.all([
-    library.run(db, "select set_config('ottla.in_transaction', 'on', true)", []),
-    library.run(db, `${text} where current_setting('ottla.in_transaction', true) = 'on' returning 1`, [parameter]),
-  ]);
-  return result;
+  /** Throws an `InvalidOptionError` for an unknown library, and for a pool. */
+  constructor(db: unknown) {
+    const has = (method: string): boolean => typeof (db as Record<string, unknown> | null)?.[method] === 'function';
+    const library = Object.values(libraries).find(({ methods }) => methods.every(has));
+    if (library === undefined)
+      throw new InvalidOptionError(
+        `db is ${shown(db)}; it must be an open transaction, and not a promise of one. These libraries work: ${Object.keys(libraries).join(', ')}`,
+      );
+    this.#db = db as Handle;
+    this.#library = library;
+    if (library.isOutside?.(this.#db) === true) throw this.notOpenError();
+  }
+
+  /** Runs a statement that returns either `rowCount` rows or none. Resolves with false for none. */
+  async returnsRows(text: string, parameter: string, rowCount: number): Promise<boolean> {
+    const returned = rowCountOf(await this.#library.run(this.#db, text, [parameter]));
+    if (returned === rowCount) return true;
+    if (returned === 0) return false;
+    throw new InvalidOptionError(
+      `db has not confirmed the insert into the outbox; roll the transaction back, and pass ${this.#library.transaction}`,
+    );
+  }
+
+  notOpenError(): InvalidOptionError {
+    return new InvalidOptionError(
+      `db is not an open transaction, so nothing was added; pass ${this.#library.transaction}, and await the call before the commit or rollback`,
+    );
+  }
 }
 
 /** A result is a count, the returned rows, or an object with one of them. */

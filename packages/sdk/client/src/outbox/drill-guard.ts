@@ -39,6 +39,10 @@ export class DrillGuard {
     this.#connection = new Connection(resolveClientOptions(options), platformOf(options));
   }
 
+  get isInDrill(): boolean {
+    return this.#latest.site === 'drill';
+  }
+
   /** On the primary, records the database in a key, which the standby copies. Call it with the lock, whose wait may last until a drill begins. */
   async admitRelay(keys: Coordination, identity: TableIdentity): Promise<void> {
     const site = await this.#check(keys, identity);

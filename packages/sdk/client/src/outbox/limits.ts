@@ -12,8 +12,20 @@ export const busyPollMs = 20;
 /** After a batch of so many rows, the relay pauses this long. Most of its work is for each batch, and it shares the application's thread. */
 export const steadyLoad = { rows: 8, pollMs: 60 };
 
-/** Milliseconds after the last row for which the relay polls at `busyPollMs`. Then it polls at `pollInterval`. */
+/** Milliseconds after the last row for which the relay polls at `busyPollMs`. Then it backs off to `pollInterval`. */
 export const busyMs = 1_000;
+
+/** Milliseconds between two polls while an open transaction has rows. The relay does not back off until its end. */
+export const commitPollMs = 100;
+
+/** Milliseconds between two checks whether such a transaction is still open. */
+export const commitCheckMs = 1_000;
+
+/** Milliseconds between two attempts of one process to wake the relay. It is below `busyMs`, so the relay stays awake in between. */
+export const wakeUpPauseMs = 500;
+
+/** Milliseconds that `add` waits for the pool when its transaction is on an unexpected server. Then only the database's name must match. */
+export const databaseCheckMsMax = 1_000;
 
 /**
  * Milliseconds that the relay waits for one SQL statement, or for one request to the cluster. Then the relay releases
@@ -32,6 +44,9 @@ export const retrySeconds = { least: 5, most: 300 };
 
 /** Milliseconds between two checks of the table for `ottla doctor` and the metrics. */
 export const checkMs = 5_000;
+
+/** An empty table is checked only once in so many `pollInterval`s, and never by a process with `relay: false`. */
+export const idleCheckPolls = 20;
 
 /** Seconds from which a row counts as waiting. Reporting younger ones would change the metadata at each check. */
 export const lateSeconds = 5;

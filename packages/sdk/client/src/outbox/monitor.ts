@@ -1,6 +1,7 @@
 /**
  * Checks the table, and reports its state in the key `/ottla-outbox/ID/report`, which `ottla doctor` and the metrics of the nodes read.
- * Each process checks, because a relay that hangs or does not exist reports nothing.
+ * Each process checks, because a relay that hangs or does not exist reports nothing. Hosted databases bill each query, so a table
+ * that was empty is rarely checked until rows are expected again.
  */
 import { messageOf } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
@@ -8,8 +9,8 @@ import { type Coordination, textOf } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { confirmCopies, relayKeyOf, separateCopy } from './copies.ts';
 import type { DrillGuard } from './drill-guard.ts';
-import { checkMs, errorLengthMax, lateSeconds, stuckSeconds } from './limits.ts';
-import { clusterName } from './options.ts';
+import { checkMs, errorLengthMax, idleCheckPolls, lateSeconds, stuckSeconds } from './limits.ts';
+import { clusterName, type OutboxSettings } from './options.ts';
 import type { Backlog, OutboxTable, TableIdentity } from './table.ts';
 
 interface MonitorParts {
@@ -17,7 +18,7 @@ interface MonitorParts {
   readonly coordination: () => Coordination;
   readonly platform: ClientPlatform;
   readonly drillGuard: DrillGuard;
-  readonly schema: string;
+  readonly settings: OutboxSettings;
   readonly cluster: () => Promise<string>;
   /** Gets the identity of the table at each check of a process that is not the relay. */
   readonly identified: (identity: TableIdentity) => void;
@@ -30,20 +31,36 @@ function reportKeyOf({ id }: TableIdentity): string {
 export class Monitor {
   readonly #parts: MonitorParts;
   readonly #alarm: Alarm;
+  /** The identity under which this process reports. */
   #identity: TableIdentity;
+  #latestIdentity: TableIdentity;
   /** The tables before they were created again, until their report is deleted. */
   #replaced: TableIdentity | undefined;
   #isRelay = false;
   /** The last failure of this process's relay, until it has worked again. */
   #error: string | undefined;
   #hasNewError = false;
+  /**
+   * `changed`: rows were added or found since the last check, or that check failed. `empty`: it found no rows, but a transaction may
+   * still commit some. `idle`: no transaction had rows either.
+   */
+  #tableState: 'changed' | 'empty' | 'idle' = 'idle';
+  #tableCheckedMs = -Infinity;
+  /** The result of that check. */
+  #backlog: Backlog | undefined;
   /** The events whose warning is logged, until their cause is gone. */
   readonly #warned = new Set<string>();
 
   constructor(parts: MonitorParts, identity: TableIdentity) {
     this.#parts = parts;
     this.#identity = identity;
+    this.#latestIdentity = identity;
     this.#alarm = new Alarm(parts.platform.timers);
+  }
+
+  /** The identity that the table had when this process last read it. */
+  get latestIdentity(): TableIdentity {
+    return this.#latestIdentity;
   }
 
   get isRelay(): boolean {
@@ -53,7 +70,7 @@ export class Monitor {
   elected(identity: TableIdentity): void {
     this.#follow(identity);
     this.#isRelay = true;
-    this.#alarm.ring();
+    this.checkSoon();
   }
 
   resigned(): void {
@@ -63,15 +80,21 @@ export class Monitor {
   failed(error: string): void {
     this.#error = error.slice(0, errorLengthMax);
     this.#hasNewError = true;
-    this.#alarm.ring();
+    this.checkSoon();
   }
 
   worked(): void {
-    if (this.#error !== undefined) this.#alarm.ring();
+    if (this.#error !== undefined) this.checkSoon();
     this.#error = undefined;
   }
 
+  /** The next checks read the table. */
+  expectRows(): void {
+    this.#tableState = 'changed';
+  }
+
   checkSoon(): void {
+    this.expectRows();
     this.#alarm.ring();
   }
 
@@ -97,16 +120,51 @@ export class Monitor {
   }
 
   async #check(): Promise<undefined> {
-    const { table, coordination, drillGuard } = this.#parts;
     // This comes first, because a standby rejects the report.
-    await drillGuard.checkForEnd();
+    await this.#parts.drillGuard.checkForEnd();
+    if (!this.#isTableDue()) {
+      await this.#checkInCluster();
+      // Another process may have reported a failure, which this relay has outlived.
+      if (this.#isRelay) await this.#report(this.#backlog);
+      return undefined;
+    }
+    try {
+      await this.#checkTable();
+    } catch (error) {
+      this.expectRows();
+      throw error;
+    }
+    return undefined;
+  }
+
+  #isTableDue(): boolean {
+    const { settings, platform, drillGuard } = this.#parts;
+    // The guard must know the current identity of the table, to tell it from that of production.
+    if (this.#tableState !== 'idle' || drillGuard.isInDrill) return true;
+    return settings.relay && platform.clock.monotonicMs() - this.#tableCheckedMs >= idleCheckPolls * settings.pollMs;
+  }
+
+  /** The checks that normally need no query. */
+  async #checkInCluster(): Promise<void> {
+    const { table, coordination, drillGuard, cluster } = this.#parts;
+    // A process that has started without its cluster learns here how to label its rows.
+    await cluster();
+    if (this.#isRelay) {
+      await drillGuard.checkAgainIfEnded(coordination(), this.#identity);
+      await confirmCopies(table, coordination(), this.#identity);
+    } else await drillGuard.protects(coordination(), this.#latestIdentity);
+  }
+
+  async #checkTable(): Promise<void> {
+    const { table, coordination } = this.#parts;
     const cluster = await this.#parts.cluster();
     let backlog: Backlog | undefined;
     try {
-      backlog = await table.backlog(cluster);
+      backlog = await this.#readBacklog(cluster);
     } catch (error) {
       // The relay's error is the more useful when the database is down.
       if (this.#error === undefined) throw error;
+      this.expectRows();
     }
     if (backlog !== undefined) this.#warnOf(backlog);
     // If the former identity still has a relay, the report belongs to the original of this copy.
@@ -118,18 +176,29 @@ export class Monitor {
       this.#follow(await table.open());
       await this.#report(backlog);
     }
-    if (backlog !== undefined) await this.#checkForCopies();
-    return undefined;
+    if (backlog === undefined) return;
+    await (this.#isRelay ? this.#checkInCluster() : this.#checkWhetherCopy());
   }
 
-  async #checkForCopies(): Promise<void> {
+  /** Also advances `#tableState`. It is set before each query, so that an `expectRows` during the query is not lost. */
+  async #readBacklog(cluster: string): Promise<Backlog> {
+    const { table, platform } = this.#parts;
+    const before = this.#tableState;
+    this.#tableState = before === 'changed' ? 'empty' : 'idle';
+    this.#tableCheckedMs = platform.clock.monotonicMs();
+    if (before === 'empty' && (await table.hasUncommittedRows())) this.expectRows();
+    const backlog = await table.backlog(cluster);
+    this.#backlog = backlog;
+    // Only the relay keeps the report of rejected and abandoned rows up to date.
+    if (backlog.waiting > 0 || (this.#isRelay && backlog.rejected + backlog.abandoned > 0)) this.expectRows();
+    return backlog;
+  }
+
+  async #checkWhetherCopy(): Promise<void> {
     const { table, coordination, platform, identified, drillGuard } = this.#parts;
-    if (this.#isRelay) {
-      await drillGuard.checkAgainIfEnded(coordination(), this.#identity);
-      return confirmCopies(table, coordination(), this.#identity);
-    }
     const identity = await table.identity();
     if (identity === undefined) return;
+    this.#latestIdentity = identity;
     identified(identity);
     // With a new identity, the relay on the primary would lose its marker, and could publish a batch twice.
     if (await drillGuard.protects(coordination(), identity)) return;
@@ -152,7 +221,7 @@ export class Monitor {
     const report = JSON.stringify({
       ...(JSON.parse(stored) as object),
       name: this.#identity.name,
-      schema: this.#parts.schema,
+      schema: this.#parts.settings.schema,
       ...backlog,
       ...(isLate ? {} : { waiting: 0, oldestSeconds: 0 }),
       ...(this.#isRelay || this.#hasNewError ? { error: this.#error } : {}),
@@ -164,6 +233,7 @@ export class Monitor {
   #follow(identity: TableIdentity): void {
     if (identity.id !== this.#identity.id) this.#replaced = this.#identity;
     this.#identity = identity;
+    this.#latestIdentity = identity;
   }
 
   #warnOf({ waiting, oldestSeconds, abandoned }: Backlog): void {

@@ -34,7 +34,10 @@ export interface OutboxOptions {
    * Default: true.
    */
   readonly relay?: boolean;
-  /** How often an idle relay checks for rows that other processes have added. Default: 100 ms. */
+  /**
+   * The longest pause between two polls of an idle relay. `add` and `send` wake the relay from any process, so only rows
+   * from plain SQL, or from a process that cannot reach the cluster, wait this long. Default: 5 s.
+   */
   readonly pollInterval?: Duration;
   /** How long a relay keeps its lock after its process has died. Then another process takes over. Default: 10 s. */
   readonly lockDuration?: Duration;
@@ -72,7 +75,7 @@ export function resolveOutboxOptions(options: OutboxOptions): OutboxSettings {
     schema,
     createTables: flagOption('createTables', options.createTables ?? true),
     relay: flagOption('relay', options.relay ?? true),
-    pollMs: durationOption('pollInterval', options.pollInterval ?? 100, 1, 10_000),
+    pollMs: durationOption('pollInterval', options.pollInterval ?? 5_000, 1, 86_400_000),
     lockMs: durationOption('lockDuration', options.lockDuration ?? 10_000, 1_000, 3_600_000),
   };
 }

@@ -12,6 +12,7 @@ import {
   type Duration,
   durationOption,
   OttlaClientError,
+  type OutboxDestination,
   type OutboxRecord,
   type OutboxWriter,
   platformOf,
@@ -24,8 +25,10 @@ import {
   within,
 } from '@ottla/client-core';
 import { Coordination, textOf } from '@ottla/coordination';
+import { AddedIds } from './added-ids.ts';
 import { DrillGuard } from './drill-guard.ts';
-import { addedIdsMax, busyPollMs, drainMsMax, firstContactMsMax, flushMsDefault, lookupMsMax } from './limits.ts';
+import { Inserter } from './inserter.ts';
+import { busyPollMs, drainMsMax, firstContactMsMax, flushMsDefault, lookupMsMax } from './limits.ts';
 import { Monitor } from './monitor.ts';
 import {
   clusterName,
@@ -36,8 +39,9 @@ import {
 } from './options.ts';
 import { Relay } from './relay.ts';
 import { withRightsAdvice } from './rights.ts';
-import { customIdOf, rowOf } from './row.ts';
-import { type Backlog, type JobName, OutboxTable, type TableIdentity } from './table.ts';
+import { rowOf } from './row.ts';
+import { type Backlog, type Database, type JobName, OutboxTable, type TableIdentity } from './table.ts';
+import { Waker } from './wake-ups.ts';
 
 /** The client of an outbox. */
 interface OutboxHolder {
@@ -53,6 +57,7 @@ interface OutboxParts {
   readonly holder: OutboxHolder;
   readonly table: OutboxTable;
   readonly identity: TableIdentity;
+  readonly database: Database;
 }
 
 /** The rows that a `flush` has left in the table. Any process may have added them. */
@@ -71,15 +76,14 @@ export class Outbox {
   readonly #platform: ClientPlatform;
   #coordination: Coordination;
   readonly #drillGuard: DrillGuard;
+  readonly #inserter: Inserter;
   readonly #monitor: Monitor;
+  readonly #waker: Waker;
   readonly #relay: Relay | undefined;
   readonly #stopRelay = new AbortController();
   readonly #stopMonitor = new AbortController();
   readonly #leaveClient: () => void;
-  /** The topics and `customId`s of the latest jobs of this process, the oldest first. */
-  readonly #addedIds = new Set<string>();
-  /** The topics of the ids that no longer fit there. Any id of such a topic may be one of this process. */
-  readonly #forgottenTopics = new Set<string>();
+  readonly #addedIds = new AddedIds();
   readonly #skippedLookups: ThrottledLog;
   /** The polls keep an idle connection in the pool. Without a listener, its error would crash the process when the database stops. */
   readonly #connectionLost = (error: Error): void =>
@@ -95,7 +99,7 @@ export class Outbox {
   #closing: Promise<void> | undefined;
 
   private constructor(parts: OutboxParts) {
-    const { settings, clientOptions, table, identity } = parts;
+    const { settings, clientOptions, table, identity, database } = parts;
     this.#parts = parts;
     this.#platform = platformOf(clientOptions);
     this.#skippedLookups = new ThrottledLog(this.#platform.logger, this.#platform.clock);
@@ -107,7 +111,13 @@ export class Outbox {
     this.#drillGuard = new DrillGuard(clientOptions);
     const shared = { table, coordination, platform: this.#platform, cluster, drillGuard: this.#drillGuard };
     const identified = (current: TableIdentity): void => this.#relay?.follow(current);
-    this.#monitor = new Monitor({ ...shared, schema: settings.schema, identified }, identity);
+    this.#inserter = new Inserter({ table, schema: settings.schema, platform: this.#platform }, database);
+    this.#monitor = new Monitor({ ...shared, settings, identified }, identity);
+    this.#waker = new Waker({
+      ...shared,
+      identity: () => this.#monitor.latestIdentity,
+      stop: this.#stopMonitor.signal,
+    });
     if (settings.relay) this.#relay = new Relay({ ...shared, settings, clientOptions, monitor: this.#monitor });
   }
 
@@ -119,7 +129,9 @@ export class Outbox {
     const platform = platformOf(clientOptions);
     warnOfUnknownOptions(platform.logger, options, outboxOptionNames);
     const table = new OutboxTable(settings, platform);
-    const outbox = new Outbox({ settings, clientOptions, holder, table, identity: await table.open() });
+    const identity = await table.open();
+    const database = await table.database();
+    const outbox = new Outbox({ settings, clientOptions, holder, table, identity, database });
     await outbox.#start();
     return outbox;
   }
@@ -167,7 +179,7 @@ export class Outbox {
   }
 
   async #start(): Promise<void> {
-    const { holder, table, settings, identity } = this.#parts;
+    const { holder, settings, identity } = this.#parts;
     // oxlint-disable-next-line ottla/contained-callbacks -- the listener only logs
     settings.pool.on?.('error', this.#connectionLost);
     try {
@@ -182,40 +194,34 @@ export class Outbox {
     if (this.#closing !== undefined) throw closedError();
     holder.opened({
       isOpen: () => this.#closing === undefined,
-      insert: async (db, records, destination) => {
-        if (this.#closing !== undefined) throw closedError();
-        this.#drillGuard.throwIfRefused();
-        const rows = records.map((record) => rowOf(record, destination));
-        await table.insert(db, rows, this.#cluster);
-        this.#hasAdded = true;
-        this.#rememberIds(records);
-        this.#relay?.expectRows();
-      },
-      hasAdded: (topic, customId) => this.#addedIds.has(`${topic} ${customId}`),
+      insert: (db, records, destination) => this.#insert(db, records, destination),
+      hasAdded: (topic, customId) => this.#addedIds.has({ topic, customId }),
       published: (topic, customId, waiting) => this.#published({ topic, customId }, waiting),
     });
     this.#relaying = this.#relay?.run(this.#stopRelay.signal);
     this.#monitoring = this.#monitor.run(this.#stopMonitor.signal);
   }
 
-  #rememberIds(records: readonly OutboxRecord[]): void {
-    for (const record of records) {
-      const customId = customIdOf(record);
-      if (customId === undefined) continue;
-      const id = `${record.topic} ${customId}`;
-      this.#addedIds.delete(id);
-      this.#addedIds.add(id);
-    }
-    for (const oldest of this.#addedIds) {
-      if (this.#addedIds.size <= addedIdsMax) return;
-      this.#addedIds.delete(oldest);
-      this.#forgottenTopics.add(oldest.slice(0, oldest.indexOf(' ')));
-    }
+  async #insert(db: unknown, records: readonly OutboxRecord[], destination: OutboxDestination): Promise<void> {
+    if (this.#closing !== undefined) throw closedError();
+    this.#drillGuard.throwIfRefused();
+    const rows = records.map((record) => rowOf(record, destination));
+    await this.#inserter.insert(db, rows, this.#cluster);
+    this.#hasAdded = true;
+    this.#addedIds.remember(records);
+    this.#expectRows();
+  }
+
+  /** Ends the back-off of the relay, in whichever process it runs, and that of this process's monitor. */
+  #expectRows(): void {
+    this.#monitor.expectRows();
+    if (this.#monitor.isRelay) this.#relay?.expectRows();
+    else this.#waker.wakeRelay();
   }
 
   async #published(job: JobName, waiting: Parameters<OutboxWriter['published']>[2]): Promise<void> {
     const { timeoutMs = flushMsDefault, signal } = waiting;
-    const mayBeOwn = this.#addedIds.has(`${job.topic} ${job.customId}`) || this.#forgottenTopics.has(job.topic);
+    const mayBeOwn = this.#addedIds.mayHave(job);
     if (!mayBeOwn && !(await this.#findsRow(job, Math.min(lookupMsMax, Math.ceil(timeoutMs / 2))))) return;
     const left = await this.#drain(timeoutMs, signal, job);
     const subject = `job ${job.customId} is still in outbox ${this.#parts.identity.name}`;
@@ -278,6 +284,8 @@ export class Outbox {
       const leftMs = untilMs - clock.monotonicMs();
       if (backlog.waiting === 0 || leftMs <= 0 || signal?.aborted === true) return backlog;
       if (this.#stopRelay.signal.aborted) throw closedError();
+      // The rows may come from a process that does not wake the relay.
+      this.#expectRows();
       await wait(timers, Math.ceil(Math.min(pauseMs, leftMs)), signal);
     }
   }

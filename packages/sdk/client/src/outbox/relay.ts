@@ -9,12 +9,14 @@ import { Alarm } from './alarm.ts';
 import { type BatchSteps, publishBatch } from './batch.ts';
 import { relayKeyOf } from './copies.ts';
 import { type DrillGuard, withoutPermission } from './drill-guard.ts';
-import { batchRowsMax, busyMs, busyPollMs, restartPauses, steadyLoad } from './limits.ts';
+import { batchRowsMax, restartPauses } from './limits.ts';
 import type { Monitor } from './monitor.ts';
 import { clusterName, type OutboxSettings } from './options.ts';
+import { PollSchedule } from './poll-schedule.ts';
 import { Publisher } from './publisher.ts';
 import { withRightsAdvice } from './rights.ts';
 import type { OutboxTable, TableIdentity } from './table.ts';
+import { IdleKey } from './wake-ups.ts';
 
 interface RelayParts {
   readonly settings: OutboxSettings;
@@ -27,29 +29,38 @@ interface RelayParts {
   readonly cluster: () => Promise<string>;
 }
 
+/** What a relay has while it holds the lock. */
+interface Term {
+  readonly identity: TableIdentity;
+  readonly lock: Lock;
+  readonly publisher: Publisher;
+  readonly idleKey: IdleKey;
+}
+
 /** Milliseconds for the abort of a failed transaction. Otherwise the next relay aborts it. */
 const abortMs = 1_000;
 
 export class Relay {
   readonly #parts: RelayParts;
   readonly #alarm: Alarm;
+  readonly #schedule: PollSchedule;
   #publisher: Publisher | undefined;
   /** Set while this process waits for the lock of that identity. */
   #candidacy: { readonly id: string; readonly withdrawal: AbortController } | undefined;
-  #busyUntilMs = -Infinity;
   /** Since the last batch that was handled. */
   #failures = 0;
 
   constructor(parts: RelayParts) {
     this.#parts = parts;
     this.#alarm = new Alarm(parts.platform.timers);
+    this.#schedule = new PollSchedule(parts.platform.clock, parts.settings.pollMs);
   }
 
-  /** This process has added a row, which is probably committed in a moment. */
+  /** A process has added a row, which is probably committed in a moment. */
   expectRows(): void {
-    const nowMs = this.#parts.platform.clock.monotonicMs();
-    if (nowMs >= this.#busyUntilMs) this.#alarm.ring();
-    this.#busyUntilMs = nowMs + busyMs;
+    if (!this.#schedule.isBusy) this.#alarm.ring();
+    this.#schedule.expectRows();
+    this.#parts.monitor.expectRows();
   }
 
   /** Somebody waits for the rows that are committed now. */
@@ -102,7 +113,8 @@ export class Relay {
       const publisher = new Publisher(clientOptions, identity.id);
       this.#publisher = publisher;
       await table.delete(await publisher.takeOver());
-      await this.#relayRows({ identity, lock, publisher }, stop);
+      const idleKey = new IdleKey({ coordination, session, identity, woken: () => this.expectRows() }, platform.timers);
+      await this.#relayRows({ identity, lock, publisher, idleKey }, stop).finally(() => idleKey.close());
     } finally {
       monitor.resigned();
       await this.#publisher?.close(abortMs);
@@ -129,29 +141,26 @@ export class Relay {
     }
   }
 
-  async #relayRows(
-    { identity, lock, publisher }: { identity: TableIdentity; lock: Lock; publisher: Publisher },
-    stop: AbortSignal,
-  ): Promise<void> {
+  async #relayRows({ identity, lock, publisher, idleKey }: Term, stop: AbortSignal): Promise<void> {
     const { table, monitor } = this.#parts;
     const cluster = await this.#parts.cluster();
     const steps = this.#stepsOf(publisher, identity);
+    // In this order, a row is either seen by the query, or its process finds the key and wakes the relay.
+    const mayBackOff = async (): Promise<boolean> => {
+      await idleKey.create(stop);
+      return !(await table.hasUncommittedRows());
+    };
+    // The schedule may still be idle from an earlier term, whose key is gone.
+    this.#schedule.expectRows();
     while (!stop.aborted && lock.isHeld) {
       const rows = await table.next(identity, cluster);
+      if (rows.length > 0) monitor.expectRows();
       await publishBatch(rows, steps);
       this.#failures = 0;
       monitor.worked();
       if (rows.length >= batchRowsMax) continue;
-      await this.#alarm.sleep(this.#pauseMsAfter(rows.length), stop);
+      await this.#alarm.sleep(await this.#schedule.pauseMsAfter(rows.length, mayBackOff), stop);
     }
-  }
-
-  #pauseMsAfter(rowCount: number): number {
-    const { platform, settings } = this.#parts;
-    const nowMs = platform.clock.monotonicMs();
-    if (rowCount > 0) this.#busyUntilMs = nowMs + busyMs;
-    if (nowMs >= this.#busyUntilMs) return settings.pollMs;
-    return Math.min(settings.pollMs, rowCount >= steadyLoad.rows ? steadyLoad.pollMs : busyPollMs);
   }
 
   #stepsOf(publisher: Publisher, { name }: TableIdentity): BatchSteps {

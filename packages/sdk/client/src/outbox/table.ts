@@ -1,14 +1,21 @@
 /**
- * All SQL of the outbox. No statement leaves state in its session, so they work behind a pooler in transaction mode. All results are
+ * The SQL that the outbox runs on its pool. No statement leaves state in its session, so they work behind a pooler in transaction mode. All results are
  * text, because the application may have replaced the type parsers of its pool.
  */
 import { type Clock, messageOf } from '@ottla/base';
 import { type ClientPlatform, InvalidStateError, RequestFailedError, TimedOutError } from '@ottla/client-core';
-import { runInTransaction } from './database-transaction.ts';
 import { batchBytesMax, batchRowsMax, errorLengthMax, recreateMs, retrySeconds, stuckSeconds } from './limits.ts';
 import type { OutboxSettings } from './options.ts';
 import { PoolQueries } from './pool-queries.ts';
-import { customIdText, type NewRow, type Row, type RowId } from './row.ts';
+import { customIdText, type Row, type RowId } from './row.ts';
+import { explained } from './sql-errors.ts';
+
+/** Tells a database from all others that run at the same time, also from its copies. */
+export interface Database {
+  readonly database: string;
+  /** The start time of its server. Null stands for any server. */
+  readonly server: string | null;
+}
 
 export interface TableIdentity {
   /** Differs between databases, also if one is the template of the other, and after the tables were created again. */
@@ -60,8 +67,9 @@ create table if not exists "${schema}".outbox_identity (
 );`;
 }
 
-const identityId = 'left(md5(i.id::text || current_database()), 16)';
-const serverId = "to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYYMMDDHH24MISSUS')";
+const identityIdSql = 'left(md5(i.id::text || current_database()), 16)';
+/** The start time of the server, as text. */
+export const serverSql = "to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYYMMDDHH24MISSUS')";
 /** `$1` is the cluster. A process that has not reached its cluster yet adds rows without one. */
 const isOurs = '(o.cluster = $1 or o.cluster is null)';
 const hasIds = 'seq = any($1::bigint[]) and id = any($2::uuid[])';
@@ -112,7 +120,7 @@ export class OutboxTable {
 
   async identity(): Promise<TableIdentity | undefined> {
     const [identity] = await this.#query<TableIdentity>(
-      `select ${identityId} as id, current_database() || '.${this.#settings.schema}' as name, ${serverId} as server
+      `select ${identityIdSql} as id, current_database() || '.${this.#settings.schema}' as name, ${serverSql} as server
       from ${this.#firstIdentity}`,
     );
     return identity;
@@ -121,30 +129,33 @@ export class OutboxTable {
   /** Resolves with false if the identity or the server has changed meanwhile. */
   async replaceIdentity({ id, server }: TableIdentity): Promise<boolean> {
     const changed = await this.#query(
-      `update ${this.#identity} i set id = default where ${identityId} = $1 and ${serverId} = $2 returning id`,
+      `update ${this.#identity} i set id = default where ${identityIdSql} = $1 and ${serverSql} = $2 returning id`,
       [id, server],
     );
     return changed.length > 0;
   }
 
-  /** Adds the rows in the caller's transaction. The statement is queued before this call returns, and so before a later commit. */
-  async insert(db: unknown, rows: readonly NewRow[], cluster: string | undefined): Promise<void> {
-    const text = `insert into ${this.#rows} (cluster, topic, key, value, options)
-      select cluster, topic, decode(key, 'base64'), decode(value, 'base64'), options
-      from json_to_recordset($1::text::json) as given (cluster text, topic text, key text, value text, options text)`;
-    const parameter = JSON.stringify(rows.map((row) => ({ ...row, cluster })));
-    try {
-      await runInTransaction(db, { text, parameter, rowCount: rows.length });
-    } catch (error) {
-      // Other errors stay as they are, because applications retry a transaction after codes such as 40001.
-      throw this.#explained(error) ?? error;
-    }
+  /** A proxy may send this query to a replica, and the application's transactions to the primary. So a replica gives no server. */
+  async database(): Promise<Database> {
+    const [database] = await this.#query<Database>(
+      `select current_database()::text as database, case when not pg_is_in_recovery() then ${serverSql} end as server`,
+    );
+    return database as Database;
+  }
+
+  /** Whether an open transaction has written to the table. Its rows are invisible until it commits, but its lock is not. */
+  async hasUncommittedRows(): Promise<boolean> {
+    const locks = await this.#query(
+      `select from pg_locks where relation = '${this.#rows}'::regclass and mode = 'RowExclusiveLock'
+        and database = (select oid from pg_database where datname = current_database()) limit 1`,
+    );
+    return locks.length > 0;
   }
 
   /** The next rows to publish, in their order. There is no cursor, because a row with a low number may commit late. */
   async next(identity: TableIdentity, cluster: string): Promise<Row[]> {
     const found = await this.#query<Row & { outbox: string; server: string; cluster: string | null }>(
-      `select ${identityId} as outbox, ${serverId} as server, b.seq::text, b.id::text, b.cluster, b.topic, b.options, b.error,
+      `select ${identityIdSql} as outbox, ${serverSql} as server, b.seq::text, b.id::text, b.cluster, b.topic, b.options, b.error,
         encode(b.key, 'base64') as key, encode(b.value, 'base64') as value
       from ${this.#firstIdentity} left join (
         select *, sum(bytes) over (order by seq) - bytes as bytes_before from (
@@ -270,25 +281,8 @@ export class OutboxTable {
       // A refused connection to a host with several addresses is an AggregateError without a message.
       const reason = messageOf(cause) || String((cause as { code?: unknown }).code);
       const message = `a query of ${this.#settings.schema}.outbox failed: ${reason}`;
-      throw this.#explained(cause) ?? new RequestFailedError(message, { cause });
+      throw explained(cause, this.#settings.schema) ?? new RequestFailedError(message, { cause });
     }
-  }
-
-  /** Drizzle has the error of PostgreSQL in `cause`, and Prisma has its code in the message. */
-  #explained(error: unknown): Error | undefined {
-    const { schema } = this.#settings;
-    const cause = (error as { cause?: unknown } | undefined)?.cause ?? error;
-    const code = /Code: `(\w{5})`/.exec(messageOf(cause))?.[1] ?? (cause as { code?: unknown } | undefined)?.code;
-    if (code === '42P01' || code === '3F000')
-      return new RequestFailedError(
-        `the table ${schema}.outbox does not exist in this database; give client.outbox a pool for the database of the transaction, and do not drop its tables`,
-        { cause: error },
-      );
-    if (code !== '42501') return undefined;
-    return new RequestFailedError(
-      `the database user may not use ${schema}.outbox (${messageOf(cause).trim()}); run: grant usage on schema "${schema}" to THE_USER; grant select, insert, update, delete on ${this.#rows}, ${this.#identity} to THE_USER`,
-      { cause: error },
-    );
   }
 
   #hiddenRows(): Error {
