@@ -276,6 +276,7 @@ const furtherParts = [
   suites('console', 'web/console/ web/foreign-pages', { needs: 'browser' }),
   suites('proxy', 'web/proxy/nginx', { needs: 'browser nginx' }),
   suites('single-sign-on', 'web/proxy/single-sign-on', { needs: 'browser nginx java' }),
+  suites('identity-providers', 'web/proxy/providers', { needs: 'browser' }),
   suites('live-pages', 'web/live/', { needs: 'browser' }),
   suites('kill', 'durability/kill/ operations/footprint/start', { needs: 'python' }),
   suites('hostile', 'security/hostile/ security/hostile-bytes/'),

@@ -90,7 +90,7 @@ test('a secured node advertises its name, and doctor reports an address that its
   await a.stop();
   await a.start(`ottla start --config secure/node.yaml --host 0.0.0.0 --set advertised.listeners=PLAINTEXT://a:9092`);
   const problems = await problemsOf(client);
-  expect(problems).toMatchObject([{ level: 'problem', found: expect.stringContaining('does not cover a,') }]);
+  expect(problems).toMatchObject([{ level: 'warning', found: expect.stringContaining('does not cover a,') }]);
   const [, advice] = /`(ottla security issue DIR [^`]+)`/.exec(problems[0]!.remedy) ?? [];
   await client.run(advice!.replace('DIR', 'secure'));
   copyCertificates(client, a, 1);

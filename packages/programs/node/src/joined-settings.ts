@@ -78,7 +78,7 @@ const ownNameAddress = '127.0.1.1';
 
 /**
  * Handles a `host` that is a name for a loopback address. With the machine's own name, the operator wants other machines to connect, but
- * nothing says on which interface. So the node listens on all of them if each port requires a login. Otherwise it stays local and says so,
+ * nothing says on which interface. So the node listens on all of them if its clients must log in. Otherwise it stays local and says so,
  * because one of the interfaces may be public.
  */
 export async function withResolvedHost(settings: NodeSettings): Promise<NodeSettings> {

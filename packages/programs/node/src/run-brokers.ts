@@ -17,6 +17,10 @@ export async function runBrokers(given: NodeSettings, options: RunOptions): Prom
     isGiven && (wantedBrokers(given.resolved) !== 1 || existsSync(brokersFolderOf(given.dataDir)));
   const run = hasSeveralBrokers ? (await import('./supervisor/run-host.ts')).runHost : runNode;
   const named = await withResolvedHost(given);
+  if (named.host !== given.host)
+    loggerOf(given, options).info('host.all_addresses', {
+      message: `${given.host} is a loopback address in /etc/hosts, so the node listens on all addresses; to keep it local, use --host 127.0.0.1`,
+    });
   const complete = (): Promise<NodeSettings> => joinedSettings(named, { hasDirectory: true, hasSeveralBrokers });
   for (;;) {
     const result = await runUntilMoved(run, complete, options);

@@ -27,10 +27,11 @@ export function certificateFindings(
   if (missing.length > 0) {
     const issue = `ottla security issue DIR --node '${nodeId}=${[...names, ...missing].join()}'`;
     findings.push({
-      level: 'problem',
+      // A proxy at that address may end TLS with a certificate of its own, and this node cannot tell.
+      level: 'warning',
       check,
-      found: `it does not cover ${missing.join(' and ')}, where clients are sent, so they reject it; it is for ${names.join(', ')}`,
-      remedy: `put a name of the certificate into --advertised-host, or replace the certificate: \`${issue}\``,
+      found: `it does not cover ${missing.join(' and ')}, where clients are sent, so they reject it unless a proxy ends TLS there`,
+      remedy: `advertise one of its hosts (${names.join(', ')}), or replace it: \`${issue}\``,
     });
   }
 
