@@ -191,7 +191,7 @@ test('untilEmpty rejects wrong options, and a cluster that is down', async () =>
   await start();
   const work = () => queueOf().work(() => undefined);
   await expect(settle(work().untilEmpty({ timeLimit: 50 }))).rejects.toThrow('timeLimit');
-  await expect(settle(work().untilEmpty({ deadline: 1 } as object))).rejects.toThrow('it has timeLimit');
+  await expect(settle(work().untilEmpty({ deadline: 1 } as object))).rejects.toThrow('its options are timeLimit');
   await cluster.kill(0);
 
   await expect(settle(work().untilEmpty({ timeLimit: '3s' }))).rejects.toMatchObject({ code: expect.any(String) });
