@@ -8,7 +8,7 @@ import { configConflict, configValueProblem } from '../../packages/metadata/meta
 import { delimiterBytes, documentsOf } from '../../packages/programs/cli/src/input/documents.ts';
 import { nameAndRest } from '../../packages/programs/cli/src/input/pattern.ts';
 import { UsageError } from '../../packages/programs/cli/src/usage-error.ts';
-import { takeIdentity } from '../../packages/programs/node/src/node/identity.ts';
+import { takeIdentity } from '../../packages/programs/node/src/node/identity/identity.ts';
 import { environmentSource, fileSource } from '../../packages/programs/node/src/settings/sources.ts';
 import { refusalOf, requireProperty, type Target } from '../core/target.ts';
 import { variantOf } from '../generate/mutate.ts';

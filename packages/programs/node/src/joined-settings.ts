@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { formatSetting, settingValue } from '@ottla/base';
 import { createFileSystemWithoutNativeCalls } from '@ottla/platform-node';
-import { hasNoLog, readIdentity } from './node/identity.ts';
+import { hasNoLog, readIdentity } from './node/identity/identity.ts';
 import { NodeError } from './node-error.ts';
 import { loopbackBehind, ownHostTowards } from './own-host.ts';
 import { isWildcard, peerHost } from './settings/client-listeners.ts';

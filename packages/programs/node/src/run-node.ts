@@ -4,7 +4,7 @@
  */
 
 import { isError, messageOf, printable } from '@ottla/base';
-import { RestartNeeded } from './node/metadata-repair.ts';
+import { RestartNeeded } from './node/restart-needed.ts';
 import { NodeError } from './node-error.ts';
 import { announce, loggerOf, type StartOutput, whenStopIsRequested } from './process-io.ts';
 import { environmentWarnings } from './settings/environment-warnings.ts';

@@ -14,7 +14,7 @@ import { type Cluster, startMembers } from './embedded/cluster.ts';
 import type { MachinePlace, Machines, MachinesOptions } from './embedded/machine.ts';
 import { PlannedErrors } from './embedded/planned-errors.ts';
 import { createRealMachines } from './embedded/real-machines.ts';
-import { type NodeIdentity, randomId } from './node/identity.ts';
+import { type NodeIdentity, randomId } from './node/identity/identity.ts';
 import type { NodePorts } from './node/ports-file.ts';
 import { NodeError } from './node-error.ts';
 import { checkRealTimers } from './real-timers.ts';

@@ -36,10 +36,10 @@ import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts
 import { takeDataDirectory } from './node/data-directory.ts';
 import { mustBeOnlyBroker } from './node/further-brokers.ts';
 import { HttpApi } from './node/http-api.ts';
-import { RestartNeeded } from './node/metadata-repair.ts';
 import { NodeStatus, openHttp } from './node/node-status.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { makeRoomForStart } from './node/reserve-file.ts';
+import { RestartNeeded } from './node/restart-needed.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
 import { checkRealTimers } from './real-timers.ts';

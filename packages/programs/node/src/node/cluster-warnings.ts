@@ -4,7 +4,7 @@ import { peerPlaceOf } from '@ottla/raft-node';
 import { namesPeers } from '../settings/joining.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { openPorts } from '../settings/security.ts';
-import type { NodeIdentity } from './identity.ts';
+import type { NodeIdentity } from './identity/identity.ts';
 
 export function logClusterWarnings(
   logger: Logger,

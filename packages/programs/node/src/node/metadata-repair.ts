@@ -8,16 +8,10 @@ import { type LogIndex, type NodeId, type Place, raftRules, type Term } from '@o
 import { resetStore } from '@ottla/raft-node';
 import { damagedStoreRetryMs, setAsideStoresMax } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
-import { amendIdentity, type NodeIdentity } from './identity.ts';
+import { amendIdentity, type NodeIdentity } from './identity/identity.ts';
 import type { NodeMetadata } from './metadata.ts';
+import { RestartNeeded } from './restart-needed.ts';
 import type { StartWatch } from './start-watch.ts';
-
-/** The node must stop and start again. A running broker cannot go back to other metadata, so each repair takes a new start. */
-export class RestartNeeded extends NodeError {
-  constructor(reason: string) {
-    super('metadata', `${reason}; the next start of the node continues the repair`);
-  }
-}
 
 interface RepairContext {
   readonly directory: string;

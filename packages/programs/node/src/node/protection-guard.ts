@@ -18,7 +18,7 @@ import { configuredProtections, missingProtections, settingsBehind } from '../se
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
 import { tlsSettings } from '../settings/tls-settings.ts';
-import type { NodeIdentity } from './identity.ts';
+import type { NodeIdentity } from './identity/identity.ts';
 import type { StartWatch } from './start-watch.ts';
 
 type Ports = Pick<Platform, 'files' | 'timers' | 'logger'>;

@@ -26,7 +26,7 @@ import {
   isLoopbackAddress,
   localPeerAddress,
 } from '../settings/peer-port.ts';
-import { amendIdentity, markInitialised, type NodeIdentity, randomId } from './identity.ts';
+import { amendIdentity, markInitialised, type NodeIdentity, randomId } from './identity/identity.ts';
 
 /** The log before its start, with everything around it. */
 export interface NodeQuorum {

@@ -3,7 +3,7 @@ import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { protectionTitles, securityOfNode } from '../settings/protections.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
-import type { NodeIdentity } from './identity.ts';
+import type { NodeIdentity } from './identity/identity.ts';
 
 /**
  * Throws a `NodeError` if a restored node would protect its records less than the old cluster did, unless its settings allow that.

@@ -14,7 +14,13 @@ import {
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { brokerDirectoryAt, furtherBrokersIn } from '../node/further-brokers.ts';
-import { amendIdentity, matchingIdentity, type NodeIdentity, randomId, takeIdentity } from '../node/identity.ts';
+import {
+  amendIdentity,
+  matchingIdentity,
+  type NodeIdentity,
+  randomId,
+  takeIdentity,
+} from '../node/identity/identity.ts';
 import { beforeRecoveryName } from '../node/kept-directories.ts';
 import { NodeError } from '../node-error.ts';
 import { brokerIdAt } from '../settings/host-settings.ts';

@@ -12,7 +12,7 @@ import {
 import { foundRestoredLog } from '@ottla/metadata-service';
 import type { Backup, OpenPoint, PointSecurity } from '@ottla/tiers';
 import { takeDataDirectory } from '../node/data-directory.ts';
-import { markInitialised, randomId, takeIdentity, unfinishedRestoreName } from '../node/identity.ts';
+import { markInitialised, randomId, takeIdentity, unfinishedRestoreName } from '../node/identity/identity.ts';
 import { NodeError } from '../node-error.ts';
 import { protectionTitles, securityInMetadata } from '../settings/protections.ts';
 import { type BackupLocation, withBackup } from './backup-location.ts';

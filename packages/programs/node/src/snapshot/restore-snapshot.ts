@@ -12,7 +12,7 @@ import {
 import { brokersPerHostMax } from '../limits.ts';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { brokerDirectoryAt } from '../node/further-brokers.ts';
-import { markInitialised, randomId, takeIdentity } from '../node/identity.ts';
+import { markInitialised, randomId, takeIdentity } from '../node/identity/identity.ts';
 import { NodeError } from '../node-error.ts';
 import { brokerIdAt } from '../settings/host-settings.ts';
 import { readSnapshotFile } from './snapshot-file.ts';

@@ -2,7 +2,7 @@
 import type { FileSystem } from '@ottla/base';
 import { writeFileAtomically } from '@ottla/raft-node';
 import type { Backup, OpenPoint, Point } from '@ottla/tiers';
-import { unfinishedRestoreName } from '../node/identity.ts';
+import { unfinishedRestoreName } from '../node/identity/identity.ts';
 import { NodeError } from '../node-error.ts';
 
 /** It names the point whose records the logs have. */

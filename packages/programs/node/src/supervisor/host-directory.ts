@@ -5,7 +5,7 @@ import { brokerSettings } from '@ottla/broker';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { brokerDirectoryAt, brokersFolderOf, furtherBrokersIn, removedMark } from '../node/further-brokers.ts';
-import { matchingIdentity, type NodeIdentity } from '../node/identity.ts';
+import { matchingIdentity, type NodeIdentity } from '../node/identity/identity.ts';
 import { setAsideStores } from '../node/metadata-repair.ts';
 import { makeRoomForStart } from '../node/reserve-file.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';

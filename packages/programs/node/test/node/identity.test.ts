@@ -1,7 +1,7 @@
 import type { FileSystem, Randomness } from '@ottla/base';
 import { createMemoryFileSystem } from '@ottla/platform-node';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { markInitialised, takeIdentity } from '../../src/node/identity.ts';
+import { markInitialised, takeIdentity } from '../../src/node/identity/identity.ts';
 
 const emptyMembership = { nodeId: undefined, clusterId: undefined };
 let next = 0;

@@ -6,7 +6,7 @@ import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
-import { type CalledCluster, hasReplacedPrimary } from '../../src/node/standby-claim.ts';
+import { type CalledCluster, hasReplacedPrimary } from '../../src/node/identity/standby-claim.ts';
 import { Authority, Files, Log } from '../security/tls-rig.ts';
 import { freePort } from '../support/free-port.ts';
 

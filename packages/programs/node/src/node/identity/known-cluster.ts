@@ -1,8 +1,15 @@
 /** Keeps the bootstrap id and the addresses of other members in `node.json`. The next start needs them before it opens the metadata. */
 import { messageOf, type Platform, SerialQueue } from '@ottla/base';
-import { firstBrokerIdOf } from '../settings/host-settings.ts';
+import type { MetadataService, QuorumLog } from '@ottla/metadata-service';
+import { firstBrokerIdOf } from '../../settings/host-settings.ts';
+import type { NodeAmongOthers } from '../not-ready-text.ts';
 import { amendIdentity, type NodeIdentity } from './identity.ts';
-import type { NodeMetadata } from './metadata.ts';
+
+interface RunningMetadata {
+  readonly service: MetadataService;
+  readonly log: QuorumLog;
+  readonly self: NodeAmongOthers;
+}
 
 type Known = Pick<NodeIdentity, 'bootstrapId' | 'peers'>;
 
@@ -10,7 +17,7 @@ type Known = Pick<NodeIdentity, 'bootstrapId' | 'peers'>;
 export async function keepClusterKnown(
   { files, logger }: Pick<Platform, 'files' | 'logger'>,
   { directory, identity }: { readonly directory: string; readonly identity: NodeIdentity },
-  made: NodeMetadata,
+  made: RunningMetadata,
 ): Promise<() => Promise<void>> {
   const writes = new SerialQueue();
   let stored: Known = identity;
@@ -37,7 +44,7 @@ export async function keepClusterKnown(
 }
 
 /** The other voters, or one learner of the only voter. The brokers of its own host don't make a node part of a larger cluster. */
-function knownNow({ service, log, self }: NodeMetadata): Known {
+function knownNow({ service, log, self }: RunningMetadata): Known {
   const { bootstrapId } = service.image().cluster;
   const { voters, learners, labels } = log.node.membership;
   const host = self.hostId ?? self.nodeId;

@@ -1,13 +1,17 @@
 /** Turns a refusal of `decideIdentity` into the error of the node, and stores what the next start must know of it. */
 import { messageOf, type Platform } from '@ottla/base';
 import type { IdentityError } from '@ottla/metadata-service';
-import { NodeError } from '../node-error.ts';
+import { NodeError } from '../../node-error.ts';
+import type { NodeSettings } from '../../settings/node-settings.ts';
+import { RestartNeeded } from '../restart-needed.ts';
 import { claimError, recordClaim } from './directory-guards.ts';
-import { amendIdentity } from './identity.ts';
-import { RestartNeeded } from './metadata-repair.ts';
-import type { QuorumOptions } from './quorum.ts';
+import { amendIdentity, type NodeIdentity } from './identity.ts';
 
-type RefusedNode = Pick<QuorumOptions, 'directory' | 'identity' | 'settings'>;
+interface RefusedNode {
+  readonly directory: string;
+  readonly identity: NodeIdentity;
+  readonly settings: NodeSettings;
+}
 
 /** Never rejects. */
 export async function afterRefusal(platform: Platform, node: RefusedNode, cause: IdentityError): Promise<NodeError> {

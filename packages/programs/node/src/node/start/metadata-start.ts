@@ -1,12 +1,12 @@
 /** The steps of a node's start from its closed metadata store to metadata that the cluster has confirmed. */
 import type { Platform } from '@ottla/base';
 import { IdentityError, type Removal } from '@ottla/metadata-service';
-import { NodeError } from '../node-error.ts';
-import type { NodeTls } from '../security/node-tls.ts';
-import type { NodeSettings } from '../settings/node-settings.ts';
-import { hearsPeers } from '../settings/peer-port.ts';
-import type { NodeIdentity } from './identity.ts';
-import { afterRefusal } from './identity-errors.ts';
+import { NodeError } from '../../node-error.ts';
+import type { NodeTls } from '../../security/node-tls.ts';
+import type { NodeSettings } from '../../settings/node-settings.ts';
+import { hearsPeers } from '../../settings/peer-port.ts';
+import type { NodeIdentity } from '../identity/identity.ts';
+import { afterRefusal } from '../identity/identity-errors.ts';
 import {
   joinCluster,
   joiningReason,
@@ -14,11 +14,12 @@ import {
   mustBeSingleHost,
   type NodeMetadata,
   startMetadata,
-} from './metadata.ts';
-import { differsText, RestartNeeded, replaceDamagedStore, replaceForkedStore } from './metadata-repair.ts';
-import { removedText } from './not-ready-text.ts';
-import type { StartWatch } from './start-watch.ts';
-import type { Undo } from './undo.ts';
+} from '../metadata.ts';
+import { differsText, replaceDamagedStore, replaceForkedStore } from '../metadata-repair.ts';
+import { removedText } from '../not-ready-text.ts';
+import { RestartNeeded } from '../restart-needed.ts';
+import type { StartWatch } from '../start-watch.ts';
+import type { Undo } from '../undo.ts';
 
 interface StartContext {
   readonly directory: string;

@@ -7,9 +7,9 @@
 import { type RpcCallInfo, settingValue } from '@ottla/base';
 import { nodeHashing } from '@ottla/platform-node';
 import { lostPrimaryKeys, pairSecretKey } from '@ottla/rpc';
-import type { NodeTls } from '../security/node-tls.ts';
-import { mirrorSettings } from '../settings/mirror-settings.ts';
-import type { NodeSettings } from '../settings/node-settings.ts';
+import type { NodeTls } from '../../security/node-tls.ts';
+import { mirrorSettings } from '../../settings/mirror-settings.ts';
+import type { NodeSettings } from '../../settings/node-settings.ts';
 
 export interface KeyedNode {
   readonly settings: NodeSettings;

@@ -5,8 +5,8 @@
 import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
 import type { Place } from '@ottla/raft-core';
 import { writeFileAtomically } from '@ottla/raft-node';
-import { NodeError } from '../node-error.ts';
-import { furtherBrokersIn } from './further-brokers.ts';
+import { NodeError } from '../../node-error.ts';
+import { furtherBrokersIn } from '../further-brokers.ts';
 
 /** The content of `node.json`. */
 export interface NodeIdentity {

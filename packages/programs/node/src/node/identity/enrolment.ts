@@ -2,14 +2,14 @@
 import { type Platform, wait } from '@ottla/base';
 import { enrol, findsMember } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile } from '@ottla/raft-node';
-import { enrolRetryMs, laterMemberSearchesMax } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
-import { joinTargets, laterMembers } from '../settings/joining.ts';
-import type { NodeSettings } from '../settings/node-settings.ts';
-import { isLoopbackAddress, localPeerAddress } from '../settings/peer-port.ts';
+import { enrolRetryMs, laterMemberSearchesMax } from '../../limits.ts';
+import { NodeError } from '../../node-error.ts';
+import { joinTargets, laterMembers } from '../../settings/joining.ts';
+import type { NodeSettings } from '../../settings/node-settings.ts';
+import { isLoopbackAddress, localPeerAddress } from '../../settings/peer-port.ts';
+import type { StartWatch } from '../start-watch.ts';
 import { mustAllowNewNode, mustNotBeClaimed, usePermission } from './directory-guards.ts';
 import { amendIdentity, hasNoLog, type NodeIdentity, readIdentity, takeIdentity } from './identity.ts';
-import type { StartWatch } from './start-watch.ts';
 
 interface EnrolmentContext {
   readonly settings: NodeSettings;

@@ -5,20 +5,20 @@
 import { type Platform, type RpcCallInfo, settingValue, ThrottledLog } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import { hasCapability, pairIdOf } from '@ottla/metadata-core';
+import type { MetadataService, NodeFacts, QuorumLog } from '@ottla/metadata-service';
 import { lostPrimaryKeys } from '@ottla/rpc';
-import { unknownStandbyShownMs } from '../limits.ts';
-import type { NodeError } from '../node-error.ts';
-import { joinSettings, joinTargets } from '../settings/joining.ts';
-import { configuredProtections } from '../settings/listener-protections.ts';
+import { unknownStandbyShownMs } from '../../limits.ts';
+import type { NodeError } from '../../node-error.ts';
+import { joinSettings, joinTargets } from '../../settings/joining.ts';
+import { configuredProtections } from '../../settings/listener-protections.ts';
 import type { NodeIdentity } from './identity.ts';
 import { afterClaim } from './identity-errors.ts';
-import type { NodeMetadata } from './metadata.ts';
 import { canVerifyStandby, hasPairProof, type KeyedNode } from './pair-proof.ts';
 
 interface CalledNode extends KeyedNode {
   readonly directory: string;
   readonly identity: NodeIdentity;
-  readonly made: NodeMetadata;
+  readonly made: { readonly service: MetadataService; readonly log: QuorumLog; readonly facts: () => NodeFacts };
   readonly halt: (error: NodeError) => void;
 }
 
