@@ -10,10 +10,17 @@ import {
   sitesService,
 } from '@ottla/rpc';
 import type { Contact } from './contact.ts';
-import { changeSite, currentSite, describeRound, enterPhase, refusal, type StandbyContext } from './context.ts';
-import { markedForRewind } from './coordinator/rewind.ts';
-import { isRewindPending } from './core/judge-point.ts';
+import {
+  anyVersion,
+  changeSite,
+  currentSite,
+  describeRound,
+  enterPhase,
+  refusal,
+  type StandbyContext,
+} from './context.ts';
 import { isPrimary, whyEraIsLost } from './core/roles.ts';
+import { decodeSyncState, pointDuringRewind } from './core/sync-state.ts';
 import { setAsideListedMax, switchAgeMsMax } from './limits.ts';
 import type { OtherReport, SiteClient } from './site-client.ts';
 
@@ -73,15 +80,15 @@ export class Administration {
         return site.phase === 'promoting' ? undefined : this.#beginSwitch(site, acceptIncomplete);
       case 'promote':
         if (site.phase === 'following' && !force) await this.#mustBeAlone(site);
-        return enterPhase(context, -1, 'promoting', { acceptsIncomplete: acceptIncomplete });
+        return enterPhase(context, anyVersion, 'promoting', { acceptsIncomplete: acceptIncomplete });
       case 'rewind':
         return this.#beginRewind(site);
       case 'startDrill':
-        return site.phase === 'drill' ? undefined : enterPhase(context, -1, 'drillStarting');
+        return site.phase === 'drill' ? undefined : enterPhase(context, anyVersion, 'drillStarting');
       case 'endDrill':
-        return enterPhase(context, -1, 'drillEnding');
+        return enterPhase(context, anyVersion, 'drillEnding');
       case 'unpair':
-        return changeSite(context, -1, { kind: 'unpair', force, nowMs: Math.floor(context.clock.wallMs()) });
+        return changeSite(context, anyVersion, { kind: 'unpair', force, nowMs: Math.floor(context.clock.wallMs()) });
       default:
         throw refusal('The action is one of switch, promote, rewind, startDrill, endDrill and unpair.');
     }
@@ -89,7 +96,7 @@ export class Administration {
 
   async #beginRewind(site: StandbyState): Promise<void> {
     if (site.phase !== 'following') throw refusal(wrongPhase(site.phase));
-    if (isRewindPending(site)) return;
+    if (decodeSyncState(site).kind === 'rewinding') return;
     const round = await describeRound(this.#context);
     if (round === undefined) throw new RpcError('unavailable', silentCoordinator);
     if (round.stopReason === '' || site.point === undefined)
@@ -97,7 +104,7 @@ export class Administration {
     await changeSite(this.#context, site.version, {
       kind: 'copy',
       records: joinEncodedRecords([]),
-      point: markedForRewind(site.point),
+      point: pointDuringRewind(site.point),
     });
   }
 

@@ -44,7 +44,10 @@ export async function describeRound({
   return coordinator === undefined ? undefined : peers.call(coordinator, peerStandbyService.describeOwnRound, {});
 }
 
-/** Rejects with an `RpcError` unless the change is committed. */
+/** For `changeSite`: the change applies whatever has happened to the site since it was read. */
+export const anyVersion = -1;
+
+/** Rejects with an `RpcError` unless the change is committed. It is not if the site no longer has this version. */
 export async function changeSite({ metadata }: StandbyContext, version: number, change: StandbyChange): Promise<void> {
   const result = await metadata.submit({ kind: 'changeStandby', version, change });
   const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;

@@ -9,7 +9,7 @@ import {
 import type { PairedNode } from '@ottla/services';
 import { Administration } from './administration.ts';
 import { Contact } from './contact.ts';
-import { changeSite, type StandbyContext } from './context.ts';
+import { anyVersion, changeSite, type StandbyContext } from './context.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
 import { type StandbyRules, standbyRules } from './core/judge-point.ts';
 import { isPrimary } from './core/roles.ts';
@@ -83,7 +83,7 @@ export class NodeStandby implements PairedNode {
 
   async pair(request: PairSiteRequest): Promise<void> {
     const { isStandby, era, validateOnly } = request;
-    await changeSite(this.#context, -1, {
+    await changeSite(this.#context, anyVersion, {
       kind: 'pair',
       other: otherSiteOf(this.#context, request),
       isStandby,

@@ -19,7 +19,7 @@ import {
 } from '@ottla/metadata-core';
 import { type SiteLack, sitesService, type TakeSitePointResponse } from '@ottla/rpc';
 import { DivergenceError } from '../context.ts';
-import type { Verdict } from '../core/judge-point.ts';
+import type { PointDecision } from '../core/judge-point.ts';
 import { cutsByTopic, rangeChanges } from '../cuts.ts';
 import { changesBetween, withPage } from '../followed-metadata.ts';
 import { loggedTopicsMax, stagedPartitionsMax } from '../limits.ts';
@@ -72,10 +72,10 @@ export class Following {
     const { image } = this.#taken;
     const judged = context.rules.judgePoint(site, context.metadata.image().topics, taken);
     if (judged.kind === 'follow') logUnknownTopics(round, taken);
-    const verdict = judged.kind === 'follow' ? await this.#copy(round, taken) : judged;
-    this.#stopReason = verdict.kind === 'stop' ? verdict.message : '';
-    if (verdict.kind === 'stop') throw new Error(verdict.message);
-    if (verdict.kind === 'rewind') {
+    const decision = judged.kind === 'follow' ? await this.#copy(round, taken) : judged;
+    this.#stopReason = decision.kind === 'stop' ? decision.message : '';
+    if (decision.kind === 'stop') throw new Error(decision.message);
+    if (decision.kind === 'rewind') {
       await rewind(round, taken);
       return false;
     }
@@ -120,8 +120,8 @@ export class Following {
     return taken;
   }
 
-  /** Steps 2 and 3. The verdict changes if a leader finds that the primary lacks records. */
-  async #copy(round: Round, taken: TakeSitePointResponse): Promise<Verdict> {
+  /** Steps 2 and 3. The decision changes if a leader finds that the primary lacks records. */
+  async #copy(round: Round, taken: TakeSitePointResponse): Promise<PointDecision> {
     const { site, context } = round;
     const { cuts, nodes, serial, generation } = taken;
     const { image } = this.#taken;

@@ -6,21 +6,18 @@
  * 3. One commit removes the topics and partitions that the primary does not have, and accepts its serial. Ordinary rounds do the rest.
  */
 import type { TopicId } from '@ottla/base';
-import { type MetadataRecord, pendingRewind, type StandbyPoint, wholeMetadata } from '@ottla/metadata-core';
+import type { MetadataRecord } from '@ottla/metadata-core';
 import type { SiteCut, TakeSitePointResponse } from '@ottla/rpc';
-import { isRewindPending } from '../core/judge-point.ts';
+import { decodeSyncState, pointAfterRewind, pointDuringRewind } from '../core/sync-state.ts';
 import { cutOf, cutsByTopic, rangeChanges } from '../cuts.ts';
 import { rewindPrefix, setMetadataAside } from '../set-aside-files.ts';
 import type { Round } from './round.ts';
 
-export function markedForRewind(point: StandbyPoint): StandbyPoint {
-  return { ...point, incomplete: [...point.incomplete, pendingRewind] };
-}
-
 export async function rewind(round: Round, taken: TakeSitePointResponse): Promise<void> {
   const { site, context } = round;
   const { point } = site;
-  if (point !== undefined && !isRewindPending(site)) await round.apply([], { point: markedForRewind(point) });
+  if (point !== undefined && decodeSyncState(site).kind !== 'rewinding')
+    await round.apply([], { point: pointDuringRewind(point) });
   const image = context.metadata.image();
   const offered = cutsByTopic(taken.cuts);
   const cuts: SiteCut[] = [];
@@ -38,7 +35,7 @@ export async function rewind(round: Round, taken: TakeSitePointResponse): Promis
     await setMetadataAside(context, rewindPrefix(context.metadata.image().standby ?? site), image);
   const kept = cuts.filter(({ topicId, leaderId }) => leaderId >= 0 && site.ranges.has(topicId as TopicId));
   await round.apply([...removals, ...rangeChanges(site, kept)], {
-    point: point && { ...point, isFinal: false, generation: -1, incomplete: [wholeMetadata] },
+    point: point && pointAfterRewind(point),
     seen: { serial: taken.serial, generation: taken.generation },
   });
 }

@@ -1,7 +1,8 @@
 /** The work of the phases that lead to another one. Another coordinator can repeat each from its beginning. */
-import { emptyImage, type MetadataRecord, pendingRewind, wholeMetadata } from '@ottla/metadata-core';
+import { emptyImage, type MetadataRecord } from '@ottla/metadata-core';
 import { sitesService } from '@ottla/rpc';
-import { isOlderCopy } from '../core/judge-point.ts';
+import { isOlderCopy } from '../core/roles.ts';
+import { pointAfterReturn, pointDuringRewind } from '../core/sync-state.ts';
 import { cutOf, rangeChanges } from '../cuts.ts';
 import { changesBetween, pagesOf, withPage } from '../followed-metadata.ts';
 import { setMetadataAside } from '../set-aside-files.ts';
@@ -39,8 +40,10 @@ export async function learnPoint(round: Round, client: SiteClient): Promise<void
       `This site is an old copy from era ${site.era}, and the primary is in era ${era}. Pair an empty cluster instead.`,
     );
   if (!isFinal) await setMetadataAside(context, `era-${era}`, context.metadata.image());
-  const incomplete = [...(isFinal ? [] : [wholeMetadata]), ...(isOlderCopy(site, successor) ? [pendingRewind] : [])];
-  await round.apply(rangeChanges(site, cuts), { point: { takenAtMs, isFinal: false, generation: -1, incomplete } });
+  const point = pointAfterReturn(takenAtMs, isFinal);
+  await round.apply(rangeChanges(site, cuts), {
+    point: isOlderCopy(site, successor) ? pointDuringRewind(point) : point,
+  });
   await round.enter('returning');
 }
 

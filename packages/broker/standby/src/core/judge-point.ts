@@ -1,28 +1,42 @@
 /**
- * Decides whether a standby follows the point that its primary has taken.
+ * Decides whether a standby may copy the recovery point that its primary offers. A recovery point is one consistent moment of the
+ * primary: its metadata, and a range of offsets in each partition, called a cut.
+ *
+ * A standby copies one point after another, and deletes what the new one no longer has. That is safe only while the primary moves forward.
+ * Suppose the standby has `orders-0` up to offset 100, and an operator starts the primary from a disk snapshot that ends at 60. The standby
+ * now has the only copy of 40 records, so it stops. The operator then promotes it, or rewinds it, which sets these records aside in a file.
  *
  *     follow ── the primary lacks something ──▶ stop ── "ottla standby rewind" ──▶ rewind ──▶ follow
  *        ▲                                       │ └─── "ottla standby promote"
  *        └──── the primary has its data again ───┘
  *
- * A stop is not stored. Each round finds it again, so it ends by itself if the operator starts the primary with the right directories.
+ * Offsets alone cannot show the revert, because producers soon pass 100 again. So each point has two more numbers, and the standby stores
+ * the newest ones in `site.seen`:
+ *
+ * - The serial rises with each point. A primary that runs on an older snapshot offers a lower one.
+ * - The generation changes when the primary is restored from a backup, or its quorum is recovered.
+ *
+ * A stop is not stored. Each point is judged anew, so a stop ends by itself if the operator starts the primary with the right directories.
  *
  * INV-STANDBY-6: a standby removes a record only if its primary has deleted or compacted it, or after it has set the record aside.
  */
 import { assert, counted, type TopicId } from '@ottla/base';
-import { type MetadataImage, pendingRewind, type Site, type StandbyState, wholeMetadata } from '@ottla/metadata-core';
+import type { MetadataImage, Site, StandbyState } from '@ottla/metadata-core';
 import type { SiteCut, TakeSitePointResponse } from '@ottla/rpc';
+import { decodeSyncState } from './sync-state.ts';
 
+/** `unknownTopicIds` are the topics of the standby that the primary neither has, nor remembers to have deleted. */
 export type OfferedPoint = Pick<
   TakeSitePointResponse,
   'serial' | 'generation' | 'unknownTopicIds' | 'mayHaveForgottenDeletions' | 'cuts'
 >;
 
-export type Verdict =
-  | { readonly kind: 'follow' }
+export type PointDecision = { readonly kind: 'follow' } | LossDecision;
+
+type LossDecision =
   /** Nothing of this point may be copied or applied. `message` has the reason and both ways out. */
   | { readonly kind: 'stop'; readonly message: string }
-  /** What the primary lacks is set aside first. */
+  /** The records that the primary lacks are set aside first. */
   | { readonly kind: 'rewind' };
 
 /** The simulator replaces these decisions by wrong ones, and must notice. */
@@ -33,21 +47,22 @@ export interface StandbyRules {
 
 export const standbyRules: StandbyRules = { judgePoint, judgeLoss };
 
-export function judgePoint(site: StandbyState, topics: MetadataImage['topics'], offered: OfferedPoint): Verdict {
+/** `site` and `topics` are those of the standby. */
+export function judgePoint(site: StandbyState, topics: MetadataImage['topics'], offered: OfferedPoint): PointDecision {
   assert(site.phase === 'following', 'only a standby at rest takes points');
-  if (isRewindPending(site)) return { kind: 'rewind' };
-  const loss = lostHistory(site, offered) ?? lostRecords(site, topics, offered);
+  if (decodeSyncState(site).kind === 'rewinding') return { kind: 'rewind' };
+  const loss = findLostHistory(site, offered) ?? findLostRecords(site, topics, offered);
   if (loss !== undefined) return judgeLoss(site, offered, loss);
   const names = offered.unknownTopicIds.flatMap((id) => topics.get(id as TopicId)?.name ?? []);
   return names.length === 0 ? { kind: 'follow' } : judgeUnknownTopics(site, offered, names);
 }
 
-/** The verdict when the primary lacks something. The leaders find such a loss too, when they compare their logs with those of the primary. */
-export function judgeLoss(site: Site, offered: OfferedPoint, loss: string): Exclude<Verdict, { kind: 'follow' }> {
+/** The decision when the primary lacks something. The standby's leaders can find such a loss later too, while they copy their logs. */
+export function judgeLoss(site: Site, offered: OfferedPoint, loss: string): LossDecision {
   return stopOrRewind(site, offered, `The primary has gone backwards: ${loss}`);
 }
 
-function stopOrRewind(site: Site, offered: OfferedPoint, reason: string): Exclude<Verdict, { kind: 'follow' }> {
+function stopOrRewind(site: Site, offered: OfferedPoint, reason: string): LossDecision {
   if (isLossAccepted(site, offered)) return { kind: 'rewind' };
   const flags = site.point?.incomplete.length === 0 ? '--force' : '--force --accept-incomplete';
   return {
@@ -56,60 +71,42 @@ function stopOrRewind(site: Site, offered: OfferedPoint, reason: string): Exclud
   };
 }
 
-export function isRewindPending({ point }: Site): boolean {
-  return point?.incomplete.includes(pendingRewind) === true;
-}
-
-/** Whether the site has had no complete point since its return from a disaster, or since a rewind. */
-export function hasJustReturned({ point }: Site): boolean {
-  return point?.generation === -1 && point.incomplete.includes(wholeMetadata);
-}
-
-/**
- * Whether a replaced primary is an older copy than the one that its successor had followed. Its logs may then have other records than the
- * successor's at the same offsets and leader epochs, also below the point of the promotion.
- */
-export function isOlderCopy(
-  { pointSerial = 0, generation }: Site,
-  successor: { readonly seenSerial?: number | undefined; readonly seenGeneration?: number | undefined },
-): boolean {
-  return pointSerial < (successor.seenSerial ?? 0) || generation !== (successor.seenGeneration ?? generation);
-}
-
+/** Whether the standby may rewind without asking, because the operator has already chosen the primary's data, or has no choice. */
 function isLossAccepted(site: Site, { serial, generation }: OfferedPoint): boolean {
-  const { point, seen } = site;
-  // A site without a point cannot be promoted, so there is nothing to choose.
-  if (point === undefined) return true;
-  // Only a return, a rewind and a repeated `pair` set -1.
-  if (point.generation !== -1) return false;
-  // `pair` accepts a restore. It accepts no revert, because it is also the command that replaces the secret.
-  if (seen?.generation !== generation) return true;
-  // The promotion has decided against the records that only the returned site has.
-  return hasJustReturned(site) && serial >= seen.serial;
+  const { seen } = site;
+  const isNewGeneration = seen?.generation !== generation;
+  switch (decodeSyncState(site).kind) {
+    case 'initialSync':
+      // A standby without a complete point cannot be promoted.
+      return true;
+    case 'tracking':
+      return false;
+    case 'rejoined':
+      // Repeating `pair` accepts a restore of the primary. It accepts no revert, because operators also run it to replace the secret.
+      return isNewGeneration;
+    case 'resyncing':
+      // A promotion or a rewind has decided against the records that only this site has. A lower serial is a further revert since then.
+      return isNewGeneration || serial >= seen.serial;
+    case 'rewinding':
+      return true;
+  }
 }
 
-function lostHistory({ point, seen }: Site, { serial, generation }: OfferedPoint): string | undefined {
-  const known = seen?.generation ?? point?.generation ?? -1;
-  if (known !== -1 && known !== generation) return 'it was restored or recovered';
+/** Describes a restore or a revert of the primary; undefined if there was none. */
+function findLostHistory(site: Site, { serial, generation }: OfferedPoint): string | undefined {
+  const { seen } = site;
+  const state = decodeSyncState(site);
+  // A standby below the feature level with serials stores no `seen`.
+  const expected = seen?.generation ?? (state.kind === 'tracking' ? state.generation : undefined);
+  if (expected !== undefined && expected !== generation) return 'it was restored or recovered';
   return serial < (seen?.serial ?? 0) ? 'it runs on an older copy of its data, such as a reverted snapshot' : undefined;
 }
 
 /**
- * A primary forgets old deletions, for example if it deletes 20,000 topics while its standby is offline. The serial then decides: it is
- * stored before a topic is created here, so a primary that has passed `lostHistory` has had each of these topics.
+ * Describes a partition that is shorter on the primary than in the standby's point, or is missing there. The records of a point were
+ * committed on the primary, so no clean election shortens a log below them.
  */
-function judgeUnknownTopics(site: Site, offered: OfferedPoint, names: readonly string[]): Verdict {
-  const count = counted(names.length, 'topic');
-  if (!offered.mayHaveForgottenDeletions)
-    return judgeLoss(site, offered, `${count} vanished without a deletion, such as ${names[0]}`);
-  // A returned site also has topics of its own.
-  if ((site.seen?.serial ?? 0) > 0 && !hasJustReturned(site)) return { kind: 'follow' };
-  const doubt = `The primary lacks ${count}, such as ${names[0]}. It may have gone backwards, or have deleted them: it remembers only its newest deletions`;
-  return stopOrRewind(site, offered, doubt);
-}
-
-/** The records of a point were committed on the primary, so no clean election shortens a log below them. */
-function lostRecords(
+function findLostRecords(
   { ranges }: StandbyState,
   topics: MetadataImage['topics'],
   { cuts }: OfferedPoint,
@@ -128,4 +125,21 @@ function lostRecords(
 
 function isLastOfTopic(cuts: readonly SiteCut[], index: number): boolean {
   return cuts[index + 1]?.topicId !== cuts[index]?.topicId;
+}
+
+/**
+ * A topic that the primary does not know was lost there, or was deleted long ago: a primary forgets old deletions, for example if it
+ * deletes 20,000 topics while its standby is offline. The serial then decides. The standby stores it before it creates a topic, so a
+ * primary whose serial is not lower has had each of these topics, and has deleted them.
+ */
+function judgeUnknownTopics(site: Site, offered: OfferedPoint, names: readonly string[]): PointDecision {
+  const count = counted(names.length, 'topic');
+  if (!offered.mayHaveForgottenDeletions)
+    return judgeLoss(site, offered, `${count} vanished without a deletion, such as ${names[0]}`);
+  const hasSeenSerial = (site.seen?.serial ?? 0) > 0;
+  // A former primary may have created topics that its successor never had.
+  const mayHaveOwnTopics = decodeSyncState(site).kind === 'resyncing';
+  if (hasSeenSerial && !mayHaveOwnTopics) return { kind: 'follow' };
+  const doubt = `The primary lacks ${count}, such as ${names[0]}. It may have gone backwards, or have deleted them: it remembers only its newest deletions`;
+  return stopOrRewind(site, offered, doubt);
 }

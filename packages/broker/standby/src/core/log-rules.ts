@@ -3,7 +3,7 @@ import { assert, type TopicId } from '@ottla/base';
 import type { StandbyState } from '@ottla/metadata-core';
 import type { SiteCut } from '@ottla/rpc';
 import { copiedAgainBytesMax } from '../limits.ts';
-import { hasJustReturned, isRewindPending } from './judge-point.ts';
+import { decodeSyncState } from './sync-state.ts';
 
 export interface LogFacts {
   /** Of all records, including those that are only in the bucket. */
@@ -58,7 +58,7 @@ export function decideStart(
 ): NewStart | undefined {
   assert(!freesSpace || site.phase === 'following', 'only a following site has a next point');
   // The point may be from another history than this log, so its start says nothing about these records.
-  if (isRewindPending(site)) return undefined;
+  if (decodeSyncState(site).kind === 'rewinding') return undefined;
   const range = rangeOf(site, cut) ?? { startOffset: 0, endOffset: 0 };
   const offset = Math.min(Math.max(range.startOffset, freesSpace ? cut.startOffset : 0), log.highWatermark);
   if (offset <= log.startOffset) return undefined;
@@ -75,7 +75,7 @@ export function isCopiedAgain(site: StandbyState, cut: SiteCut, log: LogFacts): 
   if (log.startOffset <= cut.startOffset) return false;
   if (log.startOffset === log.endOffset) return true;
   return (
-    hasJustReturned(site) &&
+    decodeSyncState(site).kind === 'resyncing' &&
     log.endOffset <= cut.endOffset &&
     log.sizeBytes <= copiedAgainBytesMax &&
     log.uploadedEndOffset === undefined

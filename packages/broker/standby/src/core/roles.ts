@@ -20,3 +20,14 @@ export function whyEraIsLost(site: Site, other: SiteReport): string | undefined 
   if (site.phase !== 'following' || other.era >= site.era) return undefined;
   return `The other site has gone backwards: it is in era ${other.era}, and this standby in era ${site.era}. The standby keeps its data, and copies nothing. Start the other site with its newest directories, or run "ottla standby promote --force" here, and then "ottla standby unpair" to pair an empty cluster.`;
 }
+
+/**
+ * Whether a replaced primary runs on an older copy of its data than the one that its successor had followed, such as a disk snapshot. Its
+ * logs may then have other records than the successor's at the same offsets and leader epochs, also below the point of the promotion.
+ */
+export function isOlderCopy(
+  { pointSerial = 0, generation }: Site,
+  successor: { readonly seenSerial?: number | undefined; readonly seenGeneration?: number | undefined },
+): boolean {
+  return pointSerial < (successor.seenSerial ?? 0) || generation !== (successor.seenGeneration ?? generation);
+}

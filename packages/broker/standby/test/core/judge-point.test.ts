@@ -1,10 +1,10 @@
 import { pendingRewind, type Site, wholeMetadata } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
-import { isOlderCopy, judgePoint, type OfferedPoint, type Verdict } from '../../src/core/judge-point.ts';
-import { phaseAfterReport, whyEraIsLost } from '../../src/core/roles.ts';
+import { judgePoint, type OfferedPoint, type PointDecision } from '../../src/core/judge-point.ts';
+import { isOlderCopy, phaseAfterReport, whyEraIsLost } from '../../src/core/roles.ts';
 import { cutAt, orders, point, siteWith, topicsWith } from './sites.ts';
 
-function judged(offered: Partial<OfferedPoint>, site: Partial<Site> = {}, partitions = 1): Verdict {
+function judged(offered: Partial<OfferedPoint>, site: Partial<Site> = {}, partitions = 1): PointDecision {
   const next = {
     serial: 51,
     generation: 0,
@@ -58,9 +58,9 @@ test('a deletion that the primary has forgotten stops a standby only if no seria
 });
 
 test('the advice for an incomplete point has the flag that its promotion needs', () => {
-  const verdict = judged({ serial: 49 }, { point: { ...point, incomplete: ['orders'] } });
+  const decision = judged({ serial: 49 }, { point: { ...point, incomplete: ['orders'] } });
 
-  expect(JSON.stringify(verdict)).toContain('promote --force --accept-incomplete');
+  expect(JSON.stringify(decision)).toContain('promote --force --accept-incomplete');
 });
 
 test('a repeated pair accepts a restore, but neither a revert nor lost records', () => {

@@ -7,7 +7,7 @@ import type { PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import type { Revision } from '../state/revision.ts';
 import { brokerOwnerStart } from '../state/session.ts';
-import type { SitePhase, StandbyState } from '../state/standby.ts';
+import { type SitePhase, type StandbyState, unknownGeneration } from '../state/standby.ts';
 import { isRestoring } from '../state/topic.ts';
 import { lifeInGeneration, lifeOf, restoredLife } from '../state/topic-life.ts';
 import { isInternalTopic } from '../state/topic-name.ts';
@@ -161,7 +161,7 @@ function deletedFromPoint({ topics }: MetadataImage, { ranges }: StandbyState): 
 
 /** The other site may have assigned tokens and ids after the point, and may still do so. */
 function skippedEras({ point }: StandbyState): number {
-  return point?.generation === -1 ? withUnseenEra : 1;
+  return point?.generation === unknownGeneration ? withUnseenEra : 1;
 }
 
 function raisedRevision(image: MetadataImage, nowMs: number, eras: number): Revision {

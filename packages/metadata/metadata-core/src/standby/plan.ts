@@ -13,7 +13,7 @@ import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { onePerHost } from '../state/broker-hosts.ts';
 import { leadership } from '../state/partition.ts';
-import { type StandbyState, setAsideKey, whySiteIsClosed } from '../state/standby.ts';
+import { type StandbyState, setAsideKey, unknownGeneration, whySiteIsClosed } from '../state/standby.ts';
 import { foldTopicName, isInternalTopic } from '../state/topic-name.ts';
 import { withReplication } from '../topics/default-replication.ts';
 import type { ChangeStandby, StagedTopic, StandbyChange } from './commands.ts';
@@ -72,7 +72,9 @@ function planPair(image: MetadataImage, { other, isStandby, era, validateOnly }:
   if (validateOnly) return planned([]);
   const site = image.standby;
   if (site !== undefined)
-    return planned([siteRecord(site, { other, point: site.point && { ...site.point, generation: -1 } })]);
+    return planned([
+      siteRecord(site, { other, point: site.point && { ...site.point, generation: unknownGeneration } }),
+    ]);
   const phase = isStandby ? 'following' : 'primary';
   const first = siteRecord({ version: 0, phase, era, leaderEpoch: 0, generation: 0, other, point: undefined }, {});
   return planned(isStandby ? [...endedClientSessions(image), ...deletedTopics(image), first] : [first]);

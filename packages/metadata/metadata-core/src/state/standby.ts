@@ -40,7 +40,7 @@ export interface StandbyPoint {
   readonly takenAtMs: number;
   /** Whether the primary was closed, so that nothing follows the point. */
   readonly isFinal: boolean;
-  /** `Site.generation` of the primary. It is -1 after a return or a new `pair`, and the next point may then have any. */
+  /** `Site.generation` of the primary. It is `unknownGeneration` after a return, a rewind or a repeated `pair`. */
   readonly generation: number;
   /** The topics, or `wholeMetadata`, that this site had to change before the next point was complete. */
   readonly incomplete: readonly string[];
@@ -50,6 +50,8 @@ export interface StandbyPoint {
   readonly pairProof?: string | undefined;
 }
 
+/** The next point may be from any generation of the primary. */
+export const unknownGeneration = -1;
 /** No topic can have this name. */
 export const wholeMetadata = '(metadata)';
 /** Among the incomplete parts, from the decision to follow a primary backwards until the newer records are set aside. */
