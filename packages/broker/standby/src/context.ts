@@ -52,11 +52,11 @@ export async function changeSite({ metadata }: StandbyContext, version: number, 
   const result = await metadata.submit({ kind: 'changeStandby', version, change });
   const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;
   if (succeeded(outcome)) return;
-  const isPassing =
+  const isTransient =
     result.kind !== 'committed' ||
     outcome.code === ErrorCode.INVALID_UPDATE_VERSION ||
     errorByCode(outcome.code)?.retriable === true;
-  throw isPassing ? new RpcError('unavailable', outcome.message) : refusal(outcome.message);
+  throw isTransient ? new RpcError('unavailable', outcome.message) : refusal(outcome.message);
 }
 
 export function enterPhase(
@@ -78,7 +78,7 @@ export function grouped<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
   return groups;
 }
 
-/** Like `Promise.all`, but it rejects only when no task runs any more. A divergence needs the operator, so no passing error hides it. */
+/** Like `Promise.all`, but it rejects only when no task runs any more. A divergence needs the operator, so no transient error hides it. */
 export async function allEnded<Result>(tasks: readonly Promise<Result>[]): Promise<Result[]> {
   for (const result of await Promise.allSettled(tasks))
     if (result.status === 'rejected' && result.reason instanceof DivergenceError) throw result.reason;

@@ -14,7 +14,7 @@ import {
 import type { SiteClient } from '../site-client.ts';
 import { Following } from './following.ts';
 import { Round } from './round.ts';
-import { endDrill, finishReturn, learnPoint, promote, startDrill } from './transitions.ts';
+import { adoptPromotionPoint, endDrill, finishReturn, promote, startDrill } from './transitions.ts';
 
 /** It lasts for one phase, or until another broker coordinates. */
 export class Coordinator {
@@ -102,7 +102,7 @@ export class Coordinator {
         if (this.#context.clock.monotonicMs() - this.beganMs >= closedMsMax) await round.enter('primary');
         return;
       case 'replaced':
-        return learnPoint(round, this.#client);
+        return adoptPromotionPoint(round, this.#client);
       case 'returning':
         return finishReturn(round);
       case 'promoting':

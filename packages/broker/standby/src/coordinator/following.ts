@@ -1,10 +1,15 @@
 /**
- * Brings a standby from one point to the next.
+ * Brings a standby from one recovery point of its primary to the next. A point is the primary's metadata at one moment, and the range of
+ * offsets that each partition had then, called its cut. One call of `advance` is one round:
  *
- * 1. The primary takes a point. `judgePoint` decides whether the standby follows it.
- * 2. Its serial is stored, and its new topics and partitions are created. They belong to no point yet.
- * 3. The leaders copy their logs up to its cuts.
- * 4. One commit applies its metadata and stores its cuts.
+ * 1. The primary takes a point. `judgePoint` decides whether the standby follows it, or stops because the primary has lost data.
+ * 2. The standby stores the point's serial number, by which it would notice a later revert of the primary. It creates the new topics and
+ *    partitions, which belong to no point yet.
+ * 3. The leaders of the standby copy their logs up to the cuts.
+ * 4. One commit applies the point's metadata and stores its cuts. The point is now complete.
+ *
+ * For example, `orders-0` ends at 100 in the complete point and at 200 in the next, and the primary fails when 150 are copied. A promotion
+ * then truncates the log at 100, where the records fit the committed offsets and all other topics.
  *
  * INV-STANDBY-4: until step 4, the site has all of the previous point, except for the parts that it has marked as incomplete before.
  */
@@ -29,21 +34,21 @@ import type { Round } from './round.ts';
 
 export class Following {
   readonly #client: SiteClient;
-  /** The metadata of the last point that was taken. The primary sends only the changes since then. */
-  #taken = { id: '', image: emptyImage };
-  /** The version that this node has last given the site. With `image`, the site has exactly that metadata of the primary. */
-  #own: { readonly version: number; readonly image?: MetadataImage } | undefined;
+  /** The primary's metadata in the last point that it has sent. For the next point, it sends only the changes. */
+  #received = { id: '', image: emptyImage };
+  /** The version of the site after this node's last commit. If `image` is set, the site has exactly that metadata of the primary. */
+  #applied: { readonly version: number; readonly image?: MetadataImage } | undefined;
   #lacking: readonly SiteLack[] = [];
   #unprotected = '';
   #stopReason = '';
   /** Whether the last copy has failed while a volume of this site was full. */
-  #isFull = false;
+  #isVolumeFull = false;
 
   constructor(client: SiteClient) {
     this.#client = client;
   }
 
-  /** See `Round.lacking`. */
+  /** The partitions that start later here than on the primary. */
   get lacking(): readonly SiteLack[] {
     return this.#lacking;
   }
@@ -58,18 +63,19 @@ export class Following {
     return this.#stopReason;
   }
 
-  /** Resolves with whether the primary has handed over. */
+  /** Resolves with true if the point was the final one of a planned switch, and the primary has given up its role. */
   async advance(round: Round): Promise<boolean> {
     const { site, context } = round;
-    if (this.#own?.version !== site.version) {
-      // An earlier coordinator must not complete its point after records were copied for a later one (INV-STANDBY-3).
+    if (this.#applied?.version !== site.version) {
+      // An empty commit raises the version, and so fences an earlier coordinator. That one must not complete its point after records were
+      // copied for a later one (INV-STANDBY-3).
       await round.apply([]);
-      this.#own = { version: round.version };
+      this.#applied = { version: round.version };
     }
     const takenAtMs = Math.floor(context.clock.wallMs());
-    const taken = await this.#take(round);
+    const taken = await this.#requestPoint(round);
     const { cuts, generation, closedVersion, incomplete, pairProof } = taken;
-    const { image } = this.#taken;
+    const { image } = this.#received;
     const judged = context.rules.judgePoint(site, context.metadata.image().topics, taken);
     if (judged.kind === 'follow') logUnknownTopics(round, taken);
     const decision = judged.kind === 'follow' ? await this.#copy(round, taken) : judged;
@@ -81,7 +87,7 @@ export class Following {
     }
     this.#lacking = round.lacking;
     this.#unprotected = unprotectedText(taken, image);
-    const from = this.#own.image ?? context.metadata.image();
+    const from = this.#applied.image ?? context.metadata.image();
     function* changes(): Generator<MetadataRecord> {
       yield* changesBetween(from, image);
       yield* rangeChanges(site, cuts);
@@ -97,26 +103,27 @@ export class Following {
         ...(isOneNode && pairProof !== '' && { pairProof }),
       },
     });
-    this.#own = { version: round.version, image };
+    this.#applied = { version: round.version, image };
+    // The primary sets it while it is closed for a switch.
     if (closedVersion === undefined) return false;
     await this.#client.call(sitesService.replaceSite, { closedVersion });
     return true;
   }
 
-  async #take({ site, context }: Round): Promise<TakeSitePointResponse> {
+  async #requestPoint({ site, context }: Round): Promise<TakeSitePointResponse> {
     const { cluster, topics } = context.metadata.image();
     const taken = await this.#client.call(sitesService.takeSitePoint, {
       era: site.era,
       metadataLevel: cluster.metadataLevel,
-      baseId: this.#taken.id,
+      baseId: this.#received.id,
       seenSerial: site.seen?.serial ?? 0,
       topicIds: [...topics.keys()],
     });
     const { id, hasBase, firstPage, pageCount } = taken;
-    let image = withPage(hasBase ? this.#taken.image : emptyImage, firstPage);
+    let image = withPage(hasBase ? this.#received.image : emptyImage, firstPage);
     for (let index = 1; index < pageCount; index += 1)
       image = withPage(image, (await this.#client.call(sitesService.readSitePage, { id, index })).page);
-    this.#taken = { id, image };
+    this.#received = { id, image };
     return taken;
   }
 
@@ -124,27 +131,27 @@ export class Following {
   async #copy(round: Round, taken: TakeSitePointResponse): Promise<PointDecision> {
     const { site, context } = round;
     const { cuts, nodes, serial, generation } = taken;
-    const { image } = this.#taken;
-    const freesSpace = this.#isFull;
-    this.#isFull = false;
+    const { image } = this.#received;
+    const freesSpace = this.#isVolumeFull;
+    this.#isVolumeFull = false;
     try {
       const isNew = serial !== site.seen?.serial || generation !== site.seen.generation;
       if (isNew && hasCapability(context.metadata.image(), 'pointSerials'))
         await round.apply([], { seen: { serial, generation } });
       if (freesSpace) await deleteTopicsEarly(round, image);
-      await stage(round, taken, image);
-      await round.reach(cuts, { nodes, freesSpace });
+      await stageTopics(round, taken, image);
+      await round.reachCuts(cuts, { nodes, freesSpace });
       return { kind: 'follow' };
     } catch (error) {
       if (error instanceof DivergenceError) return context.rules.judgeLoss(site, taken, error.message);
       const fullNodes = await context.volumes.fullNodes();
-      this.#isFull = fullNodes.length > 0;
-      throw this.#isFull ? new Error(fullText(fullNodes), { cause: error }) : error;
+      this.#isVolumeFull = fullNodes.length > 0;
+      throw this.#isVolumeFull ? new Error(fullText(fullNodes), { cause: error }) : error;
     }
   }
 }
 
-/** The primary has no record of these deletions. `judgePoint` has concluded them from the serial. */
+/** The standby is about to delete topics whose deletion the primary has forgotten, so the log is the only trace of that decision. */
 function logUnknownTopics({ context }: Round, { unknownTopicIds }: TakeSitePointResponse): void {
   const { topics } = context.metadata.image();
   const names = unknownTopicIds.flatMap((id) => topics.get(id as TopicId)?.name ?? []);
@@ -183,7 +190,8 @@ async function deleteTopicsEarly(round: Round, primary: MetadataImage): Promise<
   );
 }
 
-async function stage(
+/** Creates the topics and partitions that are new in this point, and keeps the leader epochs here above those of the primary. */
+async function stageTopics(
   round: Round,
   { cuts, highestLeaderEpoch: leaderEpoch }: TakeSitePointResponse,
   primary: MetadataImage,

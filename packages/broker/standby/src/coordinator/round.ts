@@ -1,4 +1,10 @@
-/** One attempt of the coordinator. Each change is based on the one before, so a round fails if anybody else has changed the site. */
+/**
+ * One attempt of a site's coordinating broker at its current work, such as copying a recovery point or a promotion. A round commits changes
+ * to the site's metadata, and has the leaders bring their logs to given ranges of offsets, called cuts.
+ *
+ * Each commit names the version of the site that it expects, and raises it. If an operator promotes the standby in the middle of a copy,
+ * the version changes, and the next commit of that round fails. The same fences a coordinator that was replaced.
+ */
 import { type BrokerId, randomHex, type TopicId } from '@ottla/base';
 import type { MetadataRecord, SitePhase, StandbyChange, StandbyState } from '@ottla/metadata-core';
 import { wholeMetadata } from '@ottla/metadata-core';
@@ -9,9 +15,9 @@ import { pagesOf } from '../followed-metadata.ts';
 interface ReachOptions {
   /** The brokers of the primary. */
   readonly nodes?: readonly SiteNode[];
-  /** See `ReachCutsRequest`. */
+  /** A volume is full, so the leaders delete the records below the cuts before the point is complete. */
   readonly freesSpace?: boolean;
-  /** See `RewindToCuts`. */
+  /** The leaders copy nothing, and set aside the records that the primary lacks. */
   readonly rewinds?: boolean;
 }
 
@@ -20,6 +26,7 @@ export class Round {
   /** At the beginning of the round. */
   readonly site: StandbyState;
   readonly #isWanted: () => boolean;
+  /** The offsets that are left to copy, by the id of the leader. */
   readonly #remaining = new Map<number, number>();
   /** The partitions that begin later than those of the primary, as their leaders have reported. */
   readonly lacking: SiteLack[] = [];
@@ -49,7 +56,10 @@ export class Round {
     return enterPhase(this.context, this.#version, phase);
   }
 
-  /** Commits records, with `point` and `seen` in the last commit. Between several commits, the metadata belongs to no point. */
+  /**
+   * Commits metadata records, with `point` and `seen` in the last commit. If they need several commits, the metadata is a mixture of two
+   * points in between, so it is marked as incomplete first.
+   */
   async apply(
     changes: Iterable<MetadataRecord>,
     last: Pick<Extract<StandbyChange, { kind: 'copy' }>, 'point' | 'seen'> = {},
@@ -61,7 +71,7 @@ export class Round {
   }
 
   /** Resolves when all in-sync replicas of this site have their logs at these cuts. A `DivergenceError` comes before other errors. */
-  async reach(
+  async reachCuts(
     all: readonly SiteCut[],
     { nodes = [], freesSpace = false, rewinds = false }: ReachOptions = {},
   ): Promise<void> {

@@ -1,4 +1,12 @@
-/** The work of the phases that lead to another one. Another coordinator can repeat each from its beginning. */
+/**
+ * The work of the phases in which a site changes its role. Each brings all logs back to the site's complete recovery point, and then enters
+ * the next phase. If the coordinating broker fails, the next one repeats the work from its start.
+ *
+ * For example, east fails. West is promoted at its point, where `orders-0` ends at 100 (`promote`). East comes back with 120 records, and
+ * learns of that point (`adoptPromotionPoint`). It saves the last 20 in a file, truncates its log, and follows west (`finishReturn`).
+ *
+ * A drill opens the standby for a test, and afterwards discards all that was written.
+ */
 import { emptyImage, type MetadataRecord } from '@ottla/metadata-core';
 import { sitesService } from '@ottla/rpc';
 import { isOlderCopy } from '../core/roles.ts';
@@ -14,6 +22,7 @@ export async function promote(round: Round): Promise<void> {
   await round.enter('primary');
 }
 
+/** Saves the metadata of the point first, because clients can change it during the drill. */
 export async function startDrill(round: Round): Promise<void> {
   const { context } = round;
   const pages = await pagesOf(changesBetween(emptyImage, context.metadata.image()), context);
@@ -22,15 +31,18 @@ export async function startDrill(round: Round): Promise<void> {
   await round.enter('drill');
 }
 
-/** It needs no primary, which may have been lost during the drill. */
+/** Restores the metadata that `startDrill` has saved. That needs no primary, which may have been lost during the drill. */
 export async function endDrill(round: Round): Promise<void> {
   await cutAllBack(round);
   await round.apply(changesBetween(round.context.metadata.image(), round.site.saved.reduce(withPage, emptyImage)));
   await round.enter('following');
 }
 
-/** A replaced primary takes the point of the promotion as its own. Up to there, both sites have the same records, unless this one is an older copy. */
-export async function learnPoint(round: Round, client: SiteClient): Promise<void> {
+/**
+ * A replaced primary takes the point at which its successor was promoted as its own. Up to there, both sites have the same records. The
+ * exception is a site that was started from an older snapshot, which must compare its batches in a rewind. The era counts promotions.
+ */
+export async function adoptPromotionPoint(round: Round, client: SiteClient): Promise<void> {
   const { site, context } = round;
   const successor = await client.call(sitesService.describeEra, {});
   const { era, takenAtMs, isFinal, cuts } = successor;
@@ -39,6 +51,7 @@ export async function learnPoint(round: Round, client: SiteClient): Promise<void
     throw new Error(
       `This site is an old copy from era ${site.era}, and the primary is in era ${era}. Pair an empty cluster instead.`,
     );
+  // Only a planned switch has a final point. After a failover, this site may have metadata that its successor never got.
   if (!isFinal) await setMetadataAside(context, `era-${era}`, context.metadata.image());
   const point = pointAfterReturn(takenAtMs, isFinal);
   await round.apply(rangeChanges(site, cuts), {
@@ -54,7 +67,7 @@ export async function finishReturn(round: Round): Promise<void> {
 
 function cutAllBack(round: Round): Promise<void> {
   const topics = [...round.context.metadata.image().topics.values()];
-  return round.reach(
+  return round.reachCuts(
     topics.flatMap(({ id, partitions }) => partitions.map((_, index) => cutOf(id, index, round.site.ranges.get(id)))),
   );
 }

@@ -1,4 +1,14 @@
-/** Decides what a leader of a closed site does with its log. Every removal of records by this package has its rule here. */
+/**
+ * Decides which records the leader of a partition removes on a site that is closed to clients, such as a standby. Every removal of records
+ * by this package has its rule here.
+ *
+ * A standby has one complete recovery point, and copies the next. A point has a range of offsets in each partition, called a cut. Say the
+ * complete point has the offsets 10 to 99, the next one 60 to 199, and the log has reached 150:
+ *
+ * - The log keeps 10 to 59 until the next point is complete, because a promotion would use the complete one (`decideStart`).
+ * - A promotion truncates the log at 100, because other partitions may lack the records that belong with 100 to 149 (`decideCutBack`). It
+ *   first sets them aside, which means that it saves them in a file.
+ */
 import { assert, type TopicId } from '@ottla/base';
 import type { StandbyState } from '@ottla/metadata-core';
 import type { SiteCut } from '@ottla/rpc';
@@ -19,7 +29,7 @@ export interface LogFacts {
 }
 
 export interface CutBack {
-  /** Whether the records from the end of the cut on are set aside. That comes first. */
+  /** Whether the records after the cut are set aside before their removal. */
   readonly setsAside: boolean;
   /** `drop`: the log stays as it is, and its partition is removed at the end of the phase. */
   readonly removal: 'none' | 'truncate' | 'drop';
@@ -31,24 +41,26 @@ export interface NewStart {
   readonly breaksPoint: boolean;
 }
 
-/** For a promotion, a return, or either end of a drill. */
+/** For a promotion, the return of a former primary as the standby, or either end of a drill. `cut` is that of the complete point. */
 export function decideCutBack(site: StandbyState, cut: SiteCut, log: LogFacts): CutBack {
   const { phase } = site;
   assert(phase !== 'primary' && phase !== 'drill', 'a site that is open to clients cuts no log back');
-  // A record in the epoch of this phase ends a former client, and was written after the truncation.
+  // The step may be repeated. Records in the leader epoch of this phase were written after the truncation, to end the transactions and
+  // the group sessions of the other site's clients.
   if (log.endOffset <= cut.endOffset || log.lastEpoch >= site.leaderEpoch) return { setsAside: false, removal: 'none' };
-  // Tiered records cannot be truncated. A returning site may have the only copy of them, and can set aside only those on its disk.
+  // Records in the bucket cannot be truncated, so a tiered partition that is newer than the point is dropped whole. A returning site may
+  // have the only copy of its records, and can set aside only those on its disk, so it drops the partition only if all are there.
   const isDropped =
     log.uploadedEndOffset !== undefined &&
     rangeOf(site, cut) === undefined &&
     (phase !== 'returning' || log.localStartOffset === log.startOffset);
-  // Before a drill, the primary still has these records. After a drill, they are its writes.
+  // A drill sets nothing aside. At its start the primary still has these records, and at its end they are only test writes.
   return { setsAside: phase === 'promoting' || phase === 'returning', removal: isDropped ? 'drop' : 'truncate' };
 }
 
 /**
- * The start that a log gets now, or undefined if it stays. It is the start in the newest complete point. On a full volume it is the start in
- * the next point, because that point cannot be completed without the space.
+ * The new start of a log, or undefined if it stays. It is the start in the newest complete point. With `freesSpace`, it is the start of
+ * `cut`, which is from the next point: a volume is full, and that point cannot be completed without the space.
  */
 export function decideStart(
   site: StandbyState,
@@ -68,8 +80,8 @@ export function decideStart(
 }
 
 /**
- * A former primary may have deleted records after the point that the new one still has. A log cannot grow at its start, so only a whole
- * copy brings them back. That costs no protection while the site has no complete point.
+ * Whether a log is emptied and copied anew, because it starts later than the primary's. A former primary may have deleted old records that
+ * its successor still has, and a log cannot grow at its start. Emptying it costs no protection while the site has no complete point.
  */
 export function isCopiedAgain(site: StandbyState, cut: SiteCut, log: LogFacts): boolean {
   if (log.startOffset <= cut.startOffset) return false;
@@ -82,6 +94,7 @@ export function isCopiedAgain(site: StandbyState, cut: SiteCut, log: LogFacts): 
   );
 }
 
+/** Whether nothing is left to copy. A log with the same end in another leader epoch has other records, and must still be compared. */
 export function endsAtCut(cut: SiteCut, log: LogFacts): boolean {
   return log.endOffset === cut.endOffset && (cut.startOffset === cut.endOffset || log.lastEpoch === cut.lastEpoch);
 }

@@ -1,6 +1,10 @@
 /**
- * Finds the offset up to which two logs have the same batches, by bisection. Leader epochs cannot tell: a primary that starts twice from
- * one snapshot uses the same epoch for different records. As for a link, an equal batch stands for equal records before it.
+ * Finds the offset up to which the logs of a standby and of its primary have the same batches, by bisection. The caller compares the batch
+ * at `nextOffset` on both sites, and passes the result to `afterComparison`.
+ *
+ * Replicas compare leader epochs for this, but that fails after a revert. A primary starts from a disk snapshot that ends at offset 60, and
+ * writes 60 to 99 in epoch 5. If it starts from that snapshot again, it writes other records with the same offsets and the same epoch. The
+ * search assumes that if one batch is equal, all records before it are too.
  */
 import { assert } from '@ottla/base';
 

@@ -1,5 +1,5 @@
 /**
- * How the data of a standby relates to that of its primary. The metadata has no field for this state: it stores it in the standby's
+ * How the data of a standby relates to that of its primary. The metadata has no field for this state. It is encoded in the standby's
  * recovery point, as a generation of -1 and as false topic names among the incomplete topics. This file translates in both directions.
  *
  * | state         | reached by                                          | stored in the point as                   |

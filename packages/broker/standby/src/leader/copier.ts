@@ -1,4 +1,11 @@
-/** Copies the logs that one broker of the primary leads, up to their cuts. Each batch keeps its offsets, its producer and its leader epoch. */
+/**
+ * Copies logs from one broker of the primary, each up to its cut: the range of offsets that it has in the next recovery point. Each batch
+ * keeps its offsets, its producer and its leader epoch.
+ *
+ * A read works like the fetch of a follower. It reports that the log here ends at offset 100 in epoch 5, say, and the primary responds with
+ * the next batches, or with a divergence if its own log does not continue that one. A follower would then truncate. A standby may have the
+ * only copy of these records, so it throws a `DivergenceError` instead.
+ */
 import {
   type BufferRef,
   backgroundStep,
@@ -53,8 +60,8 @@ export class Copier {
             const { log } = led.partition;
             // A full volume rolls appends back, and these batches would leave a gap.
             if (log.endOffset !== ends[result.read]) throw led.error('its disk has not taken the records');
-            if (result.divergence === undefined) writes.push(...take(led, result, bufferRef));
-            else await takeDivergence(led, result.divergence as Divergence);
+            if (result.divergence === undefined) writes.push(...appendBatches(led, result, bufferRef));
+            else await handleDivergence(led, result.divergence as Divergence);
             ends[result.read] = log.endOffset;
             if (result.divergence !== undefined || log.endOffset < led.cut.endOffset) open.add(led);
           } catch (error) {
@@ -72,7 +79,10 @@ export class Copier {
     if (all.length > 0) throw all.find((error) => error instanceof DivergenceError) ?? all[0];
   }
 
-  /** A tombstone stays for `delete.retention.ms` after its older records are removed, so a copy that began later has none of those. */
+  /**
+   * The primary reports `missedTombstones` if it has removed tombstones that this log has not got, because deleted keys would live on here.
+   * A log that was empty less than `delete.retention.ms` ago is exempt: a tombstone stays that long after its older records are removed.
+   */
   #readOf({ cut, partition: { log } }: LedLog): SiteRead {
     const nowMs = this.#context.clock.monotonicMs();
     if (log.startOffset === log.endOffset) this.#emptyAtMs.set(log, nowMs);
@@ -81,7 +91,7 @@ export class Copier {
   }
 }
 
-function take(
+function appendBatches(
   led: LedLog,
   { batches, problem, removedTombstonesEnd }: SiteBatches,
   bufferRef: BufferRef | undefined,
@@ -103,9 +113,9 @@ function take(
 }
 
 /**
- * Continues a log behind records that the primary has deleted before their copy, as stream applications do all the time. Emptying the log
- * would destroy the present point. So a marker ends the gap, and resets the producers, whose transactions may have ended in it. It lies
- * below the start of the next point, so no client sees it.
+ * Continues a log after records that the primary has deleted before their copy, as stream applications do all the time. Say the log ends at
+ * 100, and the primary now starts at 500. Emptying the log would destroy the complete point. So a marker at offset 499 closes the gap, and
+ * resets the producers, whose transactions may have ended in it. It lies below the start of the next point, so no client sees it.
  */
 function skipTo(led: LedLog, offset: number, nextEpoch: number): Promise<void>[] {
   const { log } = led.partition;
@@ -123,7 +133,7 @@ function skipTo(led: LedLog, offset: number, nextEpoch: number): Promise<void>[]
 }
 
 /** Only the coordinator decides about records that the primary has lost, for example in an unclean election. */
-async function takeDivergence(led: LedLog, divergence: Divergence): Promise<void> {
+async function handleDivergence(led: LedLog, divergence: Divergence): Promise<void> {
   if (divergence.leaderEpoch === missedTombstones) return copyAgain(led);
   const { log, topicName, index } = led.partition;
   // An empty log has nothing to lose.
@@ -137,6 +147,6 @@ async function copyAgain(led: LedLog): Promise<void> {
   led.mustLead();
   led.mustNotBeUploaded(0);
   if ((rangeOf(led.job.site, led.cut)?.endOffset ?? 0) > 0) await led.markIncomplete();
-  await led.rewind('startAt', led.cut.startOffset);
+  await led.truncate('startAt', led.cut.startOffset);
   await led.replicated();
 }

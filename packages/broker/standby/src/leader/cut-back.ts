@@ -1,4 +1,10 @@
-/** Brings a log back to the point, for a promotion, a return, or either end of a drill. The next leader can repeat each step. */
+/**
+ * Truncates one log to its end in the site's complete recovery point: for a promotion, for the return of a former primary, and at both ends
+ * of a drill. If the point ends at offset 100 and the standby has copied 150, a promotion saves the last 50 records in a file, removes them,
+ * and waits until the followers have done so too. The next leader can repeat each step.
+ *
+ * Before a site opens, the transactions and group sessions that clients had on the other site are ended as well.
+ */
 import { FormerMembers, FormerProducers } from '@ottla/coordinators';
 import { batchesOf, replayLog } from '@ottla/services';
 import { decideCutBack } from '../core/log-rules.ts';
@@ -13,8 +19,9 @@ export async function cutBack(led: LedLog): Promise<void> {
   if (removal === 'truncate') led.mustNotBeUploaded(cut.endOffset);
   if (setsAside) await led.setAside(cut.endOffset);
   if (removal === 'drop') return;
-  if (removal === 'truncate') await led.rewind('truncateTo', cut.endOffset);
-  // A former primary has emptied a log that it had compacted beyond the point. Or all replicas have lost records.
+  if (removal === 'truncate') await led.truncate('truncateTo', cut.endOffset);
+  // The log is shorter than the point if a former primary had compacted it beyond the point and so had to empty it, or if all replicas
+  // have lost records.
   if (log.endOffset < cut.endOffset) await led.markIncomplete();
   await led.replicated();
   await led.followStart();
@@ -25,7 +32,7 @@ export async function cutBack(led: LedLog): Promise<void> {
   if (topicName === '__consumer_offsets') await endClients(led, new FormerMembers());
 }
 
-/** The coordinator of the partition finds these records when the site opens. */
+/** Appends records that end the open transactions, or the group sessions. Their coordinator loads them when the site opens. */
 async function endClients(led: LedLog, clients: FormerProducers | FormerMembers): Promise<void> {
   const { context, isWanted } = led.job;
   const { problem } = await replayLog(led.partition.log, clients, { ...context, isWanted });

@@ -1,4 +1,10 @@
-/** The share of one broker in a round: it brings the logs that it leads to their cuts. One job runs at a time. */
+/**
+ * Serves the coordinator of this site, which asks each broker to bring the logs that it leads to given ranges of offsets, called cuts. On a
+ * following standby that means copying from the primary. In the other phases, such as a promotion, it means truncating.
+ *
+ * A copy can take hours, so the coordinator repeats its request with the same `attempt`, and each response reports the progress. A request
+ * with another `attempt` cancels the running job, and starts when that has ended.
+ */
 import { Budget, messageOf, type NetworkAddress, SerialQueue, type TopicId, wait } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
 import type { ReachCutsRequest, ReachCutsResponse, SiteCut, SiteLack } from '@ottla/rpc';

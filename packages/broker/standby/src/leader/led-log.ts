@@ -29,6 +29,12 @@ export async function waitFor(
   }
 }
 
+/**
+ * One partition that this broker leads, for the length of one job. `cut` is the range of offsets that the job must bring its log to.
+ *
+ * A job can become outdated at each `await`. For example, an operator promotes the standby while a response of the primary is in flight,
+ * and its batches must not follow the promotion's truncation. So each change first checks that the job and the leader epoch are current.
+ */
 export class LedLog {
   readonly job: Job;
   readonly partition: Partition;
@@ -151,7 +157,7 @@ export class LedLog {
   }
 
   /** `truncateTo` keeps the records below `offset`, and `startAt` keeps none. The leader steps down meanwhile, so its followers compare again. */
-  async rewind(how: 'truncateTo' | 'startAt', offset: number): Promise<void> {
+  async truncate(how: 'truncateTo' | 'startAt', offset: number): Promise<void> {
     const { partition } = this;
     this.mustNotBeUploaded(offset);
     this.mustLead();

@@ -1,4 +1,8 @@
-/** Sets aside the records of a log that the primary does not have. The next leader can repeat each step. */
+/**
+ * The leader's part of a rewind, in which a standby gives up the records that its primary has lost. If both logs are equal up to offset 60,
+ * and the standby's ends at 100, the leader sets 60 to 99 aside in a file and truncates its log. If they share no batch, it sets the whole log
+ * aside. It finds that offset by comparing batch headers with the primary. The next leader can repeat each step.
+ */
 import { type NetworkAddress, type Offset, releaseAll } from '@ottla/base';
 import { batchEndOffset, batchHeaderBytes } from '@ottla/record-batch';
 import { sitesService } from '@ottla/rpc';
@@ -27,17 +31,17 @@ export async function rewindLog(led: LedLog, client: SiteClient, address: Networ
   if (sharedEnd === undefined && !isEmptyAtStart) {
     led.mustNotBeUploaded(0);
     await led.setAside(0, prefix);
-    await led.rewind('startAt', cut.startOffset);
+    await led.truncate('startAt', cut.startOffset);
   } else if (sharedEnd !== undefined && sharedEnd < partition.log.endOffset) {
     led.mustNotBeUploaded(sharedEnd);
     await led.setAside(sharedEnd, prefix);
-    await led.rewind('truncateTo', sharedEnd);
+    await led.truncate('truncateTo', sharedEnd);
   }
   await led.replicated();
   led.mustHaveAllReplicas();
 }
 
-/** The header has the offsets, the leader epoch, and the CRC of all the rest. */
+/** The end of the batch at `offset` if both sites have it. Equal headers suffice: they have the offsets, the epoch and the CRC of the rest. */
 async function endOfEqualBatch(
   led: LedLog,
   client: SiteClient,
@@ -48,7 +52,7 @@ async function endOfEqualBatch(
   if (own === undefined) return undefined;
   const endOffset = batchEndOffset(own, 0);
   if (endOffset > led.cut.endOffset) return undefined;
-  // An empty copy has no divergence, so the primary sends the batches of this narrow cut.
+  // The request describes an empty log, so the primary reports no divergence, and sends the batches of this narrow range.
   const read = {
     cut: { ...led.cut, startOffset: offset, endOffset },
     endOffset: 0,

@@ -1,4 +1,10 @@
-/** Takes points for the standby. The hold ends before the response is sent, and no record is kept for the standby. */
+/**
+ * The primary's side of a recovery point: on request, it tells the standby its metadata and the range of offsets in each partition, all
+ * from one moment. The leaders hold back acknowledgements for that moment, and continue before the response is sent.
+ *
+ * The primary keeps no records for the standby. If retention deletes records of a point before they are copied, the standby asks for a
+ * new point.
+ */
 import { messageOf, type RpcCallInfo, randomHex, type TopicId } from '@ottla/base';
 import {
   emptyImage,
@@ -25,6 +31,7 @@ import { changesBetween, pagesOf } from '../followed-metadata.ts';
 
 export class Points {
   readonly #context: StandbyContext;
+  /** The next point sends only the changes to this metadata, if the standby has received it. */
   #last: { readonly id: string; readonly image: MetadataImage; readonly pages: readonly Uint8Array[] } | undefined;
 
   constructor(context: StandbyContext) {
@@ -44,7 +51,7 @@ export class Points {
     const id = randomHex(randomness);
     const isFinal = site.phase === 'closing';
     const { image, cuts, incomplete } = await this.#chooseMoment(id, isFinal);
-    const serial = await this.#count(site, seenSerial);
+    const serial = await this.#raiseSerial(site, seenSerial);
     const base = this.#last?.id === baseId ? this.#last.image : undefined;
     const pages = await pagesOf(changesBetween(base ?? emptyImage, image), this.#context);
     this.#last = { id, image, pages };
@@ -79,10 +86,13 @@ export class Points {
     return page;
   }
 
-  /** It follows the hold, so every snapshot with this serial has all of the point. */
-  async #count({ version, pointSerial = 0 }: Site, seenSerial: number): Promise<number> {
+  /**
+   * Commits the serial of the new point, by which a standby notices a revert of its primary. That happens after the moment of the point, so
+   * every disk snapshot with this serial has all of the point.
+   */
+  async #raiseSerial({ version, pointSerial = 0 }: Site, seenSerial: number): Promise<number> {
     const { metadata, clock } = this.#context;
-    // INV-STANDBY-5
+    // A primary below the serial that the standby has seen was reverted, and must stay below it (INV-STANDBY-5).
     if (pointSerial < seenSerial || !hasCapability(metadata.image(), 'pointSerials')) return pointSerial;
     await changeSite(this.#context, version, { kind: 'countPoint', nowMs: Math.floor(clock.wallMs()) });
     return metadata.image().standby?.pointSerial ?? 0;
