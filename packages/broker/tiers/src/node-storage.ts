@@ -114,7 +114,7 @@ export class NodeStorage implements RemoteStorage {
     if (this.#context.metadata.image().bucket.claim === 0) {
       const problem =
         (await probed) ??
-        (await ownership.check().then(() => (ownership.verdict === 'foreign' ? ownership.problem : undefined)));
+        (await ownership.check().then(() => (ownership.status === 'foreign' ? ownership.problem : undefined)));
       if (problem !== undefined) throw new ObjectStoreError('refused', problem);
     } else await ownership.lookForSuccessor();
     this.#tick();
@@ -218,11 +218,11 @@ export class NodeStorage implements RemoteStorage {
     const isQuiet = this.#ownership.problem === undefined;
     const checkMs = isQuiet
       ? Math.min(ownerCheckMs, backupIntervalMs)
-      : this.#ownership.verdict === 'unclaimed'
+      : this.#ownership.status === 'unclaimed'
         ? 0
         : 4 * tickMs;
     if (!this.#isChecking && clock.monotonicMs() - this.#checkedAtMs >= checkMs) void this.#checkOwner();
-    this.#coordinator.look();
+    this.#coordinator.runDueWork();
     for (const [key, tiers] of this.#partitions) {
       tiers.look();
       if (tiers.partition.isClosed) this.#partitions.delete(key);
@@ -238,9 +238,9 @@ export class NodeStorage implements RemoteStorage {
     await this.#ownership.check();
     this.#isChecking = false;
     this.#checkedAtMs = clock.monotonicMs();
-    const { problem, verdict } = this.#ownership;
+    const { problem, status } = this.#ownership;
     if (problem === undefined) problems.over('bucket', 'remote.bucket.usable');
-    else if (verdict !== 'unclaimed' && !bucket.isClosed)
+    else if (status !== 'unclaimed' && !bucket.isClosed)
       problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
     if (problem === undefined && bucket.expiryProblem !== undefined) await bucket.checkExpiry();
     if (bucket.expiryProblem === undefined) problems.over('expiry', 'remote.bucket.expiry_ended');

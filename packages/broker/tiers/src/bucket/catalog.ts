@@ -1,4 +1,14 @@
-/** The objects that are about the whole cluster: claims, objections and backup points. */
+/**
+ * The formats of the objects that are about the whole cluster, and their reads and writes.
+ *
+ * - `claims/<number>`: the newest one shows which cluster owns the bucket. The owner writes one each minute.
+ * - `objections/<number>`: a former owner was still running after another cluster had taken the bucket over.
+ * - `points/<id>`: a backup point, which is a consistent state of the cluster that can be restored.
+ * - `snapshots/<id>-<random>.metadata` and `.partitions`: the metadata of a point, and where the records of its partitions are.
+ *
+ * All numbers come from one counter in the metadata. A bucket may have claim 41, point 42 and claim 44, for example. A restore that takes
+ * it over skips `takeOverDistance` numbers and writes claim 1044, which is called the era of the new owner.
+ */
 import { ObjectStoreError } from '@ottla/base';
 import { type BucketState, hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
 import { takeOverDistance } from '../limits.ts';
@@ -10,18 +20,19 @@ import { numbered, numberInKey } from './layout.ts';
 export interface Claim {
   readonly number: number;
   readonly clusterId: string;
+  /** A random id that changes with each take-over. A restored cluster has the same `clusterId`, but another owner id. */
   readonly owner: string;
   /** Tells apart two copies of a cluster that claim the same number. */
   readonly nonce: string;
   /** The time at which a running cluster has written it; 0 in the claim of a restore. */
   readonly writtenAtMs: number;
-  /** The last finding of the sweeps and proofs, which so outlasts the process that has made it. */
+  /** The missing or damaged objects that the cluster has last found. Stored here, they outlast the process that found them. */
   readonly damage?: Damage | undefined;
   /** The points that are kept until they are released. */
   readonly names?: readonly { readonly id: number; readonly name: string }[] | undefined;
   /** Without it, a restore would silently take an earlier point if the newest one is missing. */
   readonly newestPointId?: number | undefined;
-  /** A further restore must not take a point for the newest one that this restore has given up. */
+  /** The restore from which the cluster descends. It has given up the points after its own, and a later restore must not pick them. */
   readonly restored?: BucketState['restored'];
 }
 
@@ -37,7 +48,7 @@ export interface Claims {
   readonly isUnused: boolean;
 }
 
-/** Nonces by the folder of a partition, and ids under `points/`. */
+/** By the folder of a partition, the random parts of the objects' names. Under `points/`, the ids of points. */
 export type LostObjects = Readonly<Record<string, readonly number[]>>;
 
 export interface Damage {
@@ -215,7 +226,7 @@ export function readPointContent(bucket: Bucket, snapshot: string): Promise<Poin
   return bucket.read(`snapshots/${snapshot}.partitions`);
 }
 
-/** The state of a cluster that takes the bucket over. It has all points that are there; see `inheritedPoints`. */
+/** The state of a cluster that takes the bucket over. It lists all points in the bucket, also those that a restore has given up. */
 export async function stateAfterTakeOver(bucket: Bucket, owner: string, versionBefore: number): Promise<BucketState> {
   const found = await listPoints(bucket, () => undefined);
   const { newestNumber, readable } = await readClaims(bucket);

@@ -1,4 +1,10 @@
-/** Decides whether a point is the last one with a topic or with records that were then deleted. Such a point stays for the retention time. */
+/**
+ * Decides whether a backup point is the last one with a topic or with records that were then deleted. Such a point is marked, and stays for
+ * the whole retention time, while most others expire within minutes.
+ *
+ * For example, points are taken at 10:00, 10:20 and 10:25, and an operator deletes `orders` by mistake between the last two. Without the
+ * mark, only the point of 10:00 might be left when somebody notices, and twenty minutes of orders would be lost.
+ */
 import { deletionPointsMax, isKeptForDeletion, type KeptPoint } from '@ottla/metadata-core';
 
 /** The offsets of one partition in a point. */

@@ -1,3 +1,16 @@
+/**
+ * Schedules the work on the bucket that one broker does for the whole cluster:
+ *
+ * - A claim each minute: the object that shows which cluster owns the bucket.
+ * - A backup point in each `backup.interval.ms`.
+ * - Sweeps, which delete unused objects, and proofs, which read the points to find damage. The `Inspector` runs both.
+ *
+ * Claims, points and the start of a sweep each commit to the bucket's state in the metadata, so only one of them runs at a time. A sweep
+ * that started during a point could delete that point's uploads. Once started, it runs beside the next points, whose objects it leaves alone.
+ *
+ * A cluster may be a clone, started from disk snapshots while the original still runs. So a new process waits two intervals for its first
+ * claim. The original renews its claim within one, and the clone finds that claim before it has written its own.
+ */
 import { type BrokerId, backoffMs, chanceOf, expiryMs, messageOf } from '@ottla/base';
 import { bucketFeature, hasCapability, isActive, type MetadataImage, whyNoBackupPoints } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
@@ -7,7 +20,7 @@ import { Inspector } from './inspector.ts';
 import { changeBucket, type Ownership } from './ownership.ts';
 import { takePoint } from './take-point.ts';
 
-/** The broker that claims the bucket, takes the points and sweeps. Two may do so for a moment; their commits then refuse each other. */
+/** The broker that claims the bucket, takes the points and sweeps. Two may do so for a moment; the commits of one then fail. */
 export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined {
   const able = [...brokers.values()].filter(
     (one) => isActive(one) && one.features.some(({ name }) => name === bucketFeature),
@@ -15,10 +28,9 @@ export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined 
   return able.map(({ id }) => id).sort((left, right) => left - right)[0];
 }
 
-/** The work that one broker does for the cluster. A sweep never begins during a point, but it runs beside the next ones. */
 export class Coordinator {
   #backupProblem: string | undefined;
-  /** Each time as the coordinator has its own, because another node may have newer findings in between. */
+  /** A new one each time this broker becomes the coordinator, because another broker may have found other damage in between. */
   #inspector: Inspector | undefined;
   readonly #context: StorageContext;
   readonly #ownership: Ownership;
@@ -27,10 +39,11 @@ export class Coordinator {
   #isPointRequested = false;
   #failures = 0;
   #retryAtMs = 0;
-  #pointMs = 0;
-  /** A copy of a running cluster waits longer for its first claim than the original for its next one. */
-  #claimed: { readonly number: number; readonly nextAtMs: number; readonly isFirst: boolean } | undefined;
-  /** Or when the process began, so that a copy which has won the claim is noticed before it deletes anything. */
+  /** How long the last point took. */
+  #pointDurationMs = 0;
+  /** The last claim in the metadata, and when the next is due. `isInherited`: it was there already when this process started. */
+  #lastClaim: { readonly number: number; readonly nextAtMs: number; readonly isInherited: boolean } | undefined;
+  /** The start of the last sweep, or else of this process. A clone that has won the bucket so deletes nothing for a whole interval. */
   #sweptAtMs: number;
 
   constructor(context: StorageContext, ownership: Ownership) {
@@ -68,7 +81,8 @@ export class Coordinator {
     return afterId;
   }
 
-  look(): void {
+  /** Starts the most urgent work that is due, if none is running. */
+  runDueWork(): void {
     const { metadata, clock } = this.#context;
     const image = metadata.image();
     const nowMs = clock.monotonicMs();
@@ -80,22 +94,26 @@ export class Coordinator {
     const inspector = (this.#inspector ??= this.#newInspector());
     const isOwner = this.#ownership.whyNotOwner === undefined;
     if (isOwner) void inspector.proveNext();
+    // No sweep starts while the clock may be wrong.
     const maySweep = !this.#isSweeping && expiryMs(clock) > -Infinity;
     const isSweepDue = maySweep && nowMs - this.#sweptAtMs >= this.#context.config().sweepIntervalMs;
     if (this.#isBusy || nowMs < this.#retryAtMs) return;
-    if (this.#ownership.verdict === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
+    if (this.#ownership.status === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep(inspector));
-    else if (isOwner && (isClaimDue || (this.#ownership.hasNewDamage && this.#claimed?.isFirst === false)))
+    else if (isOwner && (isClaimDue || (this.#ownership.hasNewDamage && this.#lastClaim?.isInherited === false)))
       void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && this.#isPointDue) void this.#run(() => this.#takePoint());
     else if (isOwner && inspector.hasFindings) void this.#run(() => this.#storeFindings(inspector));
   }
 
-  /** The claim also tells a restore the id of the newest point. The first claim of a process waits for its time, in case this is a copy. */
+  /**
+   * Commits which points were found whole or damaged. A claim does that, and also tells a restore the id of the newest point. But the first
+   * claim of a process must not come early, in case this cluster is a clone, so until then only the metadata is changed.
+   */
   async #storeFindings(inspector: Inspector): Promise<void> {
     const before = this.#context.metadata.image().bucket;
     const points = before.points.map((point) => inspector.withFinding(point));
-    if (this.#claimed?.isFirst === false) await this.#claim();
+    if (this.#lastClaim?.isInherited === false) await this.#claim();
     else await changeBucket(this.#context, before, { ...before, version: before.version + 1, points });
   }
 
@@ -112,13 +130,13 @@ export class Coordinator {
   #isClaimDue(): boolean {
     const { claim: number } = this.#context.metadata.image().bucket;
     const nowMs = this.#context.clock.monotonicMs();
-    if (this.#claimed?.number !== number)
-      this.#claimed = {
+    if (this.#lastClaim?.number !== number)
+      this.#lastClaim = {
         number,
-        isFirst: this.#claimed === undefined,
-        nextAtMs: nowMs + claimIntervalMs * (this.#claimed ? 1 : 2),
+        isInherited: this.#lastClaim === undefined,
+        nextAtMs: nowMs + claimIntervalMs * (this.#lastClaim ? 1 : 2),
       };
-    return nowMs >= this.#claimed.nextAtMs;
+    return nowMs >= this.#lastClaim.nextAtMs;
   }
 
   get #isCoordinator(): boolean {
@@ -131,7 +149,7 @@ export class Coordinator {
     const { backupEnable, backupIntervalMs } = this.#context.config();
     const { points, era } = metadata.image().bucket;
     const newest = points.findLast(({ isComplete, id }) => isComplete && id > era);
-    const periodMs = Math.max(0.25 * backupIntervalMs, 0.8 * backupIntervalMs - 2 * this.#pointMs);
+    const periodMs = Math.max(0.25 * backupIntervalMs, 0.8 * backupIntervalMs - 2 * this.#pointDurationMs);
     return (
       backupEnable &&
       whyNoBackupPoints(metadata.image().standby) === undefined &&
@@ -179,8 +197,9 @@ export class Coordinator {
 
   async #takePoint(): Promise<void> {
     const context = this.#context;
-    const [beganMs, wasRequested] = [context.clock.monotonicMs(), this.#isPointRequested];
-    const waitsFor = (problem: string | undefined): void => void (this.#backupProblem = problem);
+    const beganMs = context.clock.monotonicMs();
+    const wasRequested = this.#isPointRequested;
+    const reportObstacle = (problem: string | undefined): void => void (this.#backupProblem = problem);
     const isWanted = (): boolean => this.#isCoordinator && context.config().backupEnable;
     this.#isPointRequested = false;
     try {
@@ -188,15 +207,15 @@ export class Coordinator {
         context,
         ownership: this.#ownership,
         isWanted,
-        waitsFor,
+        reportObstacle,
         isClaimDue: () => this.#isClaimDue(),
       });
-      this.#pointMs = context.clock.monotonicMs() - beganMs;
-      waitsFor(undefined);
-      context.logger.info('backup.point.complete', { id, ms: Math.round(this.#pointMs) });
+      this.#pointDurationMs = context.clock.monotonicMs() - beganMs;
+      reportObstacle(undefined);
+      context.logger.info('backup.point.complete', { id, ms: Math.round(this.#pointDurationMs) });
     } catch (error) {
       this.#isPointRequested ||= wasRequested;
-      waitsFor(messageOf(error));
+      reportObstacle(messageOf(error));
       throw error;
     }
   }

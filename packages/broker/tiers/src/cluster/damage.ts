@@ -1,4 +1,10 @@
-/** Reads suspect objects again, and finds the points and the archives that need them. */
+/**
+ * Reads suspect objects of the bucket again, and finds out what their loss means. An object matters only if a kept backup point needs it,
+ * or an archive: the current uploads of a partition, on which the next points build.
+ *
+ * For example, a lifecycle rule has deleted a segment of `orders-0`, which is not tiered. Each point that lists it is reported as damaged.
+ * The log still has the records, so the archive is emptied, the leader uploads it again, and a new point is whole.
+ */
 import { counted, messageOf, succeeded, type TopicId } from '@ottla/base';
 import { archiveOf, type KeptPoint, noArchive } from '@ottla/metadata-core';
 import { ArchiveCheck } from '../archive/check.ts';
@@ -18,8 +24,8 @@ interface Assessment {
 }
 
 /**
- * Forgets the suspects of each folder in which nothing is lost. A damaged archive that is not tiered is emptied, so that its leader
- * uploads it again. The leader of a tiered one learns of the loss from the next claim, and replaces what it can.
+ * Forgets the suspects of each folder in which nothing is lost. The archive of a tiered partition may have the only copy of its records, so
+ * it is never emptied. Its leader learns of the loss from the cluster's next claim on the bucket, and uploads again what it still has.
  */
 export async function assessDamage(context: StorageContext, suspects: Suspects): Promise<Assessment> {
   const complete = context.metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
@@ -27,6 +33,7 @@ export async function assessDamage(context: StorageContext, suspects: Suspects):
   const points = new Map<number, string | undefined>();
   for (const point of complete)
     points.set(point.id, suspects.byFolder.size === 0 ? undefined : await search.inPoint(point));
+  // A loss that new points will have too.
   let lasting: string | undefined;
   let hasEmptied = false;
   for (const folder of [...suspects.byFolder.keys()].filter((one) => one !== pointsFolder)) {
@@ -102,7 +109,7 @@ class LossSearch {
     this.#checks.set(folder, check);
     const [loss] = await check.losses(part.manifest, part);
     if (loss === undefined) return undefined;
-    // A claim has only the last suspects, and the loss of the committed archive must be among them.
+    // Moves it to the end of the set. Only the last suspects are reported to the leader, which needs those of its current archive.
     nonces.delete(nonceOf(loss.key));
     nonces.add(nonceOf(loss.key));
     const topic = metadata.image().topics.get(part.topicId as TopicId)?.name ?? 'a deleted topic';
@@ -112,7 +119,7 @@ class LossSearch {
   }
 }
 
-/** It is committed in the name of the leader, so it refuses or is refused by an upload in flight. */
+/** The commit has the leader's epoch and the next version, as that of an upload in flight has, so only one of the two succeeds. */
 async function emptyArchive({ metadata }: StorageContext, topicId: TopicId, partition: number): Promise<boolean> {
   for (let attempt = 0; attempt < requestAttemptsMax; attempt += 1) {
     const image = metadata.image();

@@ -1,3 +1,11 @@
+/**
+ * Looks for damage in the bucket while this broker is the coordinator. It runs two kinds of reader: a sweep lists all objects and deletes
+ * the unused ones, and a proof downloads the objects of a backup point and checks them.
+ *
+ * Both only yield suspects. For example, a slow proof misses a segment because its point has expired and a sweep has deleted it. So an
+ * assessment reads the suspects again, while no sweep runs, and counts only those that are still needed. The result for each point is a
+ * finding, which the coordinator commits to the metadata.
+ */
 import { Budget, messageOf } from '@ottla/base';
 import { hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
 import { hasObjection } from '../bucket/catalog.ts';
@@ -11,7 +19,7 @@ import { sweep } from './sweep.ts';
 
 type Finding = Pick<KeptPoint, 'provedAtMs' | 'readSinceMs' | 'damage'>;
 
-interface InspectorParts {
+interface InspectorDeps {
   readonly ownership: Ownership;
   /** False when another node has become the coordinator. */
   readonly isCurrent: () => boolean;
@@ -21,41 +29,40 @@ interface InspectorParts {
 const contested =
   'nothing is deleted from the bucket, because its former owner has run since the take-over. Stop one of the two clusters for good, and run "ottla storage take-over --execute" against the other';
 
-/** Runs the sweeps and the proofs while this node is the coordinator, and collects their findings for its claims. */
 export class Inspector {
   readonly #context: StorageContext;
-  readonly #parts: InspectorParts;
-  /** An assessment beside a sweep would take the objects that this deletes for lost ones. */
-  readonly #turn = new Budget(1);
+  readonly #deps: InspectorDeps;
+  /** Keeps assessments and sweeps apart. An assessment would take the objects that a sweep deletes for lost ones. */
+  readonly #sweepLock = new Budget(1);
   readonly #suspects = new Suspects();
   /** By the id of a kept point. */
   readonly #findings = new Map<number, Finding>();
-  /** With the id of the last point that it has finished. */
+  /** The current pass over all points, and the id of the last point that it has finished. */
   #proof: { readonly cycle: ProofCycle; lastId: number } | undefined;
   /** Infinity while a proof runs. */
   #nextProofAtMs = 0;
   #sweepProblem: string | undefined;
   #proofProblem: string | undefined;
-  /** The era in which an objection was found. */
+  /** The era, which is the number of a take-over, to which the former owner of the bucket has objected. */
   #contestedEra: number | undefined;
 
-  constructor(context: StorageContext, parts: InspectorParts) {
+  constructor(context: StorageContext, deps: InspectorDeps) {
     this.#context = context;
-    this.#parts = parts;
-    // Without this, each restart would download the whole backup, whatever `backup.verify.interval.ms` says.
+    this.#deps = deps;
+    // Continues the last cycle. Otherwise each restart would download the whole backup, whatever `backup.verify.interval.ms` says.
     const { points } = context.metadata.image().bucket;
     const beganAtMs = Math.max(...points.map(({ readSinceMs = 0 }) => readSinceMs));
     const last = points.findLast(({ readSinceMs }) => readSinceMs === beganAtMs);
-    this.#proof = last && { cycle: new ProofCycle(context, () => this.#proves(), last), lastId: last.id };
+    this.#proof = last && { cycle: new ProofCycle(context, () => this.#mayProve(), last), lastId: last.id };
   }
 
   get problem(): string | undefined {
-    return this.#sweepProblem ?? (this.#proves() ? this.#proofProblem : undefined);
+    return this.#sweepProblem ?? (this.#mayProve() ? this.#proofProblem : undefined);
   }
 
   get whyNoDeletions(): string | undefined {
     // A replaced cluster finds its own objection.
-    const isOwner = this.#parts.ownership.whyNotOwner === undefined;
+    const isOwner = this.#deps.ownership.whyNotOwner === undefined;
     return isOwner && this.#contestedEra === this.#context.metadata.image().bucket.era ? contested : undefined;
   }
 
@@ -81,7 +88,7 @@ export class Inspector {
   /** Never rejects. */
   async sweep(image: MetadataImage): Promise<void> {
     const { bucket, rules, logger } = this.#context;
-    const giveBack = await this.#turn.take(1);
+    const unlock = await this.#sweepLock.take(1);
     try {
       const { deleted, unknown, suspects, isContested } = await sweep(bucket, image, rules);
       logger.info('remote.swept', { deleted, unknown });
@@ -93,13 +100,13 @@ export class Inspector {
       this.#sweepProblem = `the sweep has failed: ${messageOf(error)}`;
       this.#warn('remote.sweep.problem', this.#sweepProblem);
     }
-    giveBack();
+    unlock();
   }
 
   /** Begins to read the next point, if one is due. Never rejects. */
   async proveNext(): Promise<void> {
     const { clock, metadata } = this.#context;
-    if (!this.#proves() || clock.monotonicMs() < this.#nextProofAtMs) return;
+    if (!this.#mayProve() || clock.monotonicMs() < this.#nextProofAtMs) return;
     const point = metadata
       .image()
       .bucket.points.find(({ id, isComplete }) => isComplete && id > (this.#proof?.lastId ?? 0));
@@ -107,7 +114,7 @@ export class Inspector {
       if (this.#proof?.cycle.isOver === true) this.#proof = undefined;
       return;
     }
-    const proof = (this.#proof ??= { cycle: new ProofCycle(this.#context, () => this.#proves()), lastId: 0 });
+    const proof = (this.#proof ??= { cycle: new ProofCycle(this.#context, () => this.#mayProve()), lastId: 0 });
     this.#nextProofAtMs = Infinity;
     try {
       await this.#prove(proof.cycle, point);
@@ -116,7 +123,7 @@ export class Inspector {
       this.#nextProofAtMs = 0;
     } catch (error) {
       this.#nextProofAtMs = clock.monotonicMs() + failurePauseMsMax;
-      if (!this.#proves()) return;
+      if (!this.#mayProve()) return;
       this.#proofProblem = `point ${point.id} cannot be proved: ${messageOf(error)}`;
       this.#warn('backup.proof.failed', this.#proofProblem);
     }
@@ -126,14 +133,14 @@ export class Inspector {
     return hasCapability(this.#context.metadata.image(), 'backupProofs');
   }
 
-  #proves(): boolean {
-    return this.#parts.isCurrent() && whyNoProofs(this.#context) === undefined;
+  #mayProve(): boolean {
+    return this.#deps.isCurrent() && whyNoProofs(this.#context) === undefined;
   }
 
   async #prove(cycle: ProofCycle, point: KeptPoint): Promise<void> {
     await cycle.read(point);
-    const giveBack = await this.#turn.take(1);
-    await this.#assess(cycle.suspects).finally(giveBack);
+    const unlock = await this.#sweepLock.take(1);
+    await this.#assess(cycle.suspects).finally(unlock);
     const finding = this.#findings.get(point.id);
     if (finding === undefined || finding.damage !== undefined) return;
     this.#findings.set(point.id, {
@@ -143,9 +150,9 @@ export class Inspector {
     });
   }
 
-  /** Takes the suspects out of `found`. Those of the last claim count too, so a new coordinator knows them before it has read everything. */
+  /** Empties `found`. The damage that the cluster has reported before is read again too, so a new coordinator does not forget it. */
   async #assess(found: Suspects): Promise<void> {
-    const { ownership, isCurrent, requestPoint } = this.#parts;
+    const { ownership, isCurrent, requestPoint } = this.#deps;
     for (const [folder, nonces] of [...Object.entries(ownership.damage?.objects ?? {}), ...found.byFolder])
       this.#suspects.add(folder, nonces);
     found.byFolder.clear();

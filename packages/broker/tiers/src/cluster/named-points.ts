@@ -1,4 +1,9 @@
-/** Keeps a backup point under a name, and releases it. Any node may do so; a point in progress is then taken again. */
+/**
+ * Gives a backup point a name, such as `before-upgrade`, and releases it. A named point does not expire.
+ *
+ * A restore has only the bucket, so the names are stored in the claims, the objects by which a cluster shows that it owns the bucket. Any
+ * node may write such a claim. A point that is being taken at that moment then fails to commit, and is taken again.
+ */
 import { messageOf } from '@ottla/base';
 import { type KeptPoint, levelProblem } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
@@ -38,7 +43,7 @@ export async function releasePoint(context: StorageContext, ownership: Ownership
   return id;
 }
 
-/** A restore learns the names from the claims. Two are written, so that a take-over keeps the point also if one of them is lost. */
+/** Writes two claims, so that a cluster which takes the bucket over knows the names even if the newest claim is lost. */
 async function changeNames(
   { bucket }: StorageContext,
   ownership: Ownership,

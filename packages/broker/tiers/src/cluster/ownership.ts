@@ -1,3 +1,15 @@
+/**
+ * Reads and writes the claims by which a cluster owns its bucket, and remembers the result for this node.
+ *
+ * A claim is an object `claims/<number>`. Each one is committed to the metadata before it is written, and a new one follows every minute and
+ * before each sweep, which deletes unused objects. So only the owner knows the newest claim. For example, a clone is started from
+ * yesterday's disk snapshots. It finds claims above the last one in its metadata, and neither uploads nor deletes anything.
+ *
+ * A take-over makes another cluster the owner, such as a restored one, and starts a new era. If the former owner still runs, it finds the
+ * claim of its successor and writes an objection. The take-over may have been a mistake, so the successor then deletes no data.
+ *
+ * Claims also carry the damage that was found in the bucket, so that the leaders and the next coordinator learn of it.
+ */
 import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
 import { type BucketState, hasCapability, levelProblem, type MetadataImage } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
@@ -19,64 +31,66 @@ import { inheritedPoints } from '../core/given-up.ts';
 import { judgeOwner, whyReplaced } from '../core/owner.ts';
 import { claimsAtStartMsMax } from '../limits.ts';
 
-/**
- * Whether this cluster owns the prefix. Each claim is committed to the metadata before it is written to the bucket, and a new one is
- * written every minute and before each sweep. So the newest claim in the bucket is unknown to any other cluster, and also to a copy of this one from
- * before that.
- */
 export class Ownership {
   /** The result of the last check. */
-  verdict: 'unknown' | 'owner' | 'unclaimed' | 'foreign' = 'unknown';
+  status: 'unknown' | 'owner' | 'unclaimed' | 'foreign' = 'unknown';
   readonly #context: StorageContext;
+  /** The owner id in the metadata when the status was last `owner`. */
   #verifiedOwner = '';
+  /** The reason for a status other than `owner`. */
   #problem: string | undefined = 'the bucket has not been checked yet';
   /** Why the last request of a check has failed. */
   #failure: string | undefined;
   #probeProblem: string | undefined;
-  /** The newest own claim that was seen. */
-  #claim: Claim | undefined;
-  /** The last ones that were read. They outlast an outage of the bucket. */
-  #claims: Claims | undefined;
+  /** The newest claim of this cluster that this node has seen. */
+  #ownClaim: Claim | undefined;
+  /** The claims at the last successful read. A replaced cluster so goes on rejecting writes during an outage of the bucket. */
+  #lastRead: Claims | undefined;
   /** The successor for which this process has written an objection. */
   #objectedOwner: string | undefined;
-  /** A finding that no claim has yet. */
-  #swept: { readonly damage: Damage | undefined } | undefined;
+  /** Set while the damage differs from that in the last claim. `damage: undefined` means that it was repaired. */
+  #unreported: { readonly damage: Damage | undefined } | undefined;
 
   constructor(context: StorageContext) {
     this.#context = context;
   }
 
-  /** A bucket that does not answer stays owned. */
+  /** Undefined for the owner. A failed check does not end the ownership, because an outage of the bucket shows no other owner. */
   get whyNotOwner(): string | undefined {
-    if (this.verdict !== 'owner') return this.#failure ?? this.#problem;
+    if (this.status !== 'owner') return this.#failure ?? this.#problem;
     return this.#verifiedOwner === this.#context.metadata.image().bucket.owner
       ? undefined
       : 'the owner of the bucket is changing';
   }
 
-  /** Judged with the current metadata, so that a take-over by this cluster ends the refusal on every node without another read. */
+  /**
+   * Why clients must not write: another cluster has taken the bucket over. It uses the current metadata, so if this cluster takes the bucket
+   * back, every node accepts writes again without another read.
+   */
   get whyReplaced(): string | undefined {
     const { bucket, metadata } = this.#context;
     const { cluster, bucket: state } = metadata.image();
-    return this.#claims && whyReplaced({ url: bucket.url, clusterId: cluster.clusterId, state, claims: this.#claims });
+    return (
+      this.#lastRead && whyReplaced({ url: bucket.url, clusterId: cluster.clusterId, state, claims: this.#lastRead })
+    );
   }
 
   get problem(): string | undefined {
     return this.#probeProblem ?? this.#failure ?? this.whyNotOwner;
   }
 
-  /** The last finding of the sweeps and proofs of the cluster. */
+  /** The missing or damaged objects that the cluster has last found. */
   get damage(): Damage | undefined {
-    return (this.#swept ?? this.#claim)?.damage;
+    return (this.#unreported ?? this.#ownClaim)?.damage;
   }
 
-  /** Whether a claim must store it. */
+  /** Whether the damage has changed since the last claim. */
   get hasNewDamage(): boolean {
-    return this.#swept !== undefined;
+    return this.#unreported !== undefined;
   }
 
   noteDamage(damage: Damage | undefined): void {
-    this.#swept = JSON.stringify(damage) === JSON.stringify(this.#claim?.damage) ? undefined : { damage };
+    this.#unreported = JSON.stringify(damage) === JSON.stringify(this.#ownClaim?.damage) ? undefined : { damage };
   }
 
   /** Writes, reads and deletes an object. Resolves with what is wrong. */
@@ -92,7 +106,7 @@ export class Ownership {
     return new Promise((resolve) => {
       const timer = timers.after(claimsAtStartMsMax, resolve);
       void readClaims(bucket)
-        .then((claims) => (this.#claims ??= claims))
+        .then((claims) => (this.#lastRead ??= claims))
         // The first check follows at once, and reports the failure.
         .catch(() => undefined)
         .finally(() => {
@@ -102,16 +116,16 @@ export class Ownership {
     });
   }
 
-  /** Never rejects. Resolves with whether the verdict is new. */
+  /** Reads the claims and updates `status`. Never rejects; resolves with false if the bucket or the metadata was unavailable. */
   async check(): Promise<boolean> {
     const { bucket, metadata } = this.#context;
     if (this.#probeProblem !== undefined) await this.probe();
     try {
       const claims = await readClaims(bucket);
-      this.#claims = claims;
+      this.#lastRead = claims;
       this.#failure = undefined;
       if (!(await metadata.caughtUp())) return false;
-      this.#judge(claims, metadata.image());
+      this.#updateStatus(claims, metadata.image());
       await this.#objectIfReplaced(claims, metadata.image());
       return true;
     } catch (error) {
@@ -122,27 +136,30 @@ export class Ownership {
 
   /** Throws unless the cluster owns the bucket now. */
   async confirm(): Promise<void> {
-    const isNew = await this.check();
-    const problem = isNew ? this.whyNotOwner : (this.#failure ?? 'the metadata has no leader');
+    const isChecked = await this.check();
+    const problem = isChecked ? this.whyNotOwner : (this.#failure ?? 'the metadata has no leader');
     if (problem !== undefined) throw new Error(problem);
   }
 
-  /** The next claim of an owner, or the first one. Resolves with the metadata at that moment. */
+  /**
+   * Writes the next claim of an owner, or the first one in an empty bucket. The same commit replaces the kept backup points by the result of
+   * `points`. Resolves with the metadata after that commit.
+   */
   async claim(points: (state: BucketState) => BucketState['points']): Promise<MetadataImage> {
     const { metadata, randomness } = this.#context;
-    if (!(await this.check()) || this.verdict === 'foreign')
+    if (!(await this.check()) || this.status === 'foreign')
       throw new Error(this.problem ?? 'the metadata has no leader');
     const before = metadata.image().bucket;
     const version = before.version + 1;
     const owner = before.owner === '' ? randomHex(randomness) : before.owner;
-    return this.#write(before, { ...before, version, owner, claim: version, points: points(before) });
+    return this.#commitAndWriteClaim(before, { ...before, version, owner, claim: version, points: points(before) });
   }
 
-  /** Resolves with false if the cluster is the uncontested owner already, and can continue all its archives. */
+  /** Resolves with false if there is nothing to do: the cluster is the owner, nobody has objected, and its uploads can continue. */
   async takeOver(): Promise<boolean> {
     const { bucket, metadata, randomness } = this.#context;
     if (!(await this.check())) throw new Error(this.#failure ?? 'the metadata has no leader');
-    const isSoleOwner = this.verdict !== 'foreign' && !(await hasObjection(bucket, metadata.image().bucket));
+    const isSoleOwner = this.status !== 'foreign' && !(await hasObjection(bucket, metadata.image().bucket));
     if (isSoleOwner && !(await hasBrokenArchive(this.#context))) return false;
     const image = metadata.image();
     const { readable, newestPoint, isUnused } = await readClaims(bucket);
@@ -156,7 +173,7 @@ export class Ownership {
     const after = await stateAfterTakeOver(bucket, randomHex(randomness), before.version);
     const inherited = inheritedPoints(after.points, before);
     const points = hasCapability(image, 'topicRestores') ? await withDeletionsMarked(bucket, inherited) : inherited;
-    await this.#write(before, { ...after, points, restored: before.restored });
+    await this.#commitAndWriteClaim(before, { ...after, points, restored: before.restored });
     return true;
   }
 
@@ -176,7 +193,7 @@ export class Ownership {
     }
   }
 
-  async #write(before: BucketState, after: BucketState): Promise<MetadataImage> {
+  async #commitAndWriteClaim(before: BucketState, after: BucketState): Promise<MetadataImage> {
     const { bucket, metadata, randomness, clock } = this.#context;
     await changeBucket(this.#context, before, after);
     const image = metadata.image();
@@ -190,35 +207,35 @@ export class Ownership {
       ...pointsInClaim(after, image),
     };
     await writeClaim(bucket, claim);
-    if (this.#swept?.damage === claim.damage) this.#swept = undefined;
-    this.#judge({ newestNumber: claim.number, readable: claim, isUnused: false }, image);
+    if (this.#unreported?.damage === claim.damage) this.#unreported = undefined;
+    this.#updateStatus({ newestNumber: claim.number, readable: claim, isUnused: false }, image);
     return image;
   }
 
-  #judge(claims: Claims, image: MetadataImage): void {
+  #updateStatus(claims: Claims, image: MetadataImage): void {
     const {
       bucket: { url },
       problems,
     } = this.#context;
     const { owner } = image.bucket;
     const { readable, newestNumber } = claims;
-    const verdict = judgeOwner({
+    const status = judgeOwner({
       url,
       claims,
       clusterId: image.cluster.clusterId,
       state: image.bucket,
       hasArchives: [...image.archives.values()].some(({ manifest }) => manifest !== ''),
-      wasOwner: this.#claim?.owner === owner,
+      wasOwner: this.#ownClaim?.owner === owner,
     });
-    this.verdict = verdict.kind;
-    if (verdict.kind === 'foreign') this.#problem = verdict.problem;
-    else if (verdict.kind === 'unclaimed')
+    this.status = status.kind;
+    if (status.kind === 'foreign') this.#problem = status.problem;
+    else if (status.kind === 'unclaimed')
       this.#problem =
         levelProblem(image, 'remoteStorage')?.message ??
         `${url} is not claimed yet; if this lasts, check that all nodes reach the same storage under this URL`;
     else {
       this.#verifiedOwner = owner;
-      if (readable !== undefined && readable.number >= (this.#claim?.number ?? 0)) this.#claim = readable;
+      if (readable !== undefined && readable.number >= (this.#ownClaim?.number ?? 0)) this.#ownClaim = readable;
       if (readable?.number !== newestNumber)
         problems.warn('claim', 'remote.claim.lost', { url, hint: 'the next claim of this cluster replaces it' });
     }
@@ -235,7 +252,7 @@ async function hasBrokenArchive({ bucket, metadata }: StorageContext): Promise<b
   return false;
 }
 
-/** Throws unless the state is still `before`. */
+/** Commits the bucket's state to the metadata, as a compare-and-set: it throws unless the version is still that of `before`. */
 export async function changeBucket(
   { metadata }: StorageContext,
   before: BucketState,

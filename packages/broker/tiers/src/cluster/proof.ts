@@ -1,6 +1,9 @@
 /**
- * Reads the backup points in the background, the oldest first. Points share most of their objects, and one cycle reads each object once.
- * So a new point costs only what was uploaded for it, until the next cycle begins.
+ * Proves that backup points can be restored: it downloads their objects in the background, the oldest point first, and checks them. Objects
+ * that are missing or damaged become suspects, which the caller reads again.
+ *
+ * Points share most of their objects, and one cycle reads each object once. If point 10 has the segments A and B, and point 11 has A, B and
+ * C, the proof of 11 reads only C. After `backup.verify.interval.ms`, a new cycle reads everything again.
  */
 import { type KeptPoint, levelProblem } from '@ottla/metadata-core';
 import { ArchiveCheck } from '../archive/check.ts';
@@ -23,9 +26,9 @@ export class ProofCycle {
   readonly #context: StorageContext;
   /** False when this node must stop reading. */
   readonly #isWanted: () => boolean;
-  /** By folder: the last manifest of which each object was read, and is whole or was added to `suspects`. */
+  /** By the folder of a partition: the last manifest (list of segments) whose objects were all read. Each is whole, or a suspect. */
   readonly #checked = new Map<string, Stamp>();
-  /** The caller takes them out. They outlast a failed reading, which is not repeated for the partitions that it has finished. */
+  /** The caller empties it. It outlasts a failed `read`, because the next attempt skips the partitions that were finished. */
   readonly suspects: Suspects = new Suspects();
 
   /** The last point of a cycle that this one continues, until its manifests are in `#checked`. */
@@ -65,7 +68,10 @@ export class ProofCycle {
     this.#continued = undefined;
   }
 
-  /** Within an era, a manifest has only objects that the one before it had, and objects with its own version. */
+  /**
+   * The name of each object has the version of the manifest for which it was uploaded. So after version 7, only objects above 7 are new.
+   * That holds within an era, which lasts from one take-over of the bucket to the next.
+   */
   async #readPartition({ topicId, partition, manifest }: PointPartition): Promise<void> {
     const folder = partitionFolder(topicId, partition);
     const stamp = stampOf(manifest);
@@ -89,7 +95,7 @@ export class ProofCycle {
     if (losses.every(({ part }) => part !== 'list')) this.#checked.set(folder, stamp);
   }
 
-  /** In steps of at most a second, so that a new rate applies soon. */
+  /** Waits as long as these bytes take at the configured rate. It waits a second at a time, so that a new rate applies soon. */
   async #pace(bytes: number): Promise<void> {
     for (let left = Math.max(bytes, provedChunkBytesMin); left > 0; ) {
       const { verifyBytesPerSecond } = this.#context.config();

@@ -1,7 +1,13 @@
 /**
- * The only code that deletes objects; `core/garbage.ts` decides which. It works on the metadata as it was at a claim, and deletes what
- * neither a pointer nor a kept point reaches, and no upload in flight can still commit. Whatever it cannot read or does not know stays.
- * On its way it finds the objects that are missing or too short, and the lists that are damaged.
+ * The garbage collection of the bucket, and the only code that deletes its objects. It marks and sweeps. The roots are the manifests that
+ * the metadata points to, and those of the kept backup points. A manifest lists the segments of one partition, directly or through pages.
+ *
+ * For example, retention drops segment A of a partition, and its leader commits a manifest without it. A stays while a kept point has an
+ * older manifest, and goes in the first sweep after that point has expired.
+ *
+ * A sweep works on the metadata as it was at its start. `core/garbage.ts` decides about each object, and spares those that an upload in
+ * flight may still commit. Whatever a sweep cannot read or does not know stays. It also collects suspects: objects that are listed but
+ * missing or too short, and lists that are damaged.
  */
 import { forEachParallel } from '@ottla/base';
 import type { KeptPoint, MetadataImage } from '@ottla/metadata-core';
@@ -9,25 +15,26 @@ import { type Manifest, objectBytesOf, type SegmentEntry } from '../archive/mani
 import type { Bucket } from '../bucket/bucket.ts';
 import { hasObjection, readPoint, readPointContent, unlessLost } from '../bucket/catalog.ts';
 import { nonceOf, parseKeptMark, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
-import { catalogGarbage, fateOf, isDeletedTopic } from '../core/garbage.ts';
+import { catalogGarbage, isDeletedTopic, judgeObject } from '../core/garbage.ts';
 import { deletionsMax, uncheckedDeletionsMax } from '../limits.ts';
 import type { TierRules } from '../rules.ts';
 import { pointsFolder, Suspects } from './suspects.ts';
 
 interface SweepResult {
   deleted: number;
-  /** Whether a former owner may still need the objects. The sweep then deletes only claims. */
+  /** Whether the former owner of the bucket has objected to its take-over, and may still need the objects. Only old claims go then. */
   isContested: boolean;
   /** Objects of partitions about which the metadata says nothing, and those that a take-over has left out. */
   unknown: number;
   readonly suspects: Suspects;
 }
 
-/** What the lists of one partition have. */
+/** The objects that the manifests and pages of one partition list. */
 interface Listed {
   readonly folder: string;
-  /** The least size of each object, by nonce. It becomes 0 when the object is seen with that size. */
+  /** The least size of each object, by the random part of its name (nonce). It becomes 0 when the object is seen with that size. */
   readonly bytes: Map<number, number>;
+  /** False if a list is lost, which may have any object of the partition. */
   areWhole: boolean;
 }
 
@@ -44,10 +51,10 @@ class Sweep {
   readonly #roots = new Map<string, Set<string>>();
   /** False if the list of a point's partitions is lost. That point may need any object. */
   #knowsAllRoots = true;
-  /** The era of the highest `keptMarkKey`, by folder. */
+  /** By folder: the era of the last take-over that has left records out. Its mark in the bucket protects the objects of earlier eras. */
   readonly #keptEras = new Map<string, number>();
   #garbage: string[] = [];
-  #deletedAtLastLook = 0;
+  #deletedAtLastCheck = 0;
 
   constructor(bucket: Bucket, image: MetadataImage, rules: TierRules) {
     this.#bucket = bucket;
@@ -56,8 +63,8 @@ class Sweep {
   }
 
   async run(): Promise<SweepResult> {
-    await this.#lookForObjection();
-    // A point disappears before its objects do.
+    await this.#checkForObjection();
+    // Points go first, so that a restore never finds a point whose objects are deleted.
     await this.#sweepCatalog('points/');
     const snapshotBytes = await this.#sweepCatalog('snapshots/');
     await this.#sweepCatalog('claims/');
@@ -66,11 +73,12 @@ class Sweep {
     for (const [key, { manifest, era }] of this.#image.archives)
       if (era === this.#image.bucket.era) this.#keep(`topics/${key}/`, manifest);
     await this.#sweepPartitions();
+    // The roots that are left belong to folders without any object.
     for (const [folder, manifests] of this.#roots) this.#result.suspects.add(folder, [...manifests].map(nonceOf));
     return this.#result;
   }
 
-  /** Resolves with the sizes, by key. */
+  /** Sweeps a folder that belongs to no partition. Resolves with the sizes of its objects, by key. */
   async #sweepCatalog(folder: string): Promise<Map<string, number>> {
     const sizes = new Map<string, number>();
     for await (const { key, bytes } of this.#bucket.objects(folder)) sizes.set(key, bytes);
@@ -99,37 +107,37 @@ class Sweep {
     for await (const { key, bytes } of this.#bucket.objects('topics/')) {
       const object = parsePartitionKey(key);
       if (object === undefined) {
-        this.#noteMark(key);
+        this.#noteKeptMark(key);
         continue;
       }
       const folder = partitionFolder(object.topicId, object.partition);
       if (listed?.folder !== folder) {
-        this.#noteUnseen(listed);
+        this.#suspectUnseen(listed);
         listed = await this.#readLists(folder);
       }
       const nonce = nonceOf(object.name);
       if (bytes >= (listed.bytes.get(nonce) ?? Infinity)) listed.bytes.set(nonce, 0);
-      const reach = {
+      const reachability = {
         isListed: listed.bytes.has(nonce),
         areListsWhole: listed.areWhole,
         keptEra: this.#keptEras.get(folder) ?? 0,
       };
-      const fate = fateOf(object, reach, this.#image, this.#rules);
-      if (fate === 'unknown') this.#result.unknown += 1;
-      else if (fate === 'goes') await this.#discard(key);
+      const decision = judgeObject(object, reachability, this.#image, this.#rules);
+      if (decision === 'unknown') this.#result.unknown += 1;
+      else if (decision === 'delete') await this.#discard(key);
     }
-    this.#noteUnseen(listed);
+    this.#suspectUnseen(listed);
     await this.#deleteGarbage();
   }
 
-  #noteMark(key: string): void {
+  #noteKeptMark(key: string): void {
     const mark = parseKeptMark(key);
     if (mark === undefined) return;
     if (isDeletedTopic(this.#image, mark.topicId)) this.#garbage.push(key);
     else this.#keptEras.set(mark.folder, mark.era);
   }
 
-  #noteUnseen(listed: Listed | undefined): void {
+  #suspectUnseen(listed: Listed | undefined): void {
     if (listed === undefined) return;
     for (const [nonce, bytes] of listed.bytes) if (bytes > 0) this.#result.suspects.add(listed.folder, [nonce]);
   }
@@ -169,14 +177,14 @@ class Sweep {
     this.#garbage.push(key);
   }
 
-  async #lookForObjection(): Promise<void> {
+  async #checkForObjection(): Promise<void> {
     this.#result.isContested ||= await hasObjection(this.#bucket, this.#image.bucket);
-    this.#deletedAtLastLook = this.#result.deleted;
+    this.#deletedAtLastCheck = this.#result.deleted;
   }
 
   async #deleteGarbage(): Promise<void> {
     // The former owner may come back during a long sweep.
-    if (this.#result.deleted - this.#deletedAtLastLook >= uncheckedDeletionsMax) await this.#lookForObjection();
+    if (this.#result.deleted - this.#deletedAtLastCheck >= uncheckedDeletionsMax) await this.#checkForObjection();
     const keys = this.#garbage.filter((key) => !this.#result.isContested || key.startsWith('claims/'));
     this.#garbage = [];
     await forEachParallel(keys, deletionsMax, (key) => this.#bucket.delete(key));

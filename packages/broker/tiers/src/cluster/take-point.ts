@@ -1,13 +1,20 @@
 /**
- * Takes one backup point.
+ * Takes one backup point: a consistent state of the whole cluster in the bucket, from which it can be restored.
  *
- * 1. `chooseMoment` finds the ends of all partitions, and the metadata that fits them.
- * 2. The leaders upload their partitions up to these ends.
- * 3. The point is committed, which fails if a sweep has begun since step 1. Then it is listed in the bucket.
+ * 1. `chooseMoment` reads the metadata, and the range of offsets (the cut) that each partition has at the same moment.
+ * 2. The leaders upload their partitions up to the ends of their cuts. Each responds with a manifest, the object that lists its segments.
+ * 3. The snapshot is uploaded: the metadata, and the list of these manifests.
+ * 4. The point is committed to the metadata as incomplete. From now on, its objects are safe from sweeps, the garbage collection of the bucket.
+ * 5. The object `points/<id>` is written, by which a restore finds the point. A second commit marks the point as complete.
+ *
+ * Until step 4, a sweep would not know that the point needs its objects. Say a leader responds with manifest A in step 2, and then replaces
+ * it by B: a sweep that starts now deletes A. Each sweep starts with a commit that raises the version of the bucket's state in the metadata.
+ * So step 4 expects the version of step 1, and the point is taken again if that has changed.
  */
 import { type BrokerId, backgroundStep, backoffMs, chanceOf, expiryMs, randomHex, type TopicId } from '@ottla/base';
 import {
   archiveOf,
+  type BucketState,
   ConfigSource,
   deletionPointsMax,
   effectiveBrokerConfig,
@@ -30,7 +37,7 @@ import { type Point, type PointContent, type PointPartition, rangesOfPoint } fro
 import { comparedPoints, precedesDeletion, type Ranges, withoutExcessMarks } from '../bucket/deletions.ts';
 import { numbered } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
-import { beginsPart, keptPoints } from '../core/points.ts';
+import { isFirstOfPeriod, keptPoints } from '../core/points.ts';
 import { pinMsMax } from '../limits.ts';
 import { changeBucket, type Ownership } from './ownership.ts';
 
@@ -39,14 +46,15 @@ export interface PointAttempt {
   readonly ownership: Ownership;
   /** False when this broker no longer takes the points. */
   readonly isWanted: () => boolean;
-  /** Whether the claim on the bucket must be renewed. */
+  /** Whether the cluster must write its next claim, the object by which it shows each minute that it owns the bucket. */
   readonly isClaimDue: () => boolean;
-  /** Gets the obstacle for which the point waits, or undefined. */
-  readonly waitsFor: (problem: string | undefined) => void;
+  /** Gets the reason why the uploads do not advance, or undefined if they do. */
+  readonly reportObstacle: (problem: string | undefined) => void;
 }
 
 interface Moment {
   readonly image: MetadataImage;
+  /** Of `image` in the metadata log. */
   readonly position: number;
   readonly takenAtMs: number;
   readonly cuts: readonly PartitionCut[];
@@ -57,54 +65,67 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const { context, ownership } = attempt;
   const { bucket, clock } = context;
   await ownership.confirm();
-  const name = randomHex(context.randomness);
-  const { image, position, takenAtMs, cuts } = await chooseBackupMoment(context, name);
-  let before = image.bucket;
-  const id = before.version + 1;
-  // The uploads may take hours. An own claim begins no sweep, so the point can be committed after it.
-  const renewClaim = async (): Promise<void> => {
-    if (!attempt.isClaimDue()) return;
-    const { bucket: after } = await ownership.claim(({ points }) => points);
-    if (after.version !== before.version + 1) throw new Error('another node has claimed the bucket meanwhile');
-    before = after;
-  };
-  const snapshot = `${numbered(id)}-${name}`;
-  const content: PointContent = {
-    partitions: await collect(attempt, name, cuts, renewClaim),
-    defaults: retentionDefaults(context, image),
-    security: context.security,
-  };
-  const records = await encoded(context, image);
+  const attemptId = randomHex(context.randomness);
+  const { image, position, takenAtMs, cuts } = await chooseBackupMoment(context, attemptId);
+  let expected = image.bucket;
+  const id = expected.version + 1;
+
+  const partitions = await awaitUploads(attempt, attemptId, cuts, async () => {
+    if (attempt.isClaimDue()) expected = await renewClaim(ownership, expected);
+  });
+
+  const snapshot = `${numbered(id)}-${attemptId}`;
+  const content: PointContent = { partitions, defaults: retentionDefaults(context, image), security: context.security };
+  const records = await encodeMetadata(context, image);
   await bucket.put(`snapshots/${snapshot}.metadata`, [records]);
   await bucket.put(`snapshots/${snapshot}.partitions`, [bucket.encode(content)]);
-  const earlier = await withDeletionMarked(context, before.points, image, content.partitions);
+
+  const earlier = await withDeletionMarked(context, expected.points, image, partitions);
   await ownership.confirm();
-  const kept = { id, takenAtMs, snapshot, isComplete: false };
-  const begun = {
-    ...before,
-    version: before.version + 1,
-    points: [...keptPoints(earlier, expiryMs(clock), context.config()), kept],
+  const incomplete: KeptPoint = { id, takenAtMs, snapshot, isComplete: false };
+  const committed: BucketState = {
+    ...expected,
+    version: expected.version + 1,
+    points: [...keptPoints(earlier, expiryMs(clock), context.config()), incomplete],
   };
-  await changeBucket(context, before, begun);
-  const { clusterId } = image.cluster;
-  const { backupIntervalMs: intervalMs, backupRetentionMs } = context.config();
-  const previous = begun.points.findLast(({ isComplete }) => isComplete);
-  const lasts = beginsPart(kept, previous, backupRetentionMs);
-  const point = {
-    ...{ id, takenAtMs, clusterId, position, snapshot, intervalMs },
-    ...{ metadataCrc: context.crc32c(records), metadataBytes: records.length },
-    keptUntilMs: lasts ? takenAtMs + backupRetentionMs : 0,
+  await changeBucket(context, expected, committed);
+
+  const { backupIntervalMs, backupRetentionMs } = context.config();
+  const previous = committed.points.findLast(({ isComplete }) => isComplete);
+  const point: Point = {
+    id,
+    takenAtMs,
+    clusterId: image.cluster.clusterId,
+    position,
+    snapshot,
+    intervalMs: backupIntervalMs,
+    metadataCrc: context.crc32c(records),
+    metadataBytes: records.length,
+    keptUntilMs: isFirstOfPeriod(incomplete, previous, backupRetentionMs) ? takenAtMs + backupRetentionMs : 0,
   };
   await bucket.put(`points/${numbered(id)}`, [bucket.encode(point)]);
-  await changeBucket(context, begun, {
-    ...begun,
-    version: begun.version + 1,
-    points: begun.points.with(-1, { ...kept, isComplete: true }),
+  await changeBucket(context, committed, {
+    ...committed,
+    version: committed.version + 1,
+    points: committed.points.with(-1, { ...incomplete, isComplete: true }),
   });
   return point;
 }
 
-/** Marks the newest complete point if it may have a topic or records that the next one lacks. */
+/**
+ * The uploads may take hours, and the cluster must go on claiming its bucket meanwhile. A claim raises the version too, but this one
+ * starts no sweep, so step 4 may expect the state after it. A version that has risen by more than one may hide the start of a sweep.
+ */
+async function renewClaim(ownership: Ownership, expected: BucketState): Promise<BucketState> {
+  const { bucket: renewed } = await ownership.claim(({ points }) => points);
+  if (renewed.version !== expected.version + 1) throw new Error('another node has claimed the bucket meanwhile');
+  return renewed;
+}
+
+/**
+ * Sets `precedesDeletion` on the newest complete point if it may have a topic or records that the new one (`next`) lacks. Most points
+ * expire when two newer ones exist. A marked one stays for `backup.retention.ms`, so that a topic deleted by mistake can be restored.
+ */
 async function withDeletionMarked(
   context: StorageContext,
   points: readonly KeptPoint[],
@@ -120,12 +141,13 @@ async function withDeletionMarked(
     // Usually nothing was deleted, and the earlier points need not be read.
     if (!precedesDeletion([], ranges, next)) return points;
     const { backupRetentionMs } = context.config();
-    const lasting = complete
+    const longLived = complete
       .filter(
-        (point, index) => point.precedesDeletion === true || beginsPart(point, complete[index - 1], backupRetentionMs),
+        (point, index) =>
+          point.precedesDeletion === true || isFirstOfPeriod(point, complete[index - 1], backupRetentionMs),
       )
       .slice(-comparedPoints);
-    const earlier = await Promise.all(lasting.map(async (point) => (await rangesOfPoint(bucket, point)) ?? []));
+    const earlier = await Promise.all(longLived.map(async (point) => (await rangesOfPoint(bucket, point)) ?? []));
     if (!precedesDeletion(earlier, ranges, next)) return points;
   }
   const marked = points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
@@ -144,10 +166,10 @@ async function withDeletionMarked(
   return limited;
 }
 
-async function chooseBackupMoment(context: StorageContext, attempt: string): Promise<Moment> {
+async function chooseBackupMoment(context: StorageContext, attemptId: string): Promise<Moment> {
   // The point has all that was acknowledged before this time.
   const takenAtMs = context.clock.wallMs();
-  const { image, position, cuts } = await chooseMoment(context, PointPurpose.backup, attempt);
+  const { image, position, cuts } = await chooseMoment(context, PointPurpose.backup, attemptId);
   const obstacle = whyNoBackupPoints(image.standby);
   if (obstacle !== undefined) throw new Error(obstacle);
   const withVersion = (cut: SiteCut): PartitionCut => ({
@@ -157,13 +179,17 @@ async function chooseBackupMoment(context: StorageContext, attempt: string): Pro
   return { image, position, takenAtMs, cuts: cuts.map(withVersion) };
 }
 
-async function collect(
-  { context, isWanted, waitsFor }: PointAttempt,
-  attempt: string,
+/**
+ * Step 2. Asks the leaders until each partition with records has a manifest. Throws if records of the point were removed before their
+ * upload, or if obstacles, such as a leader that does not respond, have lasted too long.
+ */
+async function awaitUploads(
+  { context, isWanted, reportObstacle }: PointAttempt,
+  attemptId: string,
   cuts: readonly PartitionCut[],
-  renewClaim: () => Promise<void>,
+  renewClaimIfDue: () => Promise<void>,
 ): Promise<PointPartition[]> {
-  let unhinderedMs = context.clock.monotonicMs();
+  let lastProgressMs = context.clock.monotonicMs();
   const manifests = new Map<PartitionCut, string>();
   for (let rounds = 1; ; rounds += 1) {
     const image = context.metadata.image();
@@ -175,12 +201,11 @@ async function collect(
       if (byLeader.get(leader)?.push(cut) === undefined) byLeader.set(leader, [cut]);
     }
     let obstacle: string | undefined;
-    const asked = [...byLeader].map(async ([leader, own]) => {
-      const isThere = isActive(image.brokers.get(leader));
-      const response = isThere
-        ? await context.peers.call(leader, peerBackupService.collectPartitions, { attempt, cuts: own })
+    const asked = [...byLeader].map(async ([leader, led]) => {
+      const response = isActive(image.brokers.get(leader))
+        ? await context.peers.call(leader, peerBackupService.collectPartitions, { attempt: attemptId, cuts: led })
         : undefined;
-      return own.map((cut, index) => ({
+      return led.map((cut, index) => ({
         cut,
         manifest: '',
         isLost: false,
@@ -196,10 +221,10 @@ async function collect(
       if (isLost) throw new Error(obstacle);
     }
     if (results.every(({ manifest }) => manifest !== '')) break;
-    waitsFor(obstacle);
-    if (obstacle === undefined) unhinderedMs = context.clock.monotonicMs();
-    else if (context.clock.monotonicMs() - unhinderedMs > 2 * pinMsMax) throw new Error(obstacle);
-    await renewClaim();
+    reportObstacle(obstacle);
+    if (obstacle === undefined) lastProgressMs = context.clock.monotonicMs();
+    else if (context.clock.monotonicMs() - lastProgressMs > 2 * pinMsMax) throw new Error(obstacle);
+    await renewClaimIfDue();
     await context.bucket.pause(backoffMs({ firstMs: 25, maxMs: 1000 }, rounds, chanceOf(context.randomness)));
     if (!isWanted()) throw new Error('this node no longer takes backup points');
   }
@@ -215,7 +240,7 @@ async function collect(
   });
 }
 
-/** A restored node that is started without these settings would delete records that the cluster was meant to keep. */
+/** The defaults for retention that an operator has set. A restored node without them would delete records that were meant to stay. */
 function retentionDefaults({ defaults }: StorageContext, image: MetadataImage): PointContent['defaults'] {
   const ofTopics = [...effectiveConfigOf(image, new Map(), defaults)].flatMap(([name, config]) => {
     const synonym = topicConfigSynonyms.get(name)?.[0]?.name;
@@ -230,8 +255,8 @@ function retentionDefaults({ defaults }: StorageContext, image: MetadataImage): 
     .map(([name, { text }]) => [name, text]);
 }
 
-/** Other work gets its turns meanwhile. */
-async function encoded({ clock, timers }: StorageContext, image: MetadataImage): Promise<Uint8Array> {
+/** Yields to the event loop after each 1,000 records, so that a large image does not delay requests. */
+async function encodeMetadata({ clock, timers }: StorageContext, image: MetadataImage): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   const records: MetadataRecord[] = [];
   for (const record of snapshotRecords(image)) {

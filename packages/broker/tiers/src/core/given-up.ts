@@ -1,6 +1,10 @@
 /**
- * A restore with a take-over gives up everything after its point. These rules count that, and keep it away from the new cluster. They delete
- * nothing, so the old cluster can take the bucket back until the new one sweeps.
+ * A restore that takes the bucket over gives up everything that was written after its backup point. These rules count those records, and
+ * keep them away from the new cluster.
+ *
+ * Points and take-overs get their numbers from one counter, and the number of a take-over is called its era. Say the bucket has the points
+ * 40 and 50, and an operator restores 40, in era 1050. Point 50 is then given up, and so are the uploads after 40: the new cluster writes
+ * other records at these offsets. The rules delete nothing, so the old cluster can take the bucket back until the new one collects garbage.
  */
 import type { BucketRestore, BucketState, KeptPoint } from '@ottla/metadata-core';
 import type { Manifest } from '../archive/manifest.ts';
@@ -17,7 +21,7 @@ export function restoreAt(pointId: number, before: BucketState, era: number): Bu
   return { era, pointId, firstEra: before.restored?.era === before.era ? before.restored.firstEra : before.era };
 }
 
-/** Such a point is used only if an operator names it. */
+/** A later restore uses such a point only if an operator asks for it. */
 export function isGivenUpPoint(id: number, restored: BucketRestore | undefined): boolean {
   return restored !== undefined && restored.pointId < id && id < restored.era;
 }

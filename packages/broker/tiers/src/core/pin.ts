@@ -1,4 +1,10 @@
-/** Decides whether the archive has the records that a backup point waits for, or never will. */
+/**
+ * Decides whether a leader has uploaded the records that a backup point needs of its partition, or never will.
+ *
+ * A point needs a range of offsets, called its cut: say 10 to 99. The leader pins them, so that retention does not delete them, and uploads
+ * them to the partition's archive in the bucket. Once the archive reaches 100, the result is its manifest, the object that lists its
+ * segments. If a new leader has truncated the log at 90 meanwhile, the pin is lost, and the point is taken again.
+ */
 import type { ArchivePointer } from '@ottla/metadata-core';
 import type { CollectedPartition, PartitionCut } from '@ottla/rpc';
 import { pinMsMax } from '../limits.ts';
@@ -16,6 +22,7 @@ export interface Pin {
 }
 
 export interface PinFacts {
+  /** The committed state of the archive. */
   readonly pointer: ArchivePointer;
   readonly log: LogEpochs;
   readonly isVerified: boolean;
@@ -36,6 +43,7 @@ export function judgePin({ cut, askedAtMs }: Pin, facts: PinFacts, nowMs: number
     return nowMs - askedAtMs > pinMsMax ? lostPin('its leader was not asked in time') : undefined;
   if (pointer.manifest === '' || pointer.firstOffset > startOffset)
     return lostPin('records were deleted before their upload');
+  // Compaction has removed values because of newer ones that are not in the point, so their keys would be missing from it.
   if (pointer.completeOffset > endOffset) return lostPin('records were compacted before their upload');
   return { manifest: pointer.manifest, isLost: false, problem: '' };
 }

@@ -1,4 +1,10 @@
-/** Decides which backup points stay. The next sweep deletes the others. */
+/**
+ * Decides which backup points are kept. The next sweep of the bucket deletes the objects of the others.
+ *
+ * Points are frequent, so they are thinned out. The retention time is divided into `olderPointsMax` periods, and the first point of each
+ * period stays for all of that time. With a retention of 24 hours and a point each minute, that leaves one point for each hour, and the
+ * two newest.
+ */
 import { assert } from '@ottla/base';
 import { deletionPointsMax, isKeptForDeletion, type KeptPoint, namedPointsMax } from '@ottla/metadata-core';
 import { olderPointsMax } from '../limits.ts';
@@ -9,33 +15,37 @@ export interface PointRetention {
 }
 
 /**
- * The named and the held points, the two newest complete ones, and the first one in each part of the retention time. A point that may be listed
- * although its completion was not committed stays until a later one is complete. `expiryMs` is -Infinity while the clock is in doubt.
+ * `expiryMs` is the time by which points expire: the wall time, or -Infinity while the clock may be wrong.
+ *
+ * An incomplete point stays until a later one is complete. Its node may have failed after it wrote the point to the bucket, where a
+ * restore would find it.
  */
 export function keptPoints(
   points: readonly KeptPoint[],
   expiryMs: number,
   { backupEnable, backupRetentionMs }: PointRetention,
 ): readonly KeptPoint[] {
-  const named = points.filter(({ name, heldUntilMs = -Infinity }) => name !== undefined || expiryMs < heldUntilMs);
-  if (!backupEnable && backupRetentionMs === 0) return named;
+  // An operator has named these, or the restore of a topic needs them for a time.
+  const held = points.filter(({ name, heldUntilMs = -Infinity }) => name !== undefined || expiryMs < heldUntilMs);
+  if (!backupEnable && backupRetentionMs === 0) return held;
   const complete = points.filter(({ isComplete }) => isComplete);
   const newest = complete.slice(backupEnable ? -2 : -1);
-  const spread = complete.filter(
+  const periodic = complete.filter(
     (point, index) =>
-      expiryMs - point.takenAtMs < backupRetentionMs && beginsPart(point, complete[index - 1], backupRetentionMs),
+      expiryMs - point.takenAtMs < backupRetentionMs && isFirstOfPeriod(point, complete[index - 1], backupRetentionMs),
   );
-  // Otherwise a deletion that is noticed after ten minutes would cost up to an hour of records, or all of a new topic.
+  // The last point before a topic or records were deleted. Without it, a mistake that is noticed after ten minutes would cost up to a
+  // period of records, or all of a new topic.
   const beforeDeletions = complete.filter(
     (point) => isKeptForDeletion(point) && expiryMs - point.takenAtMs < backupRetentionMs,
   );
-  const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
+  const incomplete = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
   const kept = new Set([
-    ...named,
+    ...held,
     ...newest,
-    ...spread.slice(-2 * olderPointsMax),
+    ...periodic.slice(-2 * olderPointsMax),
     ...beforeDeletions.slice(-deletionPointsMax),
-    ...open.slice(-olderPointsMax),
+    ...incomplete.slice(-olderPointsMax),
   ]);
   assert(
     complete.slice(-1).every((point) => kept.has(point)),
@@ -44,10 +54,10 @@ export function keptPoints(
   return points.filter((point) => kept.has(point));
 }
 
-/** Whether a point is the first one in its part of the retention time, and so stays for all of that time. */
-export function beginsPart(point: KeptPoint, previous: KeptPoint | undefined, retentionMs: number): boolean {
-  const partOf = ({ takenAtMs }: KeptPoint): number => Math.floor((takenAtMs * olderPointsMax) / retentionMs);
-  return retentionMs > 0 && (previous === undefined || partOf(point) !== partOf(previous));
+/** Whether a point is the first one in its period of the retention time, and so stays for all of that time. */
+export function isFirstOfPeriod(point: KeptPoint, previous: KeptPoint | undefined, retentionMs: number): boolean {
+  const periodOf = ({ takenAtMs }: KeptPoint): number => Math.floor((takenAtMs * olderPointsMax) / retentionMs);
+  return retentionMs > 0 && (previous === undefined || periodOf(point) !== periodOf(previous));
 }
 
 /** Why a point cannot be kept under this name; undefined if it can, or is already. The id 0 stands for a point that is yet to be taken. */

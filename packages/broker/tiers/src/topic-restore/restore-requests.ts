@@ -107,8 +107,8 @@ export class RestoreRequests {
       logger.info('topic.restore.undo_point', { topic: request.name, point: kept.point.id });
     }
     const submitted = await metadata.submit({ ...command, ...(kept?.sealed && { sealed: kept.sealed }) });
-    const verdict = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
-    if (!succeeded(verdict)) return { ok: false, outcome: verdict };
+    const submitOutcome = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
+    if (!succeeded(submitOutcome)) return { ok: false, outcome: submitOutcome };
     await this.#setHold(pointId, false);
     return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept, prepared) } };
   }
