@@ -207,6 +207,6 @@ function mustBeReachable({ settings, identity: { nodeId }, directory }: QuorumOp
   if (isLoopbackAddress(label) || !isLoopbackAddress(localPeerAddress(settings))) return;
   throw new NodeError(
     'invalidSettings',
-    `the directory ${directory} is that of node ${nodeId} of a cluster of several nodes, which know it at ${label}, but it would have the address ${localPeerAddress(settings)}; nothing was changed; start the node with the name of its machine in --host`,
+    `the directory ${directory} is that of node ${nodeId} of a cluster of several nodes, which know it at ${label}, but it would have the address ${localPeerAddress(settings)}; nothing was changed; start the node with its usual flags, or with --host 0.0.0.0 and the name of its machine in --advertised-host`,
   );
 }

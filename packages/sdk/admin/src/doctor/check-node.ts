@@ -18,7 +18,7 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress | und
   const { id, address, examination, unreachableBecause } = node;
   if (examination === undefined) {
     const found = `${address}: ${unreachableBecause ?? ''}`;
-    const remedy = `start the node, or check its advertised address (advertised.listeners, host) and the network`;
+    const remedy = `start the node, or check its advertised address (advertised.host, advertised.listeners, host) and the network`;
     return [{ level: 'problem', check: 'gRPC address', node: id, found, remedy }];
   }
   return [

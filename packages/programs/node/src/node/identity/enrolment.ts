@@ -98,6 +98,6 @@ function mustReachEachOther(own: string, leader: { readonly leaderId: number; re
   const who = isLoopbackAddress(own) ? 'this node' : `node ${leaderId}`;
   throw new NodeError(
     'invalidSettings',
-    `this node has the address ${own}, and node ${leaderId} has ${leaderAddress}, but other machines cannot reach a loopback address; restart ${who} with the name of its machine in --host, and in --advertised-host if that is set`,
+    `this node has the address ${own}, and node ${leaderId} has ${leaderAddress}, but other machines cannot reach a loopback address; restart ${who} with --host 0.0.0.0 and the name of its machine in --advertised-host`,
   );
 }
