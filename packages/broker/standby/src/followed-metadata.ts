@@ -33,7 +33,7 @@ export function* changesBetween(from: MetadataImage, to: MetadataImage): Generat
     if (before === undefined) yield { kind: 'topicCreated', topicId, name: after.name };
     const first = firstLife(topicId);
     yield* ifChanged(before?.life ?? first, after.life ?? first, (life) => ({ kind: 'topicLifeSet', topicId, life }));
-    yield* ifChanged(before?.restore, after.restore, (restore) => ({ kind: 'topicRestoreSet', topicId, restore }));
+    yield* ifChanged(before?.restore, after.restore, (restore) => ({ kind: 'topicRestoreSet', topicId, ...restore }));
   }
   // A deletion takes the configs with it, also if a new topic of that name has the same ones.
   yield* configChanges(replayAll(from, deletions), to);

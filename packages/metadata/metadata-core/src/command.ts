@@ -1,100 +1,103 @@
 /** All metadata commands, and the type of the reply to each. */
-import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply } from './acls/commands.ts';
-import type {
+import { CreateAcls, type CreateAclsReply, DeleteAcls, type DeleteAclsReply } from './acls/commands.ts';
+import {
   AdvanceTopicRestore,
-  ArchiveReply,
+  type ArchiveReply,
   BeginTopicRestore,
   ChangeArchive,
   ChangeBucket,
   RaiseArchiveStart,
   SealTopic,
 } from './archives/commands.ts';
-import type {
+import {
   RegisterBroker,
-  RegisterBrokerReply,
+  type RegisterBrokerReply,
   ReportMark,
-  ReportMarkReply,
+  type ReportMarkReply,
   SetBrokerState,
-  SetBrokerStateReply,
+  type SetBrokerStateReply,
   UnregisterBroker,
-  UnregisterBrokerReply,
+  type UnregisterBrokerReply,
 } from './brokers/commands.ts';
-import type { ReportProtections, ReportProtectionsReply } from './cluster/plan-protections.ts';
-import type { AlterConfigs, AlterConfigsReply, IncrementalAlterConfigs } from './config-changes/commands.ts';
-import type { AlterCredentials, AlterCredentialsReply } from './credentials/commands.ts';
-import type { Campaign, CampaignReply, Resign, ResignReply } from './elections/commands.ts';
-import type { InitialiseCluster, InitialiseClusterReply } from './features/cluster.ts';
-import type { UpdateFeatures, UpdateFeaturesReply } from './features/feature.ts';
-import type { BeginGeneration, BeginGenerationReply, ReportSharedEnds } from './generation/commands.ts';
-import type { Transact, TransactReply } from './keys/commands.ts';
-import type { ChangeMirror, ChangeMirrorReply } from './mirrors/commands.ts';
-import type {
+import { type TypeOf, union } from './checks.ts';
+import { ReportProtections, type ReportProtectionsReply } from './cluster/plan-protections.ts';
+import { AlterConfigs, type AlterConfigsReply, IncrementalAlterConfigs } from './config-changes/commands.ts';
+import { AlterCredentials, type AlterCredentialsReply } from './credentials/commands.ts';
+import { Campaign, type CampaignReply, Resign, type ResignReply } from './elections/commands.ts';
+import { InitialiseCluster, type InitialiseClusterReply } from './features/cluster.ts';
+import { UpdateFeatures, type UpdateFeaturesReply } from './features/feature.ts';
+import { BeginGeneration, type BeginGenerationReply, ReportSharedEnds } from './generation/commands.ts';
+import { Transact, type TransactReply } from './keys/commands.ts';
+import { ChangeMirror, type ChangeMirrorReply } from './mirrors/commands.ts';
+import {
   ChangePartition,
-  ChangePartitionReply,
+  type ChangePartitionReply,
   CreatePartitions,
-  CreatePartitionsReply,
+  type CreatePartitionsReply,
   WithdrawReplica,
-  WithdrawReplicaReply,
+  type WithdrawReplicaReply,
 } from './partitions/commands.ts';
-import type {
+import {
   BalanceLeaders,
-  BalanceLeadersReply,
+  type BalanceLeadersReply,
   CompareLogs,
-  CompareLogsReply,
+  type CompareLogsReply,
   ContinueElections,
-  ContinueElectionsReply,
+  type ContinueElectionsReply,
   ElectLeaders,
-  ElectLeadersReply,
+  type ElectLeadersReply,
 } from './partitions/election-commands.ts';
-import type { ReassignPartitions, ReassignPartitionsReply } from './partitions/reassignment-commands.ts';
-import type { AllocateProducerIds, AllocateProducerIdsReply } from './producer-ids/commands.ts';
-import type { AlterQuotas, AlterQuotasReply } from './quotas/commands.ts';
-import type { ChangeRegistry, ChangeRegistryReply } from './schemas/commands.ts';
-import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './sessions/commands.ts';
-import type { ChangeStandby, ChangeStandbyReply } from './standby/commands.ts';
-import type { CreateTopics, CreateTopicsReply, DeleteTopics, DeleteTopicsReply } from './topics/commands.ts';
+import { ReassignPartitions, type ReassignPartitionsReply } from './partitions/reassignment-commands.ts';
+import { AllocateProducerIds, type AllocateProducerIdsReply } from './producer-ids/commands.ts';
+import { AlterQuotas, type AlterQuotasReply } from './quotas/commands.ts';
+import { ChangeRegistry, type ChangeRegistryReply } from './schemas/commands.ts';
+import { EndSessions, type EndSessionsReply, OpenSession, type OpenSessionReply } from './sessions/commands.ts';
+import { ChangeStandby, type ChangeStandbyReply } from './standby/commands.ts';
+import { CreateTopics, type CreateTopicsReply, DeleteTopics, type DeleteTopicsReply } from './topics/commands.ts';
 
-export type MetadataCommand =
-  | InitialiseCluster
-  | RegisterBroker
-  | UnregisterBroker
-  | SetBrokerState
-  | ReportMark
-  | CreateTopics
-  | DeleteTopics
-  | CreatePartitions
-  | ChangePartition
-  | WithdrawReplica
-  | ElectLeaders
-  | BalanceLeaders
-  | ContinueElections
-  | CompareLogs
-  | ReassignPartitions
-  | IncrementalAlterConfigs
-  | AlterConfigs
-  | AllocateProducerIds
-  | AlterQuotas
-  | OpenSession
-  | EndSessions
-  | Transact
-  | Campaign
-  | Resign
-  | CreateAcls
-  | DeleteAcls
-  | ReportProtections
-  | AlterCredentials
-  | UpdateFeatures
-  | ChangeArchive
-  | RaiseArchiveStart
-  | ChangeBucket
-  | BeginTopicRestore
-  | AdvanceTopicRestore
-  | ChangeMirror
-  | ChangeStandby
-  | ChangeRegistry
-  | SealTopic
-  | ReportSharedEnds
-  | BeginGeneration;
+export const MetadataCommand = union(
+  InitialiseCluster,
+  RegisterBroker,
+  UnregisterBroker,
+  SetBrokerState,
+  ReportMark,
+  CreateTopics,
+  DeleteTopics,
+  CreatePartitions,
+  ChangePartition,
+  WithdrawReplica,
+  ElectLeaders,
+  BalanceLeaders,
+  ContinueElections,
+  CompareLogs,
+  ReassignPartitions,
+  IncrementalAlterConfigs,
+  AlterConfigs,
+  AllocateProducerIds,
+  AlterQuotas,
+  OpenSession,
+  EndSessions,
+  Transact,
+  Campaign,
+  Resign,
+  CreateAcls,
+  DeleteAcls,
+  ReportProtections,
+  AlterCredentials,
+  UpdateFeatures,
+  ChangeArchive,
+  RaiseArchiveStart,
+  ChangeBucket,
+  BeginTopicRestore,
+  AdvanceTopicRestore,
+  ChangeMirror,
+  ChangeStandby,
+  ChangeRegistry,
+  SealTopic,
+  ReportSharedEnds,
+  BeginGeneration,
+);
+export type MetadataCommand = TypeOf<typeof MetadataCommand>;
 
 /** The reply to each kind of command. */
 export interface RepliesByKind {

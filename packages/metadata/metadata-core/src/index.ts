@@ -9,6 +9,7 @@ export * from './balancer/plan-growth.ts';
 export * from './balancer/plan-round.ts';
 export * from './brokers/commands.ts';
 export { forgottenHostProblem } from './brokers/host-problem.ts';
+export type { Check } from './checks.ts';
 export * from './checksum.ts';
 export {
   featureLevel,
@@ -45,7 +46,7 @@ export * from './delta.ts';
 export * from './elections/commands.ts';
 export * from './elections/list.ts';
 export * from './elections/read.ts';
-export * from './encoding/encode-records.ts';
+export * from './encode-records.ts';
 export * from './encoding/record-format-error.ts';
 export * from './features/cluster.ts';
 export * from './features/feature.ts';
@@ -75,8 +76,8 @@ export * from './quotas/commands.ts';
 export * from './quotas/effective-quota.ts';
 export * from './quotas/filter.ts';
 export * from './quotas/quota-names.ts';
-export * from './record.ts';
-export * from './records/coordination.ts';
+export type { MetadataRecord } from './record.ts';
+export { type CoordinationRecord, revisionOf } from './records/coordination.ts';
 export * from './replay.ts';
 export * from './schemas/commands.ts';
 export * from './schemas/refusals.ts';

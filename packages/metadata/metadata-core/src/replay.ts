@@ -4,7 +4,7 @@
  */
 import { unreachable } from '@ottla/base';
 import type { MetadataImage } from './image.ts';
-import type { MetadataRecord, PartitionReassigning, PartitionSet } from './record.ts';
+import type { MetadataRecord, RecordOf } from './record.ts';
 import { replayAclSet } from './replay/acls.ts';
 import {
   replayEpochsReserved,
@@ -26,10 +26,11 @@ import { replayRegistry } from './replay/schemas.ts';
 import { replayStandby } from './replay/standby.ts';
 import {
   replayReplicationChosen,
+  replayRestoreAdvanced,
+  replayRestoreSet,
   replayTopicCreated,
   replayTopicDeleted,
   replayTopicLife,
-  replayTopicRestore,
   replayTopicSeal,
 } from './replay/topics.ts';
 import { archiveKey } from './state/archive.ts';
@@ -63,8 +64,9 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
     case 'topicSealSet':
       return replayTopicSeal(image, record);
     case 'topicRestoreSet':
+      return replayRestoreSet(image, record);
     case 'topicRestoreAdvanced':
-      return replayTopicRestore(image, record);
+      return replayRestoreAdvanced(image, record);
     case 'partitionSet':
     case 'partitionReassigning':
       return replayPartitionsSet(image, [record]);
@@ -134,7 +136,7 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
 /** The image after all these records. Consecutive partition records of one topic are applied in one step. */
 export function replayAll(image: MetadataImage, records: Iterable<MetadataRecord>): MetadataImage {
   let next = image;
-  let run: (PartitionSet | PartitionReassigning)[] = [];
+  let run: RecordOf<'partitionSet' | 'partitionReassigning'>[] = [];
   for (const record of records) {
     const partition = record.kind === 'partitionSet' || record.kind === 'partitionReassigning' ? record : undefined;
     if (run.length > 0 && run[0]?.topicId !== partition?.topicId) {

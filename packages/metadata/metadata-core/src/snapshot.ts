@@ -3,7 +3,7 @@
  * the history.
  */
 import type { TopicId } from '@ottla/base';
-import { encodeRecord } from './encoding/encode-records.ts';
+import { encodeRecord } from './encode-records.ts';
 import type { MetadataImage } from './image.ts';
 import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
@@ -89,7 +89,7 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   yield { kind: 'topicCreated', topicId, name, ...(replicationSource && { replicationSource }) };
   if (topic.life !== undefined) yield { kind: 'topicLifeSet', topicId, life: topic.life };
   if (topic.seal !== undefined) yield { kind: 'topicSealSet', topicId, seal: topic.seal };
-  if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, restore: topic.restore };
+  if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, ...topic.restore };
   yield* topicMirrorRecords(topic);
   for (const [index, state] of topic.partitions.entries()) yield partitionRecord(topicId, index, state);
   for (const partition of image.archives.size === 0 ? [] : topic.partitions.keys()) {

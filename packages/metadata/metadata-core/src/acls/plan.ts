@@ -5,14 +5,14 @@ import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { aclFiltersPerCommandMax, aclsMax, aclTextCharsMax, itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { AclSet } from '../records/acls.ts';
+import type { RecordOf } from '../record.ts';
 import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType, aclKey } from '../state/acl.ts';
 import { weighAcl } from '../state/weights.ts';
 import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply, NamedAcl } from './commands.ts';
 import { findAcls } from './filter.ts';
 
 export function planCreateAcls(image: MetadataImage, command: CreateAcls, context: PlanContext): Plan<CreateAclsReply> {
-  const records = new Map<string, AclSet>();
+  const records = new Map<string, RecordOf<'aclSet'>>();
   const level = levelProblem(image, 'accessControl');
   const budget = new HeapBudget(image, context);
   const acls = command.acls.map((named, index) => {
@@ -31,7 +31,7 @@ export function planCreateAcls(image: MetadataImage, command: CreateAcls, contex
 }
 
 export function planDeleteAcls(image: MetadataImage, command: DeleteAcls): Plan<DeleteAclsReply> {
-  const records = new Map<string, AclSet>();
+  const records = new Map<string, RecordOf<'aclSet'>>();
   const filters = command.filters.map((filter, index) => {
     if (index >= aclFiltersPerCommandMax) return { outcome: tooManyFilters, deleted: [] };
     const deleted = findAcls(image, filter).filter((acl) => !records.has(aclKey(acl)));

@@ -1,70 +1,76 @@
 import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
-import type { TopicRestoreAdvanced } from '../records/archives.ts';
-import type { ArchivePointer, BucketState } from '../state/archive.ts';
-import type { RestoreSource, TopicSeal } from '../state/topic.ts';
-import type { LifeAtPoint } from '../state/topic-life.ts';
-import type { NewTopic } from '../topics/commands.ts';
+import {
+  flag,
+  integer,
+  list,
+  type ObjectOf,
+  object,
+  optional,
+  orUndefined,
+  type TypeOf,
+  text,
+  variant,
+} from '../checks.ts';
+import { archivePointer, bucketState } from '../records/archives.ts';
+import { restoreCounts, restoreList, restoreSource, topicLife, topicSeal } from '../records/topics.ts';
+import { NewTopic } from '../topics/commands.ts';
 
-/** A command that only the current leader of a partition may give. */
-export interface OfArchiveLeader {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly brokerId: BrokerId;
-  readonly leaderEpoch: number;
-}
+/** The fields of each command that only the current leader of a partition may give. */
+const leaderFields = {
+  topicId: text<TopicId>(),
+  partition: integer(),
+  brokerId: integer<BrokerId>(),
+  leaderEpoch: integer(),
+};
+export type OfArchiveLeader = ObjectOf<typeof leaderFields>;
 
 /** Replaces a pointer by one with the next version and the current era. */
-export interface ChangeArchive extends OfArchiveLeader {
-  readonly kind: 'changeArchive';
-  readonly pointer: ArchivePointer;
-}
+export const ChangeArchive = variant('changeArchive', { ...leaderFields, pointer: archivePointer });
+export type ChangeArchive = TypeOf<typeof ChangeArchive>;
 
 /** Raises the start of a tiered partition. An upload in flight stays valid. */
-export interface RaiseArchiveStart extends OfArchiveLeader {
-  readonly kind: 'raiseArchiveStart';
-  readonly startOffset: number;
-}
+export const RaiseArchiveStart = variant('raiseArchiveStart', { ...leaderFields, startOffset: integer() });
+export type RaiseArchiveStart = TypeOf<typeof RaiseArchiveStart>;
 
 /** Replaces the state of the bucket, if it still has `expectedVersion`. */
-export interface ChangeBucket {
-  readonly kind: 'changeBucket';
-  readonly expectedVersion: number;
-  readonly bucket: BucketState;
-}
+export const ChangeBucket = variant('changeBucket', { expectedVersion: integer(), bucket: bucketState });
+export type ChangeBucket = TypeOf<typeof ChangeBucket>;
+
+export const SealedEnds = object({
+  sealId: text(),
+  /** By partition. */
+  endOffsets: list(integer()),
+});
+export type SealedEnds = TypeOf<typeof SealedEnds>;
 
 /** Creates a topic that is closed to clients until its leaders have filled it from a backup point. */
-export interface BeginTopicRestore {
-  readonly kind: 'beginTopicRestore';
-  readonly topic: NewTopic;
+export const BeginTopicRestore = variant('beginTopicRestore', {
+  topic: NewTopic,
   /** A topic that is deleted in the same step, so that no client can create the name in between. */
-  readonly replacedId: TopicId | undefined;
-  readonly source: RestoreSource;
+  replacedId: orUndefined(text<TopicId>()),
+  source: restoreSource,
   /** Missing below the feature level of lives. */
-  readonly sourceLife?: LifeAtPoint | undefined;
+  sourceLife: optional(object({ life: topicLife, endOffsets: list(integer()) })),
   /** The seal that the replaced topic must still have, and its ends under that seal. */
-  readonly sealed?: SealedEnds | undefined;
+  sealed: optional(SealedEnds),
   /** See `TopicRestore`. */
-  readonly coordinators: readonly number[];
-}
-
-export interface SealedEnds {
-  readonly sealId: string;
-  /** By partition. */
-  readonly endOffsets: readonly number[];
-}
+  coordinators: list(integer()),
+});
+export type BeginTopicRestore = TypeOf<typeof BeginTopicRestore>;
 
 /** Sets this seal if the topic has none, or removes it if the topic has it. */
-export interface SealTopic {
-  readonly kind: 'sealTopic';
-  readonly topicId: TopicId;
-  readonly seal: TopicSeal;
-  readonly isSealed: boolean;
-}
+export const SealTopic = variant('sealTopic', { topicId: text<TopicId>(), seal: topicSeal, isSealed: flag() });
+export type SealTopic = TypeOf<typeof SealTopic>;
 
 /** Reports a step whose records are committed. So it also counts if it comes from a deposed leader. */
-export interface AdvanceTopicRestore extends Omit<TopicRestoreAdvanced, 'kind'> {
-  readonly kind: 'advanceTopicRestore';
-}
+export const AdvanceTopicRestore = variant('advanceTopicRestore', {
+  topicId: text<TopicId>(),
+  /** The list of `TopicRestore` that has the step. */
+  list: restoreList,
+  partition: integer(),
+  counts: restoreCounts,
+});
+export type AdvanceTopicRestore = TypeOf<typeof AdvanceTopicRestore>;
 
 export interface ArchiveReply {
   readonly outcome: ProtocolOutcome;

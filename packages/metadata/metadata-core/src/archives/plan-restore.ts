@@ -12,7 +12,7 @@ import {
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { TopicLifeSet } from '../records/archives.ts';
+import type { RecordOf } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { type BucketState, bucketFeature } from '../state/archive.ts';
 import { isRestoring, noRestoreCounts, type TopicRestore } from '../state/topic.ts';
@@ -47,7 +47,7 @@ export function planBeginTopicRestore(
       ...deletion.records,
       ...creation.records,
       ...lifeRecords(image, command, created.topicId),
-      { kind: 'topicRestoreSet', topicId: created.topicId, restore },
+      { kind: 'topicRestoreSet', topicId: created.topicId, ...restore },
     ],
     reply: { outcome: success },
   };
@@ -80,7 +80,7 @@ function lifeRecords(
   image: MetadataImage,
   { sourceLife, replacedId, sealed }: BeginTopicRestore,
   topicId: TopicId,
-): TopicLifeSet[] {
+): RecordOf<'topicLifeSet'>[] {
   if (sourceLife === undefined || !hasCapability(image, 'topicLives')) return [];
   const replaced = replacedId === undefined ? undefined : image.topics.get(replacedId);
   return [

@@ -1,5 +1,6 @@
 /** What brokers tell the balancer, and what it tells operators. */
 import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
+import { integer, list, object, type TypeOf, text, union, variant } from '../checks.ts';
 import type { BalancerMode } from '../configs/balancer-configs.ts';
 import type { MoveReason } from '../state/partition.ts';
 
@@ -11,28 +12,34 @@ export interface BalancerAccess {
   status(): Promise<BalancerStatus | ProtocolOutcome>;
 }
 
-/** The volume of a broker and the logs on it, at one moment. */
-export interface DiskReport {
-  readonly brokerId: BrokerId;
-  /** The version of the program. */
-  readonly version: string;
-  /** Both are -1 if they are unknown. Blocks that only the super user may write are in neither. */
-  readonly usedBytes: number;
-  readonly freeBytes: number;
-  /** Clients cannot write with less free space. */
-  readonly reserveBytes: number;
-  /** Empty logs are left out. So are the smallest ones of very many, which then count like other files on the volume. */
-  readonly topics: readonly ReportedTopic[];
-}
-
-export interface ReportedTopic {
-  readonly topicId: TopicId;
-  readonly partitions: readonly number[];
+export const ReportedTopic = object({
+  topicId: text<TopicId>(),
+  partitions: list(integer()),
   /** The size of each of these logs. */
-  readonly bytes: readonly number[];
+  bytes: list(integer()),
   /** The partitions whose logs are damaged, or still have the files of a damaged log beside them. */
-  readonly damaged: readonly number[];
-}
+  damaged: list(integer()),
+});
+export type ReportedTopic = TypeOf<typeof ReportedTopic>;
+
+/** The volume of a broker and the logs on it, at one moment. */
+export const DiskReport = object({
+  brokerId: integer<BrokerId>(),
+  /** The version of the program. */
+  version: text(),
+  /** Both are -1 if they are unknown. Blocks that only the super user may write are in neither. */
+  usedBytes: integer(),
+  freeBytes: integer(),
+  /** Clients cannot write with less free space. */
+  reserveBytes: integer(),
+  /** Empty logs are left out. So are the smallest ones of very many, which then count like other files on the volume. */
+  topics: list(ReportedTopic),
+});
+export type DiskReport = TypeOf<typeof DiskReport>;
+
+/** The calls of `BalancerAccess`, as a node forwards them to the leader. */
+export const BalancerCommand = union(variant('reportDisk', { report: DiskReport }), variant('describeBalancer', {}));
+export type BalancerCommand = TypeOf<typeof BalancerCommand>;
 
 /** See `DescribeBalancerResponse` in `balancer.proto`. */
 export interface BalancerStatus {

@@ -1,6 +1,6 @@
-import type { BrokerEpoch, BrokerId, ProtocolOutcome } from '@ottla/base';
-import type { FeatureRange } from '../features/feature.ts';
-import type { BrokerEndpoint, DirectoryMark, MissingLogs } from '../state/broker.ts';
+import type { BrokerEpoch, BrokerId, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
+import { flag, integer, list, object, oneOf, optional, orUndefined, type TypeOf, text, variant } from '../checks.ts';
+import { brokerEndpoint, directoryMark, featureRange } from '../records/brokers.ts';
 import type { SessionId } from '../state/session.ts';
 
 /**
@@ -9,36 +9,36 @@ import type { SessionId } from '../state/session.ts';
  * the old incarnation is open, another incarnation is refused with DUPLICATE_BROKER_REGISTRATION. A registration
  * without a session does not block another incarnation.
  */
-export interface RegisterBroker {
-  readonly kind: 'registerBroker';
-  readonly brokerId: BrokerId;
+export const RegisterBroker = variant('registerBroker', {
+  brokerId: integer<BrokerId>(),
   /** 32 lower-case hexadecimal digits, new at every start of the process. */
-  readonly incarnationId: string;
-  readonly endpoints: readonly BrokerEndpoint[];
-  readonly rack: string | undefined;
+  incarnationId: text(),
+  endpoints: list(brokerEndpoint),
+  rack: orUndefined(text()),
   /** The first node of its host. Default: this broker. */
-  readonly hostId?: BrokerId;
+  hostId: optional(integer<BrokerId>()),
   /** A broker that must recover its logs registers as fenced, and is unfenced later with `setBrokerState`. */
-  readonly fenced: boolean;
+  fenced: flag(),
   /** The session of the registration. Without a session, the liveness of the broker is not checked. */
-  readonly sessionId?: SessionId;
+  sessionId: optional(integer<SessionId>()),
   /**
    * Whether the previous process of this broker stopped cleanly, so that all its records are on the disk. Default:
    * false. Then its replicas of topics with `flush.policy=os` may lack acknowledged records.
    */
-  readonly stoppedCleanly?: boolean;
+  stoppedCleanly: optional(flag()),
   /**
    * The partitions whose log is missing on the disk of this broker or cannot be opened, although it was in sync or an eligible leader. Its
    * replicas of them lack all records. Default: none.
    */
-  readonly missingLogs?: readonly MissingLogs[];
+  missingLogs: optional(list(object({ topicId: text<TopicId>(), partitions: list(integer<PartitionIndex>()) }))),
   /** The mark in its data directory. If it is behind the reported one, all its replicas may lack records. Default: no check. */
-  readonly mark?: DirectoryMark;
+  mark: optional(directoryMark),
   /** `log.flush.policy` in the settings of this node, for a metadata leader that does not read it from `features`. */
-  readonly flushPolicy?: 'group' | 'os';
+  flushPolicy: optional(oneOf('group', 'os')),
   /** The supported feature levels, and `electionFeatures`. Default: up to the current level of the cluster. */
-  readonly features?: readonly FeatureRange[];
-}
+  features: optional(list(featureRange)),
+});
+export type RegisterBroker = TypeOf<typeof RegisterBroker>;
 
 export interface RegisterBrokerReply {
   readonly outcome: ProtocolOutcome;
@@ -47,10 +47,8 @@ export interface RegisterBrokerReply {
 }
 
 /** Removes a registration permanently. Partitions keep their replicas. Other replicas become leaders where possible. */
-export interface UnregisterBroker {
-  readonly kind: 'unregisterBroker';
-  readonly brokerId: BrokerId;
-}
+export const UnregisterBroker = variant('unregisterBroker', { brokerId: integer<BrokerId>() });
+export type UnregisterBroker = TypeOf<typeof UnregisterBroker>;
 
 export interface UnregisterBrokerReply {
   readonly outcome: ProtocolOutcome;
@@ -60,24 +58,21 @@ export interface UnregisterBrokerReply {
  * Fences or unfences a broker, or starts its controlled shutdown. The broker then leads no partitions, and leaves the
  * ISR of partitions with other members.
  */
-export interface SetBrokerState {
-  readonly kind: 'setBrokerState';
-  readonly brokerId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-  readonly fenced: boolean;
-  readonly shuttingDown: boolean;
-}
+export const SetBrokerState = variant('setBrokerState', {
+  brokerId: integer<BrokerId>(),
+  brokerEpoch: integer<BrokerEpoch>(),
+  fenced: flag(),
+  shuttingDown: flag(),
+});
+export type SetBrokerState = TypeOf<typeof SetBrokerState>;
 
 export interface SetBrokerStateReply {
   readonly outcome: ProtocolOutcome;
 }
 
 /** Reports a mark that is durable in the data directory of a broker. The epoch of the mark must be that of the registration. */
-export interface ReportMark {
-  readonly kind: 'reportMark';
-  readonly brokerId: BrokerId;
-  readonly mark: DirectoryMark;
-}
+export const ReportMark = variant('reportMark', { brokerId: integer<BrokerId>(), mark: directoryMark });
+export type ReportMark = TypeOf<typeof ReportMark>;
 
 export interface ReportMarkReply {
   readonly outcome: ProtocolOutcome;

@@ -1,7 +1,6 @@
 /** Plans changes of feature levels. A level only rises, and only if every registered broker supports it. */
 import { ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
 import {
-  type FeatureLevelSet,
   type FeatureUpdate,
   supportedFeatures,
   supportsLevel,
@@ -12,6 +11,7 @@ import {
 import { enabledBetween, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { RecordOf } from '../record.ts';
 import type { BrokerRegistration } from '../state/broker.ts';
 
 export function planUpdateFeatures(
@@ -32,7 +32,7 @@ export function planUpdateFeatures(
     return { records: [], reply: { updates } };
   const records = command.updates
     .filter(({ name, level }) => featureLevel(image, name) !== level)
-    .map(({ name, level }): FeatureLevelSet => {
+    .map(({ name, level }): RecordOf<'featureLevelSet'> => {
       const needsId = name === metadataFeature && level >= levelOf('bootstrapIds') && !image.cluster.bootstrapId;
       return { kind: 'featureLevelSet', name, level, ...(needsId && { bootstrapId: context.randomTopicId() }) };
     });

@@ -3,19 +3,20 @@
  * enough, a trial of ACLs on one node would keep all others from restarting.
  */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { integer, list, type TypeOf, text, variant } from '../checks.ts';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan } from '../plan-context.ts';
 
-export interface ReportProtections {
-  readonly kind: 'reportProtections';
-  readonly nodeId: number;
-  readonly names: readonly string[];
+export const ReportProtections = variant('reportProtections', {
+  nodeId: integer(),
+  names: list(text()),
   /** The protections that the operator has given up. */
-  readonly dropped: readonly string[];
+  dropped: list(text()),
   /** The members of the quorum. The image knows only brokers, and only after their first start. */
-  readonly members: readonly number[];
-}
+  members: list(integer()),
+});
+export type ReportProtections = TypeOf<typeof ReportProtections>;
 
 export interface ReportProtectionsReply {
   readonly outcome: ProtocolOutcome;

@@ -1,4 +1,5 @@
 import type { ProtocolOutcome } from '@ottla/base';
+import { flag, integer, list, map, object, oneOf, orNull, orUndefined, type TypeOf, text, variant } from '../checks.ts';
 
 /** A resource of a request. Its type is Kafka's number, and may be unknown to this version. */
 export interface NamedResource {
@@ -22,30 +23,31 @@ export function repeatedResources(resources: readonly NamedResource[]): Readonly
   return repeated;
 }
 
+export const ConfigOperation = object({
+  name: text(),
+  /** `append` and `subtract` are for lists. */
+  operation: oneOf('set', 'delete', 'append', 'subtract'),
+  /** Undefined only with `delete`. */
+  value: orUndefined(text()),
+});
+export type ConfigOperation = TypeOf<typeof ConfigOperation>;
+
 /**
  * Changes single values and keeps the others (KIP-339). Each resource is independent. Its changes are applied together
  * or not at all.
  */
-export interface IncrementalAlterConfigs {
-  readonly kind: 'incrementalAlterConfigs';
-  readonly resources: readonly (NamedResource & { readonly changes: readonly ConfigOperation[] })[];
-  readonly validateOnly: boolean;
-}
-
-export interface ConfigOperation {
-  readonly name: string;
-  /** `append` and `subtract` are for lists. */
-  readonly operation: 'set' | 'delete' | 'append' | 'subtract';
-  /** Undefined only with `delete`. */
-  readonly value: string | undefined;
-}
+export const IncrementalAlterConfigs = variant('incrementalAlterConfigs', {
+  resources: list(object({ type: integer(), name: text(), changes: list(ConfigOperation) })),
+  validateOnly: flag(),
+});
+export type IncrementalAlterConfigs = TypeOf<typeof IncrementalAlterConfigs>;
 
 /** Replaces all values that are set on a resource (Kafka's older request). */
-export interface AlterConfigs {
-  readonly kind: 'alterConfigs';
-  readonly resources: readonly (NamedResource & { readonly configs: ReadonlyMap<string, string | null> })[];
-  readonly validateOnly: boolean;
-}
+export const AlterConfigs = variant('alterConfigs', {
+  resources: list(object({ type: integer(), name: text(), configs: map(orNull(text())) })),
+  validateOnly: flag(),
+});
+export type AlterConfigs = TypeOf<typeof AlterConfigs>;
 
 /** The reply to both commands, in the order of the command. */
 export interface AlterConfigsReply {

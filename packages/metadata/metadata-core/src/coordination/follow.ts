@@ -5,7 +5,7 @@
 
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../record.ts';
-import { type CoordinationRecord, revisionOf } from '../records/coordination.ts';
+import { type CoordinationRecord, coordinationKinds, revisionOf } from '../records/coordination.ts';
 import { replayCoordination } from '../replay/coordination.ts';
 import { replayAll } from '../replay.ts';
 import type { Candidate } from '../state/candidate.ts';
@@ -94,18 +94,8 @@ function hasRevisions(records: readonly MetadataRecord[]): boolean {
 }
 
 function isCoordination(record: MetadataRecord): record is CoordinationRecord {
-  return coordinationKinds.has(record.kind);
+  return record.kind in coordinationKinds;
 }
-
-const coordinationKinds: ReadonlySet<string> = new Set<CoordinationRecord['kind']>([
-  'sessionOpened',
-  'sessionEnded',
-  'keySet',
-  'keyDeleted',
-  'candidateSet',
-  'candidateResigned',
-  'revisionReached',
-]);
 
 /**
  * The end of the group that starts here. Records of the same revision are one group. Records without a revision form a

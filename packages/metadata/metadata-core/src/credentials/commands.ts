@@ -1,26 +1,28 @@
 import type { ProtocolOutcome } from '@ottla/base';
-
-/** Sets and deletes credentials. Each user is independent. The changes of a user are applied together or not at all. */
-export interface AlterCredentials {
-  readonly kind: 'alterCredentials';
-  readonly changes: readonly CredentialChange[];
-  /** What each user must be before the changes. `first`: the cluster has never had the user `admin`. */
-  readonly condition?: 'new' | 'existing' | 'first' | undefined;
-}
+import { bytes, integer, list, oneOf, optional, type TypeOf, text, union, variant } from '../checks.ts';
 
 /** A change of one credential. The mechanism is Kafka's number, and may be unknown to this version. */
-export type CredentialChange =
-  | { readonly kind: 'delete'; readonly user: string; readonly mechanism: number }
-  | {
-      readonly kind: 'set';
-      readonly user: string;
-      readonly mechanism: number;
-      readonly salt: Uint8Array;
-      readonly iterations: number;
-      readonly storedKey: Uint8Array;
-      readonly serverKey: Uint8Array;
-      readonly isPaired?: true;
-    };
+export const CredentialChange = union(
+  variant('delete', { user: text(), mechanism: integer() }),
+  variant('set', {
+    user: text(),
+    mechanism: integer(),
+    salt: bytes(),
+    iterations: integer(),
+    storedKey: bytes(),
+    serverKey: bytes(),
+    isPaired: optional(oneOf(true)),
+  }),
+);
+export type CredentialChange = TypeOf<typeof CredentialChange>;
+
+/** Sets and deletes credentials. Each user is independent. The changes of a user are applied together or not at all. */
+export const AlterCredentials = variant('alterCredentials', {
+  changes: list(CredentialChange),
+  /** What each user must be before the changes. `first`: the cluster has never had the user `admin`. */
+  condition: optional(oneOf('new', 'existing', 'first')),
+});
+export type AlterCredentials = TypeOf<typeof AlterCredentials>;
 
 /** The result for each user, in the order in which the command first contains them. */
 export interface AlterCredentialsReply {

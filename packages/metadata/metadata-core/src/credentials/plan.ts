@@ -13,7 +13,7 @@ import {
   scramSaltBytesMin,
 } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { CredentialDeleted, CredentialSet } from '../records/credentials.ts';
+import type { RecordOf } from '../record.ts';
 import { credentialKey, ScramMechanism, scramKeyBytes } from '../state/credential.ts';
 import { weighCredential } from '../state/weights.ts';
 import type { AlterCredentials, AlterCredentialsReply, CredentialChange } from './commands.ts';
@@ -26,7 +26,7 @@ export function planAlterCredentials(
   command: AlterCredentials,
   context: PlanContext,
 ): Plan<AlterCredentialsReply> {
-  const records: (CredentialSet | CredentialDeleted)[] = [];
+  const records: RecordOf<'credentialSet' | 'credentialDeleted'>[] = [];
   const level = levelProblem(image, 'credentials');
   let count = image.credentials.size;
   const isTooLong = command.changes.length > itemsPerCommandMax;
@@ -52,7 +52,11 @@ export function planAlterCredentials(
 }
 
 /** A password that is replaced or deleted for one mechanism must not stay valid for the other one. */
-function endedPartners(image: MetadataImage, user: string, changes: readonly CredentialChange[]): CredentialDeleted[] {
+function endedPartners(
+  image: MetadataImage,
+  user: string,
+  changes: readonly CredentialChange[],
+): RecordOf<'credentialDeleted'>[] {
   return Object.values(ScramMechanism)
     .filter((mechanism) => changes.every((change) => change.mechanism !== mechanism))
     .filter((mechanism) => image.credentials.get(credentialKey({ user, mechanism }))?.isPaired === true)
@@ -132,7 +136,7 @@ function valueProblem(change: Extract<CredentialChange, { kind: 'set' }>): strin
   return undefined;
 }
 
-function recordOf(change: Change, userId: string): CredentialSet | CredentialDeleted {
+function recordOf(change: Change, userId: string): RecordOf<'credentialSet' | 'credentialDeleted'> {
   const { user, mechanism } = change;
   if (change.kind === 'delete') return { kind: 'credentialDeleted', user, mechanism };
   const { salt, iterations, storedKey, serverKey, isPaired } = change;

@@ -1,5 +1,7 @@
 import type { ProtocolOutcome } from '@ottla/base';
-import type { Candidate, ElectionId } from '../state/candidate.ts';
+import { bytes, flag, integer, type TypeOf, variant } from '../checks.ts';
+import { electionIdFields } from '../records/coordination.ts';
+import type { Candidate } from '../state/candidate.ts';
 import type { Revision } from '../state/revision.ts';
 import type { SessionId } from '../state/session.ts';
 
@@ -7,13 +9,14 @@ import type { SessionId } from '../state/session.ts';
  * Joins the queue of an election or lock. A session can be in a queue once. A repeated command returns its place, and
  * replaces its value if that has changed.
  */
-export interface Campaign extends ElectionId {
-  readonly kind: 'campaign';
-  readonly sessionId: SessionId;
-  readonly value: Uint8Array;
+export const Campaign = variant('campaign', {
+  ...electionIdFields,
+  sessionId: integer<SessionId>(),
+  value: bytes(),
   /** If false, the command is refused with DUPLICATE_RESOURCE when another session is the leader or holds the lock. */
-  readonly wait: boolean;
-}
+  wait: flag(),
+});
+export type Campaign = TypeOf<typeof Campaign>;
 
 export interface CampaignReply {
   readonly outcome: ProtocolOutcome;
@@ -31,14 +34,15 @@ export interface CampaignReply {
  * Leaves the queue. The leader, or the holder of the lock, passes it to the next candidate. Refused with
  * RESOURCE_NOT_FOUND if the candidate has already left.
  */
-export interface Resign extends ElectionId {
-  readonly kind: 'resign';
-  readonly sessionId: SessionId;
+export const Resign = variant('resign', {
+  ...electionIdFields,
+  sessionId: integer<SessionId>(),
   /**
    * The revision that `campaign` returned. So a late `resign` does not remove a newer candidate of the same session.
    */
-  readonly campaigned: Revision;
-}
+  campaigned: integer<Revision>(),
+});
+export type Resign = TypeOf<typeof Resign>;
 
 export interface ResignReply {
   readonly outcome: ProtocolOutcome;

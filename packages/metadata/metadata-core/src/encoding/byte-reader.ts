@@ -9,7 +9,7 @@ import { RecordFormatError } from './record-format-error.ts';
 export class ByteReader {
   readonly #bytes: Uint8Array;
   #at: number;
-  readonly #end: number;
+  #end: number;
 
   constructor(bytes: Uint8Array, start = 0, end: number = bytes.length) {
     this.#bytes = bytes;
@@ -90,12 +90,14 @@ export class ByteReader {
   part(length: number): ByteReader {
     const start = this.#at;
     this.skip(length);
-    return this.between(start, this.#at);
+    return new ByteReader(this.#bytes, start, this.#at);
   }
 
-  /** A reader for a range of bytes that this reader has already read. */
-  between(start: number, end: number): ByteReader {
-    return new ByteReader(this.#bytes, start, end);
+  /** Goes back to a range of bytes that this reader has already passed. */
+  moveTo(start: number, end: number): this {
+    this.#at = start;
+    this.#end = end;
+    return this;
   }
 }
 

@@ -1,5 +1,6 @@
 /** Identity and metadata level of the cluster, and the command that initialises them. */
 import type { ProtocolOutcome } from '@ottla/base';
+import { type TypeOf, text, variant } from '../checks.ts';
 
 /** The id of the cluster and the level of its record format. */
 export interface ClusterState {
@@ -36,10 +37,8 @@ export interface ClusterProtections {
 export const noCluster: ClusterState = Object.freeze({ clusterId: '', metadataLevel: 0 });
 
 /** Gives a new cluster its id. Succeeds again with the same id; another id is refused with INCONSISTENT_CLUSTER_ID. */
-export interface InitialiseCluster {
-  readonly kind: 'initialiseCluster';
-  readonly clusterId: string;
-}
+export const InitialiseCluster = variant('initialiseCluster', { clusterId: text() });
+export type InitialiseCluster = TypeOf<typeof InitialiseCluster>;
 
 export interface InitialiseClusterReply {
   readonly outcome: ProtocolOutcome;

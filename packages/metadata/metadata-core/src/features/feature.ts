@@ -1,5 +1,6 @@
-/** Features: ranges, levels, and the command and record that change a level. */
+/** Features: ranges, levels, and the command that changes a level. */
 import type { ProtocolOutcome } from '@ottla/base';
+import { flag, integer, list, object, type TypeOf, text, variant } from '../checks.ts';
 import { metadataFeature, metadataLevel } from './levels.ts';
 
 /** The levels of one feature that a version or a broker supports. */
@@ -25,26 +26,12 @@ export function supportsLevel(ranges: readonly FeatureRange[], name: string, lev
   return range === undefined ? level === 0 : level >= range.min && level <= range.max;
 }
 
-/** Sets the level of a feature. */
-export interface FeatureLevelSet {
-  readonly kind: 'featureLevelSet';
-  readonly name: string;
-  readonly level: number;
-  /** Set by the record with which an upgraded cluster reaches the level `bootstrapIds`. */
-  readonly bootstrapId?: string;
-}
+export const FeatureUpdate = object({ name: text(), level: integer() });
+export type FeatureUpdate = TypeOf<typeof FeatureUpdate>;
 
 /** Sets levels of features, either all or none. */
-export interface UpdateFeatures {
-  readonly kind: 'updateFeatures';
-  readonly updates: readonly FeatureUpdate[];
-  readonly validateOnly: boolean;
-}
-
-export interface FeatureUpdate {
-  readonly name: string;
-  readonly level: number;
-}
+export const UpdateFeatures = variant('updateFeatures', { updates: list(FeatureUpdate), validateOnly: flag() });
+export type UpdateFeatures = TypeOf<typeof UpdateFeatures>;
 
 /** In the order of the command. If one update is refused, nothing has changed. */
 export interface UpdateFeaturesReply {

@@ -1,26 +1,26 @@
 import type { ProtocolOutcome, TopicId } from '@ottla/base';
+import { integer, list, object, type TypeOf, text, variant } from '../checks.ts';
 
 /** Begins a generation. Does nothing and succeeds if the generation has already begun. */
-export interface BeginGeneration {
-  readonly kind: 'beginGeneration';
-  readonly generation: number;
+export const BeginGeneration = variant('beginGeneration', {
+  generation: integer(),
   /** Milliseconds since 1970. */
-  readonly nowMs: number;
-}
+  nowMs: integer(),
+});
+export type BeginGeneration = TypeOf<typeof BeginGeneration>;
 
 export interface BeginGenerationReply {
   readonly outcome: ProtocolOutcome;
 }
 
-/** Leaders report where their logs ended when the generation began. The first report of a partition counts. */
-export interface ReportSharedEnds {
-  readonly kind: 'reportSharedEnds';
-  readonly ends: readonly SharedEnd[];
-}
+export const SharedEnd = object({
+  topicId: text<TopicId>(),
+  partition: integer(),
+  leaderEpoch: integer(),
+  endOffset: integer(),
+});
+export type SharedEnd = TypeOf<typeof SharedEnd>;
 
-export interface SharedEnd {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly leaderEpoch: number;
-  readonly endOffset: number;
-}
+/** Leaders report where their logs ended when the generation began. The first report of a partition counts. */
+export const ReportSharedEnds = variant('reportSharedEnds', { ends: list(SharedEnd) });
+export type ReportSharedEnds = TypeOf<typeof ReportSharedEnds>;

@@ -5,7 +5,7 @@ import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { keyBytesMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { KeyDeleted, KeySet } from '../records/keys.ts';
+import type { RecordOf } from '../record.ts';
 import { replayKeyDeleted, replayKeySet } from '../replay/keys.ts';
 import type { CoordinationState } from '../state/coordination-state.ts';
 import type { KeyState } from '../state/key.ts';
@@ -41,7 +41,7 @@ export function planTransact(image: MetadataImage, command: Transact, context: P
 }
 
 /** The heap that the keys need more after these records. Negative if they need less. */
-function growthBytes({ keys }: CoordinationState, records: readonly (KeySet | KeyDeleted)[]): number {
+function growthBytes({ keys }: CoordinationState, records: readonly RecordOf<'keySet' | 'keyDeleted'>[]): number {
   let bytes = 0;
   for (const record of records) {
     const path = record.kind === 'keySet' ? record.key.path : record.path;
@@ -53,7 +53,7 @@ function growthBytes({ keys }: CoordinationState, records: readonly (KeySet | Ke
 }
 
 type Done =
-  | { readonly records: readonly (KeySet | KeyDeleted)[]; readonly results: readonly KeyResult[] }
+  | { readonly records: readonly RecordOf<'keySet' | 'keyDeleted'>[]; readonly results: readonly KeyResult[] }
   | { readonly problem: ProtocolOutcome };
 
 /**
@@ -65,7 +65,7 @@ function carryOut(
   operations: readonly KeyOperation[],
   { revision, bytesMax }: { readonly revision: Revision; readonly bytesMax: number },
 ): Done {
-  const records: (KeySet | KeyDeleted)[] = [];
+  const records: RecordOf<'keySet' | 'keyDeleted'>[] = [];
   const results: KeyResult[] = [];
   let state = before;
   let replyBytes = 0;
@@ -95,7 +95,10 @@ function resultOf(before: CoordinationState, operation: KeyOperation, revision: 
   return { kind, path, key: writtenKey({ path, value, session }, previous, revision), previous };
 }
 
-function recordOf({ kind, path, key, previous }: KeyResult, revision: Revision): KeySet | KeyDeleted | undefined {
+function recordOf(
+  { kind, path, key, previous }: KeyResult,
+  revision: Revision,
+): RecordOf<'keySet' | 'keyDeleted'> | undefined {
   if (kind === 'put' && key !== undefined) return { kind: 'keySet', key };
   return kind === 'delete' && previous !== undefined ? { kind: 'keyDeleted', path, revision } : undefined;
 }

@@ -1,49 +1,63 @@
 import type { LeaderEpoch, ProtocolOutcome, TopicId } from '@ottla/base';
-import type { LinkDefinition, MirrorCheckpoint, MirrorEnd } from '../state/mirror.ts';
+import {
+  bytes,
+  flag,
+  integer,
+  list,
+  map,
+  object,
+  optional,
+  orNull,
+  type TypeOf,
+  text,
+  union,
+  variant,
+} from '../checks.ts';
+import { linkDefinition, mirrorCheckpoint, mirrorEnd } from '../records/mirrors.ts';
+
+const leaderFields = { topicId: text<TopicId>(), partition: integer(), leaderEpoch: integer<LeaderEpoch>() };
+
+export const MirrorCheckpointReport = object({ ...leaderFields, checkpoint: mirrorCheckpoint });
+export type MirrorCheckpointReport = TypeOf<typeof MirrorCheckpointReport>;
+
+export const MirrorEndReport = object({ ...leaderFields, end: mirrorEnd });
+export type MirrorEndReport = TypeOf<typeof MirrorEndReport>;
+
+export const LinkUpdate = object({
+  isPaused: optional(flag()),
+  bytesPerSecond: optional(integer()),
+  settings: optional(map(text())),
+  secrets: optional(bytes()),
+});
+export type LinkUpdate = TypeOf<typeof LinkUpdate>;
+
+export const MirrorChange = union(
+  variant('create', { definition: linkDefinition }),
+  /** Missing fields stay. With `isPaused: false`, stopped topics are compared with the source again. */
+  variant('update', { definition: LinkUpdate }),
+  /** Refused while the link has topics that are not promoted. */
+  variant('delete', {}),
+  /** Null removes a note. */
+  variant('note', { notes: map(orNull(text())) }),
+  /** The source no longer continues the copy. Has no effect unless the topic is being copied. */
+  variant('stop', {
+    topicId: text<TopicId>(),
+    reason: text(),
+    /** The reason warns of missed tombstones. A resume accepts that for all partitions, so their checkpoints lose their times. */
+    warnsOfTombstones: optional(flag()),
+  }),
+  /** From the leaders of partitions that are being copied. Reports of former leaders have no effect. */
+  variant('checkpoint', { reports: list(MirrorCheckpointReport) }),
+  /** Has no effect on topics whose promotion has begun, so it can be repeated. */
+  variant('promote', { topicIds: list(text<TopicId>()) }),
+  /** From the leaders of partitions that are being promoted. Reports of former leaders have no effect. */
+  variant('advance', { reports: list(MirrorEndReport) }),
+);
+export type MirrorChange = TypeOf<typeof MirrorChange>;
 
 /** Changes a link or its topics, completely or not at all. `createTopics` creates the topics. */
-export interface ChangeMirror {
-  readonly kind: 'changeMirror';
-  readonly link: string;
-  readonly change: MirrorChange;
-}
-
-export type MirrorChange =
-  | { readonly kind: 'create'; readonly definition: LinkDefinition }
-  /** Missing fields stay. With `isPaused: false`, stopped topics are compared with the source again. */
-  | { readonly kind: 'update'; readonly definition: Partial<Omit<LinkDefinition, 'sourceClusterId'>> }
-  /** Refused while the link has topics that are not promoted. */
-  | { readonly kind: 'delete' }
-  /** Null removes a note. */
-  | { readonly kind: 'note'; readonly notes: ReadonlyMap<string, string | null> }
-  /** The source no longer continues the copy. Has no effect unless the topic is being copied. */
-  | {
-      readonly kind: 'stop';
-      readonly topicId: TopicId;
-      readonly reason: string;
-      /** The reason warns of missed tombstones. A resume accepts that for all partitions, so their checkpoints lose their times. */
-      readonly warnsOfTombstones?: boolean | undefined;
-    }
-  /** From the leaders of partitions that are being copied. Reports of former leaders have no effect. */
-  | { readonly kind: 'checkpoint'; readonly reports: readonly MirrorCheckpointReport[] }
-  /** Has no effect on topics whose promotion has begun, so it can be repeated. */
-  | { readonly kind: 'promote'; readonly topicIds: readonly TopicId[] }
-  /** From the leaders of partitions that are being promoted. Reports of former leaders have no effect. */
-  | { readonly kind: 'advance'; readonly reports: readonly MirrorEndReport[] };
-
-interface LeaderReport {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly leaderEpoch: LeaderEpoch;
-}
-
-export interface MirrorCheckpointReport extends LeaderReport {
-  readonly checkpoint: MirrorCheckpoint;
-}
-
-export interface MirrorEndReport extends LeaderReport {
-  readonly end: MirrorEnd;
-}
+export const ChangeMirror = variant('changeMirror', { link: text(), change: MirrorChange });
+export type ChangeMirror = TypeOf<typeof ChangeMirror>;
 
 export interface ChangeMirrorReply {
   readonly outcome: ProtocolOutcome;

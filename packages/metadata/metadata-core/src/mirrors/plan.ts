@@ -5,7 +5,7 @@ import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax, linkBytesMax, linksMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { TopicLifeSet } from '../records/archives.ts';
+import type { RecordOf } from '../record.ts';
 import type { MirrorRecord } from '../records/mirrors.ts';
 import { replayAll } from '../replay.ts';
 import { isMirror, type LinkDefinition, type MirrorLink, type MirrorPhase } from '../state/mirror.ts';
@@ -14,13 +14,14 @@ import { weighLinkNote } from '../state/weights.ts';
 import type {
   ChangeMirror,
   ChangeMirrorReply,
+  LinkUpdate,
   MirrorChange,
   MirrorCheckpointReport,
   MirrorEndReport,
 } from './commands.ts';
 import { type LinkedTopic, topicsOfLink, unknownLink } from './read.ts';
 
-type Planned = (MirrorRecord | TopicLifeSet)[] | ProtocolOutcome;
+type Planned = (MirrorRecord | RecordOf<'topicLifeSet'>)[] | ProtocolOutcome;
 
 export function planChangeMirror(
   image: MetadataImage,
@@ -68,7 +69,7 @@ function planCreate(image: MetadataImage, name: string, definition: LinkDefiniti
   return definitionProblem(definition) ?? [{ kind: 'linkSet', name, version: 1, definition }];
 }
 
-function planUpdate(image: MetadataImage, link: MirrorLink, changed: Partial<LinkDefinition>): Planned {
+function planUpdate(image: MetadataImage, link: MirrorLink, changed: LinkUpdate): Planned {
   const definition: LinkDefinition = {
     sourceClusterId: link.sourceClusterId,
     isPaused: changed.isPaused ?? link.isPaused,
@@ -104,7 +105,7 @@ function planDelete(image: MetadataImage, name: string): Planned {
 }
 
 /** Positions from the source stay valid when the topic forgets that it was a mirror. */
-function livesOfPromoted(image: MetadataImage, link: string): TopicLifeSet[] {
+function livesOfPromoted(image: MetadataImage, link: string): RecordOf<'topicLifeSet'>[] {
   if (!hasCapability(image, 'topicLives')) return [];
   return topicsOfLink(image, link).map((topic) => ({ kind: 'topicLifeSet', topicId: topic.id, life: lifeOf(topic) }));
 }

@@ -1,22 +1,24 @@
 import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
+import { flag, integer, list, object, optional, orUndefined, type TypeOf, text, variant } from '../checks.ts';
 import type { PartitionState } from '../state/partition.ts';
 
-/** Adds partitions to topics. */
-export interface CreatePartitions {
-  readonly kind: 'createPartitions';
-  readonly topics: readonly PartitionGrowth[];
-  /** Set only by a link, which grows exactly the topics that it is copying. */
-  readonly link?: string | undefined;
-  readonly validateOnly: boolean;
-}
-
-export interface PartitionGrowth {
-  readonly name: string;
+export const PartitionGrowth = object({
+  name: text(),
   /** The number of partitions after the change. */
-  readonly count: number;
+  count: integer(),
   /** The ordered replicas of each new partition. Undefined: they are placed automatically. */
-  readonly assignments: readonly (readonly BrokerId[])[] | undefined;
-}
+  assignments: orUndefined(list(list(integer<BrokerId>()))),
+});
+export type PartitionGrowth = TypeOf<typeof PartitionGrowth>;
+
+/** Adds partitions to topics. */
+export const CreatePartitions = variant('createPartitions', {
+  topics: list(PartitionGrowth),
+  /** Set only by a link, which grows exactly the topics that it is copying. */
+  link: optional(text()),
+  validateOnly: flag(),
+});
+export type CreatePartitions = TypeOf<typeof CreatePartitions>;
 
 export interface CreatePartitionsReply {
   readonly topics: readonly { readonly name: string; readonly outcome: ProtocolOutcome }[];
@@ -27,24 +29,24 @@ export interface CreatePartitionsReply {
  * (STALE_BROKER_EPOCH), the leader epoch (FENCED_LEADER_EPOCH), the partition epoch (INVALID_UPDATE_VERSION), or the
  * broker epoch of a member (INELIGIBLE_REPLICA).
  */
-export interface ChangePartition {
-  readonly kind: 'changePartition';
-  readonly topicId: TopicId;
-  readonly partition: PartitionIndex;
-  readonly brokerId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly partitionEpoch: number;
+export const ChangePartition = variant('changePartition', {
+  topicId: text<TopicId>(),
+  partition: integer<PartitionIndex>(),
+  brokerId: integer<BrokerId>(),
+  brokerEpoch: integer<BrokerEpoch>(),
+  leaderEpoch: integer<LeaderEpoch>(),
+  partitionEpoch: integer(),
   /** An epoch of -1 is not checked. */
-  readonly isr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[];
+  isr: list(object({ brokerId: integer<BrokerId>(), brokerEpoch: integer<BrokerEpoch>() })),
   /** False when the leader has completed the recovery after an unclean election. */
-  readonly recovering: boolean;
+  recovering: flag(),
   /**
    * Each member of `isr` has all acknowledged records, also those with acks=1, and the leader keeps it so until it knows the result. A
    * waiting election or the end of a move may now replace the leader.
    */
-  readonly isHandedOver?: boolean;
-}
+  isHandedOver: optional(flag()),
+});
+export type ChangePartition = TypeOf<typeof ChangePartition>;
 
 export interface ChangePartitionReply {
   /** NEW_LEADER_ELECTED: the change was made, and another broker leads now. */
@@ -57,14 +59,14 @@ export interface ChangePartitionReply {
  * A follower with a damaged log gives up its records before it copies them again. It leaves the ISR and the eligible leaders, and a new
  * leader epoch begins. So the leader forgets what the follower had confirmed, and a proposal that would add it to the ISR is refused.
  */
-export interface WithdrawReplica {
-  readonly kind: 'withdrawReplica';
-  readonly topicId: TopicId;
-  readonly partition: PartitionIndex;
-  readonly brokerId: BrokerId;
+export const WithdrawReplica = variant('withdrawReplica', {
+  topicId: text<TopicId>(),
+  partition: integer<PartitionIndex>(),
+  brokerId: integer<BrokerId>(),
   /** Refused with INVALID_UPDATE_VERSION if the partition has another one, so a late repetition has no effect. */
-  readonly partitionEpoch: number;
-}
+  partitionEpoch: integer(),
+});
+export type WithdrawReplica = TypeOf<typeof WithdrawReplica>;
 
 export interface WithdrawReplicaReply {
   /** LEADER_NOT_AVAILABLE: no other replica is known to have all records, so this one must keep its log. */

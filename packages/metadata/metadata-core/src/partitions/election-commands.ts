@@ -1,24 +1,23 @@
 /** The commands that elect partition leaders on request, and periodically. */
 import type { BrokerId, LeaderEpoch, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
-import type { ReportedLog } from '../state/partition.ts';
+import { either, integer, list, object, oneOf, optional, orUndefined, type TypeOf, text, variant } from '../checks.ts';
+import { reportedLog } from '../records/partitions.ts';
 
 /** One partition of a topic. */
-export interface PartitionName {
-  readonly topic: string;
-  readonly partition: number;
-}
+export const PartitionName = object({ topic: text(), partition: integer() });
+export type PartitionName = TypeOf<typeof PartitionName>;
 
 /**
  * Elects leaders (KIP-460). `preferred`: the first replica, if it is in the ISR. `unclean`: any active replica of a
  * partition without a leader. Records that only other replicas have are lost then, and the partition is `recovering`.
  * A successful preferred election may still wait for the current leader (`PartitionState.electsPreferred`).
  */
-export interface ElectLeaders {
-  readonly kind: 'electLeaders';
-  readonly election: 'preferred' | 'unclean';
+export const ElectLeaders = variant('electLeaders', {
+  election: oneOf('preferred', 'unclean'),
   /** Undefined: all partitions. The reply then omits those that need no election. */
-  readonly partitions: readonly PartitionName[] | undefined;
-}
+  partitions: orUndefined(list(PartitionName)),
+});
+export type ElectLeaders = TypeOf<typeof ElectLeaders>;
 
 export interface ElectLeadersReply {
   readonly partitions: readonly (PartitionName & { readonly outcome: ProtocolOutcome })[];
@@ -28,9 +27,8 @@ export interface ElectLeadersReply {
  * Elects the preferred leaders if a broker leads too few partitions, according to `leader.imbalance.per.broker.percentage`, and
  * relieves the brokers that stand in for a failed one. The metadata leader submits it periodically, and soon after a failure.
  */
-export interface BalanceLeaders {
-  readonly kind: 'balanceLeaders';
-}
+export const BalanceLeaders = variant('balanceLeaders', {});
+export type BalanceLeaders = TypeOf<typeof BalanceLeaders>;
 
 export interface BalanceLeadersReply {
   /** The number of partitions that get a new leader. */
@@ -41,33 +39,32 @@ export interface BalanceLeadersReply {
  * Continues the elections after a broker has come or gone, if they were too many for one command, and elects others instead
  * of silent brokers (`PlanContext.isSilent`). The metadata leader submits it.
  */
-export interface ContinueElections {
-  readonly kind: 'continueElections';
+export const ContinueElections = variant('continueElections', {
   /**
    * Brokers that leave the ISRs now, because they have become silent. A partition leader that still receives
    * acknowledgements of such a follower adds it again.
    */
-  readonly leaving?: readonly BrokerId[];
-}
+  leaving: optional(list(integer<BrokerId>())),
+});
+export type ContinueElections = TypeOf<typeof ContinueElections>;
 
 export interface ContinueElectionsReply {
   /** The number of changes. 0: the elections are complete. */
   readonly changed: number;
 }
 
-/** Advances comparisons of logs. The sender sees the effects in the metadata, and repeats a step that is still due. */
-export interface CompareLogs {
-  readonly kind: 'compareLogs';
-  readonly steps: readonly ComparisonStep[];
-}
-
-export interface ComparisonStep {
-  readonly topicId: TopicId;
-  readonly partition: PartitionIndex;
-  readonly leaderEpoch: LeaderEpoch;
+export const ComparisonStep = object({
+  topicId: text<TopicId>(),
+  partition: integer<PartitionIndex>(),
+  leaderEpoch: integer<LeaderEpoch>(),
   /** `begin`: a restarted leader has found a follower with a longer log. `timeOut`: the metadata leader ends the timed wait. */
-  readonly step: 'begin' | ReportedLog | 'timeOut';
-}
+  step: either(reportedLog, oneOf('begin', 'timeOut')),
+});
+export type ComparisonStep = TypeOf<typeof ComparisonStep>;
+
+/** Advances comparisons of logs. The sender sees the effects in the metadata, and repeats a step that is still due. */
+export const CompareLogs = variant('compareLogs', { steps: list(ComparisonStep) });
+export type CompareLogs = TypeOf<typeof CompareLogs>;
 
 export interface CompareLogsReply {
   readonly outcome: ProtocolOutcome;

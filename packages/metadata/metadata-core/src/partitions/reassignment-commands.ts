@@ -1,33 +1,37 @@
 /** The command that moves replicas to other brokers, and the partitions that are being moved. */
 import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
+import { flag, integer, list, object, oneOf, optional, orUndefined, type TypeOf, text, variant } from '../checks.ts';
 import type { MetadataImage } from '../image.ts';
-import type { MoveReason, PartitionState } from '../state/partition.ts';
+import { moveReasons, type PartitionState } from '../state/partition.ts';
 import type { PartitionName } from './election-commands.ts';
+
+export const ReassignedPartition = object({
+  topic: text(),
+  partition: integer(),
+  /** In order of preference. Undefined cancels the reassignment, and the partition has its earlier replicas again. */
+  replicas: orUndefined(list(integer<BrokerId>())),
+  /** The state from which the change was computed. If the partition has another one, the change is refused. */
+  basedOn: optional(object({ topicId: text<TopicId>(), partitionEpoch: integer() })),
+  /** Set by the balancer. The change is refused if the balancer was halted, or the new broker cordoned or fenced meanwhile. */
+  reason: optional(oneOf(...moveReasons)),
+});
+export type ReassignedPartition = TypeOf<typeof ReassignedPartition>;
 
 /**
  * Begins reassignments, or cancels them (KIP-455). Each partition is independent. A reassignment replaces an earlier one
  * of the same partition. It ends when all new replicas are in the ISR.
  */
-export interface ReassignPartitions {
-  readonly kind: 'reassignPartitions';
-  readonly partitions: readonly ReassignedPartition[];
+export const ReassignPartitions = variant('reassignPartitions', {
+  partitions: list(ReassignedPartition),
   /** If false, a different number of replicas is refused (KIP-860). */
-  readonly allowReplicationFactorChange: boolean;
+  allowReplicationFactorChange: flag(),
   /**
    * Whether the partitions count as `placedByHand` afterwards. Undefined: as before, because a program has chosen the replicas.
    * `growth`: likewise, and that program is `planGrowth`.
    */
-  readonly placement?: 'manual' | 'automatic' | 'growth' | undefined;
-}
-
-export interface ReassignedPartition extends PartitionName {
-  /** In order of preference. Undefined cancels the reassignment, and the partition has its earlier replicas again. */
-  readonly replicas: readonly BrokerId[] | undefined;
-  /** The state from which the change was computed. If the partition has another one, the change is refused. */
-  readonly basedOn?: { readonly topicId: TopicId; readonly partitionEpoch: number } | undefined;
-  /** Set by the balancer. The change is refused if the balancer was halted, or the new broker cordoned or fenced meanwhile. */
-  readonly reason?: MoveReason | undefined;
-}
+  placement: optional(oneOf('manual', 'automatic', 'growth')),
+});
+export type ReassignPartitions = TypeOf<typeof ReassignPartitions>;
 
 export interface ReassignPartitionsReply {
   /** In the order of the command. */

@@ -1,5 +1,6 @@
 /** The interface for operators to the Raft quorum of the metadata. Positions are inclusive indexes of log entries. */
 import type { ProtocolOutcome } from '@ottla/base';
+import { flag, integer, list, object, type TypeOf, text, union, variant } from '../checks.ts';
 
 /** A member of the quorum, as its leader sees it. */
 export interface QuorumMember {
@@ -47,11 +48,31 @@ export interface LocalQuorum {
 }
 
 /** A requested change of members. */
-export interface MemberChange {
+export const MemberChange = object({
   /** New voters. An existing voter gets the new address. */
-  readonly add: readonly { readonly id: number; readonly address: string }[];
-  readonly remove: readonly number[];
-}
+  add: list(object({ id: integer(), address: text() })),
+  remove: list(integer()),
+});
+export type MemberChange = TypeOf<typeof MemberChange>;
+
+/** A node that wants to join as a learner. */
+export const JoiningNode = object({
+  id: integer(),
+  /** The address of its peer port for the other nodes, `host:port`. */
+  address: text(),
+  /** Its data directory has no metadata yet. */
+  isNew: flag(),
+});
+export type JoiningNode = TypeOf<typeof JoiningNode>;
+
+/** An operation on the quorum, which a node forwards to the leader. */
+export const QuorumCommand = union(
+  variant('describeQuorum', {}),
+  variant('changeMembers', { change: MemberChange }),
+  variant('transferLeadership', { to: integer() }),
+  variant('admitLearner', { node: JoiningNode }),
+);
+export type QuorumCommand = TypeOf<typeof QuorumCommand>;
 
 /** Operations on the quorum. The promises never reject. */
 export interface QuorumAccess {

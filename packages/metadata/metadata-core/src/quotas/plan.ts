@@ -4,7 +4,7 @@ import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax, quotaEntitiesMax, quotaNameCharsMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { QuotaSet } from '../record.ts';
+import type { RecordOf } from '../record.ts';
 import { type QuotaEntity, type QuotaPart, quotaKey } from '../state/quota-entity.ts';
 import { weighQuota } from '../state/weights.ts';
 import type { AlterQuotas, AlterQuotasReply, NamedQuotaPart, QuotaChangeAsked } from './commands.ts';
@@ -17,7 +17,7 @@ export function planAlterQuotas(
   command: AlterQuotas,
   context: PlanContext,
 ): Plan<AlterQuotasReply> {
-  const records: QuotaSet[] = [];
+  const records: RecordOf<'quotaSet'>[] = [];
   const repeated = repeatedEntities(command);
   const budget = new HeapBudget(image, context);
   let entities = image.quotas.size;
@@ -87,7 +87,11 @@ function changesProblem(changes: readonly QuotaChangeAsked[]): string | undefine
   return undefined;
 }
 
-function recordsOf(image: MetadataImage, entity: QuotaEntity, changes: readonly QuotaChangeAsked[]): QuotaSet[] {
+function recordsOf(
+  image: MetadataImage,
+  entity: QuotaEntity,
+  changes: readonly QuotaChangeAsked[],
+): RecordOf<'quotaSet'>[] {
   const before = image.quotas.get(quotaKey(entity))?.limits;
   return changes
     .filter(({ name, value }) => before?.get(name) !== value)

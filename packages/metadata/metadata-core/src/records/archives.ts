@@ -1,45 +1,63 @@
-import type { TopicId, TopicLife } from '@ottla/base';
-import type { ArchivePointer, BucketState } from '../state/archive.ts';
-import type { RestoreCounts, TopicRestore, TopicSeal } from '../state/topic.ts';
+/** The records about the bucket, which holds tiered segments and recovery points. */
+import type { TopicId } from '@ottla/base';
+import {
+  flag,
+  nested,
+  number,
+  numberOrNone,
+  orUndefined,
+  recordKind,
+  repeated,
+  struct,
+  text,
+  textOrUndefined,
+} from '../encoding/fields.ts';
+import type { ArchivePointer, BucketRestore, BucketState, KeptPoint } from '../state/archive.ts';
 
-export interface ArchiveSet {
-  readonly kind: 'archiveSet';
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly pointer: ArchivePointer;
-}
+export const archivePointer = struct<ArchivePointer>({
+  isTiered: flag(3),
+  manifest: text(4),
+  lastEpoch: numberOrNone(5),
+  version: number(6),
+  era: number(7),
+  startOffset: number(8),
+  firstOffset: number(9),
+  endOffset: number(10),
+  stableOffset: number(11),
+  completeOffset: number(12),
+  bytes: number(13),
+  segments: number(14),
+  oldestEndOffset: number(15),
+  oldestMs: number(16),
+  uploadedAtMs: number(17),
+});
 
-export interface BucketSet {
-  readonly kind: 'bucketSet';
-  readonly bucket: BucketState;
-}
+const keptPoint = struct<KeptPoint>({
+  id: number(1),
+  takenAtMs: number(2),
+  snapshot: text(3),
+  isComplete: flag(4),
+  name: textOrUndefined(5),
+  provedAtMs: orUndefined(number(6)),
+  readSinceMs: orUndefined(number(7)),
+  damage: textOrUndefined(8),
+  heldUntilMs: orUndefined(number(9)),
+  precedesDeletion: orUndefined(flag(10)),
+});
 
-export interface TopicRestoreSet {
-  readonly kind: 'topicRestoreSet';
-  readonly topicId: TopicId;
-  readonly restore: TopicRestore;
-}
+export const bucketState = struct<BucketState>({
+  version: number(1),
+  owner: text(2),
+  claim: number(3),
+  era: number(4),
+  points: repeated(5, keptPoint),
+  restored: nested(20, struct<BucketRestore>({ era: number(1), pointId: number(2), firstEra: number(3) })),
+});
 
-/** One step of a restore is finished. */
-export interface TopicRestoreAdvanced {
-  readonly kind: 'topicRestoreAdvanced';
-  readonly topicId: TopicId;
-  /** The list of `TopicRestore` that has the step. */
-  readonly list: 'coordinators' | 'partitions';
-  readonly partition: number;
-  readonly counts: RestoreCounts;
-}
+export const archiveKinds = {
+  /** Replaces the pointer to the segments that a partition has in the bucket. */
+  archiveSet: recordKind(50, { topicId: text<TopicId>(1), partition: number(2), pointer: archivePointer }),
 
-/** The topic continues other lives. */
-export interface TopicLifeSet {
-  readonly kind: 'topicLifeSet';
-  readonly topicId: TopicId;
-  readonly life: TopicLife;
-}
-
-/** Seals a topic, or opens it again. */
-export interface TopicSealSet {
-  readonly kind: 'topicSealSet';
-  readonly topicId: TopicId;
-  readonly seal: TopicSeal | undefined;
-}
+  /** Replaces the cluster's claim on the bucket, and its list of recovery points. */
+  bucketSet: recordKind(51, { bucket: bucketState }),
+};

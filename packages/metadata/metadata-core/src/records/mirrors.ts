@@ -1,18 +1,81 @@
+/** The records of links to other clusters, and of the topics that they copy. */
 import type { TopicId } from '@ottla/base';
-import type { LinkDefinition, MirrorCheckpoint, MirrorEnd, TopicMirror } from '../state/mirror.ts';
+import * as check from '../checks.ts';
+import {
+  bytes,
+  converted,
+  flag,
+  indexIn,
+  number,
+  numberOrNone,
+  type RecordIn,
+  recordKind,
+  repeated,
+  struct,
+  text,
+  textOrUndefined,
+} from '../encoding/fields.ts';
+import { type LinkDefinition, type MirrorCheckpoint, type MirrorEnd, mirrorPhases } from '../state/mirror.ts';
 
-export type MirrorRecord =
+const linkSettings = converted(
+  check.map(check.text()),
+  repeated(7, struct<{ key: string; value: string }>({ key: text(1), value: text(2) })),
+  {
+    store: (settings) => [...settings].map(([key, value]) => ({ key, value })),
+    load: (pairs) => new Map(pairs.map(({ key, value }) => [key, value])),
+  },
+);
+
+export const linkDefinition = struct<LinkDefinition>({
+  sourceClusterId: text(3),
+  isPaused: flag(4),
+  bytesPerSecond: number(5),
+  secrets: bytes(6),
+  settings: linkSettings,
+});
+
+export const mirrorEnd = struct<MirrorEnd>({
+  endOffset: number(3),
+  sourceEndOffset: numberOrNone(4),
+  abortedTransactions: number(5),
+  isSealed: flag(6),
+});
+
+export const mirrorCheckpoint = struct<MirrorCheckpoint>({
+  sourceEpoch: numberOrNone(3),
+  sourceEpochOffset: number(4),
+  completeAtMs: numberOrNone(5),
+  completeEndOffset: number(6),
+  skippedOffsets: number(7),
+  skippedEndOffset: number(8),
+});
+
+export const mirrorKinds = {
   /** Adds a link, or replaces its definition. Its notes stay. */
-  | { readonly kind: 'linkSet'; readonly name: string; readonly version: number; readonly definition: LinkDefinition }
-  /** The promoted topics of the link become ordinary ones. */
-  | { readonly kind: 'linkDeleted'; readonly name: string }
-  | { readonly kind: 'linkNoteSet'; readonly name: string; readonly key: string; readonly value: string | undefined }
-  /** The ends and checkpoints of the topic's partitions stay. */
-  | ({ readonly kind: 'topicMirrorSet'; readonly topicId: TopicId } & Omit<TopicMirror, 'ends' | 'checkpoints'>)
-  | {
-      readonly kind: 'mirrorCheckpointSet';
-      readonly topicId: TopicId;
-      readonly partition: number;
-      readonly checkpoint: MirrorCheckpoint;
-    }
-  | { readonly kind: 'mirrorEndSet'; readonly topicId: TopicId; readonly partition: number; readonly end: MirrorEnd };
+  linkSet: recordKind(70, { name: text(1), version: number(2), definition: linkDefinition }),
+
+  /** Deletes a link. Its promoted topics become ordinary ones. */
+  linkDeleted: recordKind(71, { name: text(1) }),
+
+  /** Sets one of the `notes` of a link; undefined deletes it. */
+  linkNoteSet: recordKind(72, { name: text(1), key: text(2), value: textOrUndefined(3) }),
+
+  /** Sets these fields of a topic's `TopicMirror`. The ends and checkpoints of its partitions stay. */
+  topicMirrorSet: recordKind(73, {
+    topicId: text<TopicId>(1),
+    link: text(2),
+    sourceTopicId: text<TopicId>(3),
+    phase: indexIn(4, mirrorPhases, 'A mirror topic has a phase'),
+    reason: text(5),
+  }),
+
+  mirrorEndSet: recordKind(74, { topicId: text<TopicId>(1), partition: number(2), end: mirrorEnd }),
+
+  mirrorCheckpointSet: recordKind(75, {
+    topicId: text<TopicId>(1),
+    partition: number(2),
+    checkpoint: mirrorCheckpoint,
+  }),
+};
+
+export type MirrorRecord = RecordIn<typeof mirrorKinds>;

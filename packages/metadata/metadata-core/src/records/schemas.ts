@@ -1,40 +1,74 @@
-import type { StoredSchema, SubjectSettings, SubjectVersion } from '../state/registry.ts';
+/** The records of the schema registry. */
+import * as check from '../checks.ts';
+import {
+  converted,
+  type Field,
+  type FieldTable,
+  flag,
+  number,
+  numberOrNone,
+  numbers,
+  type RecordIn,
+  recordKind,
+  repeated,
+  struct,
+  text,
+  textOrUndefined,
+} from '../encoding/fields.ts';
+import type { SchemaContent, SchemaReference, StoredSchema, SubjectSettings } from '../state/registry.ts';
 
-export type RegistryRecord = SchemaStored | VersionSet | VersionsDeleted | SubjectSettingsSet | RegistryReached;
+const contentFields: FieldTable<SchemaContent> = {
+  type: text(2),
+  text: text(3),
+  metadata: text(4),
+  fingerprint: text(5),
+  normalFingerprint: text(6),
+  guid: text(7),
+  references: repeated(8, struct<SchemaReference>({ name: text(1), subject: text(2), version: number(3) })),
+};
 
-/** Stores a schema under a new id. A record for its first version follows. */
-export interface SchemaStored {
-  readonly kind: 'schemaStored';
-  readonly schema: StoredSchema;
-}
+export const schemaContent = struct<SchemaContent>(contentFields);
 
-/** Adds a version to a subject, or restores one that was deleted softly. */
-export interface VersionSet extends SubjectVersion {
-  readonly kind: 'versionSet';
-  readonly subject: string;
-  readonly revision: number;
-}
+export const registryKinds = {
+  /** Stores a schema under a new id. A record for its first version follows. */
+  schemaStored: recordKind(40, { schema: struct<StoredSchema>({ id: number(1), ...contentFields }) }),
 
-/** Deletes versions. A permanent deletion also removes the schemas that no version uses afterwards. */
-export interface VersionsDeleted {
-  readonly kind: 'versionsDeleted';
-  readonly subject: string;
-  readonly versions: readonly number[];
-  readonly permanent: boolean;
-  readonly revision: number;
-}
+  /** Adds a version to a subject, or restores one that was deleted softly. */
+  versionSet: recordKind(41, {
+    subject: text(1),
+    revision: number(2),
+    version: number(3),
+    id: number(4),
+    /** Whether it was deleted softly. Its id can still be read. */
+    deleted: flag(5),
+  }),
 
-/** Replaces the config and the mode of a subject or of the registry. */
-export interface SubjectSettingsSet {
-  readonly kind: 'subjectSettingsSet';
-  readonly subject: string;
-  readonly settings: SubjectSettings;
-  readonly revision: number;
-}
+  /** Deletes versions. A permanent deletion also removes the schemas that no version uses afterwards. */
+  versionsDeleted: recordKind(42, { subject: text(1), revision: number(2), versions: numbers(3), permanent: flag(4) }),
 
-/** The counters, because the schema with the highest id may be deleted. Only in snapshots. */
-export interface RegistryReached {
-  readonly kind: 'registryReached';
-  readonly nextId: number;
-  readonly revision: number;
+  /** Replaces the config and the mode of a subject or of the registry. */
+  subjectSettingsSet: recordKind(43, {
+    subject: text(1),
+    revision: number(2),
+    settings: struct<SubjectSettings>({
+      mode: textOrUndefined(3),
+      compatibility: textOrUndefined(4),
+      compatibilityPolicy: textOrUndefined(5),
+      normalize: flagOrUndefined(6),
+      validateNewSchemas: flagOrUndefined(7),
+    }),
+  }),
+
+  /** The counters, because the schema with the highest id may be deleted. Only in snapshots. */
+  registryReached: recordKind(44, { nextId: number(1), revision: number(2) }),
+};
+
+export type RegistryRecord = RecordIn<typeof registryKinds>;
+
+/** False differs from undefined here: it overrides the setting of the registry. */
+function flagOrUndefined(tag: number): Field<boolean | undefined> {
+  return converted(check.orUndefined(check.flag()), numberOrNone(tag), {
+    store: (value) => (value === undefined ? -1 : Number(value)),
+    load: (raw) => (raw < 0 ? undefined : raw === 1),
+  });
 }

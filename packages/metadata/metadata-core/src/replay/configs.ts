@@ -1,9 +1,9 @@
 import type { MetadataImage } from '../image.ts';
-import type { ConfigSet } from '../record.ts';
+import type { RecordOf } from '../record.ts';
 import { configKey } from '../state/config-resource.ts';
 
 /** Sets or deletes one value. Names stay in order, so that equal configs also have the same iteration order. */
-export function replayConfigSet(image: MetadataImage, record: ConfigSet): MetadataImage {
+export function replayConfigSet(image: MetadataImage, record: RecordOf<'configSet'>): MetadataImage {
   const key = configKey(record.resource);
   const values = new Map(image.configs.get(key));
   values.delete(record.name);

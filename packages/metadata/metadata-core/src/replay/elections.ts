@@ -1,4 +1,4 @@
-import type { CandidateResigned, CandidateSet } from '../records/elections.ts';
+import type { RecordOf } from '../record.ts';
 import { candidateKey, electionPrefix } from '../state/candidate.ts';
 import {
   atRevision,
@@ -10,12 +10,15 @@ import {
 import type { Revision } from '../state/revision.ts';
 
 /** Adds or replaces a candidate. Ignored if its session does not exist. Plans never create such a record. */
-export function replayCandidateSet(state: CoordinationState, record: CandidateSet): CoordinationState {
+export function replayCandidateSet(state: CoordinationState, record: RecordOf<'candidateSet'>): CoordinationState {
   if (!state.sessions.has(record.candidate.session)) return state;
   return withCandidate(atRevision(state, record.revision), record.candidate);
 }
 
-export function replayCandidateResigned(state: CoordinationState, record: CandidateResigned): CoordinationState {
+export function replayCandidateResigned(
+  state: CoordinationState,
+  record: RecordOf<'candidateResigned'>,
+): CoordinationState {
   const key = candidateKey(record);
   if (!state.candidates.has(key)) return state;
   return withoutCandidacy(atRevision(state, record.revision), key, record.revision);

@@ -2,7 +2,7 @@ import type { ProducerId } from '@ottla/base';
 import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { leaderEpochsPerGeneration } from '../limits.ts';
-import type { GenerationBegun, GenerationReached } from '../records/generation.ts';
+import type { RecordOf } from '../record.ts';
 import { atRevision, type CoordinationState, noCoordination, withKey } from '../state/coordination-state.ts';
 import { leadership } from '../state/partition.ts';
 import { isRestoring } from '../state/topic.ts';
@@ -15,7 +15,7 @@ import { pausedLinks } from './mirrors.ts';
  * below their own, and treat the first batch of a known producer id as a duplicate. So leader epochs and producer ids
  * also continue above all earlier ones.
  */
-export function replayGenerationBegun(image: MetadataImage, record: GenerationBegun): MetadataImage {
+export function replayGenerationBegun(image: MetadataImage, record: RecordOf<'generationBegun'>): MetadataImage {
   const { generation, revision } = record;
   if (generation <= image.generation.number) return image;
   let coordination: CoordinationState = atRevision(noCoordination, image.coordination.revision);
@@ -71,6 +71,6 @@ function withLaterEpochs(image: MetadataImage): MetadataImage {
   return { ...image, topics };
 }
 
-export function replayGenerationReached(image: MetadataImage, record: GenerationReached): MetadataImage {
+export function replayGenerationReached(image: MetadataImage, record: RecordOf<'generationReached'>): MetadataImage {
   return { ...image, generation: { number: record.generation, due: record.due } };
 }

@@ -1,5 +1,5 @@
 import type { MetadataImage } from '../image.ts';
-import type { PartitionReassigning, PartitionSet } from '../record.ts';
+import type { RecordOf } from '../record.ts';
 
 /**
  * Sets partitions of one topic. Ignored if the topic is unknown, or if a partition index would be skipped. Plans never
@@ -7,7 +7,7 @@ import type { PartitionReassigning, PartitionSet } from '../record.ts';
  */
 export function replayPartitionsSet(
   image: MetadataImage,
-  records: readonly (PartitionSet | PartitionReassigning)[],
+  records: readonly RecordOf<'partitionSet' | 'partitionReassigning'>[],
 ): MetadataImage {
   const topic = records[0] === undefined ? undefined : image.topics.get(records[0].topicId);
   if (topic === undefined) return image;

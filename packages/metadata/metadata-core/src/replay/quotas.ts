@@ -1,9 +1,9 @@
 import type { MetadataImage } from '../image.ts';
-import type { QuotaSet } from '../record.ts';
+import type { RecordOf } from '../record.ts';
 import { quotaKey } from '../state/quota-entity.ts';
 
 /** Sets or deletes one quota. Names stay in order, so that equal quotas also have the same iteration order. */
-export function replayQuotaSet(image: MetadataImage, record: QuotaSet): MetadataImage {
+export function replayQuotaSet(image: MetadataImage, record: RecordOf<'quotaSet'>): MetadataImage {
   const key = quotaKey(record.entity);
   const limits = new Map(image.quotas.get(key)?.limits);
   limits.delete(record.name);

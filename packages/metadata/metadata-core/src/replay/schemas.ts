@@ -1,6 +1,7 @@
 /** Applies the records of the schema registry, and converts its state to records. */
 import { schemaEntryBytes } from '../limits.ts';
-import type { RegistryRecord, VersionSet, VersionsDeleted } from '../records/schemas.ts';
+import type { RecordOf } from '../record.ts';
+import type { RegistryRecord } from '../records/schemas.ts';
 import {
   indexKeys,
   type RegistryState,
@@ -54,7 +55,7 @@ function withSchema(registry: RegistryState, schema: StoredSchema): RegistryStat
   };
 }
 
-function withVersion(registry: RegistryState, record: VersionSet): RegistryState {
+function withVersion(registry: RegistryState, record: RecordOf<'versionSet'>): RegistryState {
   const { subject: name, version, id, deleted, revision } = record;
   const subject = subjectOf(registry, name);
   let at = subject.versions.length;
@@ -67,7 +68,7 @@ function withVersion(registry: RegistryState, record: VersionSet): RegistryState
   return withSubject({ ...registry, uses }, { ...subject, versions, revision });
 }
 
-function withoutVersions(registry: RegistryState, record: VersionsDeleted): RegistryState {
+function withoutVersions(registry: RegistryState, record: RecordOf<'versionsDeleted'>): RegistryState {
   const { subject: name, permanent, revision } = record;
   const subject = subjectOf(registry, name);
   const named = new Set(record.versions);

@@ -1,6 +1,6 @@
+import type { TopicId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
-import type { ReplicationChosen, TopicCreated, TopicDeleted } from '../record.ts';
-import type { TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet, TopicSealSet } from '../records/archives.ts';
+import type { RecordOf } from '../record.ts';
 import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
@@ -8,7 +8,7 @@ import type { TopicRestore } from '../state/topic.ts';
 import { foldTopicName } from '../state/topic-name.ts';
 
 /** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
-export function replayTopicCreated(image: MetadataImage, record: TopicCreated): MetadataImage {
+export function replayTopicCreated(image: MetadataImage, record: RecordOf<'topicCreated'>): MetadataImage {
   const { topicId, name, replicationSource } = record;
   if (image.topics.has(topicId) || image.topicIds.has(name)) return image;
   return {
@@ -25,7 +25,7 @@ export function replayTopicCreated(image: MetadataImage, record: TopicCreated): 
 }
 
 /** Deletes a topic with its partitions and configs, and remembers its id. In a snapshot, the topic does not exist. */
-export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): MetadataImage {
+export function replayTopicDeleted(image: MetadataImage, record: RecordOf<'topicDeleted'>): MetadataImage {
   const topic = image.topics.get(record.topicId);
   const deletedTopics = withDeleted(image.deletedTopics, record.topicId, record.name);
   if (topic === undefined) return deletedTopics === image.deletedTopics ? image : { ...image, deletedTopics };
@@ -42,36 +42,43 @@ export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): 
   };
 }
 
-export function replayReplicationChosen(image: MetadataImage, { topicId }: ReplicationChosen): MetadataImage {
+export function replayReplicationChosen(
+  image: MetadataImage,
+  { topicId }: RecordOf<'replicationChosen'>,
+): MetadataImage {
   const topic = image.topics.get(topicId);
   if (topic === undefined) return image;
   return { ...image, topics: image.topics.set(topicId, { ...topic, replicationSource: 'chosen' }) };
 }
 
-export function replayTopicLife(image: MetadataImage, { topicId, life }: TopicLifeSet): MetadataImage {
+export function replayTopicLife(image: MetadataImage, { topicId, life }: RecordOf<'topicLifeSet'>): MetadataImage {
   const topic = image.topics.get(topicId);
   return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, life }) };
 }
 
-export function replayTopicSeal(image: MetadataImage, { topicId, seal }: TopicSealSet): MetadataImage {
+export function replayTopicSeal(image: MetadataImage, { topicId, seal }: RecordOf<'topicSealSet'>): MetadataImage {
   const topic = image.topics.get(topicId);
   if (topic === undefined) return image;
   const { seal: _, ...open } = topic;
   return { ...image, topics: image.topics.set(topicId, seal === undefined ? open : { ...open, seal }) };
 }
 
-export function replayTopicRestore(
-  image: MetadataImage,
-  record: TopicRestoreSet | TopicRestoreAdvanced,
-): MetadataImage {
-  const topic = image.topics.get(record.topicId);
-  const restore =
-    record.kind === 'topicRestoreSet' ? record.restore : topic?.restore && advanced(topic.restore, record);
-  if (topic === undefined || restore === undefined) return image;
-  return { ...image, topics: image.topics.set(topic.id, { ...topic, restore }) };
+export function replayRestoreSet(image: MetadataImage, record: RecordOf<'topicRestoreSet'>): MetadataImage {
+  const { kind: _, topicId, replaced, ...steps } = record;
+  return withRestore(image, topicId, { ...steps, ...(replaced && { replaced }) });
 }
 
-function advanced(before: TopicRestore, { list, partition, counts }: TopicRestoreAdvanced): TopicRestore {
+export function replayRestoreAdvanced(image: MetadataImage, record: RecordOf<'topicRestoreAdvanced'>): MetadataImage {
+  const before = image.topics.get(record.topicId)?.restore;
+  return before === undefined ? image : withRestore(image, record.topicId, advanced(before, record));
+}
+
+function withRestore(image: MetadataImage, topicId: TopicId, restore: TopicRestore): MetadataImage {
+  const topic = image.topics.get(topicId);
+  return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, restore }) };
+}
+
+function advanced(before: TopicRestore, { list, partition, counts }: RecordOf<'topicRestoreAdvanced'>): TopicRestore {
   return {
     ...before,
     [list]: before[list].filter((open) => open !== partition),

@@ -1,4 +1,18 @@
-import type { SchemaContent, SubjectSettings } from '../state/registry.ts';
+import {
+  flag,
+  integer,
+  list,
+  object,
+  oneOf,
+  optional,
+  orUndefined,
+  type TypeOf,
+  text,
+  union,
+  variant,
+} from '../checks.ts';
+import { schemaContent } from '../records/schemas.ts';
+import type { SubjectSettings } from '../state/registry.ts';
 
 /** The error codes of Confluent's API. The first three digits are the HTTP status. */
 export const RegistryCode = {
@@ -31,35 +45,43 @@ export type RegistryCode = (typeof RegistryCode)[keyof typeof RegistryCode];
 /** Stands for the highest version of a subject. */
 export const latestVersion = -1;
 
-/** One change of a subject, or of the settings of `wholeRegistry`. */
-export interface ChangeRegistry {
-  readonly kind: 'changeRegistry';
-  readonly subject: string;
-  readonly change: RegistryChange;
-}
-
-export type RegistryChange =
-  | AddVersion
-  | { readonly kind: 'deleteVersion'; readonly version: number; readonly permanent: boolean }
-  | { readonly kind: 'deleteSubject'; readonly permanent: boolean }
-  /** New schemas get higher ids. An import can still use these. */
-  | { readonly kind: 'reserveIds'; readonly highest: number }
-  /** Sets the values that are present, and deletes those that `unset` names. */
-  | { readonly kind: 'setConfig'; readonly config: SubjectConfig; readonly unset: readonly (keyof SubjectConfig)[] }
-  | { readonly kind: 'setMode'; readonly mode: string | undefined; readonly force: boolean };
-
-export type SubjectConfig = Omit<SubjectSettings, 'mode'>;
-
 /** Adds a schema that its node has checked against the subjects in `read`. */
-export interface AddVersion {
-  readonly kind: 'addVersion';
-  readonly schema: SchemaContent;
+export const AddVersion = variant('addVersion', {
+  schema: schemaContent,
   /** Only in mode IMPORT. */
-  readonly id: number | undefined;
-  readonly version: number | undefined;
+  id: orUndefined(integer()),
+  version: orUndefined(integer()),
   /** The reply is `stale` if one of these subjects has another revision. */
-  readonly read: readonly { readonly subject: string; readonly revision: number }[];
-}
+  read: list(object({ subject: text(), revision: integer() })),
+});
+export type AddVersion = TypeOf<typeof AddVersion>;
+
+export const SubjectConfig = object({
+  compatibility: optional(text()),
+  compatibilityPolicy: optional(text()),
+  normalize: optional(flag()),
+  validateNewSchemas: optional(flag()),
+});
+export type SubjectConfig = TypeOf<typeof SubjectConfig>;
+
+export const RegistryChange = union(
+  AddVersion,
+  variant('deleteVersion', { version: integer(), permanent: flag() }),
+  variant('deleteSubject', { permanent: flag() }),
+  /** New schemas get higher ids. An import can still use these. */
+  variant('reserveIds', { highest: integer() }),
+  /** Sets the values that are present, and deletes those that `unset` names. */
+  variant('setConfig', {
+    config: SubjectConfig,
+    unset: list(oneOf('compatibility', 'compatibilityPolicy', 'normalize', 'validateNewSchemas')),
+  }),
+  variant('setMode', { mode: orUndefined(text()), force: flag() }),
+);
+export type RegistryChange = TypeOf<typeof RegistryChange>;
+
+/** One change of a subject, or of the settings of `wholeRegistry`. */
+export const ChangeRegistry = variant('changeRegistry', { subject: text(), change: RegistryChange });
+export type ChangeRegistry = TypeOf<typeof ChangeRegistry>;
 
 export type ChangeRegistryReply = RegistryChanged | RegistryRefusal | { readonly kind: 'stale' };
 

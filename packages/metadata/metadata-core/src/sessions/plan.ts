@@ -13,7 +13,7 @@ import {
   sessionTimeoutMsMin,
 } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { SessionEnded } from '../records/sessions.ts';
+import type { RecordOf } from '../record.ts';
 import { holdingCount } from '../state/coordination-state.ts';
 import { nextRevision, type Revision } from '../state/revision.ts';
 import { brokerOwnerStart, type SessionId, sessionGone } from '../state/session.ts';
@@ -69,7 +69,7 @@ export function planEndSessions(
   context: PlanContext,
 ): Plan<EndSessionsReply> {
   const { coordination } = image;
-  const ended = new Map<SessionId, SessionEnded>();
+  const ended = new Map<SessionId, RecordOf<'sessionEnded'>>();
   let revision: Revision = coordination.revision;
   let holdings = 0;
   const sessions = command.sessionIds.map((sessionId) => {

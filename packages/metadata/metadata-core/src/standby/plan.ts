@@ -1,6 +1,6 @@
 /** Plans the changes of a site, except those of its phase. */
 import { counted, ErrorCode, type LeaderEpoch } from '@ottla/base';
-import { decodeRecords } from '../encoding/encode-records.ts';
+import { decodeRecords } from '../encode-records.ts';
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { leaderEpochsAheadOfPrimary } from '../limits.ts';

@@ -6,6 +6,7 @@
  * INV-META-10: the numbers of the groups grow, and no group is empty.
  */
 import { PersistentMap } from '../collections/persistent-map.ts';
+import { bytes, number, type RecordIn, recordKind, text } from '../encoding/fields.ts';
 import { requestGroupBytesMax, requestGroupMs, requestGroupsMax, requestsPerGroupMax } from '../limits.ts';
 
 /** The oldest group first. */
@@ -20,6 +21,19 @@ export interface RequestGroup {
   /** Encoded replies by request id. Empty if a reply was too large to store. */
   readonly replies: PersistentMap<string, Uint8Array>;
 }
+
+export const requestKinds = {
+  /** The request id of the change in the preceding records. When `group` begins, the groups below `keptFrom` are deleted. */
+  requestDone: recordKind(25, {
+    requestId: text(1),
+    /** As encoded by the service. Empty if it was too large to store. */
+    reply: bytes(2),
+    group: number(3),
+    atMs: number(4),
+    keptFrom: number(5),
+  }),
+};
+type RequestDone = RecordIn<typeof requestKinds>;
 
 /** The state before the first request id. */
 export const noRequests: RequestNames = Object.freeze([]);
@@ -75,17 +89,4 @@ export function* requestRecords(names: RequestNames): IterableIterator<RequestDo
   const keptFrom = names[0]?.number ?? 0;
   for (const { number: group, begunAtMs: atMs, replies } of names)
     for (const [requestId, reply] of replies) yield { kind: 'requestDone', requestId, reply, group, atMs, keptFrom };
-}
-
-/**
- * The request id of the change in the preceding records. When `group` begins, the groups below `keptFrom` are deleted.
- */
-export interface RequestDone {
-  readonly kind: 'requestDone';
-  readonly requestId: string;
-  /** As encoded by the service. Empty if it was too large to store. */
-  readonly reply: Uint8Array;
-  readonly group: number;
-  readonly atMs: number;
-  readonly keptFrom: number;
 }

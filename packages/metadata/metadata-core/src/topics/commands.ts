@@ -1,33 +1,45 @@
 import type { BrokerId, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
+import {
+  flag,
+  integer,
+  list,
+  map,
+  object,
+  optional,
+  orNull,
+  orUndefined,
+  type TypeOf,
+  text,
+  variant,
+} from '../checks.ts';
+
+export const ReplicaAssignment = object({ partition: integer<PartitionIndex>(), replicas: list(integer<BrokerId>()) });
+export type ReplicaAssignment = TypeOf<typeof ReplicaAssignment>;
+
+export const NewTopic = object({
+  name: text(),
+  /** -1: the value of `num.partitions`. */
+  partitions: integer(),
+  /** -1: the value of `default.replication.factor`, or 3 if that is not set and brokers on three or more hosts are registered. */
+  replicationFactor: integer(),
+  /** Replicas that the request assigns, or empty. If present, `partitions` and `replicationFactor` must be -1. */
+  assignments: list(ReplicaAssignment),
+  /** The Kafka protocol allows a null value. It is refused with INVALID_CONFIG. */
+  configs: map(orNull(text())),
+  /** Also a chosen factor of 3 or more gets `min.insync.replicas=2`. Kafka's clients expect Kafka's default of 1 instead. */
+  wantsSafeMinimum: optional(flag()),
+  /** Set only by a link. The topic is read-only from its first moment. */
+  mirror: optional(object({ link: text(), sourceTopicId: text<TopicId>() })),
+});
+export type NewTopic = TypeOf<typeof NewTopic>;
 
 /** Creates topics. Each topic is independent: some may succeed while others are refused. */
-export interface CreateTopics {
-  readonly kind: 'createTopics';
-  readonly topics: readonly NewTopic[];
+export const CreateTopics = variant('createTopics', {
+  topics: list(NewTopic),
   /** If true, the reply is the same, but nothing is changed. */
-  readonly validateOnly: boolean;
-}
-
-export interface NewTopic {
-  readonly name: string;
-  /** -1: the value of `num.partitions`. */
-  readonly partitions: number;
-  /** -1: the value of `default.replication.factor`, or 3 if that is not set and brokers on three or more hosts are registered. */
-  readonly replicationFactor: number;
-  /** Replicas that the request assigns, or empty. If present, `partitions` and `replicationFactor` must be -1. */
-  readonly assignments: readonly ReplicaAssignment[];
-  /** The Kafka protocol allows a null value. It is refused with INVALID_CONFIG. */
-  readonly configs: ReadonlyMap<string, string | null>;
-  /** Also a chosen factor of 3 or more gets `min.insync.replicas=2`. Kafka's clients expect Kafka's default of 1 instead. */
-  readonly wantsSafeMinimum?: boolean | undefined;
-  /** Set only by a link. The topic is read-only from its first moment. */
-  readonly mirror?: { readonly link: string; readonly sourceTopicId: TopicId } | undefined;
-}
-
-export interface ReplicaAssignment {
-  readonly partition: PartitionIndex;
-  readonly replicas: readonly BrokerId[];
-}
+  validateOnly: flag(),
+});
+export type CreateTopics = TypeOf<typeof CreateTopics>;
 
 export interface CreateTopicsReply {
   /** In the order of the command. */
@@ -44,16 +56,12 @@ export interface CreatedTopic {
   readonly replicationFactor: number;
 }
 
-/** Deletes topics. Each one is given by its name or by its id, not by both. */
-export interface DeleteTopics {
-  readonly kind: 'deleteTopics';
-  readonly topics: readonly TopicReference[];
-}
+export const TopicReference = object({ name: orUndefined(text()), topicId: orUndefined(text<TopicId>()) });
+export type TopicReference = TypeOf<typeof TopicReference>;
 
-export interface TopicReference {
-  readonly name: string | undefined;
-  readonly topicId: TopicId | undefined;
-}
+/** Deletes topics. Each one is given by its name or by its id, not by both. */
+export const DeleteTopics = variant('deleteTopics', { topics: list(TopicReference) });
+export type DeleteTopics = TypeOf<typeof DeleteTopics>;
 
 export interface DeleteTopicsReply {
   readonly topics: readonly DeletedTopic[];

@@ -20,6 +20,7 @@ import {
 } from '@ottla/base';
 import {
   type BalancerAccess,
+  type BalancerCommand,
   type BalancerInput,
   type BalancerPlanner,
   type BalancerSettings,
@@ -40,7 +41,6 @@ import {
   type SubmitResult,
 } from '@ottla/metadata-core';
 import { balancerFollowUpMs, balancerStatusMs } from '../limits.ts';
-import type { BalancerCommand } from '../peers/wire/leader-command.ts';
 import type { Result } from '../result.ts';
 import { inTurns } from './in-turns.ts';
 import { ReplicaGrowth } from './replica-growth.ts';

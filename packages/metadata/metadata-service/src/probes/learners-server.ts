@@ -1,5 +1,6 @@
 /** Serves requests of nodes to join the quorum as learners. The metadata leader decides. */
 import { ErrorCode, outcome, type ProtocolOutcome, RpcError, type RpcRegistration } from '@ottla/base';
+import type { JoiningNode } from '@ottla/metadata-core';
 import { isPeerAddress, peerAddressCharsMax } from '@ottla/raft-node';
 import { learnersService, serveUnary } from '@ottla/rpc';
 
@@ -27,13 +28,4 @@ export function nodeIdServer(own: string, assign: (address: string) => number | 
     if (assignedId === undefined) throw new RpcError('unavailable', 'this node is not the metadata leader');
     return { assignedId };
   });
-}
-
-/** A node that wants to join as a learner. */
-export interface JoiningNode {
-  readonly id: number;
-  /** The address of its peer port for the other nodes, `host:port`. */
-  readonly address: string;
-  /** Its data directory has no metadata yet. */
-  readonly isNew: boolean;
 }

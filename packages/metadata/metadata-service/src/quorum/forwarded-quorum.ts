@@ -1,9 +1,15 @@
 /** Operations on the quorum, which its leader performs. */
 import { ErrorCode, type ProtocolOutcome } from '@ottla/base';
-import type { LocalQuorum, MemberChange, QuorumAccess, QuorumDescription, SnapshotTaken } from '@ottla/metadata-core';
+import type {
+  JoiningNode,
+  LocalQuorum,
+  MemberChange,
+  QuorumAccess,
+  QuorumCommand,
+  QuorumDescription,
+  SnapshotTaken,
+} from '@ottla/metadata-core';
 import type { Forwarder } from '../peers/forwarder.ts';
-import type { QuorumCommand } from '../peers/wire/leader-command.ts';
-import type { JoiningNode } from '../probes/learners-server.ts';
 import type { Result } from '../result.ts';
 import type { OwnQuorum } from './own-quorum.ts';
 

@@ -8,12 +8,11 @@
  * A broker with a log gets a new address only if it no longer runs at the old one. Otherwise a copy of its directory would displace it.
  */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
-import type { MetadataImage } from '@ottla/metadata-core';
+import type { JoiningNode, MetadataImage } from '@ottla/metadata-core';
 import { isVoter, membersOf, type NodeId } from '@ottla/raft-core';
 import type { IntroduceResponse } from '@ottla/rpc';
 import { partitionsNamedMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
-import type { JoiningNode } from '../probes/learners-server.ts';
 
 export interface LearnerAdmissionOptions {
   /** This node as a member, if it is the leader. */

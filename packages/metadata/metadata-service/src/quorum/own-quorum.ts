@@ -12,6 +12,7 @@ import {
   wait,
 } from '@ottla/base';
 import type {
+  JoiningNode,
   LocalQuorum,
   MemberChange,
   MetadataImage,
@@ -23,7 +24,6 @@ import type {
 import { membersOf, type NodeId } from '@ottla/raft-core';
 import { memberSilenceMsMax, newMemberAnswerMsMax, transferMsMax, transferPollMs } from '../limits.ts';
 import type { LogMember, ReplicatedLog } from '../log/replicated-log.ts';
-import type { JoiningNode } from '../probes/learners-server.ts';
 import { tryProbePeer } from '../probes/probe-peer.ts';
 import { describeQuorum, localQuorum } from './describe-quorum.ts';
 import { admitLearner } from './learner-admission.ts';

@@ -1,6 +1,7 @@
 /** The request for the remaining times of sessions: the answer of the leader, and its conversion by the node that asked. */
+
 import { ErrorCode, outcome } from '@ottla/base';
-import type { TimeLeftQuery, TimeLeftReply } from '../peers/wire/leader-command.ts';
+import type { TimeLeftQuery, TimeLeftReply } from '@ottla/metadata-core';
 import type { Result } from '../result.ts';
 import type { SessionKeeper } from './session-keeper.ts';
 

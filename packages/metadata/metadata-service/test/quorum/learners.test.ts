@@ -2,6 +2,7 @@
 import { type BrokerId, ErrorCode, type PartitionIndex, type ProtocolOutcome } from '@ottla/base';
 import {
   type CreateTopics,
+  type JoiningNode,
   type MemberChange,
   noBroker,
   type PartitionState,
@@ -9,7 +10,6 @@ import {
 } from '@ottla/metadata-core';
 import type { NodeId, RaftStatus } from '@ottla/raft-core';
 import { expect, test } from 'vitest';
-import type { JoiningNode } from '../../src/probes/learners-server.ts';
 import { ForwardedQuorum } from '../../src/quorum/forwarded-quorum.ts';
 import { create, register, ServiceCluster, type ServiceClusterOptions } from './service-cluster.ts';
 

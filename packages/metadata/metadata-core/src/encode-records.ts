@@ -2,28 +2,35 @@
  * Encodes records: a format byte, then each record as `kind length fields`. There is no checksum here, because the log
  * that stores them has one.
  */
-import { encodingMemoryKeptBytesMax } from '../limits.ts';
-import type { MetadataRecord } from '../record.ts';
-import { ByteReader } from './byte-reader.ts';
-import { ByteWriter } from './byte-writer.ts';
-import { FieldReader, FieldWriter } from './fields.ts';
-import { RecordFormatError } from './record-format-error.ts';
-import { recordFormats } from './record-kinds.ts';
+import { oneOf } from './checks.ts';
+import { ByteReader } from './encoding/byte-reader.ts';
+import { ByteWriter } from './encoding/byte-writer.ts';
+import { type Field, type FieldTable, type RecordKind, struct } from './encoding/fields.ts';
+import { RecordFormatError } from './encoding/record-format-error.ts';
+import { StoredFields } from './encoding/stored-fields.ts';
+import { encodingMemoryKeptBytesMax } from './limits.ts';
+import { kindsBySubject, type MetadataRecord } from './record.ts';
 
 /** The first byte of every group of records. */
 const formatVersion = 1;
 const formatBytes = 1;
 
-type AnyFormat = {
+interface Format extends Field<MetadataRecord> {
   readonly number: number;
-  write(record: MetadataRecord, fields: FieldWriter): void;
-  read(fields: FieldReader): MetadataRecord;
-};
+}
 
-const formats = recordFormats as unknown as Readonly<Record<MetadataRecord['kind'], AnyFormat>>;
-const byNumber: ReadonlyMap<number, AnyFormat> = new Map(
-  Object.values(formats).map((format) => [format.number, format]),
-);
+const formats = Object.fromEntries(
+  kindsBySubject
+    .flatMap((kinds) => Object.entries<RecordKind<object>>(kinds))
+    .map(([name, kind]) => [name, formatOf(name, kind)]),
+) as Readonly<Record<MetadataRecord['kind'], Format>>;
+const byNumber: ReadonlyMap<number, Format> = new Map(Object.values(formats).map((format) => [format.number, format]));
+
+function formatOf(name: string, { number, fields }: RecordKind<object>): Format {
+  // The number before the fields stands for the property `kind`.
+  const kind: Field<string> = { ...oneOf(name), write: () => undefined, read: () => name };
+  return { ...struct({ kind, ...fields } as FieldTable<MetadataRecord>), number };
+}
 
 /** Encodes records, for one entry of the metadata log or one part of a snapshot. It takes no further record once it has `bytesMax`. */
 export function encodeRecords(
@@ -34,11 +41,11 @@ export function encodeRecords(
   writer.byte(formatVersion);
   for (const record of records) {
     const format = formats[record.kind];
-    format.write(record, fields.clear());
-    const body = fields.view;
+    fields.clear();
+    format.write(fields, record);
     writer.unsigned(format.number);
-    writer.unsigned(body.length);
-    writer.bytes(body);
+    writer.unsigned(fields.length);
+    writer.bytes(fields.view);
     if (writer.length >= bytesMax) break;
   }
   const bytes = writer.finish();
@@ -48,7 +55,7 @@ export function encodeRecords(
 
 interface Writers {
   readonly writer: ByteWriter;
-  readonly fields: FieldWriter;
+  readonly fields: ByteWriter;
 }
 
 /**
@@ -59,7 +66,7 @@ let spare: Writers | undefined;
 
 /** Takes the buffers exclusively. The iterable of records may itself encode records, and then needs other buffers. */
 function takeWriters(): Writers {
-  const taken = spare ?? { writer: new ByteWriter(), fields: new FieldWriter() };
+  const taken = spare ?? { writer: new ByteWriter(), fields: new ByteWriter() };
   spare = undefined;
   taken.writer.clear();
   return taken;
@@ -115,5 +122,5 @@ function readRecord(reader: ByteReader): MetadataRecord {
       'unsupported',
       `Metadata holds records of kind ${kind}, which a newer version wrote; start that version.`,
     );
-  return format.read(new FieldReader(body));
+  return format.read(new StoredFields(body));
 }
