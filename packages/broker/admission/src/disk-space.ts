@@ -1,4 +1,4 @@
-import { type Logger, messageOf, type Timer, type Timers } from '@ottla/base';
+import { type Logger, messageOf, type Repeater, repeat, type Timers, untilWoken } from '@ottla/base';
 import { diskSpaceCheckMs, freeBytesShare, freeBytesWantedMax } from './limits.ts';
 
 export interface DiskSpaceOptions {
@@ -28,11 +28,11 @@ export class DiskSpace {
   #freeBytes = -1;
   #minBytes = 0;
   #refusal: string | undefined;
-  #timer: Timer | undefined;
-  #isClosed = false;
+  readonly #checks: Repeater;
 
   constructor(options: DiskSpaceOptions) {
     this.#options = options;
+    this.#checks = repeat(options.timers, untilWoken, () => this.#check());
   }
 
   /** Why clients cannot write; undefined if they can. */
@@ -52,16 +52,15 @@ export class DiskSpace {
 
   /** Checks the space now, and then regularly until `close`. */
   async start(): Promise<void> {
-    await this.#check();
-    if (!this.#isClosed) this.#timer = this.#options.timers.after(diskSpaceCheckMs, () => void this.start());
+    this.#checks.wake(await this.#check());
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks.stop();
   }
 
-  async #check(): Promise<void> {
+  /** Returns the pause until the next check. */
+  async #check(): Promise<number> {
     const { freeBytes, volumeBytes, minFreeBytes, logger, logDirectory } = this.#options;
     try {
       this.#minBytes = minFreeBytes > 0 ? minFreeBytes : defaultReserveBytes(await volumeBytes());
@@ -72,6 +71,7 @@ export class DiskSpace {
       logger.debug('disk.space.unknown', { logDirectory, reason: messageOf(error) });
     }
     this.#judge();
+    return diskSpaceCheckMs;
   }
 
   #judge(): void {

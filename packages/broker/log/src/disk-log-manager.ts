@@ -12,8 +12,9 @@ import {
   forEachParallel,
   messageOf,
   type PartitionIndex,
+  type Repeater,
+  repeat,
   SerialQueues,
-  type Timer,
   type TopicId,
 } from '@ottla/base';
 import { IndexCache } from './caches/index-cache.ts';
@@ -88,7 +89,7 @@ class DiskLogManager implements LogManager {
   readonly #journal: Journal | undefined;
   /** Opening and deleting the same partition happen one after another. */
   readonly #queues = new SerialQueues<string>();
-  #timer: Timer | undefined;
+  #periodicUpkeep: Repeater | undefined;
   #upkeep: Promise<void> | undefined;
   #isComplete = false;
   #isLossReported = false;
@@ -194,7 +195,7 @@ class DiskLogManager implements LogManager {
       await this.#openFound(one, { topicSync, lastStop: cleanStop.take(keyOf(one)) });
     });
     for (const name of shortSegments) await this.logs.get(directoryOf(name))?.noteShortSegment(fileNameOf(name));
-    this.#arm();
+    this.#startUpkeep();
     void this.#scrubber?.run();
   }
 
@@ -280,7 +281,7 @@ class DiskLogManager implements LogManager {
 
   async #close(): Promise<void> {
     this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#periodicUpkeep?.stop();
     this.#scrubber?.stop();
     await this.#compactor.stop();
     await this.#upkeep;
@@ -311,13 +312,11 @@ class DiskLogManager implements LogManager {
     }
   }
 
-  #arm(): void {
+  #startUpkeep(): void {
     if (this.#isClosed) return;
-    this.#timer = this.#options.ports.timers.after(UPKEEP_INTERVAL_MS, () => {
-      void this.upkeep().then(() => {
-        void this.compact();
-        this.#arm();
-      });
+    this.#periodicUpkeep = repeat(this.#options.ports.timers, UPKEEP_INTERVAL_MS, async () => {
+      await this.upkeep();
+      void this.compact();
     });
   }
 

@@ -5,8 +5,9 @@ import {
   type ObjectStore,
   ObjectStoreError,
   outcome,
+  type Repeater,
+  repeat,
   ThrottledLog,
-  type Timer,
   type TopicId,
 } from '@ottla/base';
 import {
@@ -68,7 +69,7 @@ export class NodeStorage implements RemoteStorage {
   #config: { readonly of: MetadataImage['configs']; readonly values: StorageConfig } | undefined;
   #checkedAtMs = -Infinity;
   #isChecking = false;
-  #timer: Timer | undefined;
+  #ticker: Repeater | undefined;
 
   constructor(
     { store, platform, cacheBytes, requestTimeoutMs, security, rules = tierRules }: NodeStorageOptions,
@@ -117,7 +118,7 @@ export class NodeStorage implements RemoteStorage {
         (await ownership.check().then(() => (ownership.status === 'foreign' ? ownership.problem : undefined)));
       if (problem !== undefined) throw new ObjectStoreError('refused', problem);
     } else await ownership.lookForSuccessor();
-    this.#tick();
+    if (!this.#context.bucket.isClosed) this.#ticker = repeat(this.#context.timers, this.#tick(), () => this.#tick());
   }
 
   tiersOf(partition: Partition): PartitionTiers {
@@ -127,7 +128,7 @@ export class NodeStorage implements RemoteStorage {
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#ticker?.stop();
     this.#context.holds.end();
     this.#context.bucket.close();
   }
@@ -210,9 +211,9 @@ export class NodeStorage implements RemoteStorage {
     return this.#restoreRequests.handle(request);
   }
 
-  #tick(): void {
-    const { clock, timers, bucket } = this.#context;
-    if (bucket.isClosed) return;
+  /** Starts the work that is due, and returns the pause until the next tick. */
+  #tick(): number {
+    const { clock } = this.#context;
     const { uploadIntervalMs, backupIntervalMs } = this.#currentConfig();
     const tickMs = Math.max(50, Math.min(500, uploadIntervalMs / 2, backupIntervalMs / 10));
     const isQuiet = this.#ownership.problem === undefined;
@@ -229,7 +230,7 @@ export class NodeStorage implements RemoteStorage {
     }
     this.#restores.runDueWork();
     this.#seals.runDueWork();
-    this.#timer = timers.after(tickMs, () => this.#tick());
+    return tickMs;
   }
 
   async #checkOwner(): Promise<void> {

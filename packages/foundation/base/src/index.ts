@@ -56,6 +56,7 @@ export * from './ports/tls.ts';
 export * from './ports/worker-pool.ts';
 export * from './printable.ts';
 export * from './random-id.ts';
+export * from './repeat.ts';
 export * from './retry.ts';
 export * from './s3/aws-sdk.ts';
 export * from './s3/failures.ts';

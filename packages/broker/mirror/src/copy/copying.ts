@@ -1,4 +1,4 @@
-import { ThrottledLog, type Timer } from '@ottla/base';
+import { type Repeater, repeat, ThrottledLog, untilWoken } from '@ottla/base';
 import { isMirror, type MetadataDelta, type MetadataImage, type MirrorLink, topicsOfLink } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { peerMirrorService } from '@ottla/rpc';
@@ -19,11 +19,12 @@ export class Copying {
   /** By link. Only links with partitions to fetch have one, so a paused link has no connection. */
   readonly #fetchers = new Map<string, LinkFetcher>();
   /** No timer runs on a broker without mirror partitions. */
-  #timer: Timer | undefined;
+  readonly #dueWork: Repeater;
   #mustReconcile = false;
   #isReporting = false;
 
   constructor(context: MirrorContext) {
+    this.#dueWork = repeat(context.timers, untilWoken, () => this.#runDueWork());
     this.#context = {
       ...context,
       rules: context.rules ?? mirrorRules,
@@ -57,7 +58,7 @@ export class Copying {
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#dueWork.stop();
     for (const fetcher of this.#fetchers.values()) fetcher.close();
     this.#copiers.clear();
   }
@@ -65,18 +66,13 @@ export class Copying {
   #reconcileSoon(): void {
     if (this.#mustReconcile) return;
     this.#mustReconcile = true;
-    this.#runAfter(reconcileDelayMs);
-  }
-
-  #runAfter(delayMs: number): void {
-    this.#timer?.cancel();
-    this.#timer = this.#context.timers.after(delayMs, () => this.#runDueWork());
+    this.#dueWork.reschedule(reconcileDelayMs);
   }
 
   #runDueWork(): void {
     if (this.#mustReconcile) this.#reconcile();
     if (this.#copiers.size === 0) return;
-    this.#runAfter(upkeepMs);
+    this.#dueWork.wake(upkeepMs);
     for (const fetcher of this.#fetchers.values()) {
       fetcher.routeIfDue();
       void fetcher.borrowRateIfDue();

@@ -1,4 +1,4 @@
-import { ErrorCode, messageOf, SerialQueues, type Timer } from '@ottla/base';
+import { ErrorCode, messageOf, type Repeater, repeat, SerialQueues } from '@ottla/base';
 import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
 import { linkCoordinator, type MirrorLink, topicsOfLink, unknownLink } from '@ottla/metadata-core';
 import { sourceConfigOf } from '../context.ts';
@@ -33,8 +33,8 @@ export class LinkSync {
   readonly #context: SyncContext;
   /** The runs of one part never overlap: offsets from a periodic run must not overwrite the last ones of a promotion. */
   readonly #queues = new SerialQueues<SyncPart>();
-  /** Empty unless the loops run. A loop ends when it finds another timer here than its own. */
-  readonly #timers = new Map<SyncPart, Timer>();
+  /** One for each part. Empty unless this broker coordinates the link. */
+  #loops: readonly Repeater[] = [];
   readonly #results = new Map<SyncPart, SyncResult>();
   #connection: { readonly source: SourceClient; readonly config: SourceConfig } | undefined;
   /** The version of the link that the connection and the loops belong to. */
@@ -91,10 +91,10 @@ export class LinkSync {
   follow(): void {
     const { link } = this;
     const shouldRun = this.#isCoordinator && link.settings.has(choiceSetting);
-    if (link.version === this.#version && shouldRun === this.#timers.size > 0) return;
+    if (link.version === this.#version && shouldRun === this.#loops.length > 0) return;
     this.#version = link.version;
     this.#stop();
-    if (shouldRun) for (const part of Object.keys(parts) as SyncPart[]) this.#schedule(part, 0);
+    if (shouldRun) this.#loops = (Object.keys(parts) as SyncPart[]).map((part) => this.#startLoop(part));
     else this.#results.clear();
   }
 
@@ -168,20 +168,18 @@ export class LinkSync {
   }
 
   #stop(): void {
-    for (const timer of this.#timers.values()) timer.cancel();
-    this.#timers.clear();
+    for (const loop of this.#loops) loop.stop();
+    this.#loops = [];
     this.#connection?.source.close();
     this.#connection = undefined;
   }
 
-  #schedule(part: SyncPart, delayMs: number): void {
+  #startLoop(part: SyncPart): Repeater {
     const { syncIntervalMs } = choiceOf(this.link);
-    const runOnce = async (): Promise<void> => {
+    return repeat(this.#context.timers, 0, async () => {
       const { pauseMs = 0 } = await this.sync(part, { mayBeEnded: part === 'schemas' });
-      if (this.#timers.get(part) === timer) this.#schedule(part, Math.max(pauseMs, syncIntervalMs));
-    };
-    const timer = this.#context.timers.after(delayMs, () => void runOnce());
-    this.#timers.set(part, timer);
+      return Math.max(pauseMs, syncIntervalMs);
+    });
   }
 
   async #run(part: SyncPart, isEnded: () => boolean): Promise<SyncResult> {

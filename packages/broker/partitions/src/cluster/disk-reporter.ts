@@ -1,5 +1,5 @@
 /** Tells the balancer on the metadata leader how full the volume of this broker is, and how large its logs are. */
-import type { BackgroundPorts, BrokerId, Timer } from '@ottla/base';
+import { type BackgroundPorts, type BrokerId, type Repeater, repeat, untilWoken } from '@ottla/base';
 import {
   balancerSettings,
   type DiskReport,
@@ -30,13 +30,17 @@ export interface DiskReporterOptions extends BackgroundPorts {
 
 export class DiskReporter {
   readonly #options: DiskReporterOptions;
-  #timer: Timer | undefined;
+  readonly #reports: Repeater;
+  /** 0 until the first change of the metadata. */
   #intervalMs = 0;
   #isReporting = false;
-  #isClosed = false;
 
   constructor(options: DiskReporterOptions) {
     this.#options = options;
+    this.#reports = repeat(options.timers, untilWoken, () => {
+      this.#reportOnce();
+      return this.#intervalMs;
+    });
   }
 
   /** The first change contains everything, and begins the reports. */
@@ -45,27 +49,18 @@ export class DiskReporter {
     const arrivals = brokers.filter(({ before, after }) => isActive(after) && !isActive(before));
     const hasReturned = arrivals.some(({ id }) => id === nodeId);
     // Topics get their additional replicas only when the sizes of their logs and the room on the new brokers are known.
-    if (!this.#isClosed && arrivals.length > 0 && isGrowthDue(metadata.image(), defaults)) this.#reportOnce();
-    if (this.#isClosed || (this.#timer !== undefined && configs.length === 0 && !hasReturned)) return;
+    if (!this.#reports.isStopped && arrivals.length > 0 && isGrowthDue(metadata.image(), defaults)) this.#reportOnce();
+    if (this.#reports.isStopped || (this.#intervalMs > 0 && configs.length === 0 && !hasReturned)) return;
     const { intervalMs, mode } = balancerSettings(metadata.image(), defaults);
     // The balancer must learn at once if this broker runs another version now.
     if (hasReturned && mode !== 'off') this.#reportOnce();
     if (intervalMs === this.#intervalMs) return;
     this.#intervalMs = intervalMs;
-    this.#arm();
+    this.#reports.reschedule(intervalMs);
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-  }
-
-  #arm(): void {
-    this.#timer?.cancel();
-    this.#timer = this.#options.timers.after(this.#intervalMs, () => {
-      this.#arm();
-      this.#reportOnce();
-    });
+    this.#reports.stop();
   }
 
   #reportOnce(): void {
@@ -83,7 +78,7 @@ export class DiskReporter {
     await logsSettled();
     const topics = await reportedTopics(this.#options);
     const volume = await this.#volume().catch(() => ({ usedBytes: -1, freeBytes: -1 }));
-    if (this.#isClosed) return;
+    if (this.#reports.isStopped) return;
     // The brokers of a host watch the one reserve of their volume, and the balancer adds their reports.
     const ownBytes = Math.ceil(reserveBytes() * hostShareOf(image, nodeId));
     await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: ownBytes, topics });

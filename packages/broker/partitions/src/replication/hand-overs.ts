@@ -6,7 +6,7 @@
  * 2. It waits until each member of the ISR has the earlier ones.
  * 3. It lets the metadata elect: by a proposal with `isHandedOver`, or by the announcement of its shutdown.
  */
-import { type BrokerId, type Logger, type Timer, wait } from '@ottla/base';
+import { type BrokerId, type Logger, type Repeater, repeat, untilWoken, wait } from '@ottla/base';
 import {
   awaitsHandOver,
   awaitsMoveEnd,
@@ -38,14 +38,15 @@ export interface IsrProposal {
 
 export class HandOvers {
   readonly #options: HandOversOptions;
-  /** The partitions whose hand-over, or confirmation of a move, the metadata has requested. `#timer` is set while there are any. */
+  /** The partitions whose hand-over, or confirmation of a move, the metadata has requested. */
   readonly #requested = new Set<Partition>();
-  #timer: Timer | undefined;
+  readonly #checks: Repeater;
   /** The followers for which a stopping broker waits; undefined if it does not stop. */
   #stopAwaits: 'all' | 'any' | undefined;
 
   constructor(options: HandOversOptions) {
     this.#options = options;
+    this.#checks = repeat(options.timers, untilWoken, () => this.#checkRequested());
   }
 
   /** The state of the partition in the metadata has changed. */
@@ -56,7 +57,7 @@ export class HandOvers {
     const mayBeCancelled = replicas.isHandingOver && this.#stopAwaits === undefined;
     if (!awaitsHandOver(state, state.isr) && !awaitsMoveEnd(state) && !mayBeCancelled) return;
     this.#requested.add(partition);
-    this.#timer ??= this.#options.timers.after(handOverCheckMs, () => this.#checkRequested());
+    this.#checks.wake(handOverCheckMs);
   }
 
   /**
@@ -111,13 +112,12 @@ export class HandOvers {
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#checks.stop();
   }
 
   #checkRequested(): void {
     const requested = [...this.#requested];
     this.#requested.clear();
-    this.#timer = undefined;
     for (const partition of requested) {
       this.#options.check(partition);
       this.follow(partition);

@@ -6,7 +6,8 @@ import {
   ErrorCode,
   type Logger,
   type Metrics,
-  type Timer,
+  type Repeater,
+  repeat,
   wait,
 } from '@ottla/base';
 import { type ChangePartition, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
@@ -48,7 +49,7 @@ export class IsrKeeper {
   readonly #refused = new Set<Partition>();
   readonly #changes: Counter<'change'>;
   readonly #offline: OfflineLeaders;
-  #timer: Timer | undefined;
+  #checks: Repeater | undefined;
   #isClosed = false;
 
   constructor(options: IsrKeeperOptions) {
@@ -63,15 +64,12 @@ export class IsrKeeper {
   }
 
   start(): void {
-    this.#timer = this.#options.timers.after(isrCheckMs, () => {
-      this.#checkAll();
-      if (!this.#isClosed) this.start();
-    });
+    if (!this.#isClosed) this.#checks = repeat(this.#options.timers, isrCheckMs, () => this.#checkAll());
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks?.stop();
     this.handOvers.close();
   }
 

@@ -1,5 +1,14 @@
 /** Reports the logs of this broker to the metadata leader while their partitions compare them, and requests such comparisons. */
-import type { BrokerId, LeaderEpoch, Offset, PartitionIndex, Timer, TopicId } from '@ottla/base';
+import {
+  type BrokerId,
+  type LeaderEpoch,
+  type Offset,
+  type PartitionIndex,
+  type Repeater,
+  repeat,
+  type TopicId,
+  untilWoken,
+} from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import {
   type ComparisonStep,
@@ -36,49 +45,48 @@ interface Due {
 export class LogReporter {
   readonly #options: LogReporterOptions;
   readonly #due = new Map<string, Due>();
-  #timer: Timer | undefined;
+  readonly #sender: Repeater;
   #isSending = false;
-  #isClosed = false;
 
   constructor(options: LogReporterOptions) {
     this.#options = options;
+    this.#sender = repeat(options.timers, untilWoken, () => this.#send());
   }
 
   follow({ partitions, brokers }: MetadataDelta): void {
     for (const { topicId, index, after } of partitions)
       if (after?.comparison !== undefined) this.#add({ topicId, partition: index, leaderEpoch: after.leaderEpoch });
-    if (partitions.length + brokers.length > 0) this.#sendAfter(0);
+    if (partitions.length + brokers.length > 0) this.#sendSoon();
   }
 
   /** This broker gives up its leadership for a comparison. */
   requestComparison({ topicId, index, leaderEpoch }: Partition): void {
     this.#add({ topicId, partition: index, leaderEpoch });
-    this.#sendAfter(0);
+    this.#sendSoon();
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#sender.stop();
   }
 
   #add(due: Due): void {
     this.#due.set(`${due.topicId}/${due.partition}`, due);
   }
 
-  #sendAfter(delayMs: number): void {
-    if (this.#due.size === 0 || this.#isSending || this.#isClosed) return;
-    this.#timer?.cancel();
-    this.#timer = this.#options.timers.after(delayMs, () => void this.#send());
+  #sendSoon(): void {
+    if (this.#due.size > 0 && !this.#isSending) this.#sender.reschedule(0);
   }
 
-  async #send(): Promise<void> {
+  /** Returns the pause until the next command. There is none if this one has made progress. */
+  async #send(): Promise<number> {
     const { metadata } = this.#options;
     const before = metadata.image();
     const steps = this.#steps();
     this.#isSending = true;
     if (steps.length > 0) await metadata.submit({ kind: 'compareLogs', steps });
     this.#isSending = false;
-    this.#sendAfter(metadata.image().topics === before.topics ? isrCheckMs : 0);
+    if (this.#due.size === 0) return untilWoken;
+    return metadata.image().topics === before.topics ? isrCheckMs : 0;
   }
 
   #steps(): readonly ComparisonStep[] {

@@ -14,7 +14,8 @@ import {
   type Logger,
   messageOf,
   type PartitionIndex,
-  type Timer,
+  type Repeater,
+  repeat,
   type TopicId,
 } from '@ottla/base';
 import type { LogManager, SetAsideLog } from '@ottla/log';
@@ -66,7 +67,7 @@ export class ReplicaRepairs {
   /** Copies that lack committed records of their old files. */
   readonly #differing = new WeakSet<SetAsideLog>();
   #isVerifying = false;
-  #timer: Timer | undefined;
+  #checks: Repeater | undefined;
   #isClosed = false;
 
   constructor(options: ReplicaRepairsOptions) {
@@ -74,15 +75,12 @@ export class ReplicaRepairs {
   }
 
   start(): void {
-    this.#timer = this.#options.timers.after(isrCheckMs, () => {
-      this.#checkAll();
-      if (!this.#isClosed) this.start();
-    });
+    if (!this.#isClosed) this.#checks = repeat(this.#options.timers, isrCheckMs, () => this.#checkAll());
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks?.stop();
   }
 
   /** Undefined if the copy of this damaged replica can begin. */

@@ -10,9 +10,11 @@ import {
   type Logger,
   messageOf,
   type PartitionIndex,
+  type Repeater,
+  repeat,
   SerialQueue,
-  type Timer,
   type TopicId,
+  untilWoken,
 } from '@ottla/base';
 import type { LogManager, PartitionLog } from '@ottla/log';
 import type { RemovedRecords } from '@ottla/replication';
@@ -52,11 +54,11 @@ export class SetAsideRecords {
   readonly #blocked = new Map<Partition, string>();
   /** One file at a time, so that each one counts for the limits of the next. */
   readonly #queue = new SerialQueue();
-  #timer: Timer | undefined;
-  #isClosed = false;
+  readonly #checks: Repeater;
 
   constructor(options: SetAsideOptions) {
     this.#options = options;
+    this.#checks = repeat(options.timers, untilWoken, () => this.#queue.run(() => this.#check()));
   }
 
   get files(): readonly SetAsideFile[] {
@@ -78,8 +80,7 @@ export class SetAsideRecords {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks.stop();
   }
 
   /** Rejects if committed records cannot be stored; the log must then keep them. The log must not change meanwhile. */
@@ -113,7 +114,7 @@ export class SetAsideRecords {
     if ((await files.stat(path)) === undefined) {
       await this.#makeRoom(log, records);
       const batches = batchesOfRange(log, records, () => {
-        if (this.#isClosed) throw new Error('the broker stops');
+        if (this.#checks.isStopped) throw new Error('the broker stops');
       });
       await writeWhole(files, path, batches);
     }
@@ -155,16 +156,11 @@ export class SetAsideRecords {
     const { files, nowMs } = this.#options;
     const sizeBytes = (await files.stat(file.path))?.size ?? 0;
     this.#files.set(file.path, { ...file, sizeBytes, foundMs: nowMs() });
-    this.#arm();
+    this.#checks.wake(setAsideCheckMs);
   }
 
-  #arm(): void {
-    if (this.#isClosed || this.#files.size === 0) return;
-    this.#timer ??= this.#options.timers.after(setAsideCheckMs, () => void this.#queue.run(() => this.#check()));
-  }
-
-  /** Deletes the expired files, and forgets those that an operator has removed. */
-  async #check(): Promise<void> {
+  /** Deletes the expired files, and forgets those that an operator has removed. Returns the pause until the next check. */
+  async #check(): Promise<number> {
     const { files, nowMs } = this.#options;
     for (const { path, isCommitted, foundMs } of this.files) {
       await this.#guarded(async () => {
@@ -172,8 +168,7 @@ export class SetAsideRecords {
         else if ((await files.stat(path)) === undefined) this.#files.delete(path);
       });
     }
-    this.#timer = undefined;
-    this.#arm();
+    return this.#files.size > 0 ? setAsideCheckMs : untilWoken;
   }
 
   async #remove(path: string): Promise<void> {
@@ -184,7 +179,7 @@ export class SetAsideRecords {
 
   async #guarded(work: () => Promise<void>): Promise<void> {
     try {
-      if (!this.#isClosed) await work();
+      if (!this.#checks.isStopped) await work();
     } catch (error) {
       if (error instanceof FileSystemError && error.code === 'notFound') return;
       this.#options.logger.warn('replica.set_aside_unreadable', { reason: messageOf(error) });

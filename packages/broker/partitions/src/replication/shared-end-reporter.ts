@@ -1,5 +1,5 @@
 /** After a start from copies, reports where the logs that this broker leads had ended. Stored positions are valid up to there. */
-import { awaitsSharedEnd, type LeaderEpoch, type Timer } from '@ottla/base';
+import { awaitsSharedEnd, type LeaderEpoch, type Repeater, repeat, untilWoken } from '@ottla/base';
 import {
   itemsPerCommandMax,
   leaderEpochsPerGeneration,
@@ -12,42 +12,36 @@ import type { ReplicationTimers } from './replication-types.ts';
 
 export class SharedEndReporter {
   readonly #metadata: MetadataAccess;
-  readonly #timers: ReplicationTimers;
   readonly #due = new Set<Partition>();
-  /** Set from the planning of a report until its response. */
-  #timer: Timer | undefined;
+  readonly #sender: Repeater;
 
   constructor(metadata: MetadataAccess, timers: ReplicationTimers) {
     this.#metadata = metadata;
-    this.#timers = timers;
+    this.#sender = repeat(timers, untilWoken, () => this.#send());
   }
 
   roleChanged(partition: Partition): void {
     if (!this.#isDue(partition)) return;
     this.#due.add(partition);
-    this.#sendAfter(0);
+    this.#sender.wake(0);
   }
 
   close(): void {
-    this.#due.clear();
-    this.#timer?.cancel();
+    this.#sender.stop();
   }
 
   #isDue({ isLeader, topicId, index }: Partition): boolean {
     return isLeader && awaitsSharedEnd(this.#metadata.image().topics.get(topicId)?.life, index);
   }
 
-  #sendAfter(delayMs: number): void {
-    if (this.#due.size > 0) this.#timer ??= this.#timers.after(delayMs, () => void this.#send());
-  }
-
-  async #send(): Promise<void> {
+  /** Returns the pause until the next report. There is none if this one has made progress. */
+  async #send(): Promise<number> {
     const before = this.#metadata.image();
     for (const partition of this.#due) if (!this.#isDue(partition)) this.#due.delete(partition);
     const ends = [...this.#due].slice(0, itemsPerCommandMax).map(sharedEndOf);
     if (ends.length > 0) await this.#metadata.submit({ kind: 'reportSharedEnds', ends });
-    this.#timer = undefined;
-    this.#sendAfter(this.#metadata.image().topics === before.topics ? isrCheckMs : 0);
+    if (this.#due.size === 0) return untilWoken;
+    return this.#metadata.image().topics === before.topics ? isrCheckMs : 0;
   }
 }
 

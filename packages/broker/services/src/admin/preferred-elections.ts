@@ -1,5 +1,5 @@
 /** Waits for the end of preferred elections, so that a client finds the new leaders in its next request. */
-import { ErrorCode, outcome, succeeded, type Timers, wait } from '@ottla/base';
+import { ErrorCode, outcome, pollUntil, succeeded, type TimePorts } from '@ottla/base';
 import { type ElectLeadersReply, type MetadataAccess, type PartitionState, topicByName } from '@ottla/metadata-core';
 import { electionCheckMs, electionWaitMsMax } from '../limits.ts';
 
@@ -12,15 +12,16 @@ const stillWaiting = outcome(
 
 /** The final results of elections that the metadata has accepted. */
 export async function completedElections(
-  { metadata, timers }: { readonly metadata: Pick<MetadataAccess, 'image'>; readonly timers: Pick<Timers, 'after'> },
+  context: TimePorts & { readonly metadata: Pick<MetadataAccess, 'image'> },
   accepted: Results,
 ): Promise<Results> {
   const stateOf = (result: Results[number]): PartitionState | undefined =>
-    succeeded(result.outcome) ? topicByName(metadata.image(), result.topic)?.partitions[result.partition] : undefined;
-  for (let waitedMs = 0; waitedMs < electionWaitMsMax; waitedMs += electionCheckMs) {
-    if (!accepted.some((result) => stateOf(result)?.electsPreferred === true)) break;
-    await wait(timers, electionCheckMs);
-  }
+    succeeded(result.outcome)
+      ? topicByName(context.metadata.image(), result.topic)?.partitions[result.partition]
+      : undefined;
+  await pollUntil(context, { intervalMs: electionCheckMs, timeoutMs: electionWaitMsMax }, () =>
+    accepted.every((result) => stateOf(result)?.electsPreferred !== true),
+  );
   return accepted.map((result) => {
     const state = stateOf(result);
     if (state === undefined || state.leader === state.replicas[0]) return result;

@@ -1,5 +1,5 @@
 import type { Admission } from '@ottla/admission';
-import type { ProtocolOutcome, Timers } from '@ottla/base';
+import type { ProtocolOutcome, TimePorts } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import {
   type ElectLeaders,
@@ -17,10 +17,9 @@ import { completedElections } from './preferred-elections.ts';
 import { RecentProposals } from './recent-proposals.ts';
 
 /** The collaborators of the service. */
-export interface ReplicasContext {
+export interface ReplicasContext extends TimePorts {
   readonly metadata: MetadataAccess;
   readonly admission: Admission;
-  readonly timers: Pick<Timers, 'after'>;
 }
 
 /** The results of a request about partitions, in its order. */

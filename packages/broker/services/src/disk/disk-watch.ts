@@ -1,5 +1,5 @@
 /** Probes the disk of this node, compares a hung one with the disks of the other brokers, and reports what `stepDiskHealth` decides. */
-import type { BrokerId, Platform, Timer } from '@ottla/base';
+import { type BrokerId, type Platform, type Repeater, repeat } from '@ottla/base';
 import { hasCapability, isActive, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerDisksService } from '@ottla/rpc';
 import { diskHangTimeoutMsMin, diskProbeMsMax, diskProbesPerTimeoutMin, hungDiskShownMs } from '../limits.ts';
@@ -36,7 +36,7 @@ export class DiskWatch {
   /** The last report of each other broker whose disk has hung. */
   readonly #reports = new Map<number, HungDisk & { readonly atMs: number }>();
   /** Undefined while the watch does not run. */
-  #timer: Timer | undefined;
+  #ticker: Repeater | undefined;
   #probing: Promise<void> | undefined;
   /** The latest call of the probe. */
   #call = { directory: '', atMs: 0 };
@@ -83,8 +83,7 @@ export class DiskWatch {
     const { timeoutMs, probeDisk, platform } = this.#options;
     if (timeoutMs === 0 || probeDisk === undefined) return;
     const elapsedMs = Math.min(diskProbeMsMax, this.#health.timeoutMs / diskProbesPerTimeoutMin);
-    this.#timer = platform.timers.after(elapsedMs, () => {
-      this.start();
+    this.#ticker = repeat(platform.timers, elapsedMs, () => {
       // A late timer counts like a punctual one, so a pause of the process is not taken for a wait of the disk.
       const waitedMs =
         this.#probing === undefined
@@ -98,8 +97,8 @@ export class DiskWatch {
 
   /** Resolves when the probe has closed its file. */
   async close(): Promise<void> {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#ticker?.stop();
+    this.#ticker = undefined;
     await this.#probing;
   }
 
@@ -126,7 +125,7 @@ export class DiskWatch {
   }
 
   #step(input: DiskInput): void {
-    if (this.#timer === undefined) return;
+    if (this.#ticker === undefined) return;
     const before = this.#health.phase;
     stepDiskHealth(this.#health, input);
     const { phase, waitMs, timeoutMs } = this.#health;

@@ -1,4 +1,4 @@
-import { Budget, messageOf, type Platform, ThrottledLog, type Timer } from '@ottla/base';
+import { Budget, messageOf, type Platform, type Repeater, repeat, ThrottledLog, untilWoken } from '@ottla/base';
 import { type KeyIndexPorts, KeyIndexShared, removeKeyIndex } from '@ottla/log';
 import { ConfigResourceType, type MetadataDelta } from '@ottla/metadata-core';
 import type { Partition, PartitionTable } from '@ottla/partitions';
@@ -26,7 +26,7 @@ export class KeyIndexes implements HostedCoordinator {
   readonly #replicas = new Map<Partition, KeyedReplica>();
   /** The last removal of a partition's index. A new index waits for it. */
   readonly #removals = new WeakMap<Partition, Promise<void>>();
-  #timer: Timer | undefined;
+  readonly #upkeep: Repeater;
 
   constructor(context: KeyIndexesContext) {
     this.#context = {
@@ -36,6 +36,10 @@ export class KeyIndexes implements HostedCoordinator {
       steps: { disk: new Budget(keyIndexStepsMax), bucket: new Budget(keyIndexStepsMax) },
       problems: new ThrottledLog(context.logger, context.clock),
     };
+    this.#upkeep = repeat(context.timers, untilWoken, () => {
+      for (const { indexed } of this.#replicas.values()) indexed.runDueWork();
+      return this.#replicas.size > 0 ? keyIndexTickMs : untilWoken;
+    });
     const lag = {
       name: 'ottla_key_index_lag_records',
       help: 'Committed offsets that the key indexes on this broker have not read yet. It is high while an index is being built.',
@@ -83,7 +87,7 @@ export class KeyIndexes implements HostedCoordinator {
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#upkeep.stop();
     void this.#context.shared.filePool.close();
   }
 
@@ -100,13 +104,7 @@ export class KeyIndexes implements HostedCoordinator {
     const indexed = new IndexedPartition(this.#context, partition, this.#removals.get(partition) ?? Promise.resolve());
     const writer = new ConditionalWriter(this.#context, indexed);
     this.#replicas.set(partition, { indexed, writer, waiters: new KeyWaiters(indexed) });
-    this.#timer ??= this.#context.timers.after(0, () => this.#tick());
-  }
-
-  #tick(): void {
-    for (const { indexed } of this.#replicas.values()) indexed.runDueWork();
-    this.#timer =
-      this.#replicas.size === 0 ? undefined : this.#context.timers.after(keyIndexTickMs, () => this.#tick());
+    this.#upkeep.wake(0);
   }
 
   /** The files of a closed partition stay, or go with its log. */

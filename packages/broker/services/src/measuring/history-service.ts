@@ -1,6 +1,6 @@
 /** The last hour of this node, in memory: the writes to the partitions that it leads, and the lag of the groups that it coordinates. */
 import type { Admission } from '@ottla/admission';
-import type { Clock, ProtocolOutcome, Timer, Timers } from '@ottla/base';
+import { type Clock, type ProtocolOutcome, type Repeater, repeat, type Timers } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { isInternalTopic, type MetadataAccess } from '@ottla/metadata-core';
 import type { DescribeHistoryRequest, DescribeHistoryResponse } from '@ottla/rpc';
@@ -32,8 +32,7 @@ export class HistoryService {
   readonly #lags = new RecentValues<Reader>();
   /** The monotonic time of the last sample, or of the start. */
   #sampledMs = 0;
-  #timer: Timer | undefined;
-  #isClosed = false;
+  #sampler: Repeater | undefined;
 
   constructor(context: HistoryContext) {
     this.#context = context;
@@ -42,12 +41,11 @@ export class HistoryService {
   /** Without this call, the history stays empty. */
   start(sources: HistorySources): void {
     this.#sampledMs = this.#context.clock.monotonicMs();
-    this.#plan(sources);
+    this.#sampler = repeat(this.#context.timers, this.#untilNextSampleMs(), () => this.#sample(sources));
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#sampler?.stop();
   }
 
   /** Returns only an outcome if the caller may not describe the topic or group that it names. */
@@ -77,17 +75,13 @@ export class HistoryService {
   }
 
   /** All nodes sample at the same wall times, so that their samples can be added up. A timer may fire just before such a time. */
-  #plan(sources: HistorySources): void {
-    if (this.#isClosed) return;
-    const { clock, timers } = this.#context;
-    const restMs = historyStepMs - (clock.wallMs() % historyStepMs);
-    this.#timer = timers.after(restMs < historyStepMs / 10 ? restMs + historyStepMs : restMs, () => {
-      void this.#sample(sources);
-    });
+  #untilNextSampleMs(): number {
+    const restMs = historyStepMs - (this.#context.clock.wallMs() % historyStepMs);
+    return restMs < historyStepMs / 10 ? restMs + historyStepMs : restMs;
   }
 
-  /** After a pause of the process, its records are spread over the missed steps. */
-  async #sample(sources: HistorySources): Promise<void> {
+  /** After a pause of the process, its records are spread over the missed steps. Returns the pause until the next sample. */
+  async #sample(sources: HistorySources): Promise<number> {
     const [nowMs, written] = [this.#context.clock.monotonicMs(), sources.takeWritten()];
     const { lags, isPartial } = await sources.lags();
     const steps = Math.max(1, nowMs - this.#sampledMs) / historyStepMs;
@@ -102,6 +96,6 @@ export class HistoryService {
       this.#lags.add(sums, isPartial);
     }
     this.#sampledMs = nowMs;
-    this.#plan(sources);
+    return this.#untilNextSampleMs();
   }
 }

@@ -1,4 +1,4 @@
-import type { Counter, Timer, TopicId } from '@ottla/base';
+import { type Counter, type Repeater, repeat, type TopicId, untilWoken } from '@ottla/base';
 import type { QueuesContext } from './context.ts';
 import type { QueueNames } from './queue-report.ts';
 import { listShares } from './queue-store.ts';
@@ -17,11 +17,11 @@ export class EventCounts {
   readonly #context: QueuesContext;
   readonly #counter: Counter<'group' | 'topic' | 'event'>;
   readonly #queues = new Map<string, CountedQueue>();
-  #timer: Timer | undefined;
-  #isClosed = false;
+  readonly #checks: Repeater;
 
   constructor(context: QueuesContext, counter: Counter<'group' | 'topic' | 'event'>) {
     this.#context = context;
+    this.#checks = repeat(context.timers, untilWoken, () => this.#check());
     this.#counter = counter;
   }
 
@@ -31,7 +31,7 @@ export class EventCounts {
     const queue = this.#queues.get(key) ?? { group, topic, events: new Set() };
     queue.events.add(event);
     this.#queues.set(key, queue);
-    this.#watch();
+    this.#checks.wake(this.#context.retentionCheckIntervalMs);
   }
 
   topicsDeleted(): void {
@@ -40,16 +40,11 @@ export class EventCounts {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks.stop();
   }
 
-  #watch(): void {
-    if (this.#isClosed || this.#queues.size === 0) return;
-    this.#timer ??= this.#context.timers.after(this.#context.retentionCheckIntervalMs, () => void this.#check());
-  }
-
-  async #check(): Promise<void> {
+  /** Returns the pause until the next check. */
+  async #check(): Promise<number> {
     // A queue that is created during the call may be missing from its response.
     const unlisted = new Map(this.#queues);
     const shares = await listShares(this.#context);
@@ -58,8 +53,7 @@ export class EventCounts {
       for (const { groupId, topicId } of shares) unlisted.delete(keyOf(groupId, topics.get(topicId as TopicId)?.name));
       for (const queue of unlisted.values()) this.#remove(queue);
     }
-    this.#timer = undefined;
-    this.#watch();
+    return this.#queues.size > 0 ? this.#context.retentionCheckIntervalMs : untilWoken;
   }
 
   #remove({ group, topic, events }: CountedQueue): void {

@@ -1,4 +1,4 @@
-import type { Offset, Timer } from '@ottla/base';
+import { type Offset, type Repeater, repeat, untilWoken } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
 import type { QueuesContext } from './context.ts';
 import { listShares } from './queue-store.ts';
@@ -10,22 +10,20 @@ import { listShares } from './queue-store.ts';
  */
 export class QueueRetention {
   readonly #context: QueuesContext;
-  #timer: Timer | undefined;
-  #isClosed = false;
+  readonly #checks: Repeater;
 
   constructor(context: QueuesContext) {
     this.#context = context;
+    this.#checks = repeat(context.timers, untilWoken, () => this.#check());
   }
 
   /** Partitions were opened, or configs have changed. */
   watch(): void {
-    if (this.#timer !== undefined || this.#isClosed) return;
-    this.#timer = this.#context.timers.after(this.#context.retentionCheckIntervalMs, () => void this.#check());
+    this.#checks.wake(this.#context.retentionCheckIntervalMs);
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks.stop();
   }
 
   async #check(): Promise<void> {
@@ -35,7 +33,6 @@ export class QueueRetention {
     for (const { log, isLeader } of this.#context.partitions)
       if (!isLeader || log.settings.keepsUnfinished !== true) log.noteFinished(0 as Offset);
     if (led.length > 0) await this.#release(led);
-    this.#timer = undefined;
     if (keeping.length > 0) this.watch();
   }
 

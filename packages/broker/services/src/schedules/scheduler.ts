@@ -1,4 +1,4 @@
-import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
+import { messageOf, type Repeater, repeat, ThrottledLog, untilWoken } from '@ottla/base';
 import { hasCapability, keyAt, type MetadataDelta, type MetadataImage, replacementOf } from '@ottla/metadata-core';
 import { isHidden } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
@@ -19,10 +19,7 @@ import { type RunSearch, writeRun } from './write-run.ts';
 
 interface Entry {
   readonly path: string;
-  timer: Timer | undefined;
-  isBusy: boolean;
-  /** The schedule or its partition has changed during the step. */
-  isOutdated: boolean;
+  readonly steps: Repeater;
   /** The planned time of the last run that this node knows to be committed. */
   writtenMs: number | undefined;
   search?: RunSearch;
@@ -62,50 +59,38 @@ export class Scheduler implements HostedCoordinator {
 
   endWaits(): void {
     this.#isStopped = true;
-    for (const { timer } of this.#entries.values()) timer?.cancel();
+    for (const { steps } of this.#entries.values()) steps.stop();
   }
 
   close(): void {
     this.endWaits();
   }
 
+  /** A step that is in progress may have read the old state, so another one follows it at once. */
   #examine(path: string): void {
-    const entry = this.#entries.get(path) ?? {
+    if (this.#isStopped) return;
+    const entry: Entry = this.#entries.get(path) ?? {
       path,
-      timer: undefined,
-      isBusy: false,
-      isOutdated: false,
+      steps: repeat(this.#context.timers, untilWoken, () =>
+        this.#step(entry).catch((error: unknown) => this.#stepFailed(path, error)),
+      ),
       writtenMs: undefined,
     };
     this.#entries.set(path, entry);
-    entry.isOutdated = true;
-    if (!entry.isBusy) this.#stepIn(entry, 0);
+    entry.steps.reschedule(0);
   }
 
-  #stepIn(entry: Entry, ms: number): void {
-    entry.timer?.cancel();
-    if (this.#isStopped || ms === Infinity) return;
-    entry.timer = this.#context.timers.after(ms, () => {
-      entry.isBusy = true;
-      entry.isOutdated = false;
-      const failed = (error: unknown): number => {
-        const image = this.#context.metadata.image();
-        const stored = readSchedule(keyAt(image, entry.path));
-        const names = { topic: (stored && image.topics.get(stored.topicId)?.name) ?? '', schedule: stored?.name ?? '' };
-        this.#context.problems.warn(entry.path, 'schedule.run.failed', {
-          ...names,
-          reason: messageOf(error),
-          retryMs: scheduleRetryMs,
-        });
-        return scheduleRetryMs;
-      };
-      void this.#step(entry)
-        .catch(failed)
-        .then((nextMs) => {
-          entry.isBusy = false;
-          this.#stepIn(entry, entry.isOutdated ? 0 : nextMs);
-        });
+  /** Returns the time until the step is tried again. */
+  #stepFailed(path: string, error: unknown): number {
+    const image = this.#context.metadata.image();
+    const stored = readSchedule(keyAt(image, path));
+    this.#context.problems.warn(path, 'schedule.run.failed', {
+      topic: (stored && image.topics.get(stored.topicId)?.name) ?? '',
+      schedule: stored?.name ?? '',
+      reason: messageOf(error),
+      retryMs: scheduleRetryMs,
     });
+    return scheduleRetryMs;
   }
 
   /** Returns the time until the next step. */
@@ -117,7 +102,7 @@ export class Scheduler implements HostedCoordinator {
     const schedule = hasCapability(image, 'shareGroups') ? readSchedule(key) : undefined;
     if (schedule === undefined) {
       this.#entries.delete(entry.path);
-      return Infinity;
+      return untilWoken;
     }
     const topic = image.topics.get(schedule.topicId);
     if (topic === undefined)
@@ -125,7 +110,7 @@ export class Scheduler implements HostedCoordinator {
         ? 0
         : scheduleRetryMs;
     const { partition: index } = placeOf(schedule);
-    if (topic.partitions[index]?.leader !== nodeId) return Infinity;
+    if (topic.partitions[index]?.leader !== nodeId) return untilWoken;
     const partition = partitions.get(schedule.topicId, index);
     if (partition?.isLeader !== true || !partition.knowsCommitted || isHidden(partition)) return scheduleRetryMs;
     const { last } = schedule;

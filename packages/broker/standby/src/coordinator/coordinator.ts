@@ -1,5 +1,5 @@
 /** The work of one broker for its whole site. All that a successor needs is in the metadata. */
-import { type LogFields, messageOf, retryGraceMs, ThrottledLog, type Timer } from '@ottla/base';
+import { type LogFields, messageOf, type Repeater, repeat, retryGraceMs, ThrottledLog, untilWoken } from '@ottla/base';
 import type { DescribeOwnRoundResponse } from '@ottla/rpc';
 import type { Contact } from '../contact.ts';
 import type { StandbyContext } from '../context.ts';
@@ -26,13 +26,12 @@ export class Coordinator {
   readonly #following: Following;
   readonly #exchangeLog: InterruptionLog;
   readonly #roundLog: InterruptionLog;
-  #roundTimer: Timer;
-  #exchangeTimer: Timer;
+  readonly #rounds: Repeater;
+  readonly #exchanges: Repeater;
   #round: Round | undefined;
   /** The rounds that have failed since the last success, and the reason of the last one. */
   #failures = 0;
   #problem = '';
-  #isClosed = false;
 
   constructor(context: StandbyContext, client: SiteClient, contact: Contact) {
     this.#context = context;
@@ -42,8 +41,9 @@ export class Coordinator {
     this.#exchangeLog = new InterruptionLog(context, 'standby.other_site.unreachable');
     this.#roundLog = new InterruptionLog(context, 'standby.round.failed');
     this.beganMs = context.clock.monotonicMs();
-    this.#roundTimer = context.timers.after(0, () => void this.#runRound());
-    this.#exchangeTimer = context.timers.after(0, () => void this.#exchange());
+    this.#rounds = repeat(context.timers, 0, () => this.#runRound());
+    this.#exchanges = repeat(context.timers, exchangeIntervalMs, () => this.#exchange());
+    this.#exchanges.reschedule(0);
   }
 
   describe(): DescribeOwnRoundResponse {
@@ -57,37 +57,35 @@ export class Coordinator {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#roundTimer.cancel();
-    this.#exchangeTimer.cancel();
+    this.#rounds.stop();
+    this.#exchanges.stop();
   }
 
   async #exchange(): Promise<void> {
-    const { metadata, clock, timers } = this.#context;
+    const { metadata, clock } = this.#context;
     const startMs = clock.monotonicMs();
     const site = metadata.image().standby;
     const reason = site && (await this.#contact.exchange(site).then(() => undefined, messageOf));
-    if (this.#isClosed) return;
+    if (this.#exchanges.isStopped) return;
     if (reason === undefined) this.#exchangeLog.succeeded(startMs);
     else this.#exchangeLog.failed(startMs, { reason });
-    this.#exchangeTimer = timers.after(exchangeIntervalMs, () => void this.#exchange());
   }
 
-  async #runRound(): Promise<void> {
-    const { metadata, clock, timers } = this.#context;
+  /** Returns the pause until the next round. */
+  async #runRound(): Promise<number> {
+    const { metadata, clock } = this.#context;
     const site = metadata.image().standby;
-    if (site === undefined) return;
+    if (site === undefined) return untilWoken;
     const startMs = clock.monotonicMs();
     const dueMs = startMs + pointIntervalMs;
-    this.#round = new Round(this.#context, site, () => !this.#isClosed);
+    this.#round = new Round(this.#context, site, () => !this.#rounds.isStopped);
     this.#problem = await this.#work(this.#round).then(() => '', messageOf);
-    if (this.#isClosed) return;
+    if (this.#rounds.isStopped) return untilWoken;
     this.#failures = this.#problem === '' ? 0 : this.#failures + 1;
     if (this.#failures === 0) this.#roundLog.succeeded(startMs);
     if (this.#failures > quietFailuresMax) this.#roundLog.failed(startMs, { phase: site.phase, reason: this.#problem });
     // One failure is ordinary: a leader has moved, or a log was compacted during its copy.
-    const delayMs = this.#failures === 1 ? 0 : Math.max(0, dueMs - clock.monotonicMs());
-    this.#roundTimer = timers.after(delayMs, () => void this.#runRound());
+    return this.#failures === 1 ? 0 : Math.max(0, dueMs - clock.monotonicMs());
   }
 
   async #work(round: Round): Promise<void> {

@@ -1,5 +1,5 @@
 /** The changes that a leader of the standby makes to its log. Its followers repeat them by ordinary replication. */
-import { type BufferRef, type Offset, wait } from '@ottla/base';
+import { type BufferRef, type Offset, pollUntil } from '@ottla/base';
 import type { StandbyState } from '@ottla/metadata-core';
 import { batchesOfRange, type Partition } from '@ottla/partitions';
 import { batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
@@ -23,10 +23,8 @@ export async function waitFor(
   isReached: () => boolean,
   obstacle: () => string,
 ): Promise<void> {
-  for (let ms = 0; !isReached(); ms += pollMs) {
-    if (!isWanted() || ms >= replicaWaitMsMax) throw new Error(obstacle());
-    await wait(context.timers, pollMs);
-  }
+  await pollUntil(context, { intervalMs: pollMs, timeoutMs: replicaWaitMsMax }, () => isReached() || !isWanted());
+  if (!isReached()) throw new Error(obstacle());
 }
 
 /**

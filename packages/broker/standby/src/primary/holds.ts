@@ -1,5 +1,5 @@
 /** What a standby adds to the hold of one broker of the primary. */
-import { wait } from '@ottla/base';
+import { pollUntil } from '@ottla/base';
 import { type Partition, type PointKind, pointCutOf } from '@ottla/partitions';
 import { PointPurpose } from '@ottla/rpc';
 import type { StandbyContext } from '../context.ts';
@@ -35,8 +35,9 @@ function cutsOf(led: readonly Partition[]): ReturnType<PointKind['cuts']> {
 /** The appends from before the site was closed need a moment. */
 async function drain(context: StandbyContext): Promise<undefined> {
   await context.metadata.caughtUp();
-  for (let ms = 0; ms < pointHoldMsMax && !ledPartitions(context).every(isDrained); ms += pollMs)
-    await wait(context.timers, pollMs);
+  await pollUntil(context, { intervalMs: pollMs, timeoutMs: pointHoldMsMax }, () =>
+    ledPartitions(context).every(isDrained),
+  );
   return undefined;
 }
 

@@ -4,6 +4,7 @@ import {
   type ObjectStore,
   ObjectStoreError,
   type Platform,
+  repeat,
   wait,
 } from '@ottla/base';
 import { cachedDocumentBytesMax, cachedDocumentIdleMsMax, requestMsPerMebibyte, silenceChecks } from '../limits.ts';
@@ -269,7 +270,7 @@ export class Bucket {
     };
     return new Promise((resolve, reject) => {
       const ended = (): void => {
-        timer.cancel();
+        silenceWatch.stop();
         this.#inFlight.delete(giveUp);
       };
       const giveUp = (): void => {
@@ -278,13 +279,11 @@ export class Bucket {
         reject(new ObjectStoreError('unavailable', `${what}: ${reason}`));
         request.abort();
       };
-      const check = (): void => {
+      const silenceWatch = repeat(timers, checkMs, () => {
         silentChecks += 1;
         if (silentChecks > 0) waited(checkMs);
         if (silentChecks === silenceChecks) giveUp();
-        else timer = timers.after(checkMs, check);
-      };
-      let timer = timers.after(checkMs, check);
+      });
       this.#inFlight.add(giveUp);
       if (this.isClosed) giveUp();
       else void send(request.signal, progressed).then(resolve, reject).finally(ended);

@@ -7,7 +7,7 @@
  * Commands that were not sent had no effect. If the leader ends the stream in order, it has answered everything that it has started, so the
  * other commands had no effect either. Otherwise the results are unknown. Pings detect a dead connection.
  */
-import { type RpcChannel, RpcError, type RpcStream, type Timer, type Timers } from '@ottla/base';
+import { type Repeater, type RpcChannel, RpcError, type RpcStream, repeat, type Timer, type Timers } from '@ottla/base';
 import type { KeepAliveResult, SessionId } from '@ottla/metadata-core';
 import {
   type ForwardedCommand,
@@ -76,7 +76,7 @@ export class LeaderLink {
   #isScheduled = false;
   #isFull = false;
   #nextId = 1;
-  #pinger: Timer | undefined;
+  #pinger: Repeater | undefined;
   #unanswered = 0;
   #retirement: Timer | undefined;
 
@@ -93,7 +93,7 @@ export class LeaderLink {
       failed: (error) => this.#onStreamEnd(error, false),
     });
     this.#stream.write({ hello: options.hello, commands: [], signs: [] });
-    this.#ping();
+    this.#pinger = repeat(options.timers, leaderPingMs, () => this.#ping());
   }
 
   get to(): number {
@@ -222,16 +222,13 @@ export class LeaderLink {
 
   /** Pings the leader also without requests in flight, so that the next request finds a working connection. */
   #ping(): void {
-    this.#pinger = this.#options.timers.after(leaderPingMs, () => {
-      this.#unanswered += 1;
-      if (this.#options.pingLimit.isExceeded(this.#unanswered)) {
-        this.#onStreamEnd(new RpcError('unavailable', 'it sends no heartbeat'), false);
-        this.#stream.abort(new RpcError('cancelled', 'the leader sends no heartbeat'));
-        return;
-      }
-      if (this.#phase !== 'opening') this.#stream.write({ commands: [], signs: [] });
-      this.#ping();
-    });
+    this.#unanswered += 1;
+    if (this.#options.pingLimit.isExceeded(this.#unanswered)) {
+      this.#onStreamEnd(new RpcError('unavailable', 'it sends no heartbeat'), false);
+      this.#stream.abort(new RpcError('cancelled', 'the leader sends no heartbeat'));
+      return;
+    }
+    if (this.#phase !== 'opening') this.#stream.write({ commands: [], signs: [] });
   }
 
   /** The stream has ended. `inOrder`: the leader ended it normally, after it had answered all commands that it had begun. */
@@ -252,7 +249,7 @@ export class LeaderLink {
 
   #release(error: RpcError): void {
     this.#phase = 'closed';
-    this.#pinger?.cancel();
+    this.#pinger?.stop();
     this.#retirement?.cancel();
     this.#keepAlives.close();
     const flights = [...this.#inFlight.values()];

@@ -9,10 +9,11 @@ import {
   type BrokerId,
   hostAndPort,
   type Platform,
+  type Repeater,
   type RpcChannel,
   RpcError,
   type RpcRegistration,
-  type Timer,
+  repeat,
 } from '@ottla/base';
 import { hasCapability, hostOf, type MetadataImage } from '@ottla/metadata-core';
 import { peerPlaceOf, unreachedText } from '@ottla/raft-node';
@@ -57,7 +58,7 @@ export class PeerChecks {
   readonly #channels = new Set<RpcChannel>();
   /** Callers at the same time share their connections. */
   #probing: Promise<readonly PeerProbe[]> | undefined;
-  #timer: Timer | undefined;
+  #ownPortChecks: Repeater | undefined;
   #isStopped = false;
   #checks = 0;
   /** In a row. */
@@ -99,19 +100,17 @@ export class PeerChecks {
 
   /** Starts the periodic check of the own port. */
   begin(): void {
-    const delayMs = this.#successes < peerCheckSuccessesMin ? peerCheckMs : peerCheckSettledMs;
-    this.#timer = this.#options.platform.timers.after(delayMs, () => {
-      void this.#askOthers().then((reports) => {
-        if (this.#isStopped) return;
-        this.#judge(reports);
-        this.begin();
-      });
+    if (this.#isStopped) return;
+    this.#ownPortChecks = repeat(this.#options.platform.timers, peerCheckMs, async () => {
+      const reports = await this.#askOthers();
+      if (!this.#isStopped) this.#judge(reports);
+      return this.#successes < peerCheckSuccessesMin ? peerCheckMs : peerCheckSettledMs;
     });
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#timer?.cancel();
+    this.#ownPortChecks?.stop();
     for (const channel of this.#channels) channel.close();
   }
 

@@ -6,10 +6,10 @@ import {
   type Logger,
   outcome,
   type ProtocolOutcome,
+  pollUntil,
   type RpcNetwork,
   success,
   type Timers,
-  wait,
 } from '@ottla/base';
 import type {
   JoiningNode,
@@ -149,21 +149,22 @@ export class OwnQuorum implements QuorumAccess {
 
   /** Resolves when the other node leads, when it certainly does not, or after the time limit. */
   async #transferred(member: LogMember, to: number): Promise<ProtocolOutcome> {
-    const { timers, clock } = this.#options.platform;
-    const endMs = clock.monotonicMs() + transferMsMax;
-    for (;;) {
-      const { role, leader, transferTarget } = member.status();
-      if (leader === to) return success;
-      const isGivenUp = role === 'leader' && transferTarget === undefined;
-      if (isGivenUp || clock.monotonicMs() >= endMs)
-        return outcome(
-          ErrorCode.REQUEST_TIMED_OUT,
-          `Node ${to} did not become the leader in time; check that it runs and has the whole log, then try again.`,
-        );
-      if (role !== 'leader' && leader !== undefined)
+    const timedOut = outcome(
+      ErrorCode.REQUEST_TIMED_OUT,
+      `Node ${to} did not become the leader in time; check that it runs and has the whole log, then try again.`,
+    );
+    const result = await pollUntil(
+      this.#options.platform,
+      { intervalMs: transferPollMs, timeoutMs: transferMsMax },
+      () => {
+        const { role, leader, transferTarget } = member.status();
+        if (leader === to) return success;
+        if (role === 'leader') return transferTarget === undefined && timedOut;
+        if (leader === undefined) return false;
         return outcome(ErrorCode.NEW_LEADER_ELECTED, `Node ${leader} leads the metadata now, and not node ${to}.`);
-      await wait(timers, transferPollMs);
-    }
+      },
+    );
+    return result ?? timedOut;
   }
 }
 

@@ -1,5 +1,5 @@
 /** The shell of `planReplacement` and `planPromotion`. It runs while this node leads the metadata. */
-import type { Logger, RpcNetwork, Timer, Timers } from '@ottla/base';
+import { type Logger, type Repeater, type RpcNetwork, repeat, type Timers } from '@ottla/base';
 import { hasCapability, type MetadataImage, type NodeDefaults, voterAwayMs } from '@ottla/metadata-core';
 import type { IntroduceResponse } from '@ottla/rpc';
 import { voterCheckMs, voterSearchMsMax } from '../limits.ts';
@@ -28,8 +28,8 @@ interface VoterReplacerOptions {
 
 export class VoterReplacer {
   readonly #options: VoterReplacerOptions;
-  /** Of the next or the running check; undefined if this node does not lead. */
-  #timer: Timer | undefined;
+  /** Undefined if this node does not lead. */
+  #checks: Repeater | undefined;
   /** The lost voter for which the lack of a successor was logged. */
   #logged: number | undefined;
   /** Empty if this node does not lead. */
@@ -41,18 +41,15 @@ export class VoterReplacer {
     this.#options = options;
   }
 
-  begin(delayMs: number = voterCheckMs): void {
-    const timer = this.#options.platform.timers.after(delayMs, () => {
-      void this.#check(delayMs).then((nextMs) => {
-        if (this.#timer === timer) this.begin(nextMs);
-      });
-    });
-    this.#timer = timer;
+  begin(): void {
+    let pauseMs: number = voterCheckMs;
+    this.#checks?.stop();
+    this.#checks = repeat(this.#options.platform.timers, pauseMs, async () => (pauseMs = await this.#check(pauseMs)));
   }
 
   end(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#checks?.stop();
+    this.#checks = undefined;
     this.#stalls = new Map();
   }
 
@@ -115,7 +112,7 @@ export class VoterReplacer {
     const image = this.#options.image();
     const member = this.#options.idleLeader();
     const awayMs = voterAwayMs(image, this.#options.node) ?? Infinity;
-    if (this.#timer === undefined || member === undefined) return undefined;
+    if (this.#checks === undefined || member === undefined) return undefined;
     const status = member.status();
     this.#stalls = nextStalls(this.#stalls, status, elapsedMs);
     return { status, tickMs: member.tickMs, awayMs, image, stalls: this.#stalls };

@@ -1,5 +1,14 @@
 /** On the metadata leader, logs the comparisons of logs and ends their timed waits. A new metadata leader begins each wait again. */
-import type { Clock, Logger, PartitionIndex, Timer, Timers, TopicId } from '@ottla/base';
+import {
+  type Clock,
+  type Logger,
+  type PartitionIndex,
+  type Repeater,
+  repeat,
+  type Timers,
+  type TopicId,
+  untilWoken,
+} from '@ottla/base';
 import {
   awaitedReplicas,
   type CompareLogs,
@@ -31,11 +40,11 @@ interface Wait {
 export class ComparisonWaits {
   readonly #options: ComparisonWaitsOptions;
   readonly #waits = new Map<string, Wait>();
-  /** Set exactly while there are waits. */
-  #timer: Timer | undefined;
+  readonly #checks: Repeater;
 
   constructor(options: ComparisonWaitsOptions) {
     this.#options = options;
+    this.#checks = repeat(options.platform.timers, untilWoken, () => this.#check());
   }
 
   /** This node has become the metadata leader. */
@@ -46,8 +55,7 @@ export class ComparisonWaits {
   }
 
   end(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#checks.reschedule(untilWoken);
     this.#waits.clear();
   }
 
@@ -68,15 +76,7 @@ export class ComparisonWaits {
 
   #add(wait: Wait): void {
     this.#waits.set(`${wait.topicId}/${wait.partition}`, wait);
-    this.#arm();
-  }
-
-  #arm(): void {
-    this.#timer ??= this.#options.platform.timers.after(comparisonCheckMs, () => {
-      this.#timer = undefined;
-      this.#check();
-      if (this.#waits.size > 0) this.#arm();
-    });
+    this.#checks.wake(comparisonCheckMs);
   }
 
   #check(): void {
@@ -101,6 +101,7 @@ export class ComparisonWaits {
     if (first !== undefined)
       platform.logger.warn('partitions.await_replicas', { count: begun.length, first, waitMs, hint });
     if (steps.length > 0) void submit({ kind: 'compareLogs', steps: steps.slice(0, comparisonStepsMax) });
+    if (this.#waits.size > 0) this.#checks.wake(comparisonCheckMs);
   }
 }
 

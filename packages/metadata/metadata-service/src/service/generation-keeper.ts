@@ -6,7 +6,7 @@
  * ignores the setting when it has proof of that. Without proof, such as when one of the two other nodes is down, it
  * keeps the setting: an unnecessary generation ends locks, but a missing one could give a lock to two holders.
  */
-import { type Logger, succeeded, type Timer } from '@ottla/base';
+import { type Logger, pollUntil, succeeded } from '@ottla/base';
 import {
   type BeginGeneration,
   type BeginGenerationReply,
@@ -30,7 +30,7 @@ export class GenerationKeeper {
   /** The setting, or 0 when it is ignored. */
   #requested: number;
   #isRunning = false;
-  #timer: Timer | undefined;
+  readonly #stopped = new AbortController();
 
   constructor(options: GenerationKeeperOptions) {
     this.#options = options;
@@ -52,12 +52,12 @@ export class GenerationKeeper {
   start(): void {
     this.#isRunning = true;
     this.beginIfLeading();
-    if (this.#options.peers !== undefined) void this.#check(this.#options.peers);
+    if (this.#options.peers !== undefined) void this.#ignoreIfOthersAreIntact(this.#options.peers);
   }
 
   stop(): void {
     this.#isRunning = false;
-    this.#timer?.cancel();
+    this.#stopped.abort();
   }
 
   beginIfLeading(): void {
@@ -86,14 +86,11 @@ export class GenerationKeeper {
     return this.#isRunning && this.pending > 0;
   }
 
-  async #check(peers: MetadataPeers): Promise<void> {
+  async #ignoreIfOthersAreIntact(peers: MetadataPeers): Promise<void> {
     const { platform, logger } = this.#options;
-    const isHealthy = this.#isUndecided() && (await this.#othersAreIntact(peers));
+    const polling = { intervalMs: generationCheckMs, signal: this.#stopped.signal };
+    await pollUntil(platform, polling, () => !this.#isUndecided() || this.#othersAreIntact(peers));
     if (!this.#isUndecided()) return;
-    if (!isHealthy) {
-      this.#timer = platform.timers.after(generationCheckMs, () => void this.#check(peers));
-      return;
-    }
     logger.warn('metadata.generation.ignored', {
       generation: this.#requested,
       hint: 'the other voters were not restored, so remove cluster.generation from this node; if they were, stop all nodes and start each with it',

@@ -2,7 +2,7 @@
  * On the metadata leader, elects partition leaders: the preferred ones periodically, others instead of silent brokers, and
  * others if one command could not change all partitions of a broker that has come or gone. Soon after the loss of a broker, it balances the leaders.
  */
-import type { BrokerId, Clock, Logger, Timer, Timers } from '@ottla/base';
+import { type BrokerId, type Clock, type Logger, type Repeater, repeat, type Timer, type Timers } from '@ottla/base';
 import {
   type BalanceLeaders,
   brokerConfigValue,
@@ -41,7 +41,8 @@ export class LeaderElector {
   readonly #options: LeaderElectorOptions;
   readonly #silence: SilenceWatch;
   readonly #comparisons: ComparisonWaits;
-  #timer: Timer | undefined;
+  /** Set exactly while this node is the leader. */
+  #periodicBalance: Repeater | undefined;
   /** Set while a balance is due before the periodic one. */
   #earlyBalance: Timer | undefined;
   #isElecting = false;
@@ -62,7 +63,7 @@ export class LeaderElector {
 
   /** Called when this node has become the leader. */
   begin(): void {
-    this.#arm();
+    this.#startPeriodicBalance();
     this.#silence.begin();
     this.#comparisons.begin();
     this.#warnOfOwnSettings();
@@ -72,8 +73,8 @@ export class LeaderElector {
 
   /** Called when this node is no longer the leader, or stops. */
   end(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#periodicBalance?.stop();
+    this.#periodicBalance = undefined;
     this.#earlyBalance?.cancel();
     this.#leaving = [];
     this.#silence.end();
@@ -83,7 +84,7 @@ export class LeaderElector {
   /** Called with committed changes. */
   follow({ brokers, partitions }: MetadataDelta): void {
     if (brokers.length > 0 && partitions.length >= electionsPerCommandMax) this.#elect();
-    if (this.#timer !== undefined) this.#comparisons.follow(partitions);
+    if (this.#periodicBalance !== undefined) this.#comparisons.follow(partitions);
     if (brokers.length > 0) this.#warnOfOwnSettings();
     if (brokers.length > 0) this.#balanceAfterOutage();
     const unclean = partitions.filter(
@@ -104,7 +105,8 @@ export class LeaderElector {
   #warnOfOwnSettings(): void {
     const { image, node, platform } = this.#options;
     const { brokers } = image();
-    if (this.#hasWarned || this.#timer === undefined || brokers.size === 0 || brokers.has(node.brokerId)) return;
+    if (this.#hasWarned || this.#periodicBalance === undefined || brokers.size === 0 || brokers.has(node.brokerId))
+      return;
     const isRegistered = (setting: string): boolean =>
       [...brokers.values()].some(({ features }) => features.some(({ name }) => name === setting));
     const settings = electionFeatures(node)
@@ -118,14 +120,14 @@ export class LeaderElector {
     });
   }
 
-  #arm(): void {
-    this.#timer?.cancel();
+  #startPeriodicBalance(): void {
     const { image, node, platform } = this.#options;
-    const seconds = brokerConfigValue(image(), node, leaderImbalanceCheckIntervalSeconds);
-    this.#timer = platform.timers.after(seconds * 1000, () => {
-      this.#arm();
+    const intervalMs = (): number => 1000 * brokerConfigValue(image(), node, leaderImbalanceCheckIntervalSeconds);
+    this.#periodicBalance?.stop();
+    this.#periodicBalance = repeat(platform.timers, intervalMs(), () => {
       this.#continueIfNeeded();
       void this.#balance();
+      return intervalMs();
     });
   }
 
@@ -137,7 +139,7 @@ export class LeaderElector {
   }
 
   #balanceSoon(isNeeded: () => boolean): void {
-    if (this.#timer === undefined) return;
+    if (this.#periodicBalance === undefined) return;
     this.#earlyBalance?.cancel();
     this.#earlyBalance = this.#options.platform.timers.after(leaderBalanceDelayMs, () => {
       if (isNeeded()) void this.#balance();
@@ -163,13 +165,13 @@ export class LeaderElector {
   #elect(leaving: readonly BrokerId[] = []): void {
     this.#leaving = [...this.#leaving, ...leaving];
     if (leaving.length > 0) this.#balanceAfterOutage();
-    if (this.#timer !== undefined) void this.#continueElections();
+    if (this.#periodicBalance !== undefined) void this.#continueElections();
   }
 
   async #continueElections(): Promise<void> {
     if (this.#isElecting) return;
     this.#isElecting = true;
-    while (this.#timer !== undefined) {
+    while (this.#periodicBalance !== undefined) {
       // A broker may have answered since the last attempt.
       const leaving = this.#leaving.filter((id) => this.isSilent(id));
       this.#leaving = leaving;

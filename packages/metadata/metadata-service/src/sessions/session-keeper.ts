@@ -2,7 +2,7 @@
  * Connects the session clock to the leader: it adds new sessions to the clock, handles keep-alives, and ends expired
  * sessions and those of removed brokers with commands. On other nodes it has no state.
  */
-import type { Clock, Logger, Timer, Timers } from '@ottla/base';
+import { type Clock, type Logger, type Repeater, repeat, type Timers } from '@ottla/base';
 import {
   type EndSessions,
   type EndSessionsReply,
@@ -32,7 +32,7 @@ export class SessionKeeper {
   readonly #options: SessionKeeperOptions;
   readonly #clock = new SessionClock();
   readonly #leadershipCheck: LeadershipCheck;
-  #ticker: Timer | undefined;
+  #ticker: Repeater | undefined;
   #isEnding = false;
 
   constructor(options: SessionKeeperOptions) {
@@ -44,13 +44,21 @@ export class SessionKeeper {
   begin(): void {
     this.#clock.begin([...this.#options.image().coordination.sessions.values()], this.#nowMs());
     this.#leadershipCheck.begin();
-    this.#ticker?.cancel();
-    this.#nextTick();
+    this.#ticker?.stop();
+    let lastTickMs = this.#nowMs();
+    this.#ticker = repeat(this.#options.platform.timers, sessionClockTickMs, () => {
+      // During a pause of the process, keep-alives may have arrived, but could not be handled.
+      const nowMs = this.#nowMs();
+      const lateMs = nowMs - lastTickMs - sessionClockTickMs;
+      if (lateMs > sessionClockLateMs) this.#clock.postpone(lateMs);
+      lastTickMs = nowMs;
+      void this.#endSome();
+    });
   }
 
   /** Called when this node is no longer the leader, or stops. */
   end(): void {
-    this.#ticker?.cancel();
+    this.#ticker?.stop();
     this.#ticker = undefined;
     this.#clock.end();
     this.#leadershipCheck.end();
@@ -92,17 +100,6 @@ export class SessionKeeper {
 
   #nowMs(): number {
     return this.#options.platform.clock.monotonicMs();
-  }
-
-  #nextTick(): void {
-    const dueMs = this.#nowMs() + sessionClockTickMs;
-    this.#ticker = this.#options.platform.timers.after(sessionClockTickMs, () => {
-      // During a pause of the process, keep-alives may have arrived, but could not be handled.
-      const lateMs = this.#nowMs() - dueMs;
-      if (lateMs > sessionClockLateMs) this.#clock.postpone(lateMs);
-      this.#nextTick();
-      void this.#endSome();
-    });
   }
 
   /** Ends expired sessions with one command at a time. */

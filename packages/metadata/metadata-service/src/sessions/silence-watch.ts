@@ -1,5 +1,5 @@
 /** On the metadata leader, checks for silent brokers, and requests elections that avoid them. On other nodes it does nothing. */
-import type { BrokerId, Clock, Logger, Timer, Timers } from '@ottla/base';
+import { type BrokerId, type Clock, type Logger, type Repeater, repeat, type Timers } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
 import { brokerSilenceCheckMs, brokerSilenceElectionMs, brokerSilenceMs } from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
@@ -16,7 +16,7 @@ export interface SilenceWatchOptions {
 export class SilenceWatch {
   readonly #options: SilenceWatchOptions;
   readonly #brokers = new SilentBrokers();
-  #timer: Timer | undefined;
+  #checks: Repeater | undefined;
   #electedAtMs = 0;
 
   constructor(options: SilenceWatchOptions) {
@@ -31,20 +31,13 @@ export class SilenceWatch {
   /** Called when this node has become the leader. */
   begin(): void {
     this.end();
-    this.#next();
+    this.#checks = repeat(this.#options.platform.timers, brokerSilenceCheckMs, () => this.#check());
   }
 
   /** Called when this node is no longer the leader, or stops. */
   end(): void {
-    this.#timer?.cancel();
+    this.#checks?.stop();
     this.#brokers.clear();
-  }
-
-  #next(): void {
-    this.#timer = this.#options.platform.timers.after(brokerSilenceCheckMs, () => {
-      this.#next();
-      this.#check();
-    });
   }
 
   #check(): void {

@@ -2,7 +2,7 @@
  * Monitors whether this node has contact to a metadata leader. Without it for a long time, its state is old, so its
  * watches must end.
  */
-import type { Clock, Timer, Timers } from '@ottla/base';
+import { type Clock, type Repeater, repeat, type Timers } from '@ottla/base';
 import { leaderContactLostMsMax, leaderContactPollMs, leaderSilenceMsMax } from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 
@@ -17,26 +17,23 @@ export interface LeaderContactOptions {
 export class LeaderContact {
   readonly #options: LeaderContactOptions;
   #contactMs: number;
-  #timer: Timer | undefined;
+  readonly #checks: Repeater;
 
   constructor(options: LeaderContactOptions) {
     this.#options = options;
     this.#contactMs = options.clock.monotonicMs();
-    this.#next();
+    this.#checks = repeat(options.timers, leaderContactPollMs, () => this.#check());
   }
 
   stop(): void {
-    this.#timer?.cancel();
+    this.#checks.stop();
   }
 
-  #next(): void {
-    const { timers, clock, inTouch } = this.#options;
-    this.#timer = timers.after(leaderContactPollMs, () => {
-      this.#next();
-      const nowMs = clock.monotonicMs();
-      if (this.#hasContact()) this.#contactMs = nowMs;
-      inTouch(nowMs - this.#contactMs < leaderContactLostMsMax);
-    });
+  #check(): void {
+    const { clock, inTouch } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (this.#hasContact()) this.#contactMs = nowMs;
+    inTouch(nowMs - this.#contactMs < leaderContactLostMsMax);
   }
 
   /**

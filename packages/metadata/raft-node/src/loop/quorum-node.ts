@@ -8,7 +8,7 @@
  *
  * INV-LOOP-2: after a failed write nothing is sent, applied or confirmed.
  */
-import { assert, type Platform, type Timer } from '@ottla/base';
+import { assert, type Platform, type Repeater, repeat } from '@ottla/base';
 import {
   type LogIndex,
   type Membership,
@@ -73,7 +73,7 @@ export class QuorumNode {
   #phase: 'created' | 'running' | 'failed' | 'stopped' = 'created';
   #isScheduled = false;
   #isSaving = false;
-  #ticker: Timer | undefined;
+  #ticker: Repeater | undefined;
   #closing: Promise<void> | undefined;
 
   /** Throws `RaftStateError` if the stored state is inconsistent. */
@@ -149,7 +149,7 @@ export class QuorumNode {
       return;
     }
     this.#campaignInNewCluster();
-    this.#nextTick();
+    this.#ticker = repeat(this.#options.platform.timers, this.tickMs, () => this.#input(() => this.#node.tick()));
     this.#schedule();
   }
 
@@ -265,13 +265,6 @@ export class QuorumNode {
     this.#storage.deleteSnapshotsBut(new Set(inUse.filter((index) => index !== undefined)));
   }
 
-  #nextTick(): void {
-    this.#ticker = this.#options.platform.timers.after(this.tickMs, () => {
-      this.#nextTick();
-      this.#input(() => this.#node.tick());
-    });
-  }
-
   /** Passes an input to `RaftNode`. Its outputs are carried out at the end of this turn. */
   #input(give: () => void): void {
     if (!this.#isRunning) return;
@@ -352,7 +345,7 @@ export class QuorumNode {
   }
 
   async #closeAll(reason: 'failed' | 'stopped'): Promise<void> {
-    this.#ticker?.cancel();
+    this.#ticker?.stop();
     this.#applier.stop();
     this.#proposals.end(reason);
     this.#reads.end(reason);

@@ -4,7 +4,7 @@
  * again. Runs on the leader. If it loses the leadership, completed steps remain, and the next call on the new leader
  * continues from there.
  */
-import { type Clock, type Timers, wait } from '@ottla/base';
+import { type Clock, pollUntil, type Timers, wait } from '@ottla/base';
 import { isJoint, type Membership, type MembershipTarget, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { caughtUpEntries, caughtUpSilentTicks, memberChangeUndoMsMax, membershipPollMs } from '../limits.ts';
 import type { ProposalOutcome } from '../loop/open-requests.ts';
@@ -153,14 +153,16 @@ export class MembershipDriver {
     { endMs, isCancelled, voters }: Drive,
     holds: (status: RaftStatus) => boolean,
   ): Promise<DriveOutcome | undefined> {
-    for (;;) {
-      const status = this.#options.node.status();
-      if (holds(status)) return undefined;
-      if (status.role !== 'leader') return { kind: 'stopped', step: { kind: 'refused', reason: 'notLeader' } };
-      if (isCancelled()) return { kind: 'cancelled' };
-      if (this.#nowMs() >= endMs) return { kind: 'late', behind: learnersAmong(status, behind(status, voters)) };
-      await wait(this.#options.timers, membershipPollMs);
-    }
+    const { node } = this.#options;
+    const isOver = (status: RaftStatus): boolean => holds(status) || status.role !== 'leader' || isCancelled();
+    await pollUntil(this.#options, { intervalMs: membershipPollMs, timeoutMs: endMs - this.#nowMs() }, () =>
+      isOver(node.status()),
+    );
+    const status = node.status();
+    if (holds(status)) return undefined;
+    if (status.role !== 'leader') return { kind: 'stopped', step: { kind: 'refused', reason: 'notLeader' } };
+    if (isCancelled()) return { kind: 'cancelled' };
+    return { kind: 'late', behind: learnersAmong(status, behind(status, voters)) };
   }
 
   #nowMs(): number {

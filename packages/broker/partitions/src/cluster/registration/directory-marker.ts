@@ -12,8 +12,9 @@ import {
   FileSystemError,
   messageOf,
   type Platform,
+  type Repeater,
+  repeat,
   SerialQueue,
-  type Timer,
 } from '@ottla/base';
 import { type LogManager, replaceFile } from '@ottla/log';
 import {
@@ -56,7 +57,8 @@ export class DirectoryMarker {
   #wasBehind = false;
   /** The topics that an older copy may have rolled back, until a file lists them. */
   #unsavedTopics: readonly string[] = [];
-  #timer: Timer | undefined;
+  /** A snapshot of a running broker has the epoch of its process. Only the count shows that it is old, so the count keeps growing. */
+  #advances: Repeater | undefined;
   #isClosed = false;
 
   private constructor(options: DirectoryMarkerOptions, mark: DirectoryMark) {
@@ -97,7 +99,9 @@ export class DirectoryMarker {
 
   /** The broker is registered with this epoch, and has not accepted records in it yet. Never rejects. */
   async registered(brokerEpoch: BrokerEpoch): Promise<void> {
-    if (this.#brokerEpoch === undefined) this.#advanceLater();
+    const { platform, sessionTimeoutMs } = this.#options;
+    if (!this.#isClosed)
+      this.#advances ??= repeat(platform.timers, sessionTimeoutsPerMark * sessionTimeoutMs, () => this.#advance());
     this.#brokerEpoch = brokerEpoch;
     this.#reportedBytes = undefined;
     await this.#advance();
@@ -105,17 +109,8 @@ export class DirectoryMarker {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#advances?.stop();
     await this.#writes.run(() => Promise.resolve());
-  }
-
-  /** A snapshot of a running broker has the epoch of its process. Only the count shows that it is old. */
-  #advanceLater(): void {
-    if (this.#isClosed) return;
-    const { platform, sessionTimeoutMs } = this.#options;
-    this.#timer = platform.timers.after(sessionTimeoutsPerMark * sessionTimeoutMs, () => {
-      void this.#advance().then(() => this.#advanceLater());
-    });
   }
 
   async #advance(): Promise<void> {

@@ -1,5 +1,5 @@
 /** Sends heartbeats for a session, and knows when the last one succeeded. */
-import type { Clock, Timer, Timers } from '@ottla/base';
+import { type Clock, type Repeater, repeat, type Timers } from '@ottla/base';
 import type { KeepAliveResult, SessionId } from '@ottla/metadata-core';
 import { heartbeatLateMsMax, heartbeatRetryMs, heartbeatsInFlightMax } from '../../limits.ts';
 
@@ -20,7 +20,7 @@ export interface HeartbeatOptions {
 export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #session: SessionId | undefined;
-  #timer: Timer | undefined;
+  #beats: Repeater | undefined;
   #inFlight = 0;
   #confirmedMs = Number.NEGATIVE_INFINITY;
   #wasLate = false;
@@ -60,23 +60,16 @@ export class Heartbeat {
     this.end();
     this.#session = session;
     this.#confirmedMs = sentMs;
-    this.#next(this.#options.intervalMs);
+    this.#beats = repeat(this.#options.timers, this.#options.intervalMs, () => {
+      this.#checkLate();
+      if (this.#session !== undefined && this.#inFlight < heartbeatsInFlightMax) void this.#beat(this.#session);
+    });
     if (this.#isBehind) void this.#catchUp();
   }
 
   end(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#beats?.stop();
     this.#session = undefined;
-  }
-
-  #next(afterMs: number): void {
-    this.#timer?.cancel();
-    this.#timer = this.#options.timers.after(afterMs, () => {
-      this.#next(this.#options.intervalMs);
-      this.#checkLate();
-      if (this.#session !== undefined && this.#inFlight < heartbeatsInFlightMax) void this.#beat(this.#session);
-    });
   }
 
   #checkLate(): void {
@@ -99,7 +92,7 @@ export class Heartbeat {
     if (this.#isBehind && sign !== 'notLeader') void this.#catchUp();
     if (sign === 'alive') this.#confirmedMs = Math.max(this.#confirmedMs, sentMs);
     else if (sign === 'gone') gone(session);
-    else this.#next(Math.min(intervalMs, heartbeatRetryMs));
+    else this.#beats?.reschedule(Math.min(intervalMs, heartbeatRetryMs));
   }
 
   /** Without success, it is tried again after the next heartbeat. */
