@@ -1,4 +1,11 @@
-import type { BrokerId, Platform, Timer } from '@ottla/base';
+/**
+ * Compares the wall clock of this broker with those of other brokers, and reports while time-based expiry is paused.
+ *
+ * A broker asks the brokers with the next ids for their time: at its start, after a jump of its own clock, and then periodically. If broker
+ * 1 is 30 days ahead of brokers 2 and 3, it stops deleting by age, logs `clock.expiry_paused`, and `ottla doctor` shows `problem`.
+ * This file makes the calls and the reports. `stepClock` decides from the responses whether the clock is trusted.
+ */
+import { type BrokerId, type Platform, type Repeater, repeat } from '@ottla/base';
 import { hasCapability, hasOtherHosts, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerClocksService } from '@ottla/rpc';
 import { clockCheckMs, clockComparisonMs, clockUncomparedMsMax, comparedClocksMax } from '../limits.ts';
@@ -17,22 +24,22 @@ interface ClockChecksOptions extends Pick<Platform, 'timers' | 'logger' | 'metri
   readonly isRegistered: () => boolean;
 }
 
-/** Compares the clock of this broker with those of others, and reports while nothing expires. `stepClock` decides. */
 export class ClockChecks {
   readonly #options: ClockChecksOptions;
-  /** The running comparison. A jump abandons it, because the monotonic clock may have stood still too. */
-  #round: object | undefined;
+  /** Identifies the comparison in flight. A jump discards its responses: if the machine was suspended, their round trips were mismeasured. */
+  #comparison: object | undefined;
   #comparedAtMs = -Infinity;
   #trustedAtMs = Infinity;
-  /** The kind of the last warning. */
-  #warned: string | undefined;
-  #timer: Timer | undefined;
+  /** The kind of pause that was logged last; undefined while expiry runs. */
+  #warnedKind: string | undefined;
+  /** Undefined before `start` and after `close`. */
+  #ticker: Repeater | undefined;
 
   constructor(options: ClockChecksOptions) {
     const { clock, server, metrics, timers } = options;
     this.#options = options;
     clock.onJump = () => {
-      this.#round = undefined;
+      this.#comparison = undefined;
       timers.soon(() => this.compareIfDue());
     };
     server.handle(peerClocksService.readClock, () => {
@@ -48,70 +55,70 @@ export class ClockChecks {
     );
   }
 
-  /** Why nothing expires; undefined if things do, or during the first comparison. */
+  /** Why expiry is paused; undefined if it is not, or during the first comparison. */
   get problem(): string | undefined {
-    return this.#doubt()?.reason;
+    return this.#pauseReason()?.reason;
   }
 
   start(): void {
-    this.#trustedAtMs = this.#options.clock.monotonicMs();
+    const { clock, timers } = this.#options;
+    this.#trustedAtMs = clock.monotonicMs();
+    this.#ticker = repeat(timers, clockCheckMs, () => this.#tick());
     this.#tick();
   }
 
   close(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#ticker?.stop();
+    this.#ticker = undefined;
   }
 
   /** Also called when the brokers have changed, so that a new process knows the time before it leads. */
   compareIfDue(): void {
     const { clock, metadata, nodeId, isRegistered } = this.#options;
-    const isRecent = clock.state.others === 'agree' && clock.monotonicMs() - this.#comparedAtMs < clockComparisonMs;
-    if (this.#timer === undefined || this.#round !== undefined || isRecent) return;
+    const isRecent = clock.state.peers === 'agree' && clock.monotonicMs() - this.#comparedAtMs < clockComparisonMs;
+    if (this.#ticker === undefined || this.#comparison !== undefined || isRecent) return;
     const image = metadata.image();
     // The brokers of a host read one clock, so they confirm nothing to each other.
-    const hasOthers = hasCapability(image, 'clockChecks') && hasOtherHosts(image, nodeId);
-    const ids = hasOthers ? witnessesFor(image, nodeId).sort((left, right) => left - right) : [];
-    const following = [...ids.filter((id) => id > nodeId), ...ids.filter((id) => id < nodeId)];
-    if (ids.length === 0) clock.step({ kind: 'alone', hasOthers });
-    else if (isRegistered()) void this.#compare(following.slice(0, comparedClocksMax));
+    const isCluster = hasCapability(image, 'clockChecks') && hasOtherHosts(image, nodeId);
+    const ids = isCluster ? witnessesFor(image, nodeId).sort((left, right) => left - right) : [];
+    const nextIdsFirst = [...ids.filter((id) => id > nodeId), ...ids.filter((id) => id < nodeId)];
+    if (ids.length === 0) clock.step({ kind: 'noPeers', hasOtherHosts: isCluster });
+    else if (isRegistered()) void this.#compare(nextIdsFirst.slice(0, comparedClocksMax));
   }
 
   #tick(): void {
-    const { clock, timers } = this.#options;
-    this.#timer = timers.after(clockCheckMs, () => this.#tick());
-    clock.check();
+    this.#options.clock.check();
     this.compareIfDue();
     this.#report();
   }
 
   async #compare(ids: readonly BrokerId[]): Promise<void> {
     const { clock } = this.#options;
-    const round = {};
-    this.#round = round;
+    const comparison = {};
+    this.#comparison = comparison;
     const peers: PeerClock[] = [];
     const isCurrent = (): boolean => {
       clock.check();
-      return this.#round === round;
+      return this.#comparison === comparison;
     };
-    // A broker that was alone until now no longer counts as a single node.
+    // A broker that had no peers until now stops trusting its clock, until they respond.
     clock.step({ kind: 'compared', peers, pending: ids.length });
     await Promise.all(
       ids.map(async (id) => {
         peers.push(...(await this.#read(id)));
-        // A broker that has just died must not keep this one without a verdict until the call times out.
-        if (2 * peers.length >= ids.length && isCurrent() && clock.state.others === 'unknown')
+        // Half of the responses may be enough. Otherwise a peer that has just died would pause expiry here until its call times out.
+        if (2 * peers.length >= ids.length && isCurrent() && clock.state.peers === 'unknown')
           clock.step({ kind: 'compared', peers, pending: ids.length - peers.length });
       }),
     );
     if (!isCurrent()) return;
     clock.step({ kind: 'compared', peers, pending: 0 });
-    this.#round = undefined;
+    this.#comparison = undefined;
     this.#comparedAtMs = clock.monotonicMs();
     this.#report();
   }
 
-  /** Empty without a response, or if it took so long that it proves no agreement. */
+  /** Reads the clock of a peer. Empty without a response, or if the round trip was too long to measure the skew. */
   async #read(id: BrokerId): Promise<PeerClock[]> {
     const { clock, peers } = this.#options;
     const sentMs = clock.monotonicMs();
@@ -123,37 +130,37 @@ export class ClockChecks {
 
   #report(): void {
     const { clock, logger } = this.#options;
-    const doubt = this.#doubt();
-    if (doubt !== undefined && doubt.kind !== this.#warned) {
+    const pause = this.#pauseReason();
+    if (pause !== undefined && pause.kind !== this.#warnedKind) {
       const hint = 'nothing expires by time on this node meanwhile; if the clock of its machine is wrong, correct it';
-      logger.warn('clock.expiry_paused', { reason: doubt.reason, hint });
-      this.#warned = doubt.kind;
+      logger.warn('clock.expiry_paused', { reason: pause.reason, hint });
+      this.#warnedKind = pause.kind;
     }
     if (!isTrusted(clock.state)) return;
-    if (this.#warned !== undefined) logger.info('clock.expiry_resumed', {});
-    this.#warned = undefined;
+    if (this.#warnedKind !== undefined) logger.info('clock.expiry_resumed', {});
+    this.#warnedKind = undefined;
     this.#trustedAtMs = clock.monotonicMs();
   }
 
-  #doubt(): { readonly kind: string; readonly reason: string } | undefined {
+  #pauseReason(): { readonly kind: string; readonly reason: string } | undefined {
     const { clock } = this.#options;
-    const { others, jump, offsetMs } = clock.state;
+    const { peers, jump, offsetMs } = clock.state;
     const nowMs = clock.monotonicMs();
-    if (typeof others === 'object')
-      return { kind: 'differs', reason: `the clock is ${distance(others.aheadMs)} the clocks of other brokers` };
-    if (others === 'unknown') {
+    if (typeof peers === 'object')
+      return { kind: 'differs', reason: `the clock is ${describeSkew(peers.aheadMs)} the clocks of other brokers` };
+    if (peers === 'unknown') {
       const reason = 'no other broker has confirmed the clock since its last jump, or since the start';
       return nowMs - this.#trustedAtMs > clockUncomparedMsMax ? { kind: 'unknown', reason } : undefined;
     }
     if (jump === undefined) return undefined;
     const earlier = jump.whileStopped ? 'the time at which this node ran last' : 'its time before a jump';
-    const wait = `it counts as right in ${rounded(jump.untilMs - nowMs)} (clock.jump.wait.ms)`;
-    return { kind: 'jumped', reason: `the clock is ${distance(offsetMs - jump.fromOffsetMs)} ${earlier}; ${wait}` };
+    const wait = `it counts as right in ${describeDuration(jump.untilMs - nowMs)} (clock.jump.wait.ms)`;
+    return { kind: 'jumped', reason: `the clock is ${describeSkew(offsetMs - jump.fromOffsetMs)} ${earlier}; ${wait}` };
   }
 }
 
-function distance(aheadMs: number): string {
-  return `${rounded(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+function describeSkew(aheadMs: number): string {
+  return `${describeDuration(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
 }
 
 const units = [
@@ -162,7 +169,7 @@ const units = [
   ['minutes', 60_000],
 ] as const;
 
-function rounded(ms: number): string {
+function describeDuration(ms: number): string {
   const [name, unitMs] = units.find(([, one]) => ms >= 2 * one) ?? ['s', 1000];
   return `${Math.max(0, Math.round(ms / unitMs))} ${name}`;
 }

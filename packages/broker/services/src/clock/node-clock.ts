@@ -6,11 +6,17 @@ import {
   isJump,
   isTrusted,
   newClockState,
-  stampOffsetMs,
   stepClock,
+  timestampOffsetMs,
 } from './step-clock.ts';
 
-/** The clock that all parts of a node read. Each reading looks for a jump, so no decision can use a time before it was checked. */
+/**
+ * The clock that all parts of a node read. It wraps the clock of the machine, and protects stored data if that one is wrong.
+ *
+ * If the machine's clock jumps 30 days ahead, `expiryMs` returns -Infinity, so that nothing has reached any age. `wallMs` keeps returning
+ * the time of the other brokers, if that is known. Both return the machine's time again once `stepClock` trusts it.
+ * Each reading looks for a jump, so no decision can use a time before it was checked.
+ */
 export class NodeClock implements Clock {
   readonly machine: Clock;
   readonly state: Readonly<ClockState>;
@@ -26,20 +32,22 @@ export class NodeClock implements Clock {
     return this.machine.monotonicMs();
   }
 
+  /** The time for timestamps that the node stores. */
   wallMs(): number {
     const { state } = this;
     const wallMs = this.#read();
-    return isTrusted(state) ? wallMs : Math.round(wallMs - state.offsetMs + stampOffsetMs(state));
+    return isTrusted(state) ? wallMs : Math.round(wallMs - state.offsetMs + timestampOffsetMs(state));
   }
 
+  /** The time by which stored things expire. */
   expiryMs(): number {
     const wallMs = this.#read();
     return isTrusted(this.state) ? wallMs : -Infinity;
   }
 
-  /** Follows the slow drift between the two clocks of the machine, which would otherwise add up to a jump. */
+  /** Call it periodically. It follows the slow drift between wall clock and monotonic clock, which would otherwise add up to a jump. */
   check(): void {
-    this.#note(this.machine.wallMs() - this.monotonicMs());
+    this.#recordOffset(this.machine.wallMs() - this.monotonicMs());
   }
 
   step(input: ClockInput): void {
@@ -49,11 +57,11 @@ export class NodeClock implements Clock {
   #read(): number {
     const wallMs = this.machine.wallMs();
     const offsetMs = wallMs - this.monotonicMs();
-    if (isJump(this.state, offsetMs)) this.#note(offsetMs);
+    if (isJump(this.state, offsetMs)) this.#recordOffset(offsetMs);
     return wallMs;
   }
 
-  #note(offsetMs: number): void {
+  #recordOffset(offsetMs: number): void {
     const hasJumped = isJump(this.state, offsetMs);
     this.step({ kind: 'read', offsetMs });
     if (hasJumped) this.onJump?.();

@@ -39,7 +39,7 @@ function compare(skews: readonly number[], hasJumped = false, pending = 0): void
 }
 
 describe('a single node', () => {
-  beforeEach(() => clock.step({ kind: 'alone', hasOthers: false }));
+  beforeEach(() => clock.step({ kind: 'noPeers', hasOtherHosts: false }));
 
   test('that wakes up stamps with the new time at once, and lets things expire after the wait', () => {
     time.jumpWall(monthMs);
@@ -146,22 +146,22 @@ describe('a broker of a cluster', () => {
     skewMs = monthMs;
     compare(skews);
     pass(2 * waitMs);
-    clock.step({ kind: 'alone', hasOthers: false });
+    clock.step({ kind: 'noPeers', hasOtherHosts: false });
     expect([isPaused(), stampErrorMs()]).toEqual([true, 0]);
 
     skewMs = 0;
     pass(1000);
-    clock.step({ kind: 'alone', hasOthers: false });
+    clock.step({ kind: 'noPeers', hasOtherHosts: false });
     expect(isPaused()).toBe(false);
   });
 
   test('counts as a single node when all others have been out of service for the wait', () => {
     compare([monthMs]);
-    clock.step({ kind: 'alone', hasOthers: true });
+    clock.step({ kind: 'noPeers', hasOtherHosts: true });
     expect(isPaused()).toBe(true);
 
     pass(waitMs);
-    clock.step({ kind: 'alone', hasOthers: true });
+    clock.step({ kind: 'noPeers', hasOtherHosts: true });
     expect(isPaused()).toBe(false);
   });
 });
