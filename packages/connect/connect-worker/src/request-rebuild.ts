@@ -1,4 +1,7 @@
 /** `ottla connect rebuild`. The source copies the table first, so the sink gives up its rows only when the topic has all new ones. */
+
+import { pollUntil } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
 import { ConnectConfigError, type CopyStart, createPluginContext } from '@ottla/connect';
 import { jsonOf } from '@ottla/coordination';
 import { keyPathOf } from './keys.ts';
@@ -143,22 +146,23 @@ async function awaitRefill(
   { topic, notes }: RebuildRequest,
   options: RebuildOptions,
 ): Promise<'filling' | 'done'> {
-  const context = createPluginContext({ signal: options.signal });
   options.emptied?.();
-  for (let problemMs = 0; !options.signal.aborted; ) {
+  let problemMs = 0;
+  const polling = { intervalMs: requestPollMs, signal: options.signal };
+  const isFilled = await pollUntil(defaultClientPlatform(), polling, async () => {
     // A second command may have replaced the request.
     const request = await storedRequest(runtime, sink, topic);
     if (request.state === 'refused') throw new ConnectConfigError([...notes, ...request.notes].join(' '));
-    if ((await unfilledPartitions(runtime, sink, request)).length === 0) return 'done';
+    if ((await unfilledPartitions(runtime, sink, request)).length === 0) return true;
     const problem = await problemOfSink(runtime, sink, topic);
     if (problem !== undefined) problemMs += requestPollMs;
     if (problem !== undefined && problemMs > refillProblemMsMax)
       throw new ConnectConfigError(
         `${notes.join(' ')} The table is INCOMPLETE until the sink can continue. ${problem.message}`,
       );
-    await context.sleep(requestPollMs);
-  }
-  return 'filling';
+    return false;
+  });
+  return isFilled === true ? 'done' : 'filling';
 }
 
 async function storedRequest({ coordination, group }: Runtime, sink: string, topic: string): Promise<RebuildRequest> {

@@ -52,6 +52,9 @@ export interface PollOptions {
   readonly signal?: CancelSignal | undefined;
 }
 
+/** `attempt` counts from 1. */
+type Check<Result> = (attempt: number) => Result | undefined | false | Promise<Result | undefined | false>;
+
 /**
  * Calls `check` at once and then after each pause, until it returns something other than `undefined` or `false`. Resolves with that
  * value, or with `undefined` after the timeout or an abort. Rejects if `check` throws.
@@ -59,14 +62,24 @@ export interface PollOptions {
  * @example
  * const leader = await pollUntil(platform, { intervalMs: 50, timeoutMs: 5000 }, () => node.status().leader);
  */
+export function pollUntil<Result>(
+  time: TimePorts,
+  options: PollOptions & { readonly timeoutMs?: undefined; readonly signal?: undefined },
+  check: Check<Result>,
+): Promise<Result>;
+export function pollUntil<Result>(
+  time: TimePorts,
+  options: PollOptions,
+  check: Check<Result>,
+): Promise<Result | undefined>;
 export async function pollUntil<Result>(
   { clock, timers }: TimePorts,
   { intervalMs, timeoutMs = Infinity, signal }: PollOptions,
-  check: () => Result | undefined | false | Promise<Result | undefined | false>,
+  check: Check<Result>,
 ): Promise<Result | undefined> {
   const deadlineMs = clock.monotonicMs() + timeoutMs;
-  while (signal?.aborted !== true) {
-    const result = await check();
+  for (let attempt = 1; signal?.aborted !== true; attempt += 1) {
+    const result = await check(attempt);
     if (result !== undefined && result !== false) return result;
     if (clock.monotonicMs() >= deadlineMs) break;
     await wait(timers, intervalMs, signal);

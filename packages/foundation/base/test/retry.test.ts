@@ -89,5 +89,7 @@ test('an abort ends the pause of pollUntil, and no check follows', async () => {
 });
 
 test('pollUntil rejects with the error of a check', async () => {
-  await expect(pollUntil(instantTime(), { intervalMs: 5 }, () => fail(1))).rejects.toThrow('attempt 1');
+  await expect(
+    pollUntil(instantTime(), { intervalMs: 5 }, (attempt) => attempt === 2 && fail(attempt)),
+  ).rejects.toThrow('attempt 2');
 });

@@ -8,6 +8,11 @@ export function isTransient(error: unknown): boolean {
   return error.retriable || error.code === 'timedOut' || error.kafkaError === 'REQUEST_TIMED_OUT';
 }
 
+/** Narrower than `isTransient`: only the errors that call themselves `retriable`. */
+export function isRetriable(error: unknown): boolean {
+  return error instanceof OttlaClientError && error.retriable;
+}
+
 /** The name of the error with which a broker has refused a request. */
 export function kafkaErrorOf(error: unknown): string | undefined {
   return error instanceof OttlaClientError ? error.kafkaError : undefined;

@@ -1,18 +1,17 @@
-import { randomHex } from '@ottla/base';
+import { pollUntil, randomHex } from '@ottla/base';
 import {
   type AbortOptions,
   type CallGuard,
   type Connection,
   InvalidOptionError,
-  OttlaClientError,
   objectArgument,
   RequestFailedError,
-  wait,
   weakMapOfAllCopies,
 } from '@ottla/client-core';
 import { type PairSiteRequest, standbyService } from '@ottla/rpc';
 import { siteAddressFields, siteTlsFields } from './argument-fields.ts';
 import type { AdminContext } from './context.ts';
+import { isRetriable } from './error-kinds.ts';
 import { standbyWaits } from './limits.ts';
 import type {
   SiteAddress,
@@ -213,19 +212,20 @@ export class StandbyAdmin {
     { onProgress, signal, timeoutMs = standbyWaits.changeMs }: StandbyWaitOptions & { readonly timeoutMs?: number },
     late = 'the change has not ended in time, and goes on; see "ottla standby status"',
   ): Promise<StandbyStatus> {
-    const { clock, timers } = this.#connection.platform;
-    const endMs = clock.monotonicMs() + timeoutMs;
-    for (;;) {
-      signal?.throwIfAborted();
-      const status = await this.status().catch((error: unknown) => {
-        if (error instanceof OttlaClientError && error.retriable) return undefined;
+    const options = { intervalMs: standbyWaits.pauseMs, timeoutMs, signal };
+    let status: StandbyStatus | undefined;
+    const reached = await pollUntil(this.#connection.platform, options, async () => {
+      status = await this.status().catch((error: unknown) => {
+        if (isRetriable(error)) return undefined;
         throw error;
       });
-      if (status !== undefined && isReached(status)) return status;
-      if (clock.monotonicMs() >= endMs) throw failure(late, status);
-      if (status !== undefined) onProgress?.(status);
-      await wait(timers, standbyWaits.pauseMs, signal);
-    }
+      if (status === undefined || isReached(status)) return status;
+      onProgress?.(status);
+      return undefined;
+    });
+    signal?.throwIfAborted();
+    if (reached === undefined) throw failure(late, status);
+    return reached;
   }
 }
 

@@ -1,5 +1,6 @@
 /** The part of the admin client about tiered storage and the backup. */
 
+import { pollUntil } from '@ottla/base';
 import {
   type AbortOptions,
   type CallGuard,
@@ -141,9 +142,11 @@ export class StorageAdmin {
       const request = (): Promise<{ readonly afterId: number }> =>
         this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
       const { afterId } = await request();
+      // The point cannot be complete yet.
+      await wait(this.#connection.platform.timers, backupPollMs);
       let reported: string | undefined;
-      for (let failingMs = 0, polls = 1; ; polls += 1) {
-        await wait(this.#connection.platform.timers, backupPollMs);
+      let failingMs = 0;
+      return pollUntil(this.#connection.platform, { intervalMs: backupPollMs }, async (polls) => {
         signal?.throwIfAborted();
         const { points, problem } = (await this.describe()).backup;
         if (points[0] !== undefined && points[0].id > afterId) return points[0];
@@ -153,7 +156,8 @@ export class StorageAdmin {
         if (failingMs > backupProblemMsMax) throw new TimedOutError(`no backup point was completed: ${problem}`);
         // Another node may take the points by now.
         if (polls % 40 === 0) await request();
-      }
+        return undefined;
+      });
     });
   }
 
@@ -219,7 +223,7 @@ export class StorageAdmin {
         },
       },
       options,
-      (options) => restoreTopic(this.#call, this.#connection.platform.timers, topic, options),
+      (options) => restoreTopic(this.#call, this.#connection.platform, topic, options),
     );
   }
 

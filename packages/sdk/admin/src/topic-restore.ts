@@ -1,16 +1,10 @@
 /** Restores one topic from a backup point. The cluster does the work; this client only begins it and waits. */
-import type { Timers } from '@ottla/base';
-import {
-  entriesOf,
-  flagOption,
-  integerArgument,
-  OttlaClientError,
-  TimedOutError,
-  textArgument,
-  wait,
-} from '@ottla/client-core';
+
+import { pollUntil, retry, type TimePorts } from '@ottla/base';
+import { entriesOf, flagOption, integerArgument, TimedOutError, textArgument } from '@ottla/client-core';
 import { type RestoredTopic, type RestoreTopicRequest, type RestoreTopicResponse, storageService } from '@ottla/rpc';
 import type { Call } from './context.ts';
+import { isRetriable, kafkaErrorOf } from './error-kinds.ts';
 import { restorePollMs, restoreProblemMsMax, restoreRetries, restoreUnseenMsMax } from './limits.ts';
 
 export interface RestoreTopicOptions {
@@ -125,12 +119,12 @@ export function topicRestoreOf({ pointId, takenAtMs, problem, ...restore }: Rest
 
 export async function restoreTopic(
   callOnce: Call,
-  timers: Timers,
+  time: TimePorts,
   topic: string,
   options: RestoreTopicOptions,
 ): Promise<RestoreTopicResult> {
   const { signal, onProgress } = options;
-  const call = throughOutages(callOnce, timers, signal);
+  const call = throughOutages(callOnce, time, signal);
   const request = requestOf(topic, options);
   const { name } = request;
   const again = flagOption('again', options.again ?? false);
@@ -144,15 +138,14 @@ export async function restoreTopic(
   let copiedOffsets = 0;
   let unseenMs = 0;
   let failingMs = 0;
-  for (let polls = 0; ; polls += 1) {
-    if (polls > 0) await wait(timers, restorePollMs);
+  return pollUntil(time, { intervalMs: restorePollMs }, async () => {
     signal?.throwIfAborted();
     const { restoredTopics } = await call(storageService.describeStorage, {}, `wait for the restore of ${name}`);
     const restore = restoredTopics.map(topicRestoreOf).find((one) => one.topicId === topicId);
     unseenMs = restore === undefined ? unseenMs + restorePollMs : 0;
     if (unseenMs > restoreUnseenMsMax)
       throw new TimedOutError(`topic ${name} was deleted or replaced during its restore`);
-    if (restore === undefined) continue;
+    if (restore === undefined) return undefined;
     if (restore.finished) return { ...restore, ...safeguards, begun, expiredOffsets };
     onProgress?.(restore);
     failingMs = restore.problem === undefined || restore.copiedOffsets > copiedOffsets ? 0 : failingMs + restorePollMs;
@@ -161,29 +154,27 @@ export async function restoreTopic(
       throw new TimedOutError(
         `the restore makes no progress: ${restore.problem}. The cluster keeps trying until you delete topic ${name}`,
       );
-  }
+    return undefined;
+  });
 }
 
 /**
  * A restore may take hours, and one election of the metadata leader must not end it. Its requests can be repeated. Nothing is repeated
  * until a node has responded, so that a wrong address fails at once.
  */
-function throughOutages(call: Call, timers: Timers, signal: RestoreTopicOptions['signal']): Call {
-  let retriesMax = 0;
-  return async (method, request, about) => {
-    for (let retries = 0; ; retries += 1) {
-      try {
-        const response = await call(method, request, about);
-        retriesMax = restoreRetries.max;
-        return response;
-      } catch (error) {
-        if (error instanceof OttlaClientError && error.kafkaError !== undefined) retriesMax = restoreRetries.max;
-        if (retries >= retriesMax || !(error instanceof OttlaClientError && error.retriable)) throw error;
-      }
-      await wait(timers, restoreRetries.pauseMs);
-      signal?.throwIfAborted();
-    }
+function throughOutages(call: Call, time: TimePorts, signal: RestoreTopicOptions['signal']): Call {
+  let hasResponded = false;
+  const shouldRetry = (error: unknown, attempt: number): boolean => {
+    hasResponded ||= kafkaErrorOf(error) !== undefined;
+    return hasResponded && isRetriable(error) && attempt <= restoreRetries.max;
   };
+  return (method, request, about) =>
+    retry(time, { shouldRetry, pauseMs: restoreRetries.pauseMs }, async () => {
+      signal?.throwIfAborted();
+      const response = await call(method, request, about);
+      hasResponded = true;
+      return response;
+    });
 }
 
 /** The node waits before it responds that it is still checking, so the loop needs no pause. */

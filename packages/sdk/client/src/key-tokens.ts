@@ -1,5 +1,5 @@
 /** Requests tokens for live pages from the HTTP port of a node, with the TLS options and the login of the client. */
-import { ErrorCode, messageOf, RpcError } from '@ottla/base';
+import { ErrorCode, messageOf, RpcError, retry } from '@ottla/base';
 import {
   type ClientOptions,
   ConnectionFailedError,
@@ -17,7 +17,6 @@ import {
   shown,
   textArgument,
   tlsRequestOptions,
-  wait,
 } from '@ottla/client-core';
 import { asRpcError } from '@ottla/rpc';
 import { tokenFirstResponseMsMax, tokenRoundsMax } from './limits.ts';
@@ -79,22 +78,22 @@ export class KeyTokens {
     const body = bodyOf(options);
     const urls = this.#resources.httpUrls();
     const first = this.#current;
-    for (let attempts = 1; ; attempts += 1) {
+    const attemptsMax = urls.length * tokenRoundsMax;
+    const shouldRetry = (error: unknown, attempt: number): boolean =>
+      attempt < attemptsMax && error instanceof OttlaClientError && error.retriable;
+    // A pause follows only when all addresses have failed.
+    const pauseMs = (attempt: number): number =>
+      attempt % urls.length === 0 ? retryPauseMs(this.#resources, attempt / urls.length) : 0;
+    return retry(platform, { shouldRetry, pauseMs }, async (attempt) => {
       parts.checkOpen();
       options.signal?.throwIfAborted();
-      const index = (first + attempts - 1) % urls.length;
-      const isLast = attempts === urls.length * tokenRoundsMax;
-      const timeoutMs = Math.min(settings.requestTimeoutMs, isLast ? Infinity : tokenFirstResponseMsMax * attempts);
-      try {
-        const token = await this.#request(new URL(urls[index] as string), { topic, body, timeoutMs });
-        this.#current = index;
-        return token;
-      } catch (error) {
-        if (isLast || !(error instanceof OttlaClientError && error.retriable)) throw error;
-      }
-      if (attempts % urls.length === 0)
-        await wait(platform.timers, retryPauseMs(this.#resources, attempts / urls.length));
-    }
+      const index = (first + attempt - 1) % urls.length;
+      const responseMsMax = attempt === attemptsMax ? Infinity : tokenFirstResponseMsMax * attempt;
+      const timeoutMs = Math.min(settings.requestTimeoutMs, responseMsMax);
+      const token = await this.#request(new URL(urls[index] as string), { topic, body, timeoutMs });
+      this.#current = index;
+      return token;
+    });
   }
 
   async #request(server: URL, { topic, body, timeoutMs }: TokenRequest): Promise<KeyToken> {

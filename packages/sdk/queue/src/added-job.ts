@@ -1,5 +1,6 @@
 import type { JobAdmin } from '@ottla/admin';
-import { type ClientPlatform, RequestFailedError, wait } from '@ottla/client-core';
+import { pollUntil } from '@ottla/base';
+import { type ClientPlatform, RequestFailedError } from '@ottla/client-core';
 import { leaderCheckMs } from './limits.ts';
 
 /** The result of `addUnique`. */
@@ -13,19 +14,16 @@ export interface AddedJob {
 export async function addedJob(
   jobs: JobAdmin,
   id: string,
-  { clock, timers }: ClientPlatform,
+  platform: ClientPlatform,
   timeoutMs: number,
 ): Promise<AddedJob> {
-  const untilMs = clock.monotonicMs() + timeoutMs;
   const unknown = (reason: string): Error =>
     new RequestFailedError(`job ${id} is stored, and may be a duplicate or not: ${reason}`, { outcome: 'unknown' });
-  for (;;) {
+  const decided = await pollUntil(platform, { intervalMs: leaderCheckMs.failing, timeoutMs }, async () => {
     const job = await jobs.get(id, { record: false });
     if (job?.state === 'finished') throw unknown('its outcome is not kept any more');
-    if (job !== undefined && job.waitsFor !== 'read' && job.waitsFor !== 'transaction')
-      return { id, duplicateOf: job.duplicateOf };
-    if (clock.monotonicMs() >= untilMs)
-      throw unknown('an open transaction or a backlog is before it; ask getJob later');
-    await wait(timers, leaderCheckMs.failing);
-  }
+    return job?.waitsFor !== 'read' && job?.waitsFor !== 'transaction' && job;
+  });
+  if (decided === undefined) throw unknown('an open transaction or a backlog is before it; ask getJob later');
+  return { id, duplicateOf: decided.duplicateOf };
 }

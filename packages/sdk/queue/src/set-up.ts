@@ -1,5 +1,5 @@
 import type { Admin, ConfigDescription } from '@ottla/admin';
-import { backoffMs, chanceOf, messageOf } from '@ottla/base';
+import { backoffMs, chanceOf, messageOf, retry } from '@ottla/base';
 import {
   type ClientPlatform,
   ClosedError,
@@ -7,7 +7,6 @@ import {
   OttlaClientError,
   RequestFailedError,
   TimedOutError,
-  wait,
   within,
 } from '@ottla/client-core';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './group-configs.ts';
@@ -343,7 +342,7 @@ export class SetUp {
   }
 
   /** Repeats a step during elections and restarts, and if another process creates the same topic at the same time. */
-  async retry<Result>(step: () => Promise<Result>, finalErrors: readonly string[] = []): Promise<Result> {
+  retry<Result>(step: () => Promise<Result>, finalErrors: readonly string[] = []): Promise<Result> {
     const { platform, topic, timeoutMs } = this.#parts;
     const { clock, timers, randomness } = platform;
     const untilMs = clock.monotonicMs() + timeoutMs;
@@ -353,18 +352,17 @@ export class SetUp {
         outcome: 'unknown',
       });
     };
-    for (let attempts = 1; ; attempts += 1) {
-      const pauseMs = backoffMs({ firstMs: 50, maxMs: 1_000 }, attempts, chanceOf(randomness));
-      try {
-        return await within(timers, untilMs - clock.monotonicMs(), step(), late);
-      } catch (error) {
-        if (!isRetriable(error) || hasError(error, ...finalErrors) || clock.monotonicMs() + pauseMs >= untilMs)
-          throw error;
-        reason = messageOf(error);
-      }
+    const shouldRetry = (error: unknown): boolean => {
+      if (!isRetriable(error) || hasError(error, ...finalErrors)) return false;
       this.checkOpen();
-      await wait(timers, pauseMs);
-    }
+      reason = messageOf(error);
+      return true;
+    };
+    const pauseMs = (attempt: number): number =>
+      backoffMs({ firstMs: 50, maxMs: 1_000 }, attempt, chanceOf(randomness));
+    return retry(platform, { shouldRetry, pauseMs, timeoutMs }, () =>
+      within(timers, untilMs - clock.monotonicMs(), step(), late),
+    );
   }
 }
 

@@ -1,7 +1,6 @@
 /** The HTTP requests of a registry client: its options, the login, and the change to another server. */
-import { isError, messageOf } from '@ottla/base';
+import { isError, messageOf, retry } from '@ottla/base';
 import {
-  backoff,
   bearerHeader,
   CallGuard,
   type ClientOptions,
@@ -18,9 +17,9 @@ import {
   objectArgument,
   platformOf,
   resolveClientOptions,
+  retryPauseMs,
   sendHttp,
   tlsRequestOptions,
-  wait,
   warnOfUnknownOptions,
   withClientDefaults,
 } from '@ottla/client-core';
@@ -95,36 +94,38 @@ export class RegistryCalls {
   }
 
   /** Resolves with the JSON of the response. */
-  async call<Result>(method: string, path: string, body?: object): Promise<Result> {
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.#settings;
+  call<Result>(method: string, path: string, body?: object): Promise<Result> {
     const { length } = this.#servers;
     const first = this.#current;
     const askedForPrimary = this.#asksForPrimary;
-    for (let attempts = 1; ; attempts++) {
+    const hasFoundOneSite = (error: unknown): boolean =>
+      askedForPrimary && !this.#asksForPrimary && isNotSubmitted(error);
+    const shouldRetry = (error: unknown, attempt: number): boolean => {
+      if (!(error instanceof OttlaClientError && error.retriable) || hasFoundOneSite(error)) return false;
+      // A second deletion of `latest` would delete another version.
+      if (method === 'DELETE' && error.outcome === 'unknown' && !isNotSubmitted(error)) return false;
+      return attempt < length * (this.#retries + 1);
+    };
+    // A pause follows only when all servers have failed.
+    const pauseMs = (attempt: number): number =>
+      attempt % length === 0
+        ? retryPauseMs({ settings: this.#settings, platform: this.#platform }, attempt / length)
+        : 0;
+    return retry(this.#platform, { shouldRetry, pauseMs }, async (attempt) => {
       if (this.#isClosed)
         throw new ClosedError('the client of the schema registry is closed; make a new one', {
-          outcome: attempts === 1 ? 'definitelyFailed' : 'unknown',
+          outcome: attempt === 1 ? 'definitelyFailed' : 'unknown',
         });
-      const index = (first + attempts - 1) % length;
-      try {
-        const result = await this.#send(this.#servers[index] as Server, method, path, body);
-        this.#current = index;
-        this.#refusals.clear();
-        return result as Result;
-      } catch (thrown) {
-        // The attempts that have found out that there is only one site do not count as retries.
-        if (askedForPrimary && !this.#asksForPrimary && isNotSubmitted(thrown)) return this.call(method, path, body);
-        // A second deletion of `latest` would delete another version.
-        const mayRepeat =
-          thrown instanceof OttlaClientError &&
-          thrown.retriable &&
-          (method !== 'DELETE' || thrown.outcome !== 'unknown' || isNotSubmitted(thrown));
-        if (!mayRepeat || attempts >= length * (this.#retries + 1)) throw thrown;
-      }
-      const chance = this.#platform.randomness.uint32() / 2 ** 32;
-      if (attempts % length === 0)
-        await wait(this.#platform.timers, backoff({ attempts: attempts / length, backoffMs, backoffMsMax, chance }));
-    }
+      const index = (first + attempt - 1) % length;
+      const result = await this.#send(this.#servers[index] as Server, method, path, body);
+      this.#current = index;
+      this.#refusals.clear();
+      return result as Result;
+    }).catch((error: unknown) => {
+      // The attempts that have found out that there is only one site do not count as retries.
+      if (hasFoundOneSite(error)) return this.call<Result>(method, path, body);
+      throw error;
+    });
   }
 
   async close(timeout: Duration | undefined): Promise<void> {

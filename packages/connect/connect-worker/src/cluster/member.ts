@@ -1,5 +1,7 @@
 /** One session of a worker in its group: it watches the keys, claims its share of the tasks, and runs them. */
-import { messageOf } from '@ottla/base';
+
+import { messageOf, pollUntil } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
 import { createPluginContext, type RawConfig } from '@ottla/connect';
 import { absent, type Key, type Session } from '@ottla/coordination';
 import { activeTopicsMax, backoffMsMin } from '../limits.ts';
@@ -207,20 +209,18 @@ export class Member {
   async #fence({ name, task, connector }: Wanted, signal: AbortSignal): Promise<void> {
     const { store, runtime } = this.#parts;
     const { generation, taskCount } = connector;
-    const context = createPluginContext({ signal });
-    while (connector.kind === 'source' && !signal.aborted) {
+    if (connector.kind !== 'source') return;
+    await pollUntil(defaultClientPlatform(), { intervalMs: backoffMsMin, signal }, async () => {
       const fenced = (await store.get('fenced', name))?.value;
-      if (fenced?.generation === generation) return;
+      if (fenced?.generation === generation) return true;
       const claims = task === 0 ? await store.list('tasks', name) : undefined;
-      if (claims?.every(({ value }) => value.generation === generation) === true) {
-        const before = fenced?.taskCount ?? 0;
-        if (before > 1 || taskCount > 1) await new Positions(runtime, name).fence(before);
-        signal.throwIfAborted();
-        await store.update('fenced', name, () => ({ generation, taskCount }));
-        return;
-      }
-      await context.sleep(backoffMsMin);
-    }
+      if (claims?.every(({ value }) => value.generation === generation) !== true) return false;
+      const before = fenced?.taskCount ?? 0;
+      if (before > 1 || taskCount > 1) await new Positions(runtime, name).fence(before);
+      signal.throwIfAborted();
+      await store.update('fenced', name, () => ({ generation, taskCount }));
+      return true;
+    });
   }
 
   async #publishTopics(): Promise<void> {

@@ -1,7 +1,9 @@
 /** The operations of the REST API on connectors. Any worker performs them on the shared keys, so none forwards a request. */
+
 import { randomUUID } from 'node:crypto';
-import { messageOf, ottlaVersion } from '@ottla/base';
-import { type ConfigProblem, createPluginContext, type RawConfig, type SourcePosition } from '@ottla/connect';
+import { messageOf, ottlaVersion, pollUntil } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
+import { type ConfigProblem, type RawConfig, type SourcePosition } from '@ottla/connect';
 import { HttpError } from '@ottla/http-guards';
 import type { Claim, Entry, Store, StoredConnector, TargetState } from '../cluster/store.ts';
 import { masked, unmasked } from '../config/masking.ts';
@@ -162,21 +164,18 @@ export class Connectors {
   }
 
   async alterOffsets(name: string, changes?: readonly SourcePosition[]): Promise<void> {
-    const context = createPluginContext();
-    const deadlineMs = context.clock.monotonicMs() + 2 * taskStopMsMax;
-    for (;;) {
+    const options = { intervalMs: backoffMsMin, timeoutMs: 2 * taskStopMsMax };
+    const stopped = await pollUntil(defaultClientPlatform(), options, async () => {
       const stored = await this.get(name);
       if (stored.state !== 'STOPPED')
         throw new HttpError(
           400,
           `Connectors must be in the STOPPED state before their offsets can be modified. Stop ${name} first.`,
         );
-      if ((await this.store.list('tasks', name)).length === 0)
-        return alterOffsets(this.#runtime, await this.#pipelineOf(name, stored), changes);
-      if (context.clock.monotonicMs() > deadlineMs)
-        throw new HttpError(409, `the tasks of ${name} have not stopped yet; try again`);
-      await context.sleep(backoffMsMin);
-    }
+      return (await this.store.list('tasks', name)).length === 0 && stored;
+    });
+    if (stopped === undefined) throw new HttpError(409, `the tasks of ${name} have not stopped yet; try again`);
+    return alterOffsets(this.#runtime, await this.#pipelineOf(name, stopped), changes);
   }
 
   async #pipelineOf(name: string, { config, secrets }: StoredConnector): Promise<Pipeline> {

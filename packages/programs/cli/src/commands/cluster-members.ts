@@ -1,7 +1,8 @@
 /** `ottla cluster members [add | remove | readmit]`: the members of the metadata quorum. */
 
 import type { MemberChange, QuorumView } from '@ottla/admin';
-import { defaultClientPlatform, wait } from '@ottla/client-core';
+import { pollUntil } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
 import { completeOf, nodesText, placesText } from '../output/partition-list.ts';
@@ -152,14 +153,12 @@ async function takeBack(flags: ChangeFlags, remove: readonly number[]): Promise<
  * Returns the part of the change that is not in effect yet, after the current change has ended. Without a known leader,
  * returns the whole change.
  */
-async function undone(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<LeftToDo> {
-  for (let look = 1; look <= settledLooksMax; look += 1) {
-    const { health } = await queryServers(flags, () => Promise.resolve());
-    if (health.quorum === undefined) break;
-    if (!health.quorum.changing) return leftToDo(wanted, health.quorum);
-    await wait(defaultClientPlatform().timers, settledLookMs);
-  }
-  return { left: wanted, done: [] };
+function undone(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<LeftToDo> {
+  return pollUntil(defaultClientPlatform(), { intervalMs: settledLookMs }, async (attempt) => {
+    const { quorum } = (await queryServers(flags, () => Promise.resolve())).health;
+    if (quorum?.changing === false) return leftToDo(wanted, quorum);
+    return (quorum === undefined || attempt === settledLooksMax) && { left: wanted, done: [] };
+  });
 }
 
 /**

@@ -4,7 +4,8 @@
  */
 
 import { type Admin, isTransient, type MemberChange } from '@ottla/admin';
-import { defaultClientPlatform, wait } from '@ottla/client-core';
+import { retry } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
 import { notice, noticeInterruption } from '../output/print.ts';
 import { isThrough, progressLine } from './member-progress.ts';
 
@@ -23,24 +24,18 @@ export async function changeUntilDone(
   change: Required<MemberChange>,
   { timeoutMs, showsProgress }: ChangeOptions,
 ): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
   const interrupted = (): void => {
     noticeInterruption(afterInterruption(change));
     process.exit(130);
   };
   process.once('SIGINT', interrupted);
   const progress = showsProgress ? new ChangeProgress(admin, change) : undefined;
+  const shouldRetry = (error: unknown, attempt: number): boolean =>
+    isTransient(error) || (attempt > 1 && isNoMember(error));
   try {
-    for (let attempt = 1; ; attempt += 1) {
-      if (attempt > 1 && (await isSo(admin, change))) return;
-      try {
-        await admin.changeMembers(change);
-        return;
-      } catch (error) {
-        if (!(isTransient(error) || (attempt > 1 && isNoMember(error))) || performance.now() >= endMs) throw error;
-        await wait(defaultClientPlatform().timers, retryAfterMs);
-      }
-    }
+    await retry(defaultClientPlatform(), { shouldRetry, pauseMs: retryAfterMs, timeoutMs }, async (attempt) => {
+      if (attempt === 1 || !(await isSo(admin, change))) await admin.changeMembers(change);
+    });
   } finally {
     progress?.end();
     process.off('SIGINT', interrupted);

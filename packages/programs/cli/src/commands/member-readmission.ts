@@ -5,7 +5,7 @@
  */
 
 import type { Admin, QuorumMember } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
+import { messageOf, retry } from '@ottla/base';
 import { defaultClientPlatform, wait } from '@ottla/client-core';
 import { readmissionRetryMs, voterContactsMin, voterSilenceMsMin } from '../limits.ts';
 import { completeOf, placesText } from '../output/partition-list.ts';
@@ -47,15 +47,14 @@ export async function readmit(flags: ReadmitFlags, id: number, given: string | u
 
 /** Waits for a leader, because the lost node may have been the last one. */
 async function memberOf(flags: ClientFlags, id: number, endMs: number): Promise<QuorumMember | undefined> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return (await quorumOf(flags)).members.find((member) => member.id === id);
-    } catch (error) {
-      if (error instanceof UsageError || performance.now() >= endMs) throw error;
-      if (attempt === 1) notify(flags, `waiting for the metadata leader: ${messageOf(error)}`);
-    }
-    await wait(defaultClientPlatform().timers, readmissionRetryMs);
-  }
+  const shouldRetry = (error: unknown, attempt: number): boolean => {
+    if (error instanceof UsageError) return false;
+    if (attempt === 1) notify(flags, `waiting for the metadata leader: ${messageOf(error)}`);
+    return true;
+  };
+  const options = { shouldRetry, pauseMs: readmissionRetryMs, timeoutMs: endMs - performance.now() };
+  const { members } = await retry(defaultClientPlatform(), options, () => quorumOf(flags));
+  return members.find((member) => member.id === id);
 }
 
 /**

@@ -10,8 +10,8 @@ import {
   type TopicUse,
   titleOfUse,
 } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
-import { defaultClientPlatform, wait } from '@ottla/client-core';
+import { messageOf, pollUntil } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
 import { Argument, type Command } from 'commander';
 import { notice } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
@@ -84,17 +84,16 @@ function needsAllUses(operation: TopicOperation): boolean {
 const listingAttemptsMax = 10;
 const listingPauseMs = 500;
 
-async function knownConsequences(
+function knownConsequences(
   admin: Admin,
   topic: string,
   operations: readonly TopicOperation[],
 ): Promise<Consequences> {
-  for (let attempts = 1; ; attempts += 1) {
+  return pollUntil(defaultClientPlatform(), { intervalMs: listingPauseMs }, async (attempt) => {
     const found = await admin.uses.consequences(topic, ...operations);
     const mayBeLoading = found.incompleteBecause?.includes('coordinator') === true;
-    if (!mayBeLoading || !operations.some(needsAllUses) || attempts === listingAttemptsMax) return found;
-    await wait(defaultClientPlatform().timers, listingPauseMs);
-  }
+    return mayBeLoading && operations.some(needsAllUses) && attempt < listingAttemptsMax ? undefined : found;
+  });
 }
 
 async function refusalOf(

@@ -1,6 +1,7 @@
-import type { RpcMethod } from '@ottla/base';
-import { abortable, type Connection, OttlaClientError, RequestFailedError, wait } from '@ottla/client-core';
+import { type RpcMethod, retry } from '@ottla/base';
+import { abortable, type Connection, RequestFailedError } from '@ottla/client-core';
 import { clusterService, type DescribeMirrorRequest, mirrorsService, type PlannedPromotion } from '@ottla/rpc';
+import { isRetriable } from '../error-kinds.ts';
 import { mirrorCallMsMax, mirrorRetries } from '../limits.ts';
 import type { MirrorNotice, MirrorStatus } from './mirror-types.ts';
 
@@ -46,7 +47,7 @@ export class LinkCalls {
     const find = async (): Promise<number> =>
       (await this.#connection.readAny(mirrorsService.listMirrors, {}, about)).coordinatorId;
     const first = await find();
-    return this.retrying(async (isRetry) => this.toBroker(isRetry ? await find() : first, method, request, about));
+    return this.retrying(async (attempt) => this.toBroker(attempt > 1 ? await find() : first, method, request, about));
   }
 
   async toBroker<Request, Response>(
@@ -67,18 +68,15 @@ export class LinkCalls {
   }
 
   /** Repeats `call` while a failover may be the cause of its error. */
-  async retrying<Result>(call: (isRetry: boolean) => Promise<Result>, signal?: AbortSignal): Promise<Result> {
-    let firstFailureMs: number | undefined;
-    for (;;) {
-      try {
-        return await abortable(signal, () => call(firstFailureMs !== undefined));
-      } catch (error) {
-        const nowMs = this.platform.clock.monotonicMs();
-        firstFailureMs ??= nowMs;
-        if (!(error instanceof OttlaClientError && error.retriable) || nowMs - firstFailureMs > mirrorRetries.msMax)
-          throw error;
-      }
-      await wait(this.platform.timers, mirrorRetries.pauseMs);
-    }
+  retrying<Result>(call: (attempt: number) => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+    const { clock } = this.platform;
+    // The time counts from the first failure, because a call may run for minutes before it fails.
+    let deadlineMs: number | undefined;
+    const shouldRetry = (error: unknown): boolean => {
+      deadlineMs ??= clock.monotonicMs() + mirrorRetries.msMax;
+      return isRetriable(error) && clock.monotonicMs() <= deadlineMs;
+    };
+    const options = { shouldRetry, pauseMs: mirrorRetries.pauseMs };
+    return retry(this.platform, options, (attempt) => abortable(signal, () => call(attempt)));
   }
 }

@@ -1,6 +1,6 @@
 /** Asks for the steps of a promotion until its topics take writes. */
-import { messageOf } from '@ottla/base';
-import { type Duration, durationOption, flagOption, TimedOutError, wait } from '@ottla/client-core';
+import { messageOf, pollUntil } from '@ottla/base';
+import { type Duration, durationOption, flagOption, TimedOutError } from '@ottla/client-core';
 import { mirrorsService, type PromoteMirrorResponse } from '@ottla/rpc';
 import { promotionPollMs, promotionScannedOffsets } from '../limits.ts';
 import type { LinkCalls } from './link-calls.ts';
@@ -12,7 +12,7 @@ export async function promoteMirror(
   name: string,
   options: PromoteMirrorOptions<Duration>,
 ): Promise<MirrorPromotion> {
-  const { clock, timers } = calls.platform;
+  const { clock } = calls.platform;
   const request = {
     name,
     topics: options.topics ?? [],
@@ -25,7 +25,7 @@ export async function promoteMirror(
     request.quietMs + durationOption('timeoutMs', options.timeoutMs ?? 90_000, 0, Number.MAX_SAFE_INTEGER);
   let previous: PromoteMirrorResponse | undefined;
   let advancedMs = 0;
-  for (;;) {
+  return pollUntil(calls.platform, { intervalMs: promotionPollMs }, async () => {
     options.signal?.throwIfAborted();
     const attempt: string = previous?.attempt ?? '';
     const step: PromoteMirrorResponse = await calls.toCoordinator(
@@ -42,8 +42,8 @@ export async function promoteMirror(
     else if (clock.monotonicMs() - advancedMs > patienceMs) throw timeoutOf(step);
     options.onProgress?.(step.waitingFor);
     previous = step;
-    await wait(timers, promotionPollMs);
-  }
+    return undefined;
+  });
 }
 
 function timeoutOf({ begun, waitingFor }: PromoteMirrorResponse): TimedOutError {

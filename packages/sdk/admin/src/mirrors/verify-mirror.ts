@@ -57,8 +57,8 @@ async function verifyPartition(
   const about = `verify partition ${partition} of ${topic}`;
   let { leaderId, endOffset } = target;
   let result: VerifiedPartition | undefined;
-  const nextPage = async (isRetry: boolean): Promise<VerifyMirrorResponse> => {
-    if (isRetry) {
+  const nextPage = async (attempt: number): Promise<VerifyMirrorResponse> => {
+    if (attempt > 1) {
       const current = targetsOf(await calls.status(name)).find(
         (one) => one.topic === topic && one.partition === partition,
       );

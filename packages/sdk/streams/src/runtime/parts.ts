@@ -1,7 +1,8 @@
 /** What the parts of a running instance share. */
 
 import type { Admin } from '@ottla/admin';
-import { type ClientPlatform, wait } from '@ottla/client-core';
+import { messageOf, retry } from '@ottla/base';
+import type { ClientPlatform } from '@ottla/client-core';
 import { isClusterError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import { rejoinPauseMs } from '../limits.ts';
@@ -52,17 +53,14 @@ export function isPassing(error: unknown): boolean {
 }
 
 /** Repeats work after passing failures, until the instance closes. */
-export async function persistently<Result>(
+export function persistently<Result>(
   { platform, isClosing }: Pick<InstanceParts, 'platform' | 'isClosing'>,
   work: () => Promise<Result>,
 ): Promise<Result> {
-  for (;;) {
-    try {
-      return await work();
-    } catch (thrown) {
-      if (!isPassing(thrown) || isClosing()) throw thrown;
-      platform.logger.warn('streams.request.repeated', { reason: (thrown as Error).message });
-      await wait(platform.timers, rejoinPauseMs);
-    }
-  }
+  const shouldRetry = (error: unknown): boolean => {
+    if (!isPassing(error) || isClosing()) return false;
+    platform.logger.warn('streams.request.repeated', { reason: messageOf(error) });
+    return true;
+  };
+  return retry(platform, { shouldRetry, pauseMs: rejoinPauseMs }, work);
 }

@@ -1,5 +1,6 @@
 /** Waits until the application, with all its instances, has committed the results of some records. */
-import { ClosedError, wait } from '@ottla/client-core';
+import { pollUntil } from '@ottla/base';
+import { ClosedError } from '@ottla/client-core';
 import { Consumer, type PartitionPosition, partitionKey, type TopicPartition } from '@ottla/consumer';
 import type { Source } from '../graph/graph.ts';
 import { progressCheckMs } from '../limits.ts';
@@ -21,17 +22,14 @@ export class Progress {
 
   /** For the records below these positions, and for all that they have caused in repartition topics. */
   async passed(positions: readonly PartitionPosition[], layout: Layout, signal?: AbortSignal): Promise<void> {
-    const { plan, platform, isClosing } = this.#parts;
+    const { plan } = this.#parts;
     for (let wanted = positions; wanted.length > 0; ) {
       const next = plan.topicsAfter(wanted.map(({ topic }) => topic));
-      for (;;) {
-        signal?.throwIfAborted();
-        if (isClosing()) throw new ClosedError('the application was closed while a call waited for its progress');
+      await this.#poll(signal, async () => {
         const committed = await persistently(this.#parts, () => this.#consumer.committed(wanted));
         wanted = wanted.filter(({ offset }, index) => (committed[index]?.offset ?? 0) < offset);
-        if (wanted.length === 0) break;
-        await wait(platform.timers, progressCheckMs);
-      }
+        return wanted.length === 0;
+      });
       wanted = await this.#ends(next, layout);
     }
   }
@@ -51,23 +49,31 @@ export class Progress {
 
   /** Like `drained`, and for the results that the times of those records make due. It stops waiting for them when more input comes. */
   async settled(layout: Layout, signal?: AbortSignal): Promise<void> {
-    const { platform, settings, isClosing } = this.#parts;
+    const { platform, settings } = this.#parts;
     await this.drained(layout, signal);
     if (!layout.times.hasDueResults || settings.partitionIdleMs === Infinity) return;
-    for (let firstEnds: string | undefined; ; ) {
-      signal?.throwIfAborted();
-      if (isClosing()) throw new ClosedError('the application was closed while a call waited for its progress');
+    let firstEnds: string | undefined;
+    const outcome = await this.#poll(signal, async () => {
       const askedMs = platform.clock.monotonicMs();
       const snapshot = await persistently(this.#parts, () => this.snapshot(layout));
       const ends = [...snapshot]
         .flatMap(([{ topic }, all]) => (topic.isInternal ? [] : all.map(({ endOffset }) => endOffset)))
         .join();
       firstEnds ??= ends;
-      if (ends !== firstEnds) return;
-      if (this.boardOf(layout).isSettled(snapshot, askedMs)) break;
-      await wait(platform.timers, progressCheckMs);
-    }
-    await this.drained(layout, signal);
+      if (ends !== firstEnds) return 'moreInput';
+      return this.boardOf(layout).isSettled(snapshot, askedMs) && 'settled';
+    });
+    if (outcome === 'settled') await this.drained(layout, signal);
+  }
+
+  /** Like `pollUntil`, but it rejects after an abort, or when the application closes. */
+  #poll<Result>(signal: AbortSignal | undefined, check: () => Promise<Result | false>): Promise<Result> {
+    return pollUntil<Result>(this.#parts.platform, { intervalMs: progressCheckMs }, () => {
+      signal?.throwIfAborted();
+      if (this.#parts.isClosing())
+        throw new ClosedError('the application was closed while a call waited for its progress');
+      return check();
+    });
   }
 
   /** It remembers since when each partition is quiet. */
