@@ -51,7 +51,7 @@ export interface FramedValue {
   readonly header?: string | undefined;
 }
 
-export type DecodedValue = { readonly json: string } | { readonly problem: string };
+export type DecodedValue = { readonly json: string } | { readonly problem: string; readonly code?: 'unknownSchema' };
 
 /** The input and the result of each kind of job. */
 export interface SchemaJobs {

@@ -174,6 +174,7 @@ export class NodeStorage implements RemoteStorage {
       nodes: reports.map(({ id, own }) => ({
         id,
         problem: own === undefined ? silent : own.problem || own.sweepProblem,
+        problemCode: own?.problem === '' ? own.sweepProblemCode : 'other',
       })),
       partitions: reports.flatMap(({ own }) => own?.partitions ?? []),
       restoredTopics: await restoredTopics,

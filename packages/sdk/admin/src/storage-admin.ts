@@ -5,11 +5,12 @@ import {
   type AbortOptions,
   type CallGuard,
   type Connection,
+  guessBucketProblemCode,
   integerArgument,
   TimedOutError,
   wait,
 } from '@ottla/client-core';
-import { type StoredBackupPoint, storageService } from '@ottla/rpc';
+import { type BucketUser, type StoredBackupPoint, storageService } from '@ottla/rpc';
 import type { AdminContext, Call } from './context.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
 import {
@@ -57,6 +58,9 @@ export interface PartitionStorage {
   readonly problem: string | undefined;
 }
 
+/** Later versions may add codes. */
+export type BucketProblemCode = 'damage' | 'lifecycleRule' | 'contested' | 'other';
+
 export interface StorageDescription {
   /** The bucket's URL. Empty if the responding node has no bucket. */
   readonly url: string;
@@ -77,7 +81,15 @@ export interface StorageDescription {
     readonly points: readonly BackupPoint[];
   };
   /** The brokers. If a broker cannot use the bucket, `problem` contains the reason. */
-  readonly nodes: readonly { readonly id: number; readonly problem: string | undefined }[];
+  readonly nodes: readonly {
+    readonly id: number;
+    readonly problem: string | undefined;
+    /**
+     * The kind of `problem`, for programs. `damage`: objects are missing or damaged. `lifecycleRule`: the provider will delete objects.
+     * `contested`: two clusters use the bucket.
+     */
+    readonly problemCode?: BucketProblemCode | undefined;
+  }[];
   /**
    * The tiered partitions, or all partitions if the backup is enabled. Partitions whose leader does not respond are
    * omitted.
@@ -124,7 +136,7 @@ export class StorageAdmin {
           whyNoProofs: found.whyNoProofs || undefined,
           points: found.points.map(pointOf),
         },
-        nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
+        nodes: found.nodes.map(nodeOf),
         restores: found.restoredTopics.filter(({ finished }) => !finished).map(topicRestoreOf),
         partitions: found.partitions
           .map((one) => ({ ...one, problem: one.problem || undefined }))
@@ -238,6 +250,11 @@ export class StorageAdmin {
       async () => (await this.#call(storageService.takeOverBucket, {}, 'take the bucket over')).changed,
     );
   }
+}
+
+function nodeOf({ id, problem, problemCode }: BucketUser): StorageDescription['nodes'][number] {
+  if (problem === '') return { id, problem: undefined };
+  return { id, problem, problemCode: (problemCode ?? guessBucketProblemCode(problem)) as BucketProblemCode };
 }
 
 function pointOf({ id, takenAtMs, name, provedAtMs, readSinceMs, damage }: StoredBackupPoint): BackupPoint {

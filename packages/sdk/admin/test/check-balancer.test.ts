@@ -59,6 +59,6 @@ test('the advice about a node that is out of service names the balancer, unless 
   } as const;
   const brokers = [...idle.brokers, { id: 4, state: 'away', replicas: 1, logBytes: 0 } as const];
 
-  expect(withRepairs([down], { ...idle, state: 'waiting', brokers })[0]?.remedy).toContain('cluster balancer status');
-  expect(withRepairs([down], { ...idle, state: 'paused', brokers })).toEqual([down]);
+  expect(withRepairs(down, { ...idle, state: 'waiting', brokers }).remedy).toContain('cluster balancer status');
+  expect(withRepairs(down, { ...idle, state: 'paused', brokers })).toEqual(down);
 });

@@ -32,6 +32,7 @@ export * from './metadata/late-answers.ts';
 export * from './metadata/leader-calls.ts';
 export * from './metadata/metadata-view.ts';
 export * from './missing-codec.ts';
+export * from './older-nodes.ts';
 export type { SpanAttributes, SpanIds, TraceContext } from './open-telemetry.ts';
 export * from './options.ts';
 export * from './outbox.ts';

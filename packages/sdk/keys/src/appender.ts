@@ -5,6 +5,7 @@ import {
   ClosedError,
   ConflictError,
   errorOfItem,
+  hasSkippedAppendTerms,
   IdReusedError,
   KeyHeldError,
   type OttlaClientError,
@@ -186,12 +187,7 @@ function errorOfResult(
     return new ConflictError(about, expected, position, result.mayBeStored ? 'unknown' : 'definitelyFailed');
   if (result.idReused) return new IdReusedError(about, result.position);
   if (result.held && terms?.transaction !== undefined) return new KeyHeldError(about, position);
-  // A node of 0.5.0 skips the terms, and misses the position in them.
-  if (
-    terms !== undefined &&
-    error.code === ErrorCode.INVALID_REQUEST &&
-    error.message.includes('needs expected_position')
-  )
+  if (terms !== undefined && error.code === ErrorCode.INVALID_REQUEST && hasSkippedAppendTerms(error.message))
     return new RequestFailedError(
       `${about}: its leader is older than 0.6.0, and has no appends in transactions or with deduplication; upgrade all nodes, and run "ottla cluster upgrade --execute"`,
       { kafkaError: 'UNSUPPORTED_VERSION' },

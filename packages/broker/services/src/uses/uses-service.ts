@@ -62,12 +62,14 @@ export class UsesService {
       .filter(({ topic }) => wanted.size === 0 || wanted.has(topic))
       .filter(({ topic }) => admission.permits(caller, 'describe', { kind: 'topic', name: topic }))
       .map((use) => (this.#maySeeName(caller, use) ? use : { ...use, name: '' }));
-    const featureLevel = image.cluster.metadataLevel;
-    if (!isCurrent) return { uses, featureLevel, incompleteBecause: 'no metadata leader can be reached' };
+    const found = { uses, featureLevel: image.cluster.metadataLevel };
+    if (!isCurrent)
+      return { ...found, incompleteCode: 'noMetadataLeader', incompleteBecause: 'no metadata leader can be reached' };
+    if (typeof shares !== 'number') return { ...found, incompleteBecause: '' };
     return {
-      uses,
-      featureLevel,
-      incompleteBecause: typeof shares === 'number' ? 'a coordinator of queues is not available' : '',
+      ...found,
+      incompleteCode: 'coordinatorUnavailable',
+      incompleteBecause: 'a coordinator of queues is not available',
     };
   }
 

@@ -13,6 +13,7 @@
  */
 import { type BrokerId, backoffMs, chanceOf, expiryMs, messageOf } from '@ottla/base';
 import { bucketFeature, hasCapability, isActive, type MetadataImage, whyNoBackupPoints } from '@ottla/metadata-core';
+import type { DescribeOwnStorageResponse } from '@ottla/rpc';
 import type { StorageContext } from '../context.ts';
 import { keptPoints } from '../core/points.ts';
 import { claimIntervalMs, failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
@@ -52,20 +53,27 @@ export class Coordinator {
     this.#sweptAtMs = context.clock.monotonicMs();
   }
 
-  get problems(): { readonly backupProblem: string; readonly sweepProblem: string; readonly damage: string } {
+  get problems(): Omit<DescribeOwnStorageResponse, 'problem' | 'partitions'> {
     const isOn = this.#isCoordinator;
     return {
       backupProblem:
         (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
-      sweepProblem:
-        (isOn
-          ? (this.#inspector?.problem ??
-            this.#ownership.damage?.sentence ??
-            this.#context.bucket.expiryProblem ??
-            this.#inspector?.whyNoDeletions)
-          : this.#context.bucket.expiryProblem) ?? '',
+      ...this.#sweepProblem,
       damage: isOn && this.#ownership.damage?.spoilsPoints === true ? this.#ownership.damage.sentence : '',
     };
+  }
+
+  /** The most urgent problem with the objects in the bucket. `ottla doctor` chooses its advice by the code. */
+  get #sweepProblem(): Pick<DescribeOwnStorageResponse, 'sweepProblem' | 'sweepProblemCode'> {
+    const isOn = this.#isCoordinator;
+    const candidates = [
+      ['other', isOn ? this.#inspector?.problem : undefined],
+      ['damage', isOn ? this.#ownership.damage?.sentence : undefined],
+      ['lifecycleRule', this.#context.bucket.expiryProblem],
+      ['contested', isOn ? this.#inspector?.whyNoDeletions : undefined],
+    ] as const;
+    const [sweepProblemCode, sweepProblem = ''] = candidates.find(([, sentence]) => sentence !== undefined) ?? [];
+    return { sweepProblem, sweepProblemCode };
   }
 
   /** The partitions with missing or damaged objects. */

@@ -416,6 +416,8 @@ export interface DescribeOwnStorageResponse {
   readonly backupProblem: string;
   readonly partitions: readonly StoredPartition[];
   readonly damage: string;
+  /** Set with `sweep_problem`. See `ottla.v1.BucketUser.problem_code`. */
+  readonly sweepProblemCode?: string | undefined;
 }
 
 /** Encodes and decodes {@link DescribeOwnStorageResponse}. */
@@ -425,6 +427,10 @@ export const DescribeOwnStorageResponse: MessageCodec<DescribeOwnStorageResponse
 };
 
 export function writeDescribeOwnStorageResponse(writer: ProtoWriter, message: DescribeOwnStorageResponse): void {
+  if (message.sweepProblemCode !== undefined) {
+    writer.string(message.sweepProblemCode);
+    writer.tag(50);
+  }
   if (message.damage !== '') {
     writer.string(message.damage);
     writer.tag(42);
@@ -455,6 +461,7 @@ export function readDescribeOwnStorageResponse(reader: ProtoReader): DescribeOwn
   let backupProblem: string = '';
   const partitions: StoredPartition[] = [];
   let damage: string = '';
+  let sweepProblemCode: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -477,11 +484,14 @@ export function readDescribeOwnStorageResponse(reader: ProtoReader): DescribeOwn
       case 42:
         damage = reader.string();
         break;
+      case 50:
+        sweepProblemCode = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { problem, sweepProblem, backupProblem, partitions, damage };
+  return { problem, sweepProblem, backupProblem, partitions, damage, sweepProblemCode };
 }
 
 /** The message DescribeOwnRestoreRequest. */

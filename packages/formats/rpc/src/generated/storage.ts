@@ -276,6 +276,8 @@ export interface BucketUser {
   readonly id: number;
   /** Why it cannot use the bucket, or what its last sweep has found. Empty if nothing is wrong. */
   readonly problem: string;
+  /** Set with `problem`: "damage", "lifecycleRule", "contested" or "other". Later versions may add codes. Nodes before 0.9.0 send none. */
+  readonly problemCode?: string | undefined;
 }
 
 /** Encodes and decodes {@link BucketUser}. */
@@ -285,6 +287,10 @@ export const BucketUser: MessageCodec<BucketUser> = {
 };
 
 export function writeBucketUser(writer: ProtoWriter, message: BucketUser): void {
+  if (message.problemCode !== undefined) {
+    writer.string(message.problemCode);
+    writer.tag(26);
+  }
   if (message.problem !== '') {
     writer.string(message.problem);
     writer.tag(18);
@@ -298,6 +304,7 @@ export function writeBucketUser(writer: ProtoWriter, message: BucketUser): void 
 export function readBucketUser(reader: ProtoReader): BucketUser {
   let id: number = 0;
   let problem: string = '';
+  let problemCode: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -307,11 +314,14 @@ export function readBucketUser(reader: ProtoReader): BucketUser {
       case 18:
         problem = reader.string();
         break;
+      case 26:
+        problemCode = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, problem };
+  return { id, problem, problemCode };
 }
 
 /** The message StoredPartition. */

@@ -45,6 +45,8 @@ export interface ListUsesResponse {
   readonly incompleteBecause: string;
   /** The feature level of the cluster. The effects of some operations on a use depend on it. */
   readonly featureLevel: number;
+  /** Set with `incomplete_because`: "noMetadataLeader" or "coordinatorUnavailable". Later versions may add codes. Nodes before 0.9.0 send none. */
+  readonly incompleteCode?: string | undefined;
 }
 
 /** Encodes and decodes {@link ListUsesResponse}. */
@@ -54,6 +56,10 @@ export const ListUsesResponse: MessageCodec<ListUsesResponse> = {
 };
 
 export function writeListUsesResponse(writer: ProtoWriter, message: ListUsesResponse): void {
+  if (message.incompleteCode !== undefined) {
+    writer.string(message.incompleteCode);
+    writer.tag(34);
+  }
   if (message.featureLevel !== 0) {
     writer.int32(message.featureLevel);
     writer.tag(24);
@@ -74,6 +80,7 @@ export function readListUsesResponse(reader: ProtoReader): ListUsesResponse {
   const uses: TopicUse[] = [];
   let incompleteBecause: string = '';
   let featureLevel: number = 0;
+  let incompleteCode: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -90,11 +97,14 @@ export function readListUsesResponse(reader: ProtoReader): ListUsesResponse {
       case 24:
         featureLevel = reader.int32();
         break;
+      case 34:
+        incompleteCode = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { uses, incompleteBecause, featureLevel };
+  return { uses, incompleteBecause, featureLevel, incompleteCode };
 }
 
 /** The message TopicUse. */

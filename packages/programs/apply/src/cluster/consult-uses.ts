@@ -15,11 +15,12 @@ export async function consultUses(
   );
   const notes = new Set<string>();
   const problems: Problem[] = [];
-  for (const [{ name, line, steps }, { consequences, incompleteBecause }] of found) {
+  for (const [{ name, line, steps }, { consequences, incompleteBecause, incompleteCode }] of found) {
     if (incompleteBecause !== undefined) notes.add(`not all uses of topics are known: ${incompleteBecause}`);
     // A node of an earlier release never knows the uses.
     if (
-      incompleteBecause?.includes('runs a version before') === false &&
+      incompleteBecause !== undefined &&
+      incompleteCode !== 'nodeTooOld' &&
       steps.some(({ kind }) => kind === 'deleteTopic')
     )
       problems.push({

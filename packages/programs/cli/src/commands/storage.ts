@@ -48,7 +48,7 @@ async function status(topic: string | undefined, flags: ClientFlags): Promise<vo
   if (topic !== undefined && partitions.length === 0)
     throw new Error(`the bucket has no topic ${topic}; check the name, and that it has remote.storage.enable=true`);
   if (flags.json === true) {
-    printJson({ ...storage, partitions });
+    printJson({ ...storage, nodes: storage.nodes.map(({ id, problem }) => ({ id, problem })), partitions });
     return;
   }
   printLines(

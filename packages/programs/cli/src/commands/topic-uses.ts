@@ -49,16 +49,16 @@ export async function consultUses(
   operations: readonly TopicOperation[],
   flags: UseFlags,
 ): Promise<Affected> {
-  const { consequences, incompleteBecause } = await knownConsequences(admin, topic, operations);
+  const found = await knownConsequences(admin, topic, operations);
+  const { consequences, incompleteBecause } = found;
   // A misspelt name must not look like an unused topic, nor a deleted topic with a declared use like an existing one.
   if (flags.plan === true || consequences.length > 0) await admin.describeTopics([topic], { sizes: false });
-  const refusedBecause =
-    flags.force === true ? undefined : await refusalOf(admin, operations, { consequences, incompleteBecause });
+  const refusedBecause = flags.force === true ? undefined : await refusalOf(admin, operations, found);
   if (refusedBecause !== undefined && flags.plan !== true)
     throw Object.assign(new Error(`topic ${topic} was not changed, because ${refusedBecause}`), { code: 'topicInUse' });
   const hasJobs = consequences.some(({ use }) => use.kind === 'queue' && use.role === 'reads');
   // During an outage, the command would wait once more for the same coordinators.
-  const checksGroups = operations.some(({ kind }) => kind === 'delete') && !isOutage(incompleteBecause);
+  const checksGroups = operations.some(({ kind }) => kind === 'delete') && !isOutage(found);
   const warnings = operations
     .flatMap((one) => consumerWarnings(one, hasJobs))
     .concat(checksGroups ? await unreadByGroups(admin, topic) : [])
@@ -84,14 +84,10 @@ function needsAllUses(operation: TopicOperation): boolean {
 const listingAttemptsMax = 10;
 const listingPauseMs = 500;
 
-function knownConsequences(
-  admin: Admin,
-  topic: string,
-  operations: readonly TopicOperation[],
-): Promise<Consequences> {
+function knownConsequences(admin: Admin, topic: string, operations: readonly TopicOperation[]): Promise<Consequences> {
   return pollUntil(defaultClientPlatform(), { intervalMs: listingPauseMs }, async (attempt) => {
     const found = await admin.uses.consequences(topic, ...operations);
-    const mayBeLoading = found.incompleteBecause?.includes('coordinator') === true;
+    const mayBeLoading = found.incompleteCode === 'coordinatorUnavailable';
     return mayBeLoading && operations.some(needsAllUses) && attempt < listingAttemptsMax ? undefined : found;
   });
 }
@@ -99,11 +95,12 @@ function knownConsequences(
 async function refusalOf(
   admin: Admin,
   operations: readonly TopicOperation[],
-  { consequences, incompleteBecause }: Consequences,
+  found: Consequences,
 ): Promise<string | undefined> {
+  const { consequences, incompleteBecause } = found;
   const destructive = consequences.filter(({ needsForce }) => needsForce).map(({ message }) => message);
   if (destructive.length > 0) return `it has an owner. With --force, ${destructive.join('; ')}`;
-  if (isOutage(incompleteBecause))
+  if (isOutage(found))
     return operations.some(needsAllUses)
       ? `not all its uses are known: ${incompleteBecause}. Try again when "ottla doctor" finds no outage, or add --force`
       : undefined;
@@ -116,8 +113,8 @@ async function refusalOf(
 }
 
 /** A node of an earlier release never knows the uses, and scripts must keep working with it. */
-function isOutage(incompleteBecause: string | undefined): boolean {
-  return incompleteBecause?.includes('runs a version before') === false;
+function isOutage({ incompleteBecause, incompleteCode }: Consequences): boolean {
+  return incompleteBecause !== undefined && incompleteCode !== 'nodeTooOld';
 }
 
 /** The defaults of brokers that can remove records, with the config of a topic that overrides each. */

@@ -68,6 +68,7 @@ export async function decodeRecords(
       bytes += value?.bytes.length ?? plain?.json?.length ?? 0;
     }
   }
+  const withUnknownSchema = new Map<DecodedRecord, Part[]>();
   // A job may end between the key and the value of the first record.
   while (framed.length > 0) {
     const results = await c.var.node.registry.decode(
@@ -75,7 +76,9 @@ export async function decodeRecords(
       framed.map(({ value }) => value),
     );
     for (const [index, { one, part, value }] of framed.splice(0, results.length).entries()) {
-      one[decodedNames[part]] = { schema: String(value.id), ...(results[index] ?? { problem: '' }) };
+      const { code, ...result } = { code: undefined, ...(results[index] ?? { problem: '' }) };
+      one[decodedNames[part]] = { schema: String(value.id), ...result };
+      if (code === 'unknownSchema') withUnknownSchema.set(one, [...(withUnknownSchema.get(one) ?? []), part]);
     }
     const [left] = framed;
     if (left !== undefined && left.one !== all[0]) {
@@ -83,15 +86,12 @@ export async function decodeRecords(
       break;
     }
   }
-  for (const one of all) guessIntegers(one, formats);
+  for (const [one, parts] of withUnknownSchema) guessIntegers(one, parts, formats);
   return all;
 }
 
 /** An integer of eight bytes begins like a value with a schema. A part that certainly has an unknown schema speaks against that. */
-function guessIntegers(one: DecodedRecord, formats: Formats): void {
-  const unknown = (['key', 'value'] as const).filter((part) =>
-    one[decodedNames[part]]?.problem?.startsWith('there is no schema'),
-  );
+function guessIntegers(one: DecodedRecord, unknown: readonly Part[], formats: Formats): void {
   const guesses = unknown.map((part) => guessOf(one.record, part, formats));
   if (guesses.includes(undefined)) return;
   for (const [index, part] of unknown.entries()) {

@@ -67,7 +67,7 @@ const describeStorage: Operation = {
           damage,
         })),
       },
-      nodes,
+      nodes: nodes.map(({ id, problem }) => ({ id, problem })),
       topics: sumsOf(partitions),
       partitions: partitions
         .filter(({ topic }) => topic === input.topic)

@@ -20,8 +20,8 @@ const listUses: Operation = {
   answer: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
   run: async ({ c, param }) => {
     await mustExist(c.var.clients.admin, param('topic'));
-    const found = await c.var.clients.admin.uses.list([param('topic')]);
-    return { ...found, uses: found.uses.map((one) => ({ ...one, title: titleOfUse(one) })) };
+    const { uses, incompleteBecause } = await c.var.clients.admin.uses.list([param('topic')]);
+    return { uses: uses.map((one) => ({ ...one, title: titleOfUse(one) })), incompleteBecause };
   },
 };
 
@@ -48,7 +48,8 @@ const previewOperation: Operation = {
       ([name, value]) => [name, value === null ? null : c.var.node.storedConfig('topic', name, String(value))] as const,
     );
     const operation = kind === 'configure' ? { kind, configs: Object.fromEntries(stored) } : { kind };
-    return c.var.clients.admin.uses.consequences(param('topic'), operation);
+    const { consequences, incompleteBecause } = await c.var.clients.admin.uses.consequences(param('topic'), operation);
+    return { consequences, incompleteBecause };
   },
 };
 

@@ -42,7 +42,10 @@ async function decodeFirst(
   let next = 0;
   return (left === undefined ? values : values.slice(0, values.indexOf(left))).map(
     ({ id }) =>
-      (id in schemas ? decoded[next++] : undefined) ?? { problem: `there is no schema ${id} that you may read` },
+      (id in schemas ? decoded[next++] : undefined) ?? {
+        problem: `there is no schema ${id} that you may read`,
+        code: 'unknownSchema',
+      },
   );
 }
 

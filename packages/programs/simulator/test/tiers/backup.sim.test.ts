@@ -176,7 +176,9 @@ test('a partition that is not tiered is uploaded again if a sweep misses one of 
 
   expect(await restored(world)).toEqual(range(0, 40));
   expect(await described(world)).toMatchObject({ backupDamage: '' });
-  expect((await described(world))?.nodes[0]?.problem).toContain('missing or damaged');
+  const [node] = (await described(world))?.nodes ?? [];
+  expect(node?.problem).toContain('missing or damaged');
+  expect(node?.problemCode).toBe('damage');
 });
 
 test('a lost object of a tiered topic spoils the backup, and a restore can give up the records up to it', async () => {

@@ -45,16 +45,12 @@ export function replacedBrokers(status: BalancerStatus | undefined): readonly nu
 }
 
 /** The advice about brokers that are out of service must not hide that the balancer repairs their partitions. */
-export function withRepairs(findings: readonly Finding[], status: BalancerStatus | undefined): readonly Finding[] {
-  if (status?.state !== 'moving' && status?.state !== 'waiting') return findings;
+export function withRepairs(finding: Finding, status: BalancerStatus | undefined): Finding {
+  if (finding.level === 'ok' || (status?.state !== 'moving' && status?.state !== 'waiting')) return finding;
   const isRepairing = status.moves.some(({ reason }) => reason === 'repair');
-  if (!isRepairing && !status.brokers.some(({ state, replicas }) => state === 'away' && replicas > 0)) return findings;
+  if (!isRepairing && !status.brokers.some(({ state, replicas }) => state === 'away' && replicas > 0)) return finding;
   const what = isRepairing
     ? 'The balancer is replacing the replicas of lost nodes'
     : 'The balancer will replace the replicas of a node that stays away, if another broker can take them';
-  return findings.map((finding) =>
-    finding.level !== 'ok' && (finding.check === 'partitions' || finding.found.startsWith('out of service:'))
-      ? { ...finding, remedy: `${finding.remedy}. ${what}: see ottla cluster balancer status` }
-      : finding,
-  );
+  return { ...finding, remedy: `${finding.remedy}. ${what}: see ottla cluster balancer status` };
 }

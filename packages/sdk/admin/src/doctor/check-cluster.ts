@@ -1,5 +1,8 @@
 /** Checks of the whole cluster: its quorum, its brokers, and the clocks and versions of its nodes. */
+
+import type { BalancerStatus } from '../balancer-admin.ts';
 import type { ClusterHealth, ExaminedNode } from '../types.ts';
+import { replacedBrokers, withRepairs } from './check-balancer.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** Longer silence than this is no lost message. */
@@ -9,21 +12,22 @@ const suspectSilentMsMax = 1_000;
 /** Larger differences mix up the times of records and their retention. */
 const clockDifferenceMsMax = 1_000;
 
-/** `nodes` are the active brokers, and other nodes that were examined. `replaced` are lost brokers without replicas. */
+/** `nodes` are the active brokers, and other nodes that were examined. */
 export function checkCluster(
   health: ClusterHealth,
   nodes: readonly ExaminedNode[],
-  replaced: readonly number[] = [],
+  balancer?: BalancerStatus,
 ): readonly Finding[] {
   return [
-    checkQuorum(health, nodes, replaced),
-    ...checkBrokers(health, nodes, replaced),
+    checkQuorum(health, nodes, replacedBrokers(balancer)),
+    ...checkBrokers(health, nodes, balancer),
     checkClocks(nodes),
     checkVersions(nodes),
     ...checkSharedAddresses(nodes),
   ];
 }
 
+/** `replaced` are lost brokers without replicas. */
 function checkQuorum(
   { quorum, noQuorumBecause, brokers }: ClusterHealth,
   nodes: readonly ExaminedNode[],
@@ -61,9 +65,10 @@ function checkQuorum(
 function checkBrokers(
   { brokers, quorum }: ClusterHealth,
   nodes: readonly ExaminedNode[],
-  replaced: readonly number[],
+  balancer: BalancerStatus | undefined,
 ): readonly Finding[] {
   const check = 'brokers';
+  const replaced = replacedBrokers(balancer);
   const fenced = brokers.filter((broker) => broker.fenced).map(({ id }) => id);
   if (fenced.length === 0) return [fine(check, undefined, `${brokers.length} active`)];
   // Every node of the cluster is a member, also one that is only a broker.
@@ -78,14 +83,12 @@ function checkBrokers(
   const down = stopped.filter((id) => !replaced.includes(id) && !isSupervised(id));
   const spare = stopped.filter((id) => replaced.includes(id));
   const removed = fenced.filter((id) => !isMember(id));
+  const outOfService = (ids: readonly number[], remedy: Parameters<typeof problemOf>[2]): readonly Finding[] =>
+    problemOf(`out of service: ${ids.join(', ')}`, ids, remedy).map((finding) => withRepairs(finding, balancer));
   return [
-    ...problemOf(
-      `out of service: ${down.join(', ')}`,
-      down,
-      quorum === undefined || down.some(isVoter) ? startThem : startLearners,
-    ),
-    ...problemOf(`out of service: ${supervised.join(', ')}`, supervised, seeSupervisor),
-    ...problemOf(`out of service: ${hung.join(', ')}`, hung, () => seeDisks),
+    ...outOfService(down, quorum === undefined || down.some(isVoter) ? startThem : startLearners),
+    ...outOfService(supervised, seeSupervisor),
+    ...outOfService(hung, () => seeDisks),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
     ...problemOf(
       `out of service, and without replicas: ${spare.join(', ')}`,

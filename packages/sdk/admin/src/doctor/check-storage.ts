@@ -1,6 +1,6 @@
 /** The bucket, the uploads and the backup. */
 import { counted } from '@ottla/base';
-import type { StorageDescription } from '../storage-admin.ts';
+import type { BucketProblemCode, StorageDescription } from '../storage-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** A cluster without a bucket has no finding. A standby takes no backup points, so their age is none either. */
@@ -13,28 +13,19 @@ export function checkStorage(storage: StorageDescription, isStandby = false): re
 }
 
 function checkBucket({ url, nodes }: StorageDescription): Finding[] {
-  const findings = nodes.flatMap(({ id, problem }): Finding[] =>
+  const findings = nodes.flatMap(({ id, problem, problemCode }): Finding[] =>
     problem === undefined
       ? []
-      : [
-          {
-            level: 'problem',
-            check: 'bucket',
-            node: id,
-            found: problem,
-            remedy: bucketRemedy(problem),
-          },
-        ],
+      : [{ level: 'problem', check: 'bucket', node: id, found: problem, remedy: bucketRemedy(problemCode) }],
   );
   return findings.length > 0 ? findings : [fine('bucket', undefined, `${url} is usable`)];
 }
 
-function bucketRemedy(problem: string): string {
-  if (problem.startsWith('objects of '))
+function bucketRemedy(code: BucketProblemCode | undefined): string {
+  if (code === 'damage')
     return 'put the objects back, or wait until the points that need them expire; release those that are kept';
-  if (problem.startsWith('the lifecycle rule '))
-    return 'remove the rule, or limit it to other prefixes or to noncurrent versions';
-  if (problem.startsWith('nothing is deleted ')) return 'until then, the bucket keeps expired and deleted records too';
+  if (code === 'lifecycleRule') return 'remove the rule, or limit it to other prefixes or to noncurrent versions';
+  if (code === 'contested') return 'until then, the bucket keeps expired and deleted records too';
   return 'while a node cannot use the bucket, tiered topics keep their new records on the disks, and the backup grows old';
 }
 

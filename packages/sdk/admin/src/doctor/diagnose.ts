@@ -17,7 +17,7 @@ import type {
 } from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
 import type { UseAdmin } from '../uses/use-admin.ts';
-import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
+import { checkBalancer, withRepairs } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkConnectors } from './check-connectors.ts';
 import { checkDisks } from './check-disks.ts';
@@ -97,7 +97,7 @@ export async function diagnose(
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
   const findings = [
     ...disks,
-    ...checkCluster(health, nodes, replacedBrokers(balancer)),
+    ...checkCluster(health, nodes, balancer),
     ...checkMembers(health.quorum?.members ?? [], health.brokers, nodes),
     ...checkHosts(health.brokers),
     ...checkPeers(health, nodes),
@@ -116,7 +116,7 @@ export async function diagnose(
     ...users,
     ...perNode.flat(),
   ];
-  return withRepairs(findings, balancer);
+  return findings.map((finding) => (finding.check === 'partitions' ? withRepairs(finding, balancer) : finding));
 }
 
 async function configsOf(

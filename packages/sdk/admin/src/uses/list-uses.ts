@@ -1,8 +1,8 @@
 import { RpcError } from '@ottla/base';
-import { listArgument, OttlaClientError, textArgument } from '@ottla/client-core';
+import { guessIncompleteCode, listArgument, OttlaClientError, textArgument } from '@ottla/client-core';
 import { usesService } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
-import type { TopicUse, TopicUses } from './use-types.ts';
+import type { IncompleteUsesCode, TopicUse, TopicUses } from './use-types.ts';
 
 /** The uses of these topics, or of all topics if the list is empty. An old node gives an incomplete result, not an error. */
 export async function listUses(
@@ -13,15 +13,15 @@ export async function listUses(
     topics: listArgument('topics', topics).map((topic) => textArgument('the name of a topic', topic)),
   };
   try {
-    const { uses, incompleteBecause, featureLevel } = await context.call(
-      usesService.listUses,
-      request,
-      'list the uses of topics',
-    );
-    return { uses: uses as readonly TopicUse[], incompleteBecause: incompleteBecause || undefined, featureLevel };
+    const response = await context.call(usesService.listUses, request, 'list the uses of topics');
+    const { incompleteBecause, featureLevel } = response;
+    const uses = response.uses as readonly TopicUse[];
+    if (incompleteBecause === '') return { uses, featureLevel, incompleteBecause: undefined };
+    const incompleteCode = (response.incompleteCode ?? guessIncompleteCode(incompleteBecause)) as IncompleteUsesCode;
+    return { uses, featureLevel, incompleteBecause, incompleteCode };
   } catch (error) {
     if (!isUnsupported(error)) throw error;
-    return { uses: [], incompleteBecause: 'the node runs a version before 0.6.0' };
+    return { uses: [], incompleteBecause: 'the node runs a version before 0.6.0', incompleteCode: 'nodeTooOld' };
   }
 }
 

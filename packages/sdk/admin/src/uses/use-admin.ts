@@ -35,8 +35,8 @@ export class UseAdmin {
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
   list(topics: readonly string[] = [], options?: AbortOptions): Promise<TopicUses> {
     return this.#guard.run('list', options, async () => {
-      const { uses, incompleteBecause } = await listUses(this.#context, topics);
-      return { uses, incompleteBecause };
+      const { featureLevel: _, ...found } = await listUses(this.#context, topics);
+      return found;
     });
   }
 
@@ -58,12 +58,12 @@ export class UseAdmin {
   }
 
   async #consequences(topic: string, operations: readonly TopicOperation[]): Promise<Consequences> {
-    const { uses, incompleteBecause, featureLevel } = await listUses(this.#context, [topic]);
-    if (uses.length === 0) return { consequences: [], incompleteBecause };
+    const { uses, featureLevel, ...incomplete } = await listUses(this.#context, [topic]);
+    if (uses.length === 0) return { consequences: [], ...incomplete };
     const resolved = await Promise.all(operations.map((operation) => this.#withCurrentConfigs(topic, operation)));
     return {
       consequences: resolved.flatMap((operation) => consequencesOf(operation, uses, featureLevel)),
-      incompleteBecause,
+      ...incomplete,
     };
   }
 

@@ -11,10 +11,18 @@ export interface TopicUse {
   readonly role: 'reads' | 'writes' | 'owns';
 }
 
+/**
+ * Why not all uses are known. `nodeTooOld`: the node has no list of uses, so trying again does not help. All other codes, including those
+ * that later versions may add, mean an outage.
+ */
+export type IncompleteUsesCode = 'nodeTooOld' | 'noMetadataLeader' | 'coordinatorUnavailable';
+
 export interface TopicUses {
   readonly uses: readonly TopicUse[];
   /** Why some uses may be missing. */
   readonly incompleteBecause: string | undefined;
+  /** The cause behind `incompleteBecause`, for programs. Absent if the list is complete. */
+  readonly incompleteCode?: IncompleteUsesCode | undefined;
 }
 
 /** All topics of one stream application or connector. */
@@ -59,4 +67,6 @@ export interface Consequences {
   readonly consequences: readonly Consequence[];
   /** Why some consequences may be missing. */
   readonly incompleteBecause: string | undefined;
+  /** The cause behind `incompleteBecause`, for programs. Absent if the list is complete. */
+  readonly incompleteCode?: IncompleteUsesCode | undefined;
 }
