@@ -1,23 +1,8 @@
 /** A cluster of real nodes on virtual machines, with a bucket. Its settings are the defaults, except for addresses and those of the caller. */
-import {
-  BufferPool,
-  createSameThreadPool,
-  type Metrics,
-  type Platform,
-  settingValue,
-  silentMetrics,
-} from '@ottla/base';
+import { type Metrics, type Platform, settingValue, silentMetrics } from '@ottla/base';
 import { NodeMirroring } from '@ottla/mirror';
-import { type AssembledNode, storageSettings } from '@ottla/node';
-import {
-  Life,
-  livingBytes,
-  livingFiles,
-  livingStores,
-  VirtualDisk,
-  VirtualKeyValueStores,
-  VirtualObjectStore,
-} from '@ottla/platform-virtual';
+import { type AssembleOptions, type ProcessPorts, storageSettings, VirtualMachine } from '@ottla/node';
+import { Life, VirtualObjectStore } from '@ottla/platform-virtual';
 import { NodeStandby } from '@ottla/standby';
 import { sourceSecurity } from '../../../../packages/programs/node/src/security/source-security.ts';
 import { livingStore } from '../../../../packages/programs/simulator/src/tiers/bucket.ts';
@@ -66,7 +51,7 @@ export class Site {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.machines.map((machine) => machine.stop()));
+    await Promise.all(this.machines.map((machine) => machine.shutDown()));
   }
 
   kill(): void {
@@ -74,36 +59,59 @@ export class Site {
   }
 }
 
-export class Machine {
+/** A machine of a site. It starts the version and the settings that the site has at that moment. */
+export class Machine extends VirtualMachine {
   readonly id: number;
-  readonly host: string;
   /** As in `metadata.nodes`. */
   readonly member: string;
   readonly #site: Site;
   #voters: readonly string[];
-  #disk = new VirtualDisk();
-  #stores = new VirtualKeyValueStores();
-  #life = new Life();
-  #node: AssembledNode | undefined;
 
   constructor(site: Site, id: number, voters: readonly string[]) {
+    const host = `${site.name}-${id}`;
+    const { time, network, links } = site.world;
+    super({ host, time, network, rpc: links.ofHost(host) });
     this.id = id;
-    this.host = `${site.name}-${id}`;
-    this.member = `${id}@${this.host}:9094`;
+    this.member = `${id}@${host}:9094`;
     this.#site = site;
     this.#voters = voters;
   }
 
-  /** Undefined unless it runs. */
-  get node(): AssembledNode | undefined {
-    return this.#node;
-  }
-
-  get disk(): VirtualDisk {
-    return this.#disk;
-  }
-
+  /** Resolves when the node is up, or was killed before that. */
   async start(): Promise<void> {
+    const result = await this.run({
+      assemble: this.#site.version.assembleNode,
+      ports: () => this.#ports(),
+      options: (platform, life) => this.#assembleOptions(platform, life),
+    });
+    if (result.kind === 'refused') throw result.error;
+  }
+
+  /** The stopped node loses its metadata, and will start as the only voter. */
+  loseMetadata(): void {
+    this.wipeStores();
+    this.#voters = [this.member];
+  }
+
+  /** The ports of a command that works on the directory of the stopped node. */
+  platform(): Platform {
+    return this.platformFor(new Life(), () => this.#ports());
+  }
+
+  #ports(): ReturnType<ProcessPorts> {
+    const { world, events } = this.#site;
+    const warned = (line: string): void => {
+      world.note(`${this.host}: ${line}`);
+      events.push(line);
+    };
+    return {
+      randomness: world.processRandomness(),
+      logger: lineLogger(warned, (line) => events.push(line)),
+      metrics: this.#site.metricsOf(this),
+    };
+  }
+
+  #assembleOptions(platform: Platform, life: Life): AssembleOptions {
     const { world, version, bucket } = this.#site;
     const texts = {
       ...this.#site.settings,
@@ -112,15 +120,14 @@ export class Machine {
       'metadata.nodes': this.#voters.join(),
     };
     const settings = version.resolveNodeSettings([{ name: 'combinations', texts: new Map(Object.entries(texts)) }]);
-    const platform = this.platform();
     const storage = {
-      store: livingStore(bucket, this.#life),
+      store: livingStore(bucket, life),
       platform,
       cacheBytes: settingValue(settings.resolved, storageSettings.cacheBytes),
       requestTimeoutMs: settingValue(settings.resolved, storageSettings.requestTimeoutMs),
     };
     const noHttp = (): Promise<never> => Promise.reject(new Error('a virtual machine has no HTTP'));
-    this.#node = await version.assembleNode(platform, {
+    return {
       settings,
       directory: dataDir,
       // A jump of the clock stands for time that has passed, so the node must not wait for its correction.
@@ -130,69 +137,7 @@ export class Machine {
         Promise.resolve(new NodeMirroring({ ...platform, ...parts, security: sourceSecurity(settings) }, noHttp)),
       standby: (parts) =>
         Promise.resolve(new NodeStandby({ ...platform, ...parts, security: sourceSecurity(settings) })),
-      onFailure: this.#life.call((error: Error) => world.fail(error)),
-    });
-  }
-
-  async stop(): Promise<void> {
-    await this.#node?.stop();
-    this.kill();
-  }
-
-  kill(): void {
-    const { network, links } = this.#site.world;
-    this.#life.end();
-    network.crashHost(this.host);
-    void links.ended(this.#life);
-    this.#life = new Life();
-    this.#node = undefined;
-    this.copyData();
-  }
-
-  /** Copies the data of a stopped node. The result puts the copy back. */
-  copyData(): () => void {
-    const disk = this.#disk;
-    const stores = this.#stores;
-    const putBack = (): void => {
-      this.#disk = disk.killProcess();
-      this.#stores = stores.crash((unsynced) => unsynced);
-    };
-    putBack();
-    return putBack;
-  }
-
-  /** The stopped node gets an empty disk. */
-  wipe(): void {
-    this.#disk = new VirtualDisk();
-    this.#stores = new VirtualKeyValueStores();
-  }
-
-  /** The stopped node loses its metadata, and will start as the only voter. */
-  loseMetadata(): void {
-    this.#stores = new VirtualKeyValueStores();
-    this.#voters = [this.member];
-  }
-
-  /** The ports of a process, which work until `kill`. */
-  platform(): Platform {
-    const { world, events } = this.#site;
-    const life = this.#life;
-    const ports = world.ports(this.host, life);
-    return {
-      ...ports,
-      files: livingFiles(this.#disk, life),
-      keyValueStores: livingStores(this.#stores, life),
-      buffers: new BufferPool(),
-      bytes: livingBytes(world.network.host(this.host), life),
-      workerPool: createSameThreadPool(ports),
-      logger: lineLogger(
-        (line) => {
-          world.note(`${this.host}: ${line}`);
-          events.push(line);
-        },
-        (line) => events.push(line),
-      ),
-      metrics: this.#site.metricsOf(this),
+      onFailure: life.call((error: Error) => world.fail(error)),
     };
   }
 }

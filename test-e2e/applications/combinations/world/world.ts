@@ -2,16 +2,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogFields, type Logger, messageOf, silentLogger } from '@ottla/base';
 import { type ClientPlatform, defaultClientPlatform, wait } from '@ottla/client-core';
+import { createVirtualLan } from '@ottla/node';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
   createSeededRandomness,
   Life,
-  RpcLinks,
+  type RpcLinks,
   type SeededRandomness,
-  VirtualNetwork,
+  type VirtualNetwork,
   VirtualTime,
 } from '@ottla/platform-virtual';
-import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import { type Ended, ottla } from '../../../../packages/programs/cli/test/typed.ts';
 
 export const minuteMs = 60_000;
@@ -39,18 +39,9 @@ export class World {
     this.#isPaced = hasRealServer;
     this.time = new VirtualTime(hasRealServer ? { wallMs: Date.now() } : {});
     this.randomness = createSeededRandomness(seed);
-    const { timers } = this.time;
-    const delayMs = (): number => 0.25;
-    this.network = new VirtualNetwork({ timers, delayMs });
-    const { faults } = this.network;
-    this.links = new RpcLinks({
-      rpc: createMemoryRpc({ timers }),
-      unaryCall,
-      timers,
-      nowMs: () => this.time.elapsedMs,
-      faults,
-      delayMs,
-    });
+    const { network, links } = createVirtualLan(this.time, () => 0.25);
+    this.network = network;
+    this.links = links;
   }
 
   /** Lets time pass until the work has ended. */
@@ -101,13 +92,18 @@ export class World {
     this.timeline.push(`${(this.time.elapsedMs / 1000).toFixed(1).padStart(7)} ${line}`);
   }
 
-  /** The ports of a new process on this host. */
-  ports(host: string, life: Life = new Life()): Omit<ClientPlatform, 'buffers'> {
+  /** Each call returns another stream. */
+  processRandomness(): SeededRandomness {
     this.#processes += 1;
+    return this.randomness.stream(`process ${this.#processes}`);
+  }
+
+  /** The ports of a new client process on this host. */
+  ports(host: string, life: Life = new Life()): Omit<ClientPlatform, 'buffers'> {
     return {
       clock: this.time.clock,
       timers: life.timers(this.time.timers),
-      randomness: this.randomness.stream(`process ${this.#processes}`),
+      randomness: this.processRandomness(),
       rpc: this.links.of(host, life),
       compression: createNodeCompression(),
       crc32c: nodeCrc32c,

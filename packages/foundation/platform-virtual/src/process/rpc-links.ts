@@ -19,6 +19,7 @@ import {
 import type { LinkFaults } from '../network/link-faults.ts';
 import type { Life } from './life.ts';
 import { type CallRoute, LinkedCall, servedCall } from './linked-call.ts';
+import type { ProcessRpc } from './living-ports.ts';
 
 /** Sends one request through a channel's streams: `unaryCall` of `@ottla/rpc`, whose tests use this package. */
 export type UnaryCall = <Request, Response>(
@@ -73,6 +74,11 @@ export class RpcLinks {
       },
       channel: (options) => this.#channel(rpc.channel(options), options, { from: host, life }),
     };
+  }
+
+  /** The network for the processes of one machine. */
+  ofHost(host: string, rpc?: RpcNetwork): ProcessRpc {
+    return { of: (life) => this.of(host, life, rpc), ended: (life) => void this.ended(life) };
   }
 
   /** The process has died: its connections are reset. Resolves when its ports are free. */

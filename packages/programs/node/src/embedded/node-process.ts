@@ -19,7 +19,7 @@ export class NodeProcess {
   /** Settles like the start of the node. Throws if the process ends before. */
   started<Started>(starting: Promise<Started>): Promise<Started> {
     const killed = this.#ended.then((): never => {
-      throw new NodeError('stopped', 'the node was killed while it started');
+      throw killedInStart();
     });
     return Promise.race([starting, killed]);
   }
@@ -28,6 +28,10 @@ export class NodeProcess {
   stopped(stopping: Promise<void>): Promise<void> {
     return Promise.race([stopping, this.#ended]);
   }
+}
+
+export function killedInStart(): NodeError {
+  return new NodeError('stopped', 'the node was killed while it started');
 }
 
 /** A node whose `stop` runs once. */

@@ -2,74 +2,49 @@
  * Machines on the virtual platform: time, disks and connections exist only in memory, and nothing happens between the
  * calls of the clock. The same seed and the same calls give the same run.
  */
-import { BufferPool, createSameThreadPool, hostAndPort, type Platform, silentLogger } from '@ottla/base';
+import { hostAndPort, silentLogger } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
   createRecordingMetrics,
   createSeededRandomness,
   Life,
-  livingBytes,
-  livingFiles,
-  livingStores,
-  RpcLinks,
   type SeededRandomness,
-  VirtualDisk,
-  VirtualKeyValueStores,
-  VirtualNetwork,
   VirtualTime,
 } from '@ottla/platform-virtual';
-import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import { virtualSettleMsMax, virtualWireMs } from '../limits.ts';
-import { type AssembledNode, assembleNode } from '../node/assemble.ts';
+import type { AssembledNode } from '../node/assemble.ts';
 import { StartWatch } from '../node/start-watch.ts';
 import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { Machine, MachinePlace, Machines, MachinesOptions } from './machine.ts';
-import { NodeProcess, nodeWithStop } from './node-process.ts';
-
-const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
-
-/** What all machines and clients share. */
-interface World {
-  readonly time: VirtualTime;
-  readonly clock: ClusterClock;
-  readonly network: VirtualNetwork;
-  readonly links: RpcLinks;
-  readonly options: MachinesOptions;
-}
+import { killedInStart, nodeWithStop } from './node-process.ts';
+import { createVirtualLan, VirtualMachine } from './virtual-machine.ts';
 
 export function createVirtualMachines(seed: number, options: MachinesOptions): Machines {
   const randomness = createSeededRandomness(seed);
   const time = new VirtualTime();
-  const { timers } = time;
-  const delayMs = (): number => virtualWireMs;
-  const network = new VirtualNetwork({ timers, delayMs });
-  const links = new RpcLinks({
-    rpc: createMemoryRpc({ timers }),
-    unaryCall,
-    timers,
-    nowMs: () => time.elapsedMs,
-    faults: network.faults,
-    delayMs,
-  });
-  const world: World = { time, clock: clockOf(time), network, links, options };
-  const clientRandomness = randomness.stream('clients');
+  const clock = clockOf(time);
+  const { network, links } = createVirtualLan(time, () => virtualWireMs);
   return {
-    clock: world.clock,
+    clock,
     clientPlatform: {
       clock: time.clock,
-      timers,
-      randomness: clientRandomness,
+      timers: time.timers,
+      randomness: randomness.stream('clients'),
       rpc: links.of('clients', new Life()),
-      ...tools,
+      compression: createNodeCompression(),
+      crc32c: nodeCrc32c,
       logger: silentLogger,
       hasVirtualNetwork: true,
     },
     isInMemory: true,
     servesKafkaClients: false,
-    all: options.places.map((place) => new VirtualMachine(place, world, randomness.stream(place.name))),
+    all: options.places.map((place) => {
+      const machine = new VirtualMachine({ host: place.name, time, network, rpc: links.ofHost(place.name) });
+      return new SelfTimedMachine(machine, { ...options, place, clock, randomness: randomness.stream(place.name) });
+    }),
     cut: ({ name: left }, { name: right }) => {
       network.cut(left, right);
       links.reset(left, right);
@@ -102,66 +77,68 @@ function clockOf(time: VirtualTime): ClusterClock {
   };
 }
 
-class VirtualMachine implements Machine {
-  readonly #place: MachinePlace;
-  readonly #world: World;
-  readonly #randomness: SeededRandomness;
-  #disk = new VirtualDisk();
-  #stores = new VirtualKeyValueStores();
-  #process: NodeProcess | undefined;
-  #starts = 0;
+interface SelfTimedOptions extends Pick<MachinesOptions, 'logger' | 'errors'> {
+  readonly place: MachinePlace;
+  readonly clock: ClusterClock;
+  readonly randomness: SeededRandomness;
+}
 
-  constructor(place: MachinePlace, world: World, randomness: SeededRandomness) {
-    this.#place = place;
-    this.#world = world;
-    this.#randomness = randomness;
-  }
+/** Advances the virtual clock during a start or a stop, so that users can await both as they do with a real clock. */
+class SelfTimedMachine implements Machine {
+  readonly name: string;
+  readonly #machine: VirtualMachine;
+  readonly #options: SelfTimedOptions;
 
-  get name(): string {
-    return this.#place.name;
+  constructor(machine: VirtualMachine, options: SelfTimedOptions) {
+    this.name = machine.host;
+    this.#machine = machine;
+    this.#options = options;
   }
 
   async start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<Node> {
-    const process = new NodeProcess();
-    this.#process = process;
-    this.#starts += 1;
-    const platform = this.#platform(process.life);
-    const watch = new StartWatch(platform);
-    void stopRequested.then(() => watch.stop());
+    const { randomness, logger, errors } = this.#options;
     let fail: (error: Error) => void = () => undefined;
     const failed = new Promise<Error>((resolve) => {
       fail = resolve;
     });
-    const onFailure = (error: Error): void => {
-      fail(error);
-      watch.giveUp(error);
-    };
-    const { clock, options } = this.#world;
-    try {
-      const starting = assembleNode(platform, { settings, directory: '/ottla', isInMemory: true, watch, onFailure });
-      const node = await clock.settle(process.started(starting));
-      options.errors.install(node.broker.services);
-      return nodeWithStop(this.#describe(node, failed), () => this.#stop(process, node));
-    } catch (error) {
-      this.#end(process);
-      throw error;
-    }
+    const starting = this.#machine.run({
+      ports: () => ({
+        randomness: randomness.stream(`process ${this.#machine.starts}`),
+        logger,
+        metrics: createRecordingMetrics(),
+      }),
+      options: (platform) => {
+        const watch = new StartWatch(platform);
+        void stopRequested.then(() => watch.stop());
+        const onFailure = (error: Error): void => {
+          fail(error);
+          watch.giveUp(error);
+        };
+        return { settings, directory: '/ottla', isInMemory: true, watch, onFailure };
+      },
+    });
+    const result = await this.#settle(starting);
+    if (result.kind === 'died') throw killedInStart();
+    if (result.kind === 'refused') throw result.error;
+    const { node } = result;
+    errors.install(node.broker.services);
+    return nodeWithStop(this.#describe(node, failed), () => this.#stop(node));
   }
 
   async kill(): Promise<void> {
-    if (this.#process !== undefined) this.#end(this.#process);
+    this.#machine.kill();
   }
 
   pause(): void {
-    this.#process?.life.pause();
+    this.#machine.pause();
   }
 
   resume(): void {
-    this.#process?.life.resume(this.#world.time.timers);
+    this.#machine.resume();
   }
 
   #describe({ identity, kafka }: AssembledNode, failed: Promise<Error>): Parameters<typeof nodeWithStop>[0] {
-    const { host, ports } = this.#place;
+    const { host, ports } = this.#options.place;
     return {
       ports: { ...ports, kafka: kafka?.port ?? 0, http: 0 },
       host,
@@ -175,42 +152,19 @@ class VirtualMachine implements Machine {
   }
 
   /** A paused node continues, because it has to stop itself. */
-  async #stop(process: NodeProcess, node: AssembledNode): Promise<void> {
-    process.life.resume(this.#world.time.timers);
+  async #stop(node: AssembledNode): Promise<void> {
+    if (this.#machine.node !== node) return;
+    this.#machine.resume();
+    await this.#settle(this.#machine.stop());
+  }
+
+  /** Kills the process if its start or stop does not end. */
+  async #settle<Result>(work: Promise<Result>): Promise<Result> {
     try {
-      await this.#world.clock.settle(process.stopped(node.stop()));
-    } finally {
-      this.#end(process);
+      return await this.#options.clock.settle(work);
+    } catch (error) {
+      this.#machine.kill();
+      throw error;
     }
-  }
-
-  /** Written data remains, as after SIGKILL. */
-  #end(process: NodeProcess): void {
-    process.end();
-    if (this.#process !== process) return;
-    this.#process = undefined;
-    this.#world.network.crashHost(this.name);
-    void this.#world.links.ended(process.life);
-    this.#disk = this.#disk.killProcess();
-    this.#stores = this.#stores.crash((unsynced) => unsynced);
-  }
-
-  #platform(life: Life): Platform {
-    const { time, network, links, options } = this.#world;
-    const timers = life.timers(time.timers);
-    return {
-      clock: time.clock,
-      timers,
-      randomness: this.#randomness.stream(`process ${this.#starts}`),
-      files: livingFiles(this.#disk, life),
-      keyValueStores: livingStores(this.#stores, life),
-      buffers: new BufferPool(),
-      bytes: livingBytes(network.host(this.name), life),
-      rpc: links.of(this.name, life),
-      ...tools,
-      workerPool: createSameThreadPool({ timers, ...tools }),
-      logger: options.logger,
-      metrics: createRecordingMetrics(),
-    };
   }
 }

@@ -1,8 +1,7 @@
 /** The machines of a cluster, and the network between them and their clients. */
+import { createVirtualLan } from '@ottla/node';
 import { replicationRules } from '@ottla/replication';
-import { createMemoryRpc, unaryCall } from '@ottla/rpc';
-import type { SeededRandomness } from '@ottla/testing';
-import { Life, RpcLinks, VirtualNetwork, type VirtualTime } from '@ottla/testing';
+import { Life, type RpcLinks, type SeededRandomness, type VirtualNetwork, type VirtualTime } from '@ottla/testing';
 import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
 import type { Timeline } from '../trace/timeline.ts';
 import { type BucketOfProcess, grpcPort, kafkaPort, Machine, type MachineOptions } from '../world/machine.ts';
@@ -79,17 +78,9 @@ export class Cluster {
     const [least, most] = swarm.wireMs;
     const delayMs = (from: string, to: string): number =>
       least + ((most - least) * delays.below(1000)) / 1000 + (this.#slow.get(`${from} ${to}`) ?? 0);
-    this.network = beside?.network ?? new VirtualNetwork({ timers: time.timers, delayMs });
-    this.links =
-      beside?.links ??
-      new RpcLinks({
-        rpc: createMemoryRpc({ timers: time.timers }),
-        unaryCall,
-        timers: time.timers,
-        nowMs: () => time.elapsedMs,
-        faults: this.network.faults,
-        delayMs,
-      });
+    const { network, links } = beside ?? createVirtualLan(time, delayMs);
+    this.network = network;
+    this.links = links;
     this.#members = founderIds(swarm).map((id) => this.#member(id, options));
     this.newcomer = swarm.newcomer === 'none' ? undefined : this.#member(foundersCount + 1, options);
     const others = this.newcomer === undefined ? this.#members : [...this.#members, this.newcomer];
@@ -181,7 +172,7 @@ export class Cluster {
       host,
       time,
       network: this.network,
-      rpc: { of: (life) => this.links.of(host, life), ended: (life) => void this.links.ended(life) },
+      rpc: this.links.ofHost(host),
       randomness: chance.stream(host),
       timeline,
       syncMs: swarm.syncMs,

@@ -9,7 +9,7 @@ import {
   metadataLevel,
   plan,
 } from '@ottla/metadata-core';
-import type { AssembledNode } from '@ottla/node';
+import type { AssembledNode, DiskImage } from '@ottla/node';
 import type { SeededRandomness } from '@ottla/testing';
 import { Cluster, type Member } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
@@ -20,7 +20,7 @@ import { Ledger, recordsOn } from '../mistakes/ledger.ts';
 import { Writers } from '../mistakes/writers.ts';
 import type { RunControl } from '../run-control.ts';
 import { plannerAtLevel } from '../world/earlier-level.ts';
-import { type DiskImage, grpcPort } from '../world/machine.ts';
+import { grpcPort } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 
 /**

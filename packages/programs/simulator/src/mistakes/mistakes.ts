@@ -8,7 +8,8 @@
  */
 import { sessionTimeoutsPerMark } from '@ottla/partitions';
 import type { Link, Member } from '../cluster/cluster.ts';
-import type { DiskImage, StartResult } from '../world/machine.ts';
+import type { DiskImage, StartResult } from '@ottla/node';
+import { messageOf } from '@ottla/base';
 import { lostFrom } from './ledger.ts';
 import { Site, sessionTimeoutMs } from './site.ts';
 
@@ -184,7 +185,7 @@ async function leadWhileCutOff(site: Site, newer: DiskImage): Promise<void> {
     });
   machine.kill();
   const result = await site.await(machine.start());
-  if (result.kind === 'refused' && result.reason.includes('the earlier cluster with the same id still runs'))
+  if (result.kind === 'refused' && messageOf(result.error).includes('the earlier cluster with the same id still runs'))
     machine.revertTo(newer);
 }
 
@@ -218,7 +219,7 @@ async function returnAfterOutage(site: Site, changeFiles: () => unknown): Promis
 async function mustStop(site: Site, { machine, host }: Member, start: Promise<StartResult> | undefined): Promise<void> {
   const { control } = site.options;
   const refusal = { reason: '' };
-  void start?.then((result) => (refusal.reason = result.kind === 'refused' ? result.reason : ''));
+  void start?.then((result) => (refusal.reason = result.kind === 'refused' ? messageOf(result.error) : ''));
   const says = (): string => refusal.reason || (machine.gaveUp?.message ?? '');
   await control.until(noticeWithinMs, 100, () => says() !== '');
   if (says().includes('another process already runs')) return;

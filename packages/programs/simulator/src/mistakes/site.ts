@@ -1,6 +1,7 @@
 /** A cluster with three topics and their writers, on which an operator makes mistakes with one node, the victim. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
 import type { MetadataCommand } from '@ottla/metadata-core';
+import type { DiskImage } from '@ottla/node';
 import type { SeededRandomness } from '@ottla/testing';
 import { Cluster, type Member } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
@@ -8,7 +9,6 @@ import { drawClusterSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
 import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
-import type { DiskImage } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 import { Ledger, recordsOn } from './ledger.ts';
 import { Writers } from './writers.ts';

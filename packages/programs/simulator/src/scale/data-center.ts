@@ -1,8 +1,9 @@
 /** Brokers on hosts in racks. Unlike the other simulated clusters, they keep the default timeouts and sizes, so that their figures apply to users. */
+import { messageOf } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
-import { createMemoryRpc, unaryCall } from '@ottla/rpc';
-import { RpcLinks, type SeededRandomness, VirtualNetwork } from '@ottla/testing';
+import { createVirtualLan } from '@ottla/node';
+import type { RpcLinks, SeededRandomness, VirtualNetwork } from '@ottla/testing';
 import type { RunControl } from '../run-control.ts';
 import { grpcPort, Machine } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
@@ -37,18 +38,9 @@ export class DataCenter {
 
   constructor(control: RunControl, chance: SeededRandomness, layout: Layout, plant: Plant | undefined) {
     const { time, timeline } = control;
-    const { timers } = time;
-    const delayMs = (): number => wireMs;
-    const network = new VirtualNetwork({ timers, delayMs });
+    const { network, links } = createVirtualLan(time, () => wireMs);
     this.#network = network;
-    this.links = new RpcLinks({
-      rpc: createMemoryRpc({ timers }),
-      unaryCall,
-      timers,
-      nowMs: () => time.elapsedMs,
-      faults: network.faults,
-      delayMs,
-    });
+    this.links = links;
     const hosts = layout.racks * layout.hostsPerRack;
     const voters = Array.from({ length: layout.racks }, (_, index) => index + 1);
     this.bootstrapServers = voters.map((id) => `${nameOf(id)}:${grpcPort}`).join();
@@ -62,7 +54,7 @@ export class DataCenter {
         timeline,
         syncMs,
         plant,
-        rpc: { of: (life) => this.links.of(host, life), ended: (life) => void this.links.ended(life) },
+        rpc: links.ofHost(host),
         randomness: chance.stream(host),
         settings: settingsOf(location, voters),
         onError: ({ event, text }) =>
@@ -86,7 +78,7 @@ export class DataCenter {
   async start(brokers: readonly PlacedBroker[]): Promise<void> {
     const starts = brokers.map(async ({ id, machine }) => {
       const result = await machine.start();
-      if (result.kind === 'refused') throw new Error(`broker ${id} did not start: ${result.reason}`);
+      if (result.kind === 'refused') throw new Error(`broker ${id} did not start: ${messageOf(result.error)}`);
     });
     await Promise.all(starts);
   }

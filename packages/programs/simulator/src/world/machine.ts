@@ -1,37 +1,29 @@
 /**
- * The simulated machine of the node. Its disk and stores survive the process. Its process can be killed, and it can
- * lose power.
- *
- *   down ──start()──▶ starting ──▶ up ──powerLoss(), kill(), stop()──▶ down
- *
- * A power loss keeps any subset of what was not synced; a kill keeps the page cache; a clean stop waits for the node.
+ * A `VirtualMachine` as the simulator needs it. The seed decides how long a sync takes and what a power loss keeps. The
+ * machine writes to the timeline, wraps its ports in the planted bug, and can have a wrong clock or a disk that hangs.
  */
+import { BufferPool, type LogFields, type PartitionIndex, type Platform, silentMetrics } from '@ottla/base';
 import {
-  assert,
-  BufferPool,
-  createSameThreadPool,
-  type LogFields,
-  messageOf,
-  type PartitionIndex,
-  type Platform,
-  silentMetrics,
-} from '@ottla/base';
-import { type AssembledNode, type AssembleOptions, assembleNode, resolveNodeSettings } from '@ottla/node';
-import { adaptedToWindows, createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+  type AssembleOptions,
+  type Devices,
+  type DiskImage,
+  type ProcessPorts,
+  resolveNodeSettings,
+  type StartResult,
+  VirtualMachine,
+  type VirtualMachineOptions,
+} from '@ottla/node';
+import { adaptedToWindows } from '@ottla/platform-node';
 import type { ReplicationRules } from '@ottla/replication';
 import {
   Life,
-  livingBytes,
   livingFiles,
   livingStores,
-  type ProcessRpc,
   randomCrash,
   type SeededRandomness,
   testedFiles,
   VirtualDisk,
   VirtualKeyValueStores,
-  type VirtualNetwork,
-  type VirtualTime,
 } from '@ottla/testing';
 import type { Timeline } from '../trace/timeline.ts';
 import type { Plant } from './plant.ts';
@@ -43,17 +35,12 @@ export const nodeHost = 'node';
 export const kafkaPort = 9092;
 export const grpcPort = 9093;
 
-const directory = '/data';
+const dataDirectory = '/data';
 
-/** The other parts of the simulation that the machine uses. */
-export interface MachineOptions {
-  /** The host name, and its name in the timeline. */
-  readonly host: string;
-  readonly time: VirtualTime;
-  readonly network: VirtualNetwork;
-  readonly rpc: ProcessRpc;
+export interface MachineOptions extends Pick<VirtualMachineOptions, 'host' | 'time' | 'network' | 'rpc'> {
   readonly randomness: SeededRandomness;
   readonly timeline: Timeline;
+  /** The shortest and the longest sync of a file. */
   readonly syncMs: readonly [number, number];
   readonly settings: ReadonlyMap<string, string>;
   readonly plant: Plant | undefined;
@@ -71,19 +58,7 @@ export interface MachineOptions {
 
 export type BucketOfProcess = (platform: Platform, life: Life) => AssembleOptions['remoteStorage'];
 
-/** The result of a start. */
-export type StartResult =
-  | { readonly kind: 'up'; readonly node: AssembledNode }
-  | { readonly kind: 'refused'; readonly reason: string }
-  | { readonly kind: 'died' };
-
-/** The data of a machine at one moment. */
-export interface DiskImage {
-  readonly disk: VirtualDisk;
-  readonly stores: VirtualKeyValueStores;
-}
-
-export class Machine {
+export class Machine extends VirtualMachine {
   /** Replace settings of the same names from the next start on. */
   changedSettings: Readonly<Record<string, string>> = {};
   /** The error of its wall clock. */
@@ -91,54 +66,18 @@ export class Machine {
   /** The time that each event takes in its process. It applies to a process that starts while it is above 0. */
   eventMs = 0;
   readonly #options: MachineOptions;
-  #disk: VirtualDisk;
-  #stores = new VirtualKeyValueStores();
-  #life: Life | undefined;
   /** Passes the results of the disk to the process. It is paused while the disk hangs. */
   #diskResults = new Life();
-  #node: AssembledNode | undefined;
-  #starts = 0;
   #gaveUp: Error | undefined;
-  #died: (() => void) | undefined;
-  /** Ends a clean stop during which the process died. */
-  #stopEnded: () => void = () => undefined;
 
   constructor(options: MachineOptions) {
+    const delays = options.randomness.stream('disk');
+    super({ ...options, newDisk: () => newDisk(options, delays), note: (event) => note(options, event) });
     this.#options = options;
-    const { time, randomness } = options;
-    const delays = randomness.stream('disk');
-    const [least, most] = options.syncMs;
-    this.#disk = new VirtualDisk({
-      timing: {
-        timers: time.timers,
-        delayMs: (operation) => {
-          if (operation !== 'sync' && operation !== 'syncDirectory') return 0.02;
-          return least + ((most - least) * delays.below(1000)) / 1000;
-        },
-      },
-    });
-  }
-
-  get disk(): VirtualDisk {
-    return this.#disk;
   }
 
   get settings(): ReadonlyMap<string, string> {
     return this.#options.settings;
-  }
-
-  get stores(): VirtualKeyValueStores {
-    return this.#stores;
-  }
-
-  /** The running node; undefined while it is down or starting. */
-  get node(): AssembledNode | undefined {
-    return this.#node;
-  }
-
-  /** Whether no process runs or starts. */
-  get isDown(): boolean {
-    return this.#life === undefined;
   }
 
   /** The reason why the node cannot continue, if it has reported one. */
@@ -148,101 +87,30 @@ export class Machine {
 
   /** The log start of a partition; -1 if it is unknown. */
   logStartOf(topic: string, partition: number): number {
-    const topicId = this.#node?.metadata.image().topicIds.get(topic);
+    const topicId = this.node?.metadata.image().topicIds.get(topic);
     if (topicId === undefined) return -1;
-    return this.#node?.logs.get(topicId, partition as PartitionIndex)?.startOffset ?? -1;
+    return this.node?.logs.get(topicId, partition as PartitionIndex)?.startOffset ?? -1;
   }
 
-  /** Stops the process like SIGSTOP, until `resume` or its end. */
-  pause(): void {
-    this.#note('paused');
-    this.#life?.pause();
-  }
-
-  get isPaused(): boolean {
-    return this.#life?.isHolding === true;
-  }
-
-  resume(): void {
-    this.#life?.resume(this.#options.time.timers);
-  }
-
-  /** No call of a file or a store returns, until `thawDisk` or the end of the process. All other work continues. */
-  freezeDisk(): void {
-    this.#note('disk frozen');
-    this.#diskResults.pause();
-  }
-
-  thawDisk(): void {
-    this.#diskResults.resume(this.#options.time.timers);
-  }
-
-  get starts(): number {
-    return this.#starts;
-  }
-
-  /** Starts the process. */
-  async start(): Promise<StartResult> {
-    assert(this.#life === undefined, 'one process runs at a time');
-    const life = this.eventMs === 0 ? new Life() : new SlowLife(this.#options.time.timers, () => this.eventMs);
-    this.#life = life;
+  start(): Promise<StartResult> {
     this.#diskResults = new Life();
     this.#gaveUp = undefined;
-    this.#starts += 1;
-    const { settings } = this.#options;
-    this.#note(`start ${this.#starts}`);
-    const died = new Promise<StartResult>((resolve) => {
-      this.#died = () => {
-        resolve({ kind: 'died' });
-      };
+    return this.run({
+      life: this.eventMs === 0 ? new Life() : new SlowLife(this.#options.time.timers, () => this.eventMs),
+      ports: (devices, life) => this.#ports(devices, life),
+      options: (platform, life) => this.#assembleOptions(platform, life),
     });
-    const result = await Promise.race([
-      this.#assemble(life, new Map([...settings, ...Object.entries(this.changedSettings)])),
-      died,
-    ]);
-    this.#note(result.kind === 'refused' ? `refused to start: ${result.reason}` : result.kind);
-    if (result.kind === 'up') this.#node = result.node;
-    if (result.kind === 'refused') this.kill();
-    return result;
   }
 
-  /** A power loss: any subset of the unsynced data exists at the next start. */
+  /** Never rejects: a stop may fail after a disk fault, and the timeline has the reason. */
+  override stop(): Promise<boolean> {
+    return super.stop().catch(() => true);
+  }
+
+  /** Any subset of the unsynced data exists at the next start. */
   powerLoss(): void {
-    const choices = this.#options.randomness.stream(`crash-${this.#starts}-${this.#disk.boundary}`);
-    this.#end('power loss');
-    this.#disk = this.#disk.crash(randomCrash(choices));
-    this.#stores = this.#stores.crash((unsynced) => choices.between(0, unsynced));
-  }
-
-  /** Kills the process. Its writes remain in the page cache. */
-  kill(): void {
-    this.#end('kill');
-    this.#disk = this.#disk.killProcess();
-    this.#stores = this.#stores.crash((unsynced) => unsynced);
-  }
-
-  /** Copies the data of a machine that is down. Returns a function that puts the copy back. */
-  copyData(): () => void {
-    const [disk, stores] = [this.#disk, this.#stores];
-    const putBack = (): void => {
-      assert(this.isDown, 'no process uses the data');
-      this.#disk = disk.killProcess();
-      this.#stores = stores.crash((unsynced) => unsynced);
-    };
-    putBack();
-    return putBack;
-  }
-
-  /** A snapshot of its volume, also while the process runs. */
-  snapshot(): DiskImage {
-    return { disk: this.#disk.clone(), stores: this.#stores.clone() };
-  }
-
-  /** Replaces its data by a snapshot, which may be of another machine. */
-  revertTo({ disk, stores }: DiskImage): void {
-    assert(this.isDown, 'no process uses the data');
-    this.#disk = disk.clone();
-    this.#stores = stores.clone();
+    const choices = this.#options.randomness.stream(`crash-${this.starts}-${this.disk.boundary}`);
+    this.crash(randomCrash(choices), (unsynced) => choices.between(0, unsynced));
   }
 
   /** Ends the process without a clean stop: by a power loss or a kill. */
@@ -251,90 +119,67 @@ export class Machine {
     else this.kill();
   }
 
-  /** Stops the process cleanly. Returns false if it does not run. */
-  async stop(): Promise<boolean> {
-    const node = this.#node;
-    const life = this.#life;
-    if (node === undefined || life === undefined) return false;
-    this.#note('stop');
-    this.#node = undefined;
-    try {
-      await Promise.race([life.guard(node.stop()), new Promise<void>((resolve) => (this.#stopEnded = resolve))]);
-    } catch (error) {
-      this.#note(`stopped with trouble: ${messageOf(error)}`);
-    }
-    if (!life.ended) this.kill();
-    return true;
+  /** No call of a file or a store returns, until `thawDisk` or the end of the process. All other work continues. */
+  freezeDisk(): void {
+    note(this.#options, 'disk frozen');
+    this.#diskResults.pause();
   }
 
-  #end(how: string): void {
-    this.#note(how);
-    const life = this.#life;
-    life?.end();
-    this.#life = undefined;
-    this.#node = undefined;
-    this.#options.network.crashHost(this.#options.host);
-    if (life !== undefined) this.#options.rpc.ended(life);
-    this.#died?.();
-    this.#died = undefined;
-    this.#stopEnded();
+  thawDisk(): void {
+    this.#diskResults.resume(this.#options.time.timers);
   }
 
-  #note(what: string): void {
-    const { host, timeline } = this.#options;
-    timeline.note(host === nodeHost ? 'machine' : host, what);
-  }
-
-  async #assemble(life: Life, settings: ReadonlyMap<string, string>): Promise<StartResult> {
-    try {
-      const platform = this.#platform(life);
-      const node = await assembleNode(platform, {
-        remoteStorage: this.#options.bucket?.(platform, life),
-        mirroring: this.#options.mirroring?.(platform, life),
-        standby: this.#options.standby?.(platform, life),
-        settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
-        directory,
-        replicationRules: this.#options.rules ?? this.#options.plant?.rules,
-        deletionRule: this.#options.plant?.deletionRule,
-        metadataPlanner: this.#options.plant?.metadataPlanner,
-        balancerPlanner: this.#options.plant?.planner,
-        // Most reads of Kafka clients are then ranges of files, and some are copies.
-        rangeBytesMin: 200,
-        onFailure: life.call((error: Error) => {
-          this.#note(`the node gave up: ${error.message}`);
-          this.#gaveUp = error;
-        }),
-      });
-      return { kind: 'up', node };
-    } catch (error) {
-      return { kind: 'refused', reason: messageOf(error) };
-    }
-  }
-
-  #platform(life: Life): Platform {
-    const { host, time, network, rpc, randomness, timeline, plant, onError, onInfo } = this.#options;
-    const drawn = randomness.stream(`process-${this.#starts}`);
-    const disk = testedFiles(this.#disk, adaptedToWindows);
-    const files = plant?.files?.(disk, drawn.stream('plant'), host) ?? disk;
-    const stores = plant?.keyValueStores?.(this.#stores) ?? this.#stores;
-    const bytes = network.host(host);
-    const calls = rpc.of(life);
+  #ports(devices: Devices, life: Life): ReturnType<ProcessPorts> {
+    const { host, time, timeline, plant, onError, onInfo } = this.#options;
+    const randomness = this.#options.randomness.stream(`process-${this.starts}`);
+    const disk = testedFiles(devices.files, adaptedToWindows);
+    const files = plant?.files?.(disk, randomness.stream('plant'), host) ?? disk;
+    const stores = plant?.keyValueStores?.(devices.keyValueStores) ?? devices.keyValueStores;
     const buffers = new BufferPool({ poison: true });
-    const timers = life.timers(time.timers);
-    const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
     return {
       clock: time.skewedClock(() => this.clockSkewMs),
-      timers,
-      randomness: drawn,
-      files: livingFiles(livingFiles(files, this.#diskResults), life),
-      keyValueStores: livingStores(livingStores(stores, this.#diskResults), life),
+      randomness,
+      files: livingFiles(files, this.#diskResults),
+      keyValueStores: livingStores(stores, this.#diskResults),
       buffers: plant?.buffers?.(buffers) ?? buffers,
-      bytes: livingBytes(plant?.bytes?.(bytes) ?? bytes, life),
-      rpc: plant?.rpc?.(calls) ?? calls,
-      ...tools,
-      workerPool: createSameThreadPool({ timers, ...tools }),
+      bytes: plant?.bytes?.(devices.bytes) ?? devices.bytes,
+      rpc: plant?.rpc?.(devices.rpc) ?? devices.rpc,
       logger: worldLogger({ timeline, who: host }, life, { onError, onInfo }),
       metrics: silentMetrics,
     };
   }
+
+  #assembleOptions(platform: Platform, life: Life): AssembleOptions {
+    const { settings, plant, rules, bucket, mirroring, standby } = this.#options;
+    const texts = new Map([...settings, ...Object.entries(this.changedSettings)]);
+    return {
+      remoteStorage: bucket?.(platform, life),
+      mirroring: mirroring?.(platform, life),
+      standby: standby?.(platform, life),
+      settings: resolveNodeSettings([{ name: 'simulation', texts }]),
+      directory: dataDirectory,
+      replicationRules: rules ?? plant?.rules,
+      deletionRule: plant?.deletionRule,
+      metadataPlanner: plant?.metadataPlanner,
+      balancerPlanner: plant?.planner,
+      // Most reads of Kafka clients are then ranges of files, and some are copies.
+      rangeBytesMin: 200,
+      onFailure: life.call((error: Error) => {
+        note(this.#options, `the node gave up: ${error.message}`);
+        this.#gaveUp = error;
+      }),
+    };
+  }
+}
+
+function newDisk({ time: { timers }, syncMs: [least, most] }: MachineOptions, delays: SeededRandomness): DiskImage {
+  const syncMs = (): number => least + ((most - least) * delays.below(1000)) / 1000;
+  const disk = new VirtualDisk({
+    timing: { timers, delayMs: (operation) => (operation === 'sync' || operation === 'syncDirectory' ? syncMs() : 0.02) },
+  });
+  return { disk, stores: new VirtualKeyValueStores() };
+}
+
+function note({ host, timeline }: MachineOptions, event: string): void {
+  timeline.note(host === nodeHost ? 'machine' : host, event);
 }
