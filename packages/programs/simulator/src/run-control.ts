@@ -1,7 +1,7 @@
 /** Advances the virtual time of a run phase by phase, and collects its violations. */
 import { VirtualTime } from '@ottla/testing';
 import type { Violation } from './checkers/violation.ts';
-import { violationsMax } from './limits.ts';
+import { clusterRecoverWithinMs, recoveryLookMs, violationsMax } from './limits.ts';
 import { Timeline } from './trace/timeline.ts';
 
 export interface RunOptions {
@@ -37,7 +37,7 @@ export class RunControl {
   }
 
   /** Waits for work with a time limit. */
-  async within(limitMs: number, what: string, work: Promise<unknown>): Promise<void> {
+  async within<Result>(limitMs: number, what: string, work: Promise<Result>): Promise<Result> {
     const progress = { isDone: false };
     const mark = (): void => {
       progress.isDone = true;
@@ -46,7 +46,7 @@ export class RunControl {
     if (!(await this.time.runUntil(() => this.#isDecidedAfterStep() || progress.isDone, limitMs)))
       throw new Error(`${what} took longer than ${limitMs} ms`);
     if (!progress.isDone) throw new Error('a violation was found');
-    await work;
+    return await work;
   }
 
   /** Repeats a check until it is true or the time is over. Returns its last result. */
@@ -57,6 +57,12 @@ export class RunControl {
       await this.pass(everyMs);
     }
     return true;
+  }
+
+  /** Lets time pass until `findProblem` finds none. Throws the last problem if the cluster does not recover in time. */
+  async untilSolved(findProblem: () => string | undefined): Promise<void> {
+    if (!(await this.until(clusterRecoverWithinMs, recoveryLookMs, () => findProblem() === undefined)))
+      throw new Error(findProblem());
   }
 
   pause(delayMs: number): Promise<void> {

@@ -1,9 +1,13 @@
-/** The machines of a cluster, and the network between them and their clients. */
+/**
+ * The machines of a cluster, and the network between them and their clients. Each machine gets the settings of its node
+ * from the swarm, and a supervisor that restarts it. All scenarios with several nodes build on this class, except `scale`.
+ */
+import { emptyImage, type MetadataImage } from '@ottla/metadata-core';
 import { createVirtualLan } from '@ottla/node';
 import { replicationRules } from '@ottla/replication';
-import { Life, type RpcLinks, type SeededRandomness, type VirtualNetwork, type VirtualTime } from '@ottla/testing';
+import { Life, type RpcLinks, type SeededRandomness, type VirtualNetwork } from '@ottla/testing';
 import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
-import type { Timeline } from '../trace/timeline.ts';
+import type { RunControl } from '../run-control.ts';
 import { type BucketOfProcess, grpcPort, kafkaPort, Machine, type MachineOptions } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 import { Supervisor } from '../world/supervisor.ts';
@@ -16,23 +20,22 @@ const firstMetadataNode = 10;
 const peerPort = 9094;
 
 export interface ClusterOptions {
-  readonly time: VirtualTime;
+  readonly control: RunControl;
   readonly chance: SeededRandomness;
-  readonly timeline: Timeline;
   readonly swarm: ClusterSwarm;
-  readonly plant: Plant | undefined;
+  readonly plant?: Plant | undefined;
   readonly bucket?: BucketOfProcess | undefined;
   readonly mirroring?: MachineOptions['mirroring'];
   readonly standby?: MachineOptions['standby'];
   /** Another cluster, whose network this one shares. The two need different prefixes for their hosts. */
   readonly beside?: Cluster | undefined;
   readonly hostPrefix?: string;
-  readonly onError: (message: string) => void;
+  /** Gets the errors in the logs of the nodes. */
+  readonly onError?: (message: string) => void;
   /** A node has taken one of the steps between which machines can crash. */
-  readonly onStep: (member: Member, step: Step) => void;
+  readonly onStep?: (member: Member, step: Step) => void;
   /** Gets the events of normal operation in the logs of the nodes. */
   readonly onInfo?: (member: Member, event: string) => void;
-  readonly pause: (delayMs: number) => Promise<void>;
 }
 
 /** A machine with its operator. */
@@ -71,14 +74,14 @@ export class Cluster {
   readonly #stalls: Set<readonly Link[]>;
 
   constructor(options: ClusterOptions) {
-    const { time, chance, swarm, beside } = options;
+    const { control, chance, swarm, beside } = options;
     this.#slow = beside === undefined ? new Map<string, number>() : beside.#slow;
     this.#stalls = beside === undefined ? new Set() : beside.#stalls;
     const delays = chance.stream('delays');
     const [least, most] = swarm.wireMs;
     const delayMs = (from: string, to: string): number =>
       least + ((most - least) * delays.below(1000)) / 1000 + (this.#slow.get(`${from} ${to}`) ?? 0);
-    const { network, links } = beside ?? createVirtualLan(time, delayMs);
+    const { network, links } = beside ?? createVirtualLan(control.time, delayMs);
     this.network = network;
     this.links = links;
     this.#members = founderIds(swarm).map((id) => this.#member(id, options));
@@ -118,6 +121,12 @@ export class Cluster {
       .slice(0, foundersCount)
       .map(({ host }) => `${host}:${grpcPort}`)
       .join();
+  }
+
+  /** The newest metadata of any running node. */
+  get image(): MetadataImage {
+    const running = this.members.flatMap(({ machine }) => machine.node?.metadata ?? []);
+    return running.sort((one, other) => other.position() - one.position())[0]?.image() ?? emptyImage;
   }
 
   /** Starts all machines that are down. Each of them may wait for the others. */
@@ -161,12 +170,13 @@ export class Cluster {
   }
 
   #member(id: number, options: ClusterOptions): Member {
-    const { time, chance, timeline, swarm, plant, onError, onStep, pause } = options;
+    const { control, chance, swarm, plant, onError, onStep } = options;
+    const { time, timeline } = control;
     const host = hostOf(id, options);
     const stepped = (step: Step | undefined): void => {
       if (step === undefined) return;
       timeline.note(host, `step: ${step.kind}`);
-      onStep(member, step);
+      onStep?.(member, step);
     };
     const machine = new Machine({
       host,
@@ -183,7 +193,7 @@ export class Cluster {
       standby: options.standby,
       rules: watchedRules(plant?.rules ?? replicationRules, stepped),
       onError: ({ event, text }) => {
-        if (event !== 'metadata.removed' || id !== this.leaving) onError(`${host}: ${event} ${text}`);
+        if (event !== 'metadata.removed' || id !== this.leaving) onError?.(`${host}: ${event} ${text}`);
       },
       onInfo: (event) => {
         options.onInfo?.(member, event);
@@ -194,7 +204,7 @@ export class Cluster {
       machine.disk.faults.clear();
       machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
     };
-    const supervisor = new Supervisor({ machine, pause, clearFaults });
+    const supervisor = new Supervisor({ machine, pause: (delayMs) => control.pause(delayMs), clearFaults });
     const member: Member = {
       id,
       host,
@@ -204,6 +214,14 @@ export class Cluster {
       supervisor,
     };
     return member;
+  }
+}
+
+/** Starts the nodes that are down, and restarts those that have given up, as a process manager does. It does not wait for them. */
+export function restartFailed(members: readonly Member[]): void {
+  for (const { machine, supervisor } of members) {
+    if (machine.node !== undefined && machine.gaveUp !== undefined) machine.kill();
+    if (machine.isDown) void supervisor.up();
   }
 }
 

@@ -96,13 +96,11 @@ class ClusterSimulation {
     this.#swarm = { ...drawn, ...options.swarm, ...extension?.swarm(drawn), ...options.plant?.swarm };
     timeline.note('world', `seed ${options.seed}: ${JSON.stringify(this.#swarm)}`);
     this.#cluster = new Cluster({
-      time,
+      control,
       chance: chance.stream('machines'),
-      timeline,
       swarm: this.#swarm,
       plant: options.plant,
       bucket: extension?.bucket?.(time),
-      pause,
       onStep: (member, step) => {
         extension?.stepped?.(member, step);
         this.#nemesis.stepped(member, step);

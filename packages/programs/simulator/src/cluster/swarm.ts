@@ -82,6 +82,8 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly metadataNodes?: number;
 }
 
+export const calmSessionTimeoutMs = 1500;
+
 const slow = { syncMs: [2, 60], wireMs: [1, 30] } as const;
 
 export function drawClusterSwarm(chance: SeededRandomness): ClusterSwarm {
@@ -90,6 +92,21 @@ export function drawClusterSwarm(chance: SeededRandomness): ClusterSwarm {
   const swarm: ClusterSwarm = hasHungDisks ? { ...drawn, faults: [...drawn.faults, 'hung-disk'] } : drawn;
   // A repeated batch of a producer without sequence numbers has the same keys, so compaction removes the first one.
   return swarm.compacts ? { ...swarm, plainProducers: 0 } : swarm;
+}
+
+/** For a scenario that causes its own faults: fast disks and links, and short timeouts, so that the cluster soon recovers. */
+export function drawCalmSwarm(chance: SeededRandomness): ClusterSwarm {
+  return {
+    ...drawClusterSwarm(chance),
+    faults: [],
+    newcomer: 'none',
+    flushPolicy: 'group',
+    journalBytes: 0,
+    syncMs: [0.5, 5],
+    wireMs: [0.05, 3],
+    replicaLagMs: 3000,
+    sessionTimeoutMs: calmSessionTimeoutMs,
+  };
 }
 
 function drawAll(chance: SeededRandomness): ClusterSwarm {

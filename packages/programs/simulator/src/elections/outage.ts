@@ -156,8 +156,8 @@ export class Outage {
     );
   }
 
-  #await(work: Promise<unknown>): Promise<void> {
-    return this.#options.control.within(clusterRecoverWithinMs, 'a step of the outage', work);
+  async #await(work: Promise<unknown>): Promise<void> {
+    await this.#options.control.within(clusterRecoverWithinMs, 'a step of the outage', work);
   }
 
   #shuffled<Item>(items: readonly Item[]): Item[] {

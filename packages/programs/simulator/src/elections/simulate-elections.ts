@@ -46,13 +46,10 @@ export async function simulateElections(options: ElectionsOptions): Promise<Clus
     for (const event of countedEvents) if (text.includes(event)) events[event] = (events[event] ?? 0) + 1;
   };
   const cluster = new Cluster({
-    time,
-    timeline,
+    control,
     chance: chance.stream('machines'),
     swarm: swarmOf(setup, chance),
     plant: options.plant ?? (setup.comparesLogs ? undefined : earlierLevel),
-    pause: (delayMs) => control.pause(delayMs),
-    onStep: () => undefined,
     onError: count,
     onInfo: (_, event) => count(event),
   });

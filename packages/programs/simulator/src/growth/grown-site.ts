@@ -11,11 +11,11 @@ import {
 } from '@ottla/metadata-core';
 import type { AssembledNode, DiskImage } from '@ottla/node';
 import type { SeededRandomness } from '@ottla/testing';
-import { Cluster, type Member } from '../cluster/cluster.ts';
+import { Cluster, type Member, restartFailed } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
-import { drawClusterSwarm } from '../cluster/swarm.ts';
+import { drawCalmSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
-import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs } from '../limits.ts';
 import { Ledger, recordsOn } from '../mistakes/ledger.ts';
 import { Writers } from '../mistakes/writers.ts';
 import type { RunControl } from '../run-control.ts';
@@ -57,21 +57,14 @@ export class GrownSite {
   constructor(options: GrownSiteOptions) {
     const { control, chance, way, plant, settings = {} } = options;
     this.options = options;
-    const calm = { faults: [], newcomer: 'none', flushPolicy: 'group', journalBytes: 0, replicaLagMs: 3000 } as const;
-    const timing = { syncMs: [0.5, 5], wireMs: [0.05, 3], sessionTimeoutMs: 1500 } as const;
     const earlier = way === 'old' || way === 'upgraded' ? plannerAtLevel(levelOf('bootstrapIds') - 1) : plan;
     // A later bootstrap is by this version.
     const metadataPlanner: MetadataPlanner = (...input) => (this.topics.size === 0 ? earlier : plan)(...input);
-    const drawn = drawClusterSwarm(chance.stream('swarm'));
     this.cluster = new Cluster({
-      time: control.time,
-      timeline: control.timeline,
+      control,
       chance: chance.stream('machines'),
-      swarm: { ...drawn, ...calm, ...timing, founders: machineCount, metadataNodes: 0, settings },
+      swarm: { ...drawCalmSwarm(chance.stream('swarm')), founders: machineCount, settings },
       plant: { name: way, mistake: 'none', ...plant, metadataPlanner },
-      pause: (delayMs) => control.pause(delayMs),
-      onStep: () => undefined,
-      onError: () => undefined,
     });
     this.members = [this.newMachine()];
     this.emptyDisk = this.members[0].machine.snapshot();
@@ -159,9 +152,7 @@ export class GrownSite {
 
   /** Restarts the nodes that are down or have given up, until all three vote at their addresses and have all records. */
   async settle(): Promise<void> {
-    const { control } = this.options;
-    if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => this.#problem() === undefined)))
-      throw new Error(this.#problem());
+    await this.options.control.untilSolved(() => this.#problem());
     await this.#repeat(async ({ metadata }) => {
       const quorum = await metadata.quorum.describe();
       if (!('members' in quorum) || quorum.isChanging || quorum.members.length !== 3) return false;
@@ -184,16 +175,13 @@ export class GrownSite {
     return this.options.control.pass(this.options.chance.pick(pausesMs));
   }
 
-  async await<Result>(work: Promise<Result>): Promise<Result> {
-    await this.options.control.within(clusterRecoverWithinMs, 'a step', work);
-    return work;
+  /** Lets time pass until the work is done. */
+  await<Result>(work: Promise<Result>): Promise<Result> {
+    return this.options.control.within(clusterRecoverWithinMs, 'a step', work);
   }
 
   #problem(): string | undefined {
-    for (const { machine, supervisor } of this.members) {
-      if (machine.node !== undefined && machine.gaveUp !== undefined) machine.kill();
-      if (machine.isDown) void supervisor.up();
-    }
+    restartFailed(this.members);
     for (const { machine, host } of this.members) {
       const image = machine.node?.metadata.image();
       if (image === undefined) return `${host} does not start`;

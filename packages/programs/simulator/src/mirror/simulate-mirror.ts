@@ -307,8 +307,8 @@ class MirrorSimulation {
     throw new Error('the clusters do not recover');
   }
 
-  #within(what: string, work: Promise<unknown>): Promise<void> {
-    return this.#control.within(clusterRecoverWithinMs, what, work);
+  async #within(what: string, work: Promise<unknown>): Promise<void> {
+    await this.#control.within(clusterRecoverWithinMs, what, work);
   }
 
   #violate(invariant: string, message: string): void {

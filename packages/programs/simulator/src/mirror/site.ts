@@ -1,7 +1,6 @@
 /** One of two clusters on the same network, with direct access to its partitions. */
 import { type ByteNetwork, ErrorCode, type TopicId } from '@ottla/base';
 import {
-  emptyImage,
   type MetadataCommand,
   type MetadataImage,
   type MirrorChange,
@@ -72,13 +71,11 @@ export class Site {
       'remote.upload.interval.ms': '1000',
     };
     this.cluster = new Cluster({
-      time: control.time,
-      timeline: control.timeline,
+      control,
       chance,
       swarm: { ...swarm, newcomer: 'none', flushPolicy: 'group', settings },
       hostPrefix: name,
       beside: beside?.cluster,
-      plant: undefined,
       bucket: options.hasBucket === true ? newBucket(control) : undefined,
       mirroring: (platform, life) => (parts) => {
         const bytes = options.linkNetwork?.(platform.bytes) ?? platform.bytes;
@@ -88,8 +85,6 @@ export class Site {
         this.#processes.set(parts.nodeId, { life, partitions: parts.partitions, mirroring });
         return Promise.resolve(mirroring);
       },
-      pause: (delayMs) => control.pause(delayMs),
-      onStep: () => undefined,
       onError: (message) => {
         if (swarm.faults.length === 0) control.report({ invariant: 'error-without-fault', message });
       },
@@ -100,10 +95,8 @@ export class Site {
     return this.#processes.size > 0;
   }
 
-  /** The newest image of the running nodes. */
   get image(): MetadataImage {
-    const running = this.cluster.members.flatMap(({ machine }) => machine.node?.metadata ?? []);
-    return running.sort((one, other) => other.position() - one.position())[0]?.image() ?? emptyImage;
+    return this.cluster.image;
   }
 
   topic(name: string): TopicState | undefined {

@@ -6,12 +6,14 @@
  *
  * INV-COPY-3: a reverted voter elects no leader that lacks committed metadata, if a voter with that metadata runs at its start.
  */
+
+import { messageOf } from '@ottla/base';
+import type { DiskImage, StartResult } from '@ottla/node';
 import { sessionTimeoutsPerMark } from '@ottla/partitions';
 import type { Link, Member } from '../cluster/cluster.ts';
-import type { DiskImage, StartResult } from '@ottla/node';
-import { messageOf } from '@ottla/base';
+import { calmSessionTimeoutMs } from '../cluster/swarm.ts';
 import { lostFrom } from './ledger.ts';
-import { Site, sessionTimeoutMs } from './site.ts';
+import { Site } from './site.ts';
 
 export type Mistake =
   'clone' | 'stand-in' | 'revert' | 'missing-logs' | 'full-disk' | 'other-cluster' | 'old-voter' | 'reverted-voter';
@@ -197,7 +199,7 @@ async function olderImage(site: Site): Promise<DiskImage> {
   if (restarts) await site.await(machine.stop());
   const image = machine.snapshot();
   await site.await(supervisor.up());
-  await control.pass(restarts ? 1500 : sessionTimeoutsPerMark * sessionTimeoutMs + 1000);
+  await control.pass(restarts ? 1500 : sessionTimeoutsPerMark * calmSessionTimeoutMs + 1000);
   return image;
 }
 

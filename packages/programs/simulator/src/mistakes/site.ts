@@ -3,11 +3,11 @@ import type { BrokerId, PartitionIndex } from '@ottla/base';
 import type { MetadataCommand } from '@ottla/metadata-core';
 import type { DiskImage } from '@ottla/node';
 import type { SeededRandomness } from '@ottla/testing';
-import { Cluster, type Member } from '../cluster/cluster.ts';
+import { Cluster, type Member, restartFailed } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
-import { drawClusterSwarm } from '../cluster/swarm.ts';
+import { drawCalmSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
-import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import type { Plant } from '../world/plant.ts';
 import { Ledger, recordsOn } from './ledger.ts';
@@ -33,7 +33,6 @@ interface SiteOptions extends Setup {
   readonly hostPrefix?: string;
 }
 
-export const sessionTimeoutMs = 1500;
 /** Each has one partition, and is named after the number of its replicas. */
 const topicNames = ['single', 'double', 'triple'];
 
@@ -54,20 +53,13 @@ export class Site {
       'min.insync.replicas': String(options.minInsyncReplicas),
       ...(layout === 'grown' && { 'metadata.nodes': `1@${hostPrefix}1:9094` }),
     };
-    const calm = { faults: [], newcomer: 'none', flushPolicy: 'group', journalBytes: 0, replicaLagMs: 3000 } as const;
-    const timing = { syncMs: [0.5, 5], wireMs: [0.05, 3], sessionTimeoutMs } as const;
-    const swarm = { ...drawClusterSwarm(chance.stream('swarm')), ...calm, ...timing, settings };
     this.cluster = new Cluster({
-      time: control.time,
-      timeline: control.timeline,
+      control,
       chance: chance.stream('machines'),
-      swarm: { ...swarm, metadataNodes: Number(layout === 'brokers') },
+      swarm: { ...drawCalmSwarm(chance.stream('swarm')), settings, metadataNodes: Number(layout === 'brokers') },
       plant,
       beside: beside?.cluster,
       hostPrefix,
-      pause: (delayMs) => control.pause(delayMs),
-      onStep: () => undefined,
-      onError: () => undefined,
     });
     const { cluster, ledger } = this;
     this.#writers = new Writers({
@@ -115,16 +107,11 @@ export class Site {
   /** Restarts the nodes that are down or have given up, as a process manager does, until all replicas are in sync. */
   async settle(): Promise<void> {
     const keys = topicNames.map((topic) => partitionKey(topic, 0));
-    const problem = (): string | undefined => {
-      for (const { machine, supervisor } of this.cluster.members) {
-        if (machine.node !== undefined && machine.gaveUp !== undefined) machine.kill();
-        if (machine.isDown) void supervisor.up();
-      }
+    await this.options.control.untilSolved(() => {
+      restartFailed(this.cluster.members);
       const waiting = this.cluster.members.find(({ machine }) => machine.node === undefined);
       return waiting === undefined ? unsettled(this.cluster.brokers, keys) : `${waiting.host} does not start`;
-    };
-    if (!(await this.options.control.until(clusterRecoverWithinMs, recoveryLookMs, () => problem() === undefined)))
-      throw new Error(problem());
+    });
   }
 
   /** Reads a snapshot, so that the disk may be in use. */
@@ -144,9 +131,9 @@ export class Site {
     if (violation !== undefined) this.options.control.report(violation);
   }
 
-  async await<Result>(work: Promise<Result>): Promise<Result> {
-    await this.options.control.within(clusterRecoverWithinMs, 'a step', work);
-    return work;
+  /** Lets time pass until the work is done. */
+  await<Result>(work: Promise<Result>): Promise<Result> {
+    return this.options.control.within(clusterRecoverWithinMs, 'a step', work);
   }
 
   async #recordsOfEach(members: readonly Member[]): Promise<readonly ReadonlySet<string>[]> {

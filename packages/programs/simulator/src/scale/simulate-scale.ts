@@ -171,8 +171,8 @@ class ScaleRun {
     for (const violation of checkPlacement(this.#partitions, this.#center.brokers)) this.#control.report(violation);
   }
 
-  #await(what: string, work: Promise<unknown>): Promise<void> {
-    return this.#control.within(waitMsMax, what, work);
+  async #await(what: string, work: Promise<unknown>): Promise<void> {
+    await this.#control.within(waitMsMax, what, work);
   }
 
   get #partitions(): PartitionState[] {

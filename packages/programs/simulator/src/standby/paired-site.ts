@@ -1,7 +1,7 @@
 /** One of two clusters on the same network, which an operator pairs through the SDK. */
 import { Admin } from '@ottla/admin';
 import { silentLogger } from '@ottla/base';
-import { emptyImage, type MetadataImage, type SitePhase } from '@ottla/metadata-core';
+import type { MetadataImage, SitePhase } from '@ottla/metadata-core';
 import type { Partition, PartitionTable } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c, nodeHashing } from '@ottla/platform-node';
 import { sitesService, type TakeSitePointResponse } from '@ottla/rpc';
@@ -62,14 +62,12 @@ export class PairedSite {
       'log.retention.check.interval.ms': '1000',
     };
     this.cluster = new Cluster({
-      time: control.time,
-      timeline: control.timeline,
+      control,
       chance,
       swarm: { ...swarm, newcomer: 'none', flushPolicy: 'group', settings },
       hostPrefix: name,
       beside: beside?.cluster,
       bucket: options.bucket,
-      plant: undefined,
       standby: (platform, life) => (parts) => {
         const node = new NodeStandby({ ...platform, ...parts, security }, plant?.rules);
         const serve = node.serve.bind(node);
@@ -84,8 +82,6 @@ export class PairedSite {
         this.#processes.set(parts.nodeId, { life, partitions: parts.partitions });
         return Promise.resolve(node);
       },
-      pause: (delayMs) => control.pause(delayMs),
-      onStep: () => undefined,
       onError: (message) => {
         if (swarm.faults.length === 0 && !this.expectsErrors)
           control.report({ invariant: 'error-without-fault', message });
@@ -95,10 +91,8 @@ export class PairedSite {
     this.wipe = this.snapshot();
   }
 
-  /** The newest image of the running nodes. */
   get image(): MetadataImage {
-    const running = this.cluster.members.flatMap(({ machine }) => machine.node?.metadata ?? []);
-    return running.sort((one, other) => other.position() - one.position())[0]?.image() ?? emptyImage;
+    return this.cluster.image;
   }
 
   get phase(): SitePhase | undefined {

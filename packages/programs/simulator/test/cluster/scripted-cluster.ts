@@ -50,14 +50,10 @@ export class ScriptedCluster {
     const control = new RunControl({ seed, keepAll: true });
     this.control = control;
     this.cluster = new Cluster({
-      time: control.time,
+      control,
       chance,
-      timeline: control.timeline,
       swarm: { ...drawClusterSwarm(chance.stream('swarm')), ...calm, ...swarm },
       plant,
-      pause: (delayMs) => control.pause(delayMs),
-      onStep: () => undefined,
-      onError: () => undefined,
       onInfo: ({ id, host }, event) => {
         this.#infos.push(`${host} info ${event} `);
         this.onInfo(id, event);

@@ -32,7 +32,6 @@ export class TieredCluster {
   readonly #isAlive = new Map<Partition, () => boolean>();
 
   constructor(settings: Record<string, string>) {
-    const { time, timeline } = this.control;
     const chance = createSeededRandomness(1);
     const storage = {
       'remote.segment.bytes': '2048',
@@ -53,8 +52,9 @@ export class TieredCluster {
       settings: { 'log.retention.check.interval.ms': '1000', ...storage, ...settings },
     };
     this.cluster = new Cluster({
-      ...{ time, chance, timeline, swarm, plant: undefined, onError: () => undefined, onStep: () => undefined },
-      pause: (ms) => this.control.pause(ms),
+      control: this.control,
+      chance,
+      swarm,
       bucket: (platform, life) => (parts) => {
         const node = new NodeStorage(
           { store: livingStore(this.store, life), platform, cacheBytes: 4096, requestTimeoutMs: 5000 },
