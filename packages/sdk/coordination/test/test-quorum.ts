@@ -1,18 +1,10 @@
 /** Several whole nodes in one cluster, and their clients. Only time, disks and network are virtual. */
 
-import { type AssembledNode, assembleNode, resolveNodeSettings } from '@ottla/node';
+import { silentLogger, silentMetrics } from '@ottla/base';
+import { type AssembledNode, createVirtualLan, resolveNodeSettings, VirtualMachine } from '@ottla/node';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createMemoryRpc } from '@ottla/rpc';
-import {
-  allLost,
-  createVirtualPlatform,
-  LossyRpc,
-  VirtualDisk,
-  VirtualKeyValueStores,
-  VirtualNetwork,
-  type VirtualPlatform,
-  VirtualTime,
-} from '@ottla/testing';
+import { allLost, createSeededRandomness, LossyRpc, type SeededRandomness, VirtualTime } from '@ottla/testing';
 import { Coordination } from '../src/index.ts';
 
 const hostOf = (id: number): string => `n${id}`;
@@ -20,27 +12,24 @@ const grpcPort = 9093;
 const peerPort = 9094;
 const clientHost = 'client';
 
-interface Machine {
-  files: VirtualDisk;
-  stores: VirtualKeyValueStores;
-  lives: number;
-  node: AssembledNode | undefined;
-}
-
 export class TestQuorum {
   readonly failures: Error[] = [];
   readonly ids: readonly number[] = [1, 2, 3];
   readonly time: VirtualTime = new VirtualTime();
   readonly wires: LossyRpc = new LossyRpc(createMemoryRpc({ timers: this.time.timers }), this.time.timers);
-  readonly #seed: number;
-  readonly #network: VirtualNetwork = new VirtualNetwork({ timers: this.time.timers });
-  readonly #machines = new Map<number, Machine>();
+  readonly #randomness: SeededRandomness;
+  readonly #machines: readonly VirtualMachine[];
   #clients = 0;
   readonly #cutOff = new Set<string>();
   readonly #silent = new Set<string>();
 
   private constructor(seed: number) {
-    this.#seed = seed;
+    const { time, wires } = this;
+    const { network, links } = createVirtualLan(time, () => 0);
+    this.#randomness = createSeededRandomness(seed);
+    this.#machines = this.ids
+      .map(hostOf)
+      .map((host) => new VirtualMachine({ host, time, network, rpc: links.ofHost(host, wires.of(host)) }));
     this.wires.leavesNothingOut = true;
     this.wires.isCut = (from, to) => this.#isCut(from, to);
   }
@@ -96,8 +85,6 @@ export class TestQuorum {
   /** Starts a node. Resolves when it is ready, which requires a majority. */
   async begin(id: number): Promise<void> {
     const machine = this.#machine(id);
-    machine.lives += 1;
-    const platform = this.#platform(hostOf(id), `life ${machine.lives}`, machine);
     const texts = new Map([
       ['host', hostOf(id)],
       ['kafka.port', '9092'],
@@ -108,40 +95,39 @@ export class TestQuorum {
       ['metadata.nodes', this.ids.map((one) => `${one}@${hostOf(one)}:${peerPort}`).join(',')],
     ]);
     const settings = resolveNodeSettings([{ name: 'test', texts }]);
-    const onFailure = (error: Error): void => {
-      // A node cannot continue after a power loss: that is not a failure.
-      if (machine.node !== undefined) this.failures.push(error);
-    };
-    machine.node = await assembleNode(platform, { settings, directory: '/data', onFailure });
+    const result = await machine.run({
+      ports: () => ({
+        randomness: this.#randomness.stream(`${machine.host} ${machine.starts}`),
+        logger: silentLogger,
+        metrics: silentMetrics,
+      }),
+      options: () => ({ settings, directory: '/data', onFailure: (error) => this.failures.push(error) }),
+    });
+    if (result.kind === 'refused') throw result.error;
   }
 
   /** Stops a node normally. */
   async stop(id: number): Promise<void> {
-    const machine = this.#machine(id);
-    const { node } = machine;
-    machine.node = undefined;
-    await this.time.settle(node?.stop() ?? Promise.resolve());
+    await this.time.settle(this.#machine(id).stop());
   }
 
-  /** A power loss of a node: unsent messages and unsynced data are lost. */
+  /** A power loss of a node: all its unsynced data is lost. */
   async crash(id: number): Promise<void> {
-    const machine = this.#machine(id);
-    const { node } = machine;
-    machine.node = undefined;
-    machine.stores = machine.stores.crash(() => 0);
-    machine.files = machine.files.crash(allLost);
-    const host = hostOf(id);
-    const before = this.wires.isCut;
-    this.wires.isCut = (from, to) => from === host || to === host || before(from, to);
-    // The operations of its shutdown reach no node and no disk.
-    await this.time.settle(node?.stop().catch(() => undefined) ?? Promise.resolve());
-    this.wires.isCut = before;
+    this.#machine(id).crash(allLost, () => 0);
+    await this.time.advance(0);
   }
 
   client(options: ConstructorParameters<typeof Coordination>[0] = {}): Coordination {
     this.#clients += 1;
-    const own = { files: new VirtualDisk(), stores: new VirtualKeyValueStores() };
-    const platform = this.#platform(clientHost, `client ${this.#clients}`, own);
+    const platform = {
+      clock: this.time.clock,
+      timers: this.time.timers,
+      randomness: this.#randomness.stream(`client ${this.#clients}`),
+      rpc: this.wires.of(clientHost),
+      compression: createNodeCompression(),
+      crc32c: nodeCrc32c,
+      logger: silentLogger,
+    };
     const bootstrapServers = this.ids.map((id) => `${hostOf(id)}:${grpcPort}`);
     return new Coordination({ bootstrapServers, platform, requestTimeoutMs: 15_000, ...options });
   }
@@ -161,24 +147,7 @@ export class TestQuorum {
     return this.#cutOff.has(from) !== this.#cutOff.has(to);
   }
 
-  #machine(id: number): Machine {
-    const fresh = { files: new VirtualDisk(), stores: new VirtualKeyValueStores(), lives: 0, node: undefined };
-    const machine = this.#machines.get(id) ?? fresh;
-    this.#machines.set(id, machine);
-    return machine;
-  }
-
-  #platform(host: string, stream: string, { files, stores }: Pick<Machine, 'files' | 'stores'>): VirtualPlatform {
-    const platform = createVirtualPlatform(this.#seed, {
-      host,
-      rpc: () => this.wires.of(host),
-      compression: createNodeCompression(),
-      crc32c: nodeCrc32c,
-      time: this.time,
-      network: this.#network,
-      keyValueStores: stores,
-      files,
-    });
-    return { ...platform, randomness: platform.randomness.stream(stream) };
+  #machine(id: number): VirtualMachine {
+    return this.#machines[id - 1]!;
   }
 }
