@@ -10,6 +10,7 @@ export { resolveImageSettings } from './image/start-in-image.ts';
 export * from './memory-disk.ts';
 export * from './node/assemble.ts';
 export type { NodePorts } from './node/ports-file.ts';
+export { RestartNeeded } from './node/restart-needed.ts';
 export * from './node-error.ts';
 export { banner } from './process-io.ts';
 export * from './run-brokers.ts';

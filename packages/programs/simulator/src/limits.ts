@@ -48,7 +48,7 @@ export const seedsToFindPlant = 200;
 /** States that the search for a linearization of one part of a history may store. Above: undecided. */
 export const statesPerSearchMax = 200_000;
 
-/** Milliseconds for the start of a metadata node. Then an operator stops and starts it again. */
+/** Milliseconds for the first start of a metadata cluster. Above: a violation. */
 export const metadataStartWithinMs = 20_000;
 
 /**

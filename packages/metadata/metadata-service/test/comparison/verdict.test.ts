@@ -63,6 +63,13 @@ test.each<[string, string, OwnView, PeerView[], number[]]>([
     [peer(2, { ...behind, forkedTerm: 2 })],
     [1, 2],
   ],
+  [
+    'accepted',
+    'it is the first leader of a generation, and the voters that differ will give up their stores',
+    own({ leader: 3, term: 100_000 }),
+    [1, 2].map((id) => ({ ...peer(id, { ...other, ledTerm: 0, forkedTerm: 100_000 }), leaderId: 3 })),
+    [1, 2],
+  ],
   ['overruled', 'its log has forked from a later generation', own({ hasForked: true, term: 100_000 }), [], []],
   [
     'overruled',

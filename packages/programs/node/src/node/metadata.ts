@@ -10,6 +10,7 @@ import {
   MetadataComparison,
   MetadataLogError,
   MetadataService,
+  type MetadataServiceOptions,
   PeerChecks,
   type QuorumLog,
   QuorumMetrics,
@@ -30,6 +31,8 @@ export interface MetadataOptions extends QuorumOptions {
   readonly onFailure: (error: Error) => void;
   readonly balancerPlanner?: BalancerPlanner | undefined;
   readonly metadataPlanner?: MetadataPlanner | undefined;
+  /** For simulations, which check each image from the replay of the log on, and plant bugs in that log. */
+  readonly createMetadataService?: ((options: MetadataServiceOptions) => MetadataService) | undefined;
 }
 
 /** A metadata service before its start. */
@@ -50,7 +53,8 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
   const quorum = makeQuorum({ ...platform, keyValueStores: stores }, options, () => made.service?.image());
   measured.watch(() => quorum.log.member);
   const { metadataLogBytes, watchHistoryBytes } = brokerSettings(settings.resolved).memory;
-  const service = new MetadataService({
+  const { createMetadataService = (given: MetadataServiceOptions) => new MetadataService(given) } = options;
+  const service = createMetadataService({
     log: quorum.log,
     platform,
     generation: settings.clusterGeneration,

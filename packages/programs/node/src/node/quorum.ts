@@ -11,7 +11,14 @@ import {
   QuorumLog,
   soleVoterWaitMs,
 } from '@ottla/metadata-service';
-import { type Membership, membershipOf, membersOf, type NodeId, type StoredState } from '@ottla/raft-core';
+import {
+  type Membership,
+  membershipOf,
+  membersOf,
+  type NodeId,
+  type RaftLimits,
+  type StoredState,
+} from '@ottla/raft-core';
 import { type KnownDirectories, noPeers, RpcPeerTransport, sortedInitialVoters } from '@ottla/raft-node';
 import { firstNodeWaitMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
@@ -48,6 +55,8 @@ export interface QuorumOptions {
   readonly memory: KnownDirectories;
   /** Set for the brokers of a host that is a cluster of its own. */
   readonly hostSecret?: string | undefined;
+  /** For simulations, whose short logs need low limits to be sent as snapshots of several chunks. */
+  readonly raftLimits?: Partial<RaftLimits> | undefined;
 }
 
 /** `image` is undefined until the service on this log exists. */
@@ -115,7 +124,12 @@ export function makeQuorum(
     transport: isOpen ? transport : noPeers,
     directories: { own: directoryId, mayRecord: () => hasBootstrapIds(image()) },
     // The memory for slow followers. The other half of its share is for the entries after the last snapshot.
-    raft: { limits: { retainedBytesMax: brokerSettings(settings.resolved).memory.metadataLogBytes / 2 } },
+    raft: {
+      limits: {
+        retainedBytesMax: brokerSettings(settings.resolved).memory.metadataLogBytes / 2,
+        ...options.raftLimits,
+      },
+    },
   });
   const parts = { log, identityLoop, facts, address };
   if (isOpen) {

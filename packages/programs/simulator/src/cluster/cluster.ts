@@ -5,7 +5,7 @@
 import { emptyImage, type MetadataImage } from '@ottla/metadata-core';
 import { createVirtualLan } from '@ottla/node';
 import { replicationRules } from '@ottla/replication';
-import { Life, type RpcLinks, type SeededRandomness, type VirtualNetwork } from '@ottla/testing';
+import { Life, type LossyRpc, type RpcLinks, type SeededRandomness, type VirtualNetwork } from '@ottla/testing';
 import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { type BucketOfProcess, grpcPort, kafkaPort, Machine, type MachineOptions } from '../world/machine.ts';
@@ -27,6 +27,12 @@ export interface ClusterOptions {
   readonly bucket?: BucketOfProcess | undefined;
   readonly mirroring?: MachineOptions['mirroring'];
   readonly standby?: MachineOptions['standby'];
+  readonly metadata?: (id: number) => MachineOptions['metadata'];
+  readonly hasSlowStores?: boolean;
+  /** Puts a network that can lose messages below the links. By default a fault only delays them, or breaks their call. */
+  readonly wires?: LossyRpc;
+  /** Called for each message. Later messages in the same direction wait for it. */
+  readonly extraDelayMs?: () => number;
   /** Another cluster, whose network this one shares. The two need different prefixes for their hosts. */
   readonly beside?: Cluster | undefined;
   readonly hostPrefix?: string;
@@ -61,12 +67,12 @@ export class Cluster {
   readonly newcomer: Member | undefined;
   /** See `ClusterSwarm.spares`. */
   readonly spares: readonly Member[];
-  /** All machines, including one that has not joined yet or has left. */
-  readonly all: readonly Member[];
-  /** Those of them that are brokers. */
+  /** The machines that the swarm has as brokers. */
   readonly brokers: readonly Member[];
   /** The id of a node that is being removed. Nobody moves replicas to it. */
   leaving: number | undefined;
+  readonly #options: ClusterOptions;
+  readonly #all: Member[];
   #members: readonly Member[];
   /** Additional delays in milliseconds, by link. */
   readonly #slow: Map<string, number>;
@@ -75,26 +81,32 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     const { control, chance, swarm, beside } = options;
+    this.#options = options;
     this.#slow = beside === undefined ? new Map<string, number>() : beside.#slow;
     this.#stalls = beside === undefined ? new Set() : beside.#stalls;
     const delays = chance.stream('delays');
     const [least, most] = swarm.wireMs;
-    const delayMs = (from: string, to: string): number =>
-      least + ((most - least) * delays.below(1000)) / 1000 + (this.#slow.get(`${from} ${to}`) ?? 0);
+    const delayMs = (from: string, to: string): number => {
+      const wireMs = least + ((most - least) * delays.below(1000)) / 1000;
+      return wireMs + (this.#slow.get(`${from} ${to}`) ?? 0) + (options.extraDelayMs?.() ?? 0);
+    };
     const { network, links } = beside ?? createVirtualLan(control.time, delayMs);
     this.network = network;
     this.links = links;
-    this.#members = founderIds(swarm).map((id) => this.#member(id, options));
-    this.newcomer = swarm.newcomer === 'none' ? undefined : this.#member(foundersCount + 1, options);
+    this.#members = founderIds(swarm).map((id) => this.#member(id));
+    this.newcomer = swarm.newcomer === 'none' ? undefined : this.#member(foundersCount + 1);
     const others = this.newcomer === undefined ? this.#members : [...this.#members, this.newcomer];
     const { running = 0, later = 0 } = swarm.spares ?? {};
-    this.spares = Array.from({ length: running + later }, (_, index) =>
-      this.#member(others.length + 1 + index, options),
-    );
-    const voters = metadataNodeIds(swarm).map((id) => this.#member(id, options));
+    this.spares = Array.from({ length: running + later }, (_, index) => this.#member(others.length + 1 + index));
+    const voters = metadataNodeIds(swarm).map((id) => this.#member(id));
     this.brokers = [...others, ...this.spares];
-    this.all = [...this.brokers, ...voters];
+    this.#all = [...this.brokers, ...voters];
     this.#members = [...this.#members, ...this.spares.slice(0, running), ...voters];
+  }
+
+  /** All machines, including one that has not joined yet or has left. */
+  get all(): readonly Member[] {
+    return this.#all;
   }
 
   /** The machines that should run. */
@@ -105,6 +117,14 @@ export class Cluster {
   /** From now on, faults concern this node too. */
   join(newcomer: Member): void {
     this.#members = [...this.#members, newcomer];
+  }
+
+  /** Creates a machine with the next id, which should run from now on. It is not started. */
+  addMachine(): Member {
+    const member = this.#member(Math.max(...this.#all.map(({ id }) => id)) + 1);
+    this.#all.push(member);
+    this.join(member);
+    return member;
   }
 
   /** The machine does not start again. */
@@ -169,7 +189,8 @@ export class Cluster {
     this.links.heal();
   }
 
-  #member(id: number, options: ClusterOptions): Member {
+  #member(id: number): Member {
+    const options = this.#options;
     const { control, chance, swarm, plant, onError, onStep } = options;
     const { time, timeline } = control;
     const host = hostOf(id, options);
@@ -182,11 +203,13 @@ export class Cluster {
       host,
       time,
       network: this.network,
-      rpc: this.links.ofHost(host),
+      rpc: this.links.ofHost(host, options.wires?.of(host)),
       randomness: chance.stream(host),
       timeline,
       syncMs: swarm.syncMs,
+      hasSlowStores: options.hasSlowStores,
       settings: settingsOf(id, options),
+      metadata: options.metadata?.(id),
       plant,
       bucket: options.bucket,
       mirroring: options.mirroring,

@@ -1,6 +1,9 @@
 /** Planted bugs of the runs with restored copies. Each takes away protections against a fork. */
+import type { RpcNetwork } from '@ottla/base';
+import { introductionService } from '@ottla/rpc';
 import type { MetadataPlant } from '../metadata/plant.ts';
 import { changedFollower } from '../metadata/plants.ts';
+import { answeringCalls } from '../plants/answer-calls.ts';
 
 const withOldTerms: NonNullable<MetadataPlant['log']> = (log) =>
   changedFollower(log, () => ({ pendingGeneration: () => 0 }));
@@ -11,11 +14,16 @@ export const restorePlants: readonly MetadataPlant[] = [
     mistake: 'restored voters continue with the terms of their copies',
     log: withOldTerms,
   },
-  { name: 'no-comparison', mistake: 'a node serves without comparing its metadata', skipsComparison: true },
+  { name: 'no-comparison', mistake: 'a node serves without comparing its metadata', rpc: withoutChecksums },
   {
     name: 'unguarded-restore',
     mistake: 'restored voters continue with the terms of their copies, and no node compares its metadata',
     log: withOldTerms,
-    skipsComparison: true,
+    rpc: withoutChecksums,
   },
 ];
+
+/** The node gets no checksums from its peers, as if they ran a version that has none. It then accepts its own metadata. */
+function withoutChecksums(rpc: RpcNetwork): RpcNetwork {
+  return answeringCalls(rpc, introductionService.compareMetadata, undefined);
+}

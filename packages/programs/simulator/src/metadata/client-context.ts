@@ -8,7 +8,6 @@ import type { FencingTokens } from './invariants/fencing-tokens.ts';
 import type { Report } from './invariants/invariant.ts';
 import type { SessionsKept } from './invariants/sessions.ts';
 import type { RevisionsKnown } from './invariants/watches.ts';
-import type { MetadataMachine } from './machine.ts';
 import type { ClientAccess, MetadataPlant } from './plant.ts';
 import type { MetadataSwarm } from './swarm.ts';
 
@@ -30,23 +29,27 @@ export interface ClientContext {
   readonly served: (client: string) => void;
 }
 
-/** A running node as its clients see it; undefined if no node runs. */
-export function anyNode(
-  context: ClientContext,
-  chance: SeededRandomness,
-): { machine: MetadataMachine; access: ClientAccess } | undefined {
-  const { up } = context.cluster;
-  if (up.length === 0) return undefined;
-  const machine = chance.pick(up);
-  const { service, log } = machine;
-  if (service === undefined || log === undefined) return undefined;
-  return { machine, access: context.plant?.access?.(service, log) ?? service };
+/** A running node as its clients see it. They call its metadata service directly, without gRPC. */
+export interface ServingNode {
+  readonly access: ClientAccess;
+  /** Resolves when the process has ended. Calls in flight never settle then. */
+  readonly ended: Promise<void>;
+}
+
+/** Undefined if no node runs. */
+export function anyNode({ cluster, plant }: ClientContext, chance: SeededRandomness): ServingNode | undefined {
+  const { running } = cluster;
+  if (running.length === 0) return undefined;
+  const { node, ended } = chance.pick(running).machine;
+  const log = node && cluster.logOf(node.metadata);
+  if (node === undefined || log === undefined) return undefined;
+  return { access: plant?.access?.(node.metadata, log) ?? node.metadata, ended };
 }
 
 /** Submits a command through a node. If the node stops first, the outcome is unknown. */
 export async function submitted<Command extends MetadataCommand>(
-  { machine, access }: { machine: MetadataMachine; access: ClientAccess },
+  { access, ended }: ServingNode,
   command: Command,
 ): Promise<SubmitResult<ReplyTo<Command>> | undefined> {
-  return Promise.race([access.submit(command), machine.ended.then(() => undefined)]);
+  return Promise.race([access.submit(command), ended.then(() => undefined)]);
 }

@@ -1,100 +1,132 @@
-/** All machines and the network between them. */
+/**
+ * A cluster of real nodes for the scenarios that test the metadata. It adds what matters to Raft: clocks that drift, stores whose
+ * syncs take time, messages that are late or lost, and logs so short that followers often need a snapshot.
+ */
+import { MetadataService, type MetadataServiceOptions, type ReplicatedLog } from '@ottla/metadata-service';
 import { createMemoryRpc } from '@ottla/rpc';
-import { LossyRpc, type SeededRandomness, type VirtualTime } from '@ottla/testing';
+import { LossyRpc, type SeededRandomness } from '@ottla/testing';
+import { Cluster, type Member } from '../cluster/cluster.ts';
+import { type ClusterSwarm, drawCalmSwarm } from '../cluster/swarm.ts';
 import { clockRateMax } from '../limits.ts';
-import { hostOf, type MachineOptions, MetadataMachine } from './machine.ts';
+import type { RunControl } from '../run-control.ts';
+import { dataDirectory, type Machine } from '../world/machine.ts';
+import type { MetadataPlant } from './plant.ts';
 import type { MetadataSwarm } from './swarm.ts';
 
-export interface ClusterOptions extends Pick<MachineOptions, 'plant' | 'note' | 'serviceCreated'> {
-  readonly time: VirtualTime;
+interface MetadataClusterOptions {
+  readonly control: RunControl;
   readonly chance: SeededRandomness;
   readonly swarm: MetadataSwarm;
+  /** The nodes that start beside the initial voters, and settings of all nodes. */
+  readonly layout: Pick<ClusterSwarm, 'spares' | 'settings'>;
+  readonly plant: MetadataPlant | undefined;
+  /** Called at each start of a node, before the service replays its log. */
+  readonly onService?: (nodeId: number, service: MetadataService, log: ReplicatedLog) => void;
 }
 
-export class MetadataCluster {
+/** The longest delay of a late message, in milliseconds. */
+const lateMsMax = 800;
+
+export class MetadataCluster extends Cluster {
+  /** Loses messages without telling either side. */
   readonly wires: LossyRpc;
-  readonly machines: Map<number, MetadataMachine> = new Map();
-  readonly initialVoters: readonly number[];
-  readonly #options: ClusterOptions;
-  readonly #wireChance: SeededRandomness;
-  /** The arrival time of the last message from one host to another. Messages of one stream stay in order. */
-  readonly #lastArrivals = new Map<string, number>();
-  #hasFaultsEnded = false;
+  /** The share of messages that are late. */
+  lateRate: number;
+  readonly #options: MetadataClusterOptions;
+  readonly #logs = new WeakMap<MetadataService, ReplicatedLog>();
 
-  constructor(options: ClusterOptions) {
-    const { time, chance, swarm } = options;
-    this.#options = options;
-    this.#wireChance = chance.stream('wires');
-    this.initialVoters = Array.from({ length: swarm.initialVoters }, (_, index) => index + 1);
-    this.wires = new LossyRpc(createMemoryRpc({ timers: time.timers }), time.timers);
-    this.wires.leavesNothingOut = true;
-    this.wires.delayMs = (from, to) => this.#delayMs(from, to);
-    for (const id of this.initialVoters) this.add(id);
-  }
-
-  add(id: number): MetadataMachine {
-    const { time, chance, swarm, plant, note, serviceCreated } = this.#options;
-    const own = chance.stream(`machine ${id}`);
-    const rate = 1 + (clockRateMax - 1) * (own.below(2_001) / 1_000 - 1);
-    const rpc = this.wires.of(hostOf(id));
-    const machine = new MetadataMachine({
-      id,
-      initialVoters: this.initialVoters,
-      time,
-      rpc,
-      chance: own,
-      swarm,
+  constructor(options: MetadataClusterOptions) {
+    const { control, chance, swarm, layout, plant } = options;
+    const { timers } = control.time;
+    const { retainedEntries, snapshotChunkBytes } = swarm;
+    const wires = new LossyRpc(createMemoryRpc({ timers }), timers);
+    wires.leavesNothingOut = true;
+    const delays = chance.stream('late');
+    super({
+      control,
+      chance,
       plant,
-      rate,
-      note,
-      serviceCreated,
+      wires,
+      swarm: {
+        ...drawCalmSwarm(chance.stream('swarm')),
+        ...layout,
+        founders: swarm.initialVoters,
+        syncMs: [0, swarm.syncMsMax],
+        wireMs: [0, swarm.wireMsMax],
+      },
+      hasSlowStores: true,
+      extraDelayMs: () => (delays.chance(this.lateRate) ? delays.below(lateMsMax) : 0),
+      metadata: (id) => ({
+        raftLimits: { retainedEntries, snapshotChunkBytes },
+        createMetadataService: (given) => this.#createService(id, given),
+      }),
     });
-    this.machines.set(id, machine);
-    return machine;
+    this.wires = wires;
+    this.lateRate = swarm.lateRate;
+    this.#options = options;
+    for (const member of this.all) this.#drawClockRate(member);
   }
 
-  get all(): readonly MetadataMachine[] {
-    return [...this.machines.values()];
+  /** The members whose nodes are up. */
+  get running(): readonly Member[] {
+    return this.members.filter(({ machine }) => machine.node !== undefined);
   }
 
-  get up(): readonly MetadataMachine[] {
-    return this.all.filter((machine) => machine.isUp);
-  }
-
-  /** The leader with the highest term; undefined if none is known. */
-  get leader(): number | undefined {
-    let found: { readonly id: number; readonly term: number } | undefined;
-    for (const { id, service } of this.all) {
-      const local = service?.quorum.local();
-      if (local?.role === 'leader' && local.term > (found?.term ?? 0)) found = { id, term: local.term };
+  /** The running leader with the highest term; undefined if there is none. */
+  get leader(): Member | undefined {
+    let found: { readonly member: Member; readonly term: number } | undefined;
+    for (const member of this.members) {
+      const local = member.machine.node?.metadata.quorum.local();
+      if (local?.role === 'leader' && local.term > (found?.term ?? 0)) found = { member, term: local.term };
     }
-    return found?.id;
+    return found?.member;
   }
 
-  heal(): void {
-    this.wires.isCut = () => false;
+  /** The log below a service, with its planted bug. */
+  logOf(service: MetadataService): ReplicatedLog | undefined {
+    return this.#logs.get(service);
   }
 
-  endFaults(): void {
-    this.#hasFaultsEnded = true;
-    this.heal();
-    for (const machine of this.all) machine.pausedUntilMs = 0;
+  override addMachine(): Member {
+    const member = super.addMachine();
+    this.#drawClockRate(member);
+    return member;
   }
 
-  #delayMs(from: string, to: string): number {
-    const { time, swarm } = this.#options;
-    const nowMs = time.elapsedMs;
-    const chance = this.#wireChance;
-    const isLate = !this.#hasFaultsEnded && chance.chance(swarm.lateRate);
-    const wireMs = isLate ? chance.below(800) : chance.below(swarm.wireMsMax * 4 + 1) / 4;
-    const awakeMs = Math.max(this.#awakeMs(from), this.#awakeMs(to));
-    const way = `${from} ${to}`;
-    const atMs = Math.max(nowMs + wireMs, awakeMs, this.#lastArrivals.get(way) ?? 0);
-    this.#lastArrivals.set(way, atMs);
-    return atMs - nowMs;
+  #drawClockRate({ host, machine }: Member): void {
+    const chance = this.#options.chance.stream(`clock of ${host}`);
+    machine.clockRate = 1 + (clockRateMax - 1) * (chance.between(-1000, 1000) / 1000);
   }
 
-  #awakeMs(host: string): number {
-    return this.machines.get(Number(host.slice(1)))?.pausedUntilMs ?? 0;
+  #createService(id: number, options: MetadataServiceOptions): MetadataService {
+    const { plant, onService } = this.#options;
+    const log = plant?.log?.(options.log, this.#options.chance.stream(`plant ${id}`)) ?? options.log;
+    const service = new MetadataService({ ...options, log });
+    this.#logs.set(service, log);
+    onService?.(id, service, log);
+    return service;
   }
+}
+
+/** Calls the metadata service of a machine. The result is undefined if the node is not up, or if its process ends first. */
+export function callService<Result>(
+  machine: Machine,
+  call: (service: MetadataService) => Promise<Result>,
+): Promise<Result | undefined> {
+  if (machine.node === undefined) return Promise.resolve(undefined);
+  return Promise.race([call(machine.node.metadata), machine.ended.then(() => undefined)]);
+}
+
+/** Flips one bit of one value in the metadata store of a machine that is down. */
+export async function flipStoredBit({ stores }: Machine, chance: SeededRandomness): Promise<void> {
+  const path = `${dataDirectory}/metadata`;
+  const store = await stores.open(path);
+  const keys: Uint8Array[] = [];
+  for await (const [key, value] of store.entries()) if (value.length > 0) keys.push(key);
+  await store.close();
+  stores.corrupt(path, chance.pick(keys), (value) => {
+    const at = chance.below(value.length);
+    value[at] = (value[at] ?? 0) ^ (1 << chance.below(8));
+    return value;
+  });
 }

@@ -9,11 +9,7 @@ import type {
   TransactCall,
 } from '../checkers/linearizability/key-call.ts';
 import type { OpenCall } from '../checkers/linearizability/recorder.ts';
-import { anyNode, type ClientContext, submitted } from './client-context.ts';
-import type { MetadataMachine } from './machine.ts';
-import type { ClientAccess } from './plant.ts';
-
-type Node = { machine: MetadataMachine; access: ClientAccess };
+import { anyNode, type ClientContext, type ServingNode, submitted } from './client-context.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -75,12 +71,12 @@ function conditionOn(path: string, view: KeyView | null, chance: SeededRandomnes
 async function read(
   context: ClientContext,
   name: string,
-  { machine, access }: Node,
+  { access, ended }: ServingNode,
   request: ReadCall,
   seen: Map<string, KeyView | null>,
 ): Promise<void> {
   const call = context.recorder.call(name, request);
-  const isNew = request.stale || (await Promise.race([access.caughtUp(), machine.ended.then(() => false)]));
+  const isNew = request.stale || (await Promise.race([access.caughtUp(), ended.then(() => false)]));
   if (!isNew) {
     call.refused();
     return;
@@ -101,7 +97,7 @@ async function read(
 async function transact(
   context: ClientContext,
   name: string,
-  node: Node,
+  node: ServingNode,
   request: TransactCall,
   seen: Map<string, KeyView | null>,
 ): Promise<void> {

@@ -1,222 +1,249 @@
-/** Injects the faults of the swarm. It never destroys the disks of a majority of the voters. */
-import type { SeededRandomness, VirtualTime } from '@ottla/testing';
-import type { MetadataCluster } from './cluster.ts';
-import { addressOf, hostOf, type MetadataMachine } from './machine.ts';
+/**
+ * Injects the faults of the swarm, and does the operator's part: it restarts nodes, and replaces those whose data is lost.
+ * It destroys one disk at a time, and only while all nodes run, so a majority of the voters always keeps its data.
+ */
+import { messageOf } from '@ottla/base';
+import type { MetadataService } from '@ottla/metadata-service';
+import type { SeededRandomness } from '@ottla/testing';
+import type { Link, Member } from '../cluster/cluster.ts';
+import type { RunControl } from '../run-control.ts';
+import { callService, flipStoredBit, type MetadataCluster } from './cluster.ts';
 import type { MetadataFault, MetadataSwarm } from './swarm.ts';
 
-export interface NemesisOptions {
+interface NemesisOptions {
   readonly cluster: MetadataCluster;
-  readonly time: VirtualTime;
+  readonly control: RunControl;
   readonly chance: SeededRandomness;
   readonly swarm: MetadataSwarm;
-  readonly note: (what: string) => void;
-  readonly pause: (ms: number) => Promise<void>;
   readonly trustsEmptyDisks: boolean;
-  readonly report: (invariant: string, message: string) => void;
 }
+
+const pollMs = 20;
 
 export class MetadataNemesis {
   readonly #options: NemesisOptions;
-  #nextId: number;
+  /** The machines that a fault has taken down and not started again. No second fault hits them. */
+  readonly #busy = new Set<Member>();
   #isOver = false;
-  /** A machine is being replaced, or the membership changes. No other membership change begins meanwhile. */
-  #isMoving = false;
-  /** The nodes that are being added and removed. */
-  #moving: { readonly add: readonly number[]; readonly remove: readonly number[] } | undefined;
+  /** A machine is being added, removed or replaced. No other such change begins meanwhile. */
+  #isChangingMembers = false;
+  #leaving: Member | undefined;
 
   constructor(options: NemesisOptions) {
     this.#options = options;
-    this.#nextId = options.cluster.initialVoters.length + 1;
   }
 
   async run(): Promise<void> {
-    const { swarm, chance, pause } = this.#options;
+    const { swarm, chance, control } = this.#options;
     if (swarm.faults.length === 0) return;
     for (;;) {
-      await pause(swarm.faultEveryMs * (0.5 + chance.below(100) / 100));
+      await control.pause(swarm.faultEveryMs * (0.5 + chance.below(100) / 100));
       if (this.#isOver) return;
-      await this.#strike(chance.pick(swarm.faults));
+      this.#strike(chance.pick(swarm.faults));
     }
   }
 
-  /** Ends all faults, starts all nodes whose disks are intact, and waits for the end of membership changes. */
+  /** Ends all faults. Resolves when the members have stopped changing, and all of them run. */
   async heal(): Promise<void> {
+    const { cluster, control } = this.#options;
     this.#isOver = true;
-    this.#options.cluster.endFaults();
-    for (const machine of this.#options.cluster.all) {
-      while (machine.isBusy) await this.#options.pause(20);
-      machine.stores.faults.failingBatches = 0;
-      await this.#up(machine);
-    }
-    while (this.#isMoving) await this.#options.pause(100);
+    cluster.lateRate = 0;
+    this.#healNetwork();
+    for (const { machine } of cluster.members) machine.resume();
+    while (this.#busy.size > 0 || this.#isChangingMembers || !this.#areAllRunning) await control.pause(pollMs);
   }
 
-  async #strike(fault: MetadataFault): Promise<void> {
-    const { cluster, chance, note, time } = this.#options;
-    const victim = chance.pick(cluster.all.filter(({ isLost }) => !isLost));
-    if (victim.isBusy) return;
-    note(`${fault} n${victim.id}`);
+  get #areAllRunning(): boolean {
+    const { running, members } = this.#options.cluster;
+    return running.length === members.length;
+  }
+
+  #strike(fault: MetadataFault): void {
+    const { cluster, chance, control } = this.#options;
+    const victim = chance.pick(cluster.members);
+    const { machine } = victim;
+    if (this.#busy.has(victim)) return;
+    this.#note(`${fault} ${victim.host}`);
     switch (fault) {
       case 'power-loss':
-        return this.#restart(victim, () => victim.powerLoss());
-      case 'clean-stop':
-        return this.#restart(victim, () => victim.stop());
+        return void this.#restart(victim, () => machine.powerLoss());
       case 'power-loss-of-all':
-        for (const machine of cluster.all.filter((one) => !one.isBusy && !one.isLost))
-          void this.#restart(machine, () => machine.powerLoss());
+        for (const member of cluster.members) void this.#restart(member, () => member.machine.powerLoss());
         return;
+      case 'clean-stop':
+        machine.resume();
+        return void this.#restart(victim, () => machine.shutDown());
       case 'pause':
-        victim.pausedUntilMs = time.elapsedMs + chance.between(50, 4_000);
-        return;
+        machine.pause();
+        return void control.pause(chance.between(50, 4_000)).then(() => machine.resume());
       case 'store-error':
-        victim.stores.faults.failingBatches = 1;
-        victim.stores.faults.failingBatchLeaves = chance.pick(['nothing', 'everything'] as const);
-        return this.#restart(victim, async () => {
-          await this.#options.pause(1_000);
-          await victim.powerLoss();
-        });
+        machine.stores.faults.failingBatches = 1;
+        machine.stores.faults.failingBatchLeaves = chance.pick(['nothing', 'everything'] as const);
+        return void this.#restart(victim, () => control.pause(1_000).then(() => machine.powerLoss()));
       case 'wall-jump':
-        victim.jumpWall(chance.between(-3_600_000, 3_600_000));
+        machine.clockSkewMs += chance.between(-3_600_000, 3_600_000);
         return;
       case 'transfer':
-        void this.#anyService()?.quorum.transferLeadership(victim.id);
-        return;
+        return void this.#callAnyNode(({ quorum }) => quorum.transferLeadership(victim.id));
       case 'snapshot':
-        return void victim.service?.quorum.takeSnapshot();
+        return void machine.node?.metadata.quorum.takeSnapshot();
       case 'members':
-        return void this.#grow();
+        return void this.#changeMembers(() => this.#growOrShrink());
       case 'wipe':
       case 'bit-flip':
-        return void this.#lose(victim, fault);
+        if (this.#areAllRunning) void this.#changeMembers(() => this.#destroyData(victim, fault));
+        return;
+      case 'dead-connections':
+        cluster.wires.killConnections();
+        return;
       default:
-        this.#cut(fault, hostOf(victim.id));
+        this.#cut(this.#linksToCut(fault, victim));
     }
   }
 
-  #cut(fault: 'isolate' | 'one-way' | 'ring' | 'dead-connections', host: string): void {
-    const { cluster, chance, pause } = this.#options;
-    const isOut = chance.chance(0.5);
-    if (fault === 'dead-connections') {
-      cluster.wires.killConnections();
-      return;
-    }
-    if (fault === 'isolate') cluster.wires.isCut = (from, to) => (from === host) !== (to === host);
-    if (fault === 'one-way') cluster.wires.isCut = (from, to) => (isOut ? from : to) === host;
-    if (fault === 'ring') {
-      const count = cluster.machines.size;
-      const numberOf = (one: string): number => Number(one.slice(1));
-      cluster.wires.isCut = (from, to) => ![1, count - 1].includes((numberOf(from) - numberOf(to) + count) % count);
-    }
-    void pause(chance.between(200, 4_000)).then(() => cluster.heal());
-  }
-
-  /** Stops the node and restarts it after a while. */
-  async #restart(machine: MetadataMachine, down: () => Promise<void>): Promise<void> {
-    const { chance, pause } = this.#options;
-    if (machine.isBusy || machine.isLost) return;
-    machine.isBusy = true;
-    void (async () => {
-      if (machine.isUp) await down();
-      await pause(chance.between(10, 2_000));
-      machine.isBusy = false;
-      await this.#up(machine);
-    })();
-  }
-
-  async #up(machine: MetadataMachine): Promise<void> {
-    while (machine.isBusy) await this.#options.pause(20);
-    if (machine.isUp || machine.isLost) return;
-    machine.isBusy = true;
-    machine.stores.faults.failingBatches = 0;
-    const started = await machine.start();
-    machine.isBusy = false;
-    if (started !== 'up') this.#options.report('start', `n${machine.id}with an intact disk does not start: ${started}`);
-  }
-
-  /** A minority node loses its disk or one bit of it. It must detect that, and is replaced by another node. */
-  async #lose(machine: MetadataMachine, fault: 'wipe' | 'bit-flip'): Promise<void> {
-    const { cluster, pause, note, report, trustsEmptyDisks } = this.#options;
-    if (
-      this.#isMoving ||
-      machine.isBusy ||
-      machine.isLost ||
-      cluster.up.length < cluster.all.filter((one) => !one.isLost).length
-    )
-      return;
-    if (!(cluster.leader !== undefined && cluster.initialVoters.length >= 3)) return;
-    this.#isMoving = true;
-    machine.isBusy = true;
-    await machine.powerLoss();
-    if (fault === 'wipe') machine.wipe();
-    const isDamaged = fault === 'wipe' || (await machine.flip());
-    await pause(100);
-    const started = await machine.start();
-    machine.isBusy = false;
-    if (started === 'up' && fault === 'wipe' && !trustsEmptyDisks)
-      report('damage-told', `n${machine.id} has lost its disk and starts as if nothing had been there`);
-    if (started === 'up' || !isDamaged) {
-      this.#isMoving = false;
-      return;
-    }
-    machine.isLost = true;
-    note(`n${machine.id} is lost: ${fault}`);
-    await this.#replace(machine.id);
-  }
-
-  async #grow(): Promise<void> {
+  /** `ring`: each node reaches only the nodes with the next lower and the next higher id. */
+  #linksToCut(fault: 'isolate' | 'one-way' | 'ring', victim: Member): readonly Link[] {
     const { cluster, chance } = this.#options;
-    if (this.#isMoving || cluster.leader === undefined) return;
-    const members = cluster.all.filter(({ isLost }) => !isLost);
-    this.#isMoving = true;
-    if (members.length > 3 && chance.chance(0.5)) {
-      const machine = chance.pick(members);
-      await this.#change([], [machine.id]);
-      machine.isLost = true;
-      await machine.stop();
-      this.#isMoving = false;
-    } else if (members.length < 6) await this.#replace(undefined);
-    else this.#isMoving = false;
+    const { all } = cluster;
+    const isOutgoing = chance.chance(0.5);
+    const isCut = (from: Member, to: Member): boolean => {
+      if (fault === 'isolate') return from === victim || to === victim;
+      if (fault === 'one-way') return (isOutgoing ? from : to) === victim;
+      return ![1, all.length - 1].includes(Math.abs(from.id - to.id));
+    };
+    return all.flatMap((from) =>
+      all.filter((to) => to !== from && isCut(from, to)).map((to): Link => [from.host, to.host]),
+    );
   }
 
-  /** Adds a new machine under a new id, which may replace another one. */
-  async #replace(lost: number | undefined): Promise<void> {
-    const id = this.#nextId;
-    this.#nextId += 1;
-    const machine = this.#options.cluster.add(id);
-    await this.#up(machine);
-    await this.#change([id], lost === undefined ? [] : [lost]);
-    this.#isMoving = false;
+  /** Replaces the current partition. The messages in these directions are either lost, or delivered when it ends. */
+  #cut(links: readonly Link[]): void {
+    const { cluster, chance, control } = this.#options;
+    this.#healNetwork();
+    if (chance.chance(0.5)) cluster.stall(links);
+    else cluster.wires.isCut = (from, to) => links.some((link) => link[0] === from && link[1] === to);
+    void control.pause(chance.between(200, 4_000)).then(() => this.#healNetwork());
+  }
+
+  #healNetwork(): void {
+    const { cluster } = this.#options;
+    cluster.wires.isCut = () => false;
+    cluster.heal();
+  }
+
+  /** Takes the node down, and starts it again after a while. */
+  async #restart(member: Member, takeDown: () => void | Promise<void>): Promise<void> {
+    const { cluster, chance, control } = this.#options;
+    if (this.#busy.has(member)) return;
+    this.#busy.add(member);
+    await takeDown();
+    await control.pause(chance.between(10, 2_000));
+    this.#busy.delete(member);
+    if (cluster.members.includes(member)) await this.#start(member);
+  }
+
+  /** The start waits for a majority, and further faults may hit it. Only a failing store or a removal may make it fail. */
+  async #start(member: Member): Promise<void> {
+    const result = await member.machine.start();
+    if (result.kind !== 'refused' || this.#busy.has(member) || member === this.#leaving) return;
+    const message = `${member.host} with an intact disk does not start: ${messageOf(result.error)}`;
+    this.#options.control.report({ invariant: 'start', message });
+  }
+
+  async #changeMembers(change: () => Promise<void>): Promise<void> {
+    if (this.#isChangingMembers || this.#options.cluster.leader === undefined) return;
+    this.#isChangingMembers = true;
+    await change();
+    this.#isChangingMembers = false;
+  }
+
+  /** The node loses its whole disk, its metadata store, or one bit of that. It must refuse to start, and is then replaced. */
+  async #destroyData(member: Member, fault: 'wipe' | 'bit-flip'): Promise<void> {
+    const { cluster, control, chance, trustsEmptyDisks } = this.#options;
+    const { machine, host } = member;
+    this.#busy.add(member);
+    if (chance.chance(0.5)) await this.#makeEntriesDependOn(member);
+    machine.powerLoss();
+    if (fault === 'bit-flip') await flipStoredBit(machine, chance);
+    else if (trustsEmptyDisks || chance.chance(0.5)) machine.wipeStores();
+    else machine.wipe();
+    await control.pause(100);
+    const { kind } = await machine.start();
+    this.#busy.delete(member);
+    if (kind === 'up' && fault === 'wipe' && !trustsEmptyDisks)
+      control.report({ invariant: 'damage-told', message: `${host} has lost its data and starts as if it had none` });
+    if (kind === 'up') return;
+    cluster.retire(member);
+    this.#note(`${host} is lost: ${fault}`);
+    await this.#addVoter([member]);
+  }
+
+  /**
+   * Prepares the worst moment for a loss of data. Of three voters, n3 misses some entries, and then n1 is cut off. If n2 now forgets
+   * those entries and still votes, it elects n3, and they are lost.
+   */
+  async #makeEntriesDependOn(member: Member): Promise<void> {
+    const { cluster, control, chance } = this.#options;
+    const lagging = chance.pick(cluster.members.filter((other) => other !== member && other !== cluster.leader));
+    cluster.wires.isCut = (from, to) => from === lagging.host || to === lagging.host;
+    await control.pause(300);
+    const holder = chance.pick(cluster.members.filter((other) => other !== member && other !== lagging));
+    this.#cut(this.#linksToCut('isolate', holder));
+  }
+
+  async #growOrShrink(): Promise<void> {
+    const { cluster, chance } = this.#options;
+    if (cluster.members.length > 3 && chance.chance(0.5)) await this.#removeVoter(chance.pick(cluster.members));
+    else if (cluster.members.length < 6) await this.#addVoter([]);
+  }
+
+  async #removeVoter(member: Member): Promise<void> {
+    this.#leaving = member;
+    await this.#changeVoters([], [member]);
+    this.#options.cluster.retire(member);
+    member.machine.resume();
+    await member.machine.shutDown();
+  }
+
+  /** The new machine gets the addresses of the current members, and its node waits until it is added. */
+  async #addVoter(replaced: readonly Member[]): Promise<void> {
+    const { cluster } = this.#options;
+    const known = cluster.members.map(({ id, peerAddress }) => `${id}@${peerAddress}`).join();
+    const member = cluster.addMachine();
+    member.machine.changedSettings = { 'metadata.nodes': known };
+    void this.#start(member);
+    await this.#changeVoters([member], replaced);
   }
 
   /** Repeats the request until the change is done. */
-  async #change(add: readonly number[], remove: readonly number[]): Promise<void> {
-    const { note, pause } = this.#options;
-    this.#moving = { add, remove };
-    note(`members: add ${String(add)}, remove ${String(remove)}`);
+  async #changeVoters(added: readonly Member[], removed: readonly Member[]): Promise<void> {
+    const add = added.map(({ id, peerAddress: address }) => ({ id, address }));
+    const remove = removed.map(({ id }) => id);
+    this.#note(`members: add ${add.map(({ id }) => id).join()}, remove ${remove.join()}`);
     for (;;) {
-      const outcome = await this.#anyService()?.quorum.changeMembers({
-        add: add.map((id) => ({ id, address: addressOf(id) })),
-        remove,
-      });
-      if (outcome?.code === 0 || (await this.#isDone(add, remove))) break;
-      if (outcome !== undefined) note(`members: ${String(outcome.code)} ${outcome.message}`);
-      await pause(300);
+      const outcome = await this.#callAnyNode(({ quorum }) => quorum.changeMembers({ add, remove }));
+      if (outcome?.code === 0 || (await this.#isDone(added, remove))) break;
+      if (outcome !== undefined) this.#note(`members: ${String(outcome.code)} ${outcome.message}`);
+      await this.#options.control.pause(300);
     }
-    note('members: done');
-    this.#moving = undefined;
+    this.#note('members: done');
   }
 
   /** Whether the change is done although its response was lost. */
-  async #isDone(add: readonly number[], remove: readonly number[]): Promise<boolean> {
-    const quorum = await this.#anyService()?.quorum.describe();
-    if (quorum === undefined || !('members' in quorum) || quorum.isChanging) return false;
-    const voters = quorum.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
-    return add.every((id) => voters.includes(id)) && !quorum.members.some(({ id }) => remove.includes(id));
+  async #isDone(added: readonly Member[], remove: readonly number[]): Promise<boolean> {
+    const described = await this.#callAnyNode(({ quorum }) => quorum.describe());
+    if (described === undefined || !('members' in described) || described.isChanging) return false;
+    const voters = described.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
+    return added.every(({ id }) => voters.includes(id)) && !described.members.some(({ id }) => remove.includes(id));
   }
 
-  #anyService(): NonNullable<MetadataMachine['service']> | undefined {
+  async #callAnyNode<Result>(call: (service: MetadataService) => Promise<Result>): Promise<Result | undefined> {
     const { cluster, chance } = this.#options;
-    const able = cluster.up.filter(({ id }) => this.#moving?.add.includes(id) !== true);
-    return able.length === 0 ? undefined : chance.pick(able).service;
+    const { running } = cluster;
+    return running.length === 0 ? undefined : await callService(chance.pick(running).machine, call);
+  }
+
+  #note(what: string): void {
+    this.#options.control.timeline.note('nemesis', what);
   }
 }

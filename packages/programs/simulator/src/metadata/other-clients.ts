@@ -19,7 +19,7 @@ export async function watcher(_name: string, context: ClientContext, chance: See
       () => undefined,
     );
     const life = { isOver: false };
-    void node.machine.ended.then(() => {
+    void node.ended.then(() => {
       life.isOver = true;
     });
     const isGone = (): boolean => life.isOver || context.isOver();

@@ -2,9 +2,13 @@
  * Planted bugs of the metadata cluster. Each wraps an interface between the service and its ports, or between the
  * service and its clients. The service has no switches for them.
  */
+import type { FileSystem } from '@ottla/base';
 import type { Watch } from '@ottla/metadata-core';
 import type { CommittedEntry, LogFollower, LogSnapshot, ReplicatedLog } from '@ottla/metadata-service';
+import { foundingService, MeetVerdict } from '@ottla/rpc';
+import { answeringCalls } from '../plants/answer-calls.ts';
 import { unsyncedMetadata } from '../plants/store-plants.ts';
+import { changedFiles } from '../plants/wrap-files.ts';
 import type { ClientAccess, MetadataPlant } from './plant.ts';
 import { answersFromSpeculation, speculates } from './speculation-plant.ts';
 import { lateSnapshots } from './trim-plant.ts';
@@ -100,20 +104,22 @@ export const metadataPlants: readonly MetadataPlant[] = [
   {
     name: 'unsynced-entries',
     mistake: 'entries and votes are confirmed before they are synced (FAULT-14, FAULT-16)',
-    stores: unsyncedMetadata.keyValueStores ?? ((stores) => stores),
+    keyValueStores: unsyncedMetadata.keyValueStores ?? ((stores) => stores),
     swarm: { faults: ['power-loss', 'power-loss-of-all'], faultEveryMs: 300 },
   },
   {
     name: 'entries-deleted-before-snapshot',
     mistake: 'entries are deleted before the snapshot that covers them is durable',
-    stores: lateSnapshots,
+    keyValueStores: lateSnapshots,
     swarm: { faults: ['power-loss', 'power-loss-of-all'], faultEveryMs: 300, snapshotEveryMs: 400, retainedEntries: 2 },
   },
   {
     name: 'wiped-node-votes',
-    mistake: 'an initial voter whose disk is empty starts as if it were new (FAULT-27)',
+    mistake: 'an initial voter whose store is empty starts as if it were new, without asking the others (FAULT-27)',
+    files: forgettingFirstStart,
+    rpc: (rpc) => answeringCalls(rpc, foundingService.meet, { verdict: MeetVerdict.remembered, reason: '' }),
     trustsEmptyDisks: true,
-    swarm: { initialVoters: 3, faults: ['wipe', 'isolate'], faultEveryMs: 300 },
+    swarm: { initialVoters: 3, faults: ['wipe'], faultEveryMs: 300 },
   },
   {
     name: 'checksums-not-verified',
@@ -125,6 +131,17 @@ export const metadataPlants: readonly MetadataPlant[] = [
 
 export function findMetadataPlant(name: string): MetadataPlant | undefined {
   return metadataPlants.find((plant) => plant.name === name);
+}
+
+/** `node.json` records that the node has created its store, and has had peers. Without both, an empty store looks like a new one. */
+function forgettingFirstStart(files: FileSystem): FileSystem {
+  const readFile = async (path: string): Promise<Uint8Array> => {
+    const bytes = await files.readFile(path);
+    if (!path.endsWith('/node.json')) return bytes;
+    const identity = JSON.parse(new TextDecoder().decode(bytes)) as object;
+    return new TextEncoder().encode(JSON.stringify({ ...identity, initialised: false, peers: undefined }));
+  };
+  return changedFiles(files, { calls: { readFile } });
 }
 
 function changedAccess(access: ClientAccess, changes: Partial<ClientAccess>): ClientAccess {

@@ -66,10 +66,7 @@ async function keep(
     const node = anyNode(context, chance);
     if (node === undefined || isGone()) continue;
     const sentAtMs = context.time.elapsedMs;
-    const sign = await Promise.race([
-      node.access.keepAlive(sessionId),
-      node.machine.ended.then(() => 'notLeader' as const),
-    ]);
+    const sign = await Promise.race([node.access.keepAlive(sessionId), node.ended.then(() => 'notLeader' as const)]);
     if (sign === 'alive') context.sessions.confirmed(sessionId, sentAtMs);
     if (sign === 'gone') life.isGone = true;
   }

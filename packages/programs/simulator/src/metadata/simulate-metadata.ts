@@ -1,19 +1,20 @@
 /**
- * One run of a metadata cluster from one seed.
+ * One run of a metadata cluster from one seed. Its nodes have only the role `metadata`.
  *
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ all clients get responses again ─▶ clients end
  *     ─▶ abandoned sessions have expired ─▶ all nodes have the same state ─▶ checkers
  */
 import { messageOf } from '@ottla/base';
 import { imageHash } from '@ottla/metadata-core';
-import type { MetadataService } from '@ottla/metadata-service';
-import { createSeededRandomness, VirtualTime } from '@ottla/testing';
+import type { MetadataService, ReplicatedLog } from '@ottla/metadata-service';
+import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { checkLinearizability } from '../checkers/linearizability/check-linearizability.ts';
 import { checkRevisions } from '../checkers/linearizability/check-revisions.ts';
 import { Recorder } from '../checkers/linearizability/recorder.ts';
 import type { Violation } from '../checkers/violation.ts';
-import { metadataCallsMin, metadataRecoverWithinMs, metadataStartWithinMs, violationsMax } from '../limits.ts';
-import { Timeline } from '../trace/timeline.ts';
+import { metadataCallsMin, metadataRecoverWithinMs, metadataStartWithinMs, recoveryLookMs } from '../limits.ts';
+import { RunControl, type RunOptions } from '../run-control.ts';
+import type { Timeline } from '../trace/timeline.ts';
 import type { ClientContext } from './client-context.ts';
 import { MetadataCluster } from './cluster.ts';
 import { Acknowledged } from './invariants/acknowledged.ts';
@@ -22,7 +23,6 @@ import { fencingTokens } from './invariants/fencing-tokens.ts';
 import { SessionsKept } from './invariants/sessions.ts';
 import { RevisionsKnown } from './invariants/watches.ts';
 import { keyClient, keysPrefix } from './key-client.ts';
-import type { MetadataMachine } from './machine.ts';
 import { MetadataNemesis } from './nemesis.ts';
 import { topicMaker, watcher } from './other-clients.ts';
 import type { MetadataPlant } from './plant.ts';
@@ -30,12 +30,9 @@ import { locks, sessionClient } from './session-client.ts';
 import { Standbys, withStandbys } from './standbys.ts';
 import { drawMetadataSwarm, type MetadataSwarm } from './swarm.ts';
 
-export interface MetadataSimulationOptions {
-  readonly seed: number;
+export interface MetadataSimulationOptions extends RunOptions {
   readonly plant?: MetadataPlant | undefined;
   readonly hasStandbys?: boolean;
-  readonly keepAll?: boolean;
-  readonly stopAtFirst?: boolean;
 }
 
 export interface MetadataSimulationResult {
@@ -57,13 +54,12 @@ export function simulateMetadata(options: MetadataSimulationOptions): Promise<Me
 
 class MetadataSimulation {
   readonly #options: MetadataSimulationOptions;
-  readonly #time = new VirtualTime();
-  readonly #timeline: Timeline;
+  readonly #control: RunControl;
+  readonly #chance: SeededRandomness;
   readonly #swarm: MetadataSwarm;
   readonly #cluster: MetadataCluster;
   readonly #nemesis: MetadataNemesis;
   readonly #recorder: Recorder;
-  readonly #violations: Violation[] = [];
   readonly #served = new Set<string>();
   readonly #context: ClientContext;
   readonly #standbys: Standbys;
@@ -77,35 +73,37 @@ class MetadataSimulation {
   constructor(options: MetadataSimulationOptions) {
     const { seed, plant } = options;
     this.#options = options;
-    const time = this.#time;
+    const control = new RunControl(options);
+    const { time, timeline } = control;
     const chance = createSeededRandomness(seed).stream('metadata');
-    this.#timeline = new Timeline(() => time.elapsedMs, { keepAll: options.keepAll === true });
+    this.#control = control;
+    this.#chance = chance;
     const swarm = { ...drawMetadataSwarm(chance.stream('swarm')), ...plant?.swarm };
     this.#swarm = options.hasStandbys === true ? withStandbys(swarm, chance.stream('standbys')) : swarm;
     const report = (invariant: string, message: string): void => this.#report(invariant, message);
-    const note = (what: string): void => this.#timeline.note('cluster', what);
     // Each call returns a different time, so that calls within one event have an order too.
     this.#recorder = new Recorder({
       now: () => (this.#moment += 1),
-      write: (line) => this.#timeline.note('client', line),
+      write: (line) => timeline.note('client', line),
     });
+    const { standbys = 0 } = this.#swarm;
     this.#cluster = new MetadataCluster({
-      time,
+      control,
       chance: chance.stream('cluster'),
       swarm: this.#swarm,
+      layout: {
+        spares: { running: standbys, later: 0 },
+        settings: { roles: 'metadata', ...(standbys > 0 && { 'metadata.voter.away.ms': '2000' }) },
+      },
       plant,
-      note,
-      serviceCreated: (machine, service) => this.#serviceCreated(machine, service),
+      onService: (node, service, log) => this.#watchImages(node, service, log),
     });
-    const pause = (ms: number): Promise<void> => new Promise((resolve) => void time.timers.after(ms, resolve));
+    for (const { machine } of this.#cluster.spares) machine.changedSettings = { 'metadata.standby': 'true' };
     this.#nemesis = new MetadataNemesis({
       cluster: this.#cluster,
-      time,
+      control,
       chance: chance.stream('nemesis'),
       swarm: this.#swarm,
-      note,
-      pause,
-      report,
       trustsEmptyDisks: plant?.trustsEmptyDisks === true,
     });
     this.#context = {
@@ -119,19 +117,17 @@ class MetadataSimulation {
       sessions: new SessionsKept(() => time.elapsedMs, report),
       revisions: new RevisionsKnown(keysPrefix, report),
       report,
-      note,
-      pause,
+      note: (what) => timeline.note('cluster', what),
+      pause: (delayMs) => control.pause(delayMs),
       isOver: () => this.#isOver,
       served: (client) => void this.#served.add(client),
     };
     this.#standbys = new Standbys(this.#context);
-    this.#begin = () => this.#startClients(chance);
   }
 
-  readonly #begin: () => void;
-
   async run(): Promise<MetadataSimulationResult> {
-    this.#timeline.note('world', `seed ${this.#options.seed}: ${JSON.stringify(this.#swarm)}`);
+    const { time, timeline, violations } = this.#control;
+    timeline.note('world', `seed ${this.#options.seed}: ${JSON.stringify(this.#swarm)}`);
     try {
       await this.#play();
     } catch (error) {
@@ -140,52 +136,43 @@ class MetadataSimulation {
     const history = this.#recorder.history();
     this.#evaluate(history);
     return {
-      hash: this.#timeline.hash,
-      violations: this.#violations,
-      virtualMs: this.#time.elapsedMs,
+      hash: timeline.hash,
+      violations,
+      virtualMs: time.elapsedMs,
       calls: history.length,
       answered: this.#recorder.answered,
-      nodes: this.#cluster.machines.size,
+      nodes: this.#cluster.all.length,
       lives: this.#lives,
       replacedVoters: this.#standbys.replacements,
       faults: this.#swarm.faults,
-      timeline: this.#timeline,
+      timeline,
     };
   }
 
   async #play(): Promise<void> {
-    await this.#within('start', metadataStartWithinMs, this.#startAll());
-    const { standbys = 0 } = this.#swarm;
-    if (standbys > 0) await this.#within('standbys', metadataStartWithinMs, this.#standbys.add(standbys));
-    this.#begin();
+    const control = this.#control;
+    const { standbys = 0, safetyMs } = this.#swarm;
+    await control.within(metadataStartWithinMs, 'start', this.#cluster.up());
+    this.#startClients();
     void this.#takeSnapshots();
-    const fault = this.#nemesis.run();
-    await this.#time.advance(this.#swarm.safetyMs);
-    await this.#within('heal', metadataRecoverWithinMs, Promise.all([this.#nemesis.heal(), fault]));
-    if (standbys > 0) await this.#within('replacement', metadataRecoverWithinMs, this.#standbys.loseVoters(standbys));
+    const faults = this.#nemesis.run();
+    await control.pass(safetyMs);
+    await control.within(metadataRecoverWithinMs, 'heal', Promise.all([this.#nemesis.heal(), faults]));
+    if (standbys > 0) await control.within(metadataRecoverWithinMs, 'replacement', this.#standbys.loseVoters(standbys));
     this.#served.clear();
     const isServed = await this.#until(() => this.#names.every((name) => this.#served.has(name)));
     if (!isServed)
       this.#report('liveness', `not served again: ${this.#names.filter((name) => !this.#served.has(name)).join(', ')}`);
-    if (!(await this.#until(() => this.#recorder.answered >= metadataCallsMin || this.#isOver)))
+    if (!(await this.#until(() => this.#recorder.answered >= metadataCallsMin)))
       this.#report('traffic', `only ${this.#recorder.answered} calls had a response`);
     this.#isOver = true;
-    await this.#within('clients end', metadataRecoverWithinMs, Promise.all(this.#clients));
+    await control.within(metadataRecoverWithinMs, 'clients end', Promise.all(this.#clients));
     await this.#settle();
-    await this.#within('stop', metadataRecoverWithinMs, Promise.all(this.#cluster.up.map((machine) => machine.stop())));
+    const stops = this.#cluster.running.map(({ machine }) => machine.stop());
+    await control.within(metadataRecoverWithinMs, 'stop', Promise.all(stops));
   }
 
-  async #startAll(): Promise<void> {
-    await Promise.all(this.#cluster.all.map((machine) => machine.start()));
-    const first = this.#cluster.all[0]?.service;
-    for (;;) {
-      const founded = await first?.submit({ kind: 'initialiseCluster', clusterId: 'cluster-a' });
-      if (founded?.kind === 'committed') return;
-      await this.#context.pause(50);
-    }
-  }
-
-  #startClients(chance: ReturnType<typeof createSeededRandomness>): void {
+  #startClients(): void {
     const kinds = { watcher, topics: topicMaker, sessions: sessionClient, keys: keyClient };
     const wanted = [
       'watcher',
@@ -197,7 +184,7 @@ class MetadataSimulation {
     for (const [index, kind] of wanted.entries()) {
       const name = `${kind}${index}`;
       if (kind !== 'watcher') this.#names.push(name);
-      this.#clients.push(kinds[kind as keyof typeof kinds](name, this.#context, chance.stream(name)));
+      this.#clients.push(kinds[kind as keyof typeof kinds](name, this.#context, this.#chance.stream(name)));
     }
   }
 
@@ -207,14 +194,14 @@ class MetadataSimulation {
     for (let turn = 0; ; turn += 1) {
       await this.#context.pause(this.#swarm.snapshotEveryMs);
       if (isOver()) return;
-      const { up } = this.#cluster;
-      void up[turn % Math.max(1, up.length)]?.service?.quorum.takeSnapshot();
+      const { running } = this.#cluster;
+      void running[turn % Math.max(1, running.length)]?.machine.node?.metadata.quorum.takeSnapshot();
     }
   }
 
   /** Sessions without keep-alives expire. Then all nodes must have the same state. */
   async #settle(): Promise<void> {
-    const images = () => this.#cluster.up.flatMap(({ service }) => (service === undefined ? [] : [service.image()]));
+    const images = () => this.#cluster.members.flatMap(({ machine }) => machine.node?.metadata.image() ?? []);
     const left = () => Math.max(0, ...images().map((image) => image.coordination.sessions.size));
     if (!(await this.#until(() => left() === 0)))
       this.#report('sessions', `${left()} sessions without keep-alives have not ended`);
@@ -223,7 +210,7 @@ class MetadataSimulation {
       this.#report('equal-states', `in the end there are ${hashes().size} different images`);
     const [image] = images();
     if (image !== undefined) this.#context.acknowledged.check(image);
-    this.#timeline.note('cluster', `in the end ${[...hashes()].join(' ')}`);
+    this.#context.note(`in the end ${[...hashes()].join(' ')}`);
   }
 
   #evaluate(history: ReturnType<Recorder['history']>): void {
@@ -234,15 +221,15 @@ class MetadataSimulation {
     for (const problem of checkRevisions(history)) this.#report('revisions', problem);
   }
 
-  #serviceCreated(machine: MetadataMachine, service: MetadataService): void {
+  /** The invariants get each image of each process, also those from the replay of its log. */
+  #watchImages(node: number, service: MetadataService, log: ReplicatedLog): void {
     this.#lives += 1;
     const life = this.#lives;
-    const node = machine.id;
     const { tokens, sessions, revisions } = this.#context;
     service.subscribe((delta, image, position) => {
       const published = { node, life, position, image, delta };
       this.#states(published);
-      if (this.#options.hasStandbys === true) this.#standbys.check(machine);
+      if (this.#options.hasStandbys === true) this.#standbys.check(log);
       tokens.published(published);
       sessions.published(published);
       revisions.published(published);
@@ -250,31 +237,10 @@ class MetadataSimulation {
   }
 
   #report(invariant: string, message: string): void {
-    if (this.#violations.length >= violationsMax) return;
-    this.#timeline.note('VIOLATED', `${invariant}: ${message}`);
-    this.#violations.push({ invariant, message });
-    if (this.#options.stopAtFirst === true) this.#isOver = true;
-  }
-
-  async #within(what: string, limitMs: number, done: Promise<unknown>): Promise<void> {
-    let isDone = false;
-    void done.then(() => {
-      isDone = true;
-    });
-    if (await this.#time.runUntil(() => isDone, limitMs)) await done;
-    else throw new Error(`${what} takes longer than ${limitMs} ms`);
+    this.#control.report({ invariant, message });
   }
 
   #until(goal: () => boolean): Promise<boolean> {
-    let lookedAtMs = -1;
-    let was = false;
-    return this.#time.runUntil(() => {
-      // Check only at intervals, because a check costs more than most events.
-      if (this.#time.elapsedMs - lookedAtMs >= 20) {
-        lookedAtMs = this.#time.elapsedMs;
-        was = goal();
-      }
-      return was;
-    }, metadataRecoverWithinMs);
+    return this.#control.until(metadataRecoverWithinMs, recoveryLookMs, goal);
   }
 }

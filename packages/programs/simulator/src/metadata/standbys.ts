@@ -1,8 +1,13 @@
-/** The steps and the invariant of runs in which standbys take the votes of nodes that are down or cut off. */
+/**
+ * The steps and the invariant of runs in which standbys take the votes of nodes that are down or cut off.
+ *
+ * INV-VOTER-1: such a replacement keeps the number of voters, and removes no member. The lost voter becomes a learner.
+ */
+import type { ReplicatedLog } from '@ottla/metadata-service';
 import type { Membership, NodeId } from '@ottla/raft-core';
 import type { SeededRandomness } from '@ottla/testing';
+import type { Member } from '../cluster/cluster.ts';
 import type { ClientContext } from './client-context.ts';
-import { addressOf, type MetadataMachine } from './machine.ts';
 import type { MetadataFault, MetadataSwarm } from './swarm.ts';
 
 const pollMs = 50;
@@ -38,30 +43,19 @@ export class Standbys {
     this.#context = context;
   }
 
-  async add(count: number): Promise<void> {
-    const { cluster, pause } = this.#context;
-    const voters = cluster.initialVoters as readonly NodeId[];
-    const learners = Array.from({ length: count }, (_, index) => (voters.length + 1 + index) as NodeId);
-    await Promise.all(learners.map((id) => cluster.add(id).start()));
-    const target = { voters, learners, labels: new Map(learners.map((id) => [id, addressOf(id)])) };
-    while (
-      (await cluster.machines.get(cluster.leader ?? -1)?.log?.member?.changeMembership(target))?.kind !== 'committed'
-    )
-      await pause(pollMs);
-  }
-
-  /** Called for each image that a node publishes. */
-  check({ log }: MetadataMachine): void {
-    const status = log?.member?.status();
+  /** Called for each image that a node publishes, with the log of that node. */
+  check(log: ReplicatedLog): void {
+    const status = log.member?.status();
     if (status === undefined || !status.isMembershipCommitted || status.membership.outgoing.length > 0) return;
     const { membership, commit } = status;
     const before = this.#committed ?? { membership, commit };
-    if (commit < before.commit || before.membership.learners.length === 0) return;
+    const { cluster, swarm, report, note } = this.#context;
+    const haveAllJoined = before.membership.learners.length === swarm.standbys;
+    if (commit < before.commit || (this.#committed === undefined && !haveAllJoined)) return;
     this.#committed = { membership, commit };
-    const { cluster, report, note } = this.#context;
     const { voters, learners } = membership;
     const text = `the voters are ${voters.join()}, and the learners ${learners.join()}`;
-    if (voters.length !== cluster.initialVoters.length || voters.length + learners.length !== cluster.all.length)
+    if (voters.length !== swarm.initialVoters || voters.length + learners.length !== cluster.all.length)
       report('INV-VOTER-1', text);
     if (voters.join() === before.membership.voters.join()) return;
     this.replacements += 1;
@@ -71,13 +65,13 @@ export class Standbys {
   /** Ends one voter after the other, each when the one before has lost its vote. Then all of them return. */
   async loseVoters(count: number): Promise<void> {
     const { cluster, pause } = this.#context;
-    const votes = ({ id }: MetadataMachine): boolean =>
-      this.#committed?.membership.voters.includes(id as NodeId) === true;
+    const votes = ({ id }: Member): boolean => this.#committed?.membership.voters.includes(id as NodeId) === true;
     const lost = cluster.all.filter(votes).slice(0, count);
-    for (const machine of lost) {
-      await machine.powerLoss();
-      while (votes(machine)) await pause(pollMs);
+    if (lost.length < count) throw new Error('the standbys have never joined');
+    for (const member of lost) {
+      member.machine.powerLoss();
+      while (votes(member)) await pause(pollMs);
     }
-    await Promise.all(lost.map((machine) => machine.start()));
+    await cluster.up();
   }
 }

@@ -25,16 +25,14 @@ export type MetadataFault = (typeof metadataFaults)[number];
 
 export interface MetadataSwarm {
   readonly initialVoters: number;
-  /** Learners that may get a vote. Default: none. */
+  /** Nodes with `metadata.standby`, which get the vote of a lost voter. Default: none. */
   readonly standbys?: number;
-  /** Whether the nodes have a `MetadataComparison`. Default: false. */
-  readonly compares?: boolean;
   readonly faults: readonly MetadataFault[];
   readonly faultEveryMs: number;
   readonly safetyMs: number;
   readonly syncMsMax: number;
   readonly wireMsMax: number;
-  /** The share of messages that take much longer. Later messages of the same stream wait for them. */
+  /** The share of messages that take much longer. Later messages in the same direction wait for them. */
   readonly lateRate: number;
   readonly retainedEntries: number;
   readonly snapshotChunkBytes: number;

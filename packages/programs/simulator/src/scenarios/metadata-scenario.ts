@@ -4,7 +4,7 @@ import { restorePlants } from '../metadata-restores/plants.ts';
 import { simulateRestores } from '../metadata-restores/simulate-restores.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Complete metadata services on several nodes, with their clients. */
+/** Nodes that have only the role `metadata`, with clients of keys, sessions, locks and watches. */
 export const metadataScenario: Scenario = {
   name: 'metadata',
   plants: metadataPlants.map(({ name }) => name),
@@ -41,13 +41,13 @@ export const votersScenario: Scenario = {
   },
 };
 
-/** Metadata services that start from older copies of their directories. */
+/** Nodes that start from older copies of their directories. */
 export const metadataRestoresScenario: Scenario = {
   name: 'metadata-restores',
   plants: restorePlants.map(({ name }) => name),
-  run: async (seed, { plant: name, keepAll = false }) => {
+  run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = restorePlants.find((one) => one.name === name);
-    const { timeline, violations, figures } = await simulateRestores({ seed, plant, keepAll });
+    const { timeline, violations, figures } = await simulateRestores({ seed, plant, stopAtFirst, keepAll });
     const summary = `${figures.nodes} nodes, generation ${figures.generation}, ${figures.resets} stores set aside`;
     return { seed, hash: timeline.hash, violations, figures, summary, lines: (count) => timeline.last(count) };
   },

@@ -35,13 +35,15 @@ export const nodeHost = 'node';
 export const kafkaPort = 9092;
 export const grpcPort = 9093;
 
-const dataDirectory = '/data';
+export const dataDirectory = '/data';
 
 export interface MachineOptions extends Pick<VirtualMachineOptions, 'host' | 'time' | 'network' | 'rpc'> {
   readonly randomness: SeededRandomness;
   readonly timeline: Timeline;
   /** The shortest and the longest sync of a file. */
   readonly syncMs: readonly [number, number];
+  /** Whether a sync of a key-value store takes as long. By default it takes no time. */
+  readonly hasSlowStores?: boolean | undefined;
   readonly settings: ReadonlyMap<string, string>;
   readonly plant: Plant | undefined;
   /** The rules of replication; by default those of the planted bug, or the correct ones. */
@@ -50,6 +52,7 @@ export interface MachineOptions extends Pick<VirtualMachineOptions, 'host' | 'ti
   readonly bucket?: BucketOfProcess | undefined;
   readonly mirroring?: ((platform: Platform, life: Life) => AssembleOptions['mirroring']) | undefined;
   readonly standby?: ((platform: Platform, life: Life) => AssembleOptions['standby']) | undefined;
+  readonly metadata?: Pick<AssembleOptions, 'createMetadataService' | 'raftLimits'> | undefined;
   /** Called for each error in the log of the process. */
   readonly onError: (error: NodeError) => void;
   /** Called for each event of normal operation in the log of the process. */
@@ -63,6 +66,8 @@ export class Machine extends VirtualMachine {
   changedSettings: Readonly<Record<string, string>> = {};
   /** The error of its wall clock. */
   clockSkewMs = 0;
+  /** The speed of its monotonic clock and its timers, from the next start on. */
+  clockRate = 1;
   /** The time that each event takes in its process. It applies to a process that starts while it is above 0. */
   eventMs = 0;
   readonly #options: MachineOptions;
@@ -136,8 +141,12 @@ export class Machine extends VirtualMachine {
     const files = plant?.files?.(disk, randomness.stream('plant'), host) ?? disk;
     const stores = plant?.keyValueStores?.(devices.keyValueStores) ?? devices.keyValueStores;
     const buffers = new BufferPool({ poison: true });
+    const { clockRate } = this;
+    const clock = { ...time.skewedClock(() => this.clockSkewMs), monotonicMs: () => time.elapsedMs * clockRate };
     return {
-      clock: time.skewedClock(() => this.clockSkewMs),
+      clock: plant?.clock?.(clock) ?? clock,
+      timers: { ...time.timers, after: (delayMs, fire) => time.timers.after(delayMs / clockRate, fire) },
+      crc32c: plant?.crc32c ?? devices.crc32c,
       randomness,
       files: livingFiles(files, this.#diskResults),
       keyValueStores: livingStores(stores, this.#diskResults),
@@ -150,9 +159,10 @@ export class Machine extends VirtualMachine {
   }
 
   #assembleOptions(platform: Platform, life: Life): AssembleOptions {
-    const { settings, plant, rules, bucket, mirroring, standby } = this.#options;
+    const { settings, plant, rules, bucket, mirroring, standby, metadata } = this.#options;
     const texts = new Map([...settings, ...Object.entries(this.changedSettings)]);
     return {
+      ...metadata,
       remoteStorage: bucket?.(platform, life),
       mirroring: mirroring?.(platform, life),
       standby: standby?.(platform, life),
@@ -172,12 +182,18 @@ export class Machine extends VirtualMachine {
   }
 }
 
-function newDisk({ time: { timers }, syncMs: [least, most] }: MachineOptions, delays: SeededRandomness): DiskImage {
+function newDisk(options: MachineOptions, delays: SeededRandomness): DiskImage {
+  const { timers } = options.time;
+  const [least, most] = options.syncMs;
   const syncMs = (): number => least + ((most - least) * delays.below(1000)) / 1000;
   const disk = new VirtualDisk({
-    timing: { timers, delayMs: (operation) => (operation === 'sync' || operation === 'syncDirectory' ? syncMs() : 0.02) },
+    timing: {
+      timers,
+      delayMs: (operation) => (operation === 'sync' || operation === 'syncDirectory' ? syncMs() : 0.02),
+    },
   });
-  return { disk, stores: new VirtualKeyValueStores() };
+  const stores = new VirtualKeyValueStores(new Map(), options.hasSlowStores ? { latency: { timers, syncMs } } : {});
+  return { disk, stores };
 }
 
 function note({ host, timeline }: MachineOptions, event: string): void {

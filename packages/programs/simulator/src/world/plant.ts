@@ -2,7 +2,7 @@
  * A planted bug: a wrapper around a port of the node. It violates a guarantee of the port, or has the effect of a known
  * bug in the node. The simulation must find each of them.
  */
-import type { BufferPool, ByteNetwork, FileSystem, KeyValueStores, RpcNetwork } from '@ottla/base';
+import type { BufferPool, ByteNetwork, Clock, Crc32c, FileSystem, KeyValueStores, RpcNetwork } from '@ottla/base';
 import type { DeletionRule } from '@ottla/log';
 import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import type { ReplicationRules } from '@ottla/replication';
@@ -20,6 +20,8 @@ export interface Plant {
   readonly buffers?: (buffers: BufferPool) => BufferPool;
   readonly bytes?: (bytes: ByteNetwork) => ByteNetwork;
   readonly rpc?: (rpc: RpcNetwork) => RpcNetwork;
+  readonly clock?: (clock: Clock) => Clock;
+  readonly crc32c?: Crc32c;
   readonly rules?: ReplicationRules;
   readonly deletionRule?: DeletionRule;
   readonly metadataPlanner?: MetadataPlanner;

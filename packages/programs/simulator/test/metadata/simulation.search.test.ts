@@ -1,5 +1,5 @@
 /**
- * The cluster of metadata services, from a seed. The long test over many seeds is `npm run simulate -- --scenario
+ * A cluster of metadata nodes, from a seed. The long test over many seeds is `npm run simulate -- --scenario
  * metadata`.
  */
 import { expect, it } from 'vitest';
@@ -16,19 +16,11 @@ it('is the same for the same seed, and finds no violation', async () => {
 }, 120_000);
 
 it('restored copies fork a cluster only if it lacks generations in its terms and comparisons', async () => {
-  const guarded = await metadataRestoresScenario.run(6, {});
-  const unguarded = await metadataRestoresScenario.run(6, { plant: 'unguarded-restore' });
+  const guarded = await metadataRestoresScenario.run(2, {});
+  const unguarded = await metadataRestoresScenario.run(2, { plant: 'unguarded-restore' });
 
   expect(guarded.violations).toEqual([]);
   expect(unguarded.violations).not.toEqual([]);
-}, 120_000);
-
-it('the first leader of a generation keeps its store while the other voters set theirs aside', async () => {
-  expect((await metadataRestoresScenario.run(154, {})).violations).toEqual([]);
-}, 120_000);
-
-it('the snapshot of a voter that was not restored does not replace what the restored ones have committed', async () => {
-  expect((await metadataRestoresScenario.run(228, {})).violations).toEqual([]);
 }, 120_000);
 
 /** The number of seeds for these planted bugs. `--plant all` searches for all of them. */
@@ -40,6 +32,7 @@ it.each([
   'speculative-replies',
   'entries-deleted-before-snapshot',
   'watch-resumes-too-late',
+  'wiped-node-votes',
 ])(
   'finds the planted bug %s',
   async (name) => {

@@ -7,6 +7,7 @@ import type { NodeError } from '../../node-error.ts';
 import type { SchemaThreads } from '../../schemas/schema-workers.ts';
 import type { NodeTls } from '../../security/node-tls.ts';
 import type { NodeSettings } from '../../settings/node-settings.ts';
+import type { MetadataOptions } from '../metadata.ts';
 import type { RecentLosses } from '../recent-losses.ts';
 import { StartWatch } from '../start-watch.ts';
 import type { Undo } from '../undo.ts';
@@ -41,6 +42,8 @@ export interface AssembleOptions {
   readonly deletionRule?: DeletionRule | undefined;
   readonly balancerPlanner?: BalancerPlanner | undefined;
   readonly metadataPlanner?: MetadataPlanner | undefined;
+  readonly createMetadataService?: MetadataOptions['createMetadataService'];
+  readonly raftLimits?: MetadataOptions['raftLimits'];
   /** For simulations, in place of the bucket that the settings name. */
   readonly remoteStorage?: BrokerOptions['remoteStorage'];
   /** For simulations, in which a lazy import would end at an unrepeatable moment. */
