@@ -17,6 +17,7 @@ export * from './recording-logger.ts';
 export * from './recording-metrics.ts';
 export * from './seeded-randomness.ts';
 export * from './turn.ts';
+export * from './virtual-machine.ts';
 export * from './virtual-object-store.ts';
 export * from './virtual-platform.ts';
 export * from './virtual-time.ts';

@@ -5,7 +5,6 @@ export type { Cluster } from './embedded/cluster.ts';
 export type { ClusterClock } from './embedded/cluster-clock.ts';
 export type { ClusterClientPlatform } from './embedded/machine.ts';
 export type { FailingApi } from './embedded/planned-errors.ts';
-export * from './embedded/virtual-machine.ts';
 export { resolveImageSettings } from './image/start-in-image.ts';
 export * from './memory-disk.ts';
 export * from './node/assemble.ts';

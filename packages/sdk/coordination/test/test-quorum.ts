@@ -1,10 +1,18 @@
 /** Several whole nodes in one cluster, and their clients. Only time, disks and network are virtual. */
 
 import { silentLogger, silentMetrics } from '@ottla/base';
-import { type AssembledNode, createVirtualLan, resolveNodeSettings, VirtualMachine } from '@ottla/node';
+import { type AssembledNode, assembleNode, resolveNodeSettings } from '@ottla/node';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
-import { createMemoryRpc } from '@ottla/rpc';
-import { allLost, createSeededRandomness, LossyRpc, type SeededRandomness, VirtualTime } from '@ottla/testing';
+import { createMemoryRpc, unaryCall } from '@ottla/rpc';
+import {
+  allLost,
+  createSeededRandomness,
+  createVirtualLan,
+  LossyRpc,
+  type SeededRandomness,
+  VirtualMachine,
+  VirtualTime,
+} from '@ottla/testing';
 import { Coordination } from '../src/index.ts';
 
 const hostOf = (id: number): string => `n${id}`;
@@ -18,18 +26,20 @@ export class TestQuorum {
   readonly time: VirtualTime = new VirtualTime();
   readonly wires: LossyRpc = new LossyRpc(createMemoryRpc({ timers: this.time.timers }), this.time.timers);
   readonly #randomness: SeededRandomness;
-  readonly #machines: readonly VirtualMachine[];
+  readonly #machines: readonly VirtualMachine<AssembledNode>[];
   #clients = 0;
   readonly #cutOff = new Set<string>();
   readonly #silent = new Set<string>();
 
   private constructor(seed: number) {
     const { time, wires } = this;
-    const { network, links } = createVirtualLan(time, () => 0);
+    const { network, links } = createVirtualLan(time, () => 0, { createMemoryRpc, unaryCall });
     this.#randomness = createSeededRandomness(seed);
     this.#machines = this.ids
       .map(hostOf)
-      .map((host) => new VirtualMachine({ host, time, network, rpc: links.ofHost(host, wires.of(host)) }));
+      .map(
+        (host) => new VirtualMachine<AssembledNode>({ host, time, network, rpc: links.ofHost(host, wires.of(host)) }),
+      );
     this.wires.leavesNothingOut = true;
     this.wires.isCut = (from, to) => this.#isCut(from, to);
   }
@@ -97,11 +107,14 @@ export class TestQuorum {
     const settings = resolveNodeSettings([{ name: 'test', texts }]);
     const result = await machine.run({
       ports: () => ({
-        randomness: this.#randomness.stream(`${machine.host} ${machine.starts}`),
+        randomness: this.#randomness.stream(machine.host).stream(`life ${machine.starts}`),
         logger: silentLogger,
         metrics: silentMetrics,
+        compression: createNodeCompression(),
+        crc32c: nodeCrc32c,
       }),
-      options: () => ({ settings, directory: '/data', onFailure: (error) => this.failures.push(error) }),
+      start: (platform) =>
+        assembleNode(platform, { settings, directory: '/data', onFailure: (error) => this.failures.push(error) }),
     });
     if (result.kind === 'refused') throw result.error;
   }
@@ -122,7 +135,7 @@ export class TestQuorum {
     const platform = {
       clock: this.time.clock,
       timers: this.time.timers,
-      randomness: this.#randomness.stream(`client ${this.#clients}`),
+      randomness: this.#randomness.stream(clientHost).stream(`client ${this.#clients}`),
       rpc: this.wires.of(clientHost),
       compression: createNodeCompression(),
       crc32c: nodeCrc32c,
@@ -147,7 +160,7 @@ export class TestQuorum {
     return this.#cutOff.has(from) !== this.#cutOff.has(to);
   }
 
-  #machine(id: number): VirtualMachine {
+  #machine(id: number): VirtualMachine<AssembledNode> {
     return this.#machines[id - 1]!;
   }
 }

@@ -1,8 +1,10 @@
 /** A cluster of real nodes on virtual machines, with a bucket. Its settings are the defaults, except for addresses and those of the caller. */
+
 import { type Metrics, type Platform, settingValue, silentMetrics } from '@ottla/base';
 import { NodeMirroring } from '@ottla/mirror';
-import { type AssembleOptions, type ProcessPorts, storageSettings, VirtualMachine } from '@ottla/node';
-import { Life, VirtualObjectStore } from '@ottla/platform-virtual';
+import { type AssembledNode, type AssembleOptions, storageSettings } from '@ottla/node';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { Life, type ProcessPorts, VirtualMachine, VirtualObjectStore } from '@ottla/platform-virtual';
 import { NodeStandby } from '@ottla/standby';
 import { sourceSecurity } from '../../../../packages/programs/node/src/security/source-security.ts';
 import { livingStore } from '../../../../packages/programs/simulator/src/tiers/bucket.ts';
@@ -60,7 +62,7 @@ export class Site {
 }
 
 /** A machine of a site. It starts the version and the settings that the site has at that moment. */
-export class Machine extends VirtualMachine {
+export class Machine extends VirtualMachine<AssembledNode> {
   readonly id: number;
   /** As in `metadata.nodes`. */
   readonly member: string;
@@ -80,9 +82,8 @@ export class Machine extends VirtualMachine {
   /** Resolves when the node is up, or was killed before that. */
   async start(): Promise<void> {
     const result = await this.run({
-      assemble: this.#site.version.assembleNode,
       ports: () => this.#ports(),
-      options: (platform, life) => this.#assembleOptions(platform, life),
+      start: (platform, life) => this.#site.version.assembleNode(platform, this.#assembleOptions(platform, life)),
     });
     if (result.kind === 'refused') throw result.error;
   }
@@ -106,6 +107,8 @@ export class Machine extends VirtualMachine {
     };
     return {
       randomness: world.processRandomness(),
+      compression: createNodeCompression(),
+      crc32c: nodeCrc32c,
       logger: lineLogger(warned, (line) => events.push(line)),
       metrics: this.#site.metricsOf(this),
     };

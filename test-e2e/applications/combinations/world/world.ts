@@ -1,17 +1,19 @@
 /** The virtual time and the network that all clusters, applications and commands of one run share. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogFields, type Logger, messageOf, silentLogger } from '@ottla/base';
 import { type ClientPlatform, defaultClientPlatform, wait } from '@ottla/client-core';
-import { createVirtualLan } from '@ottla/node';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
   createSeededRandomness,
+  createVirtualLan,
   Life,
   type RpcLinks,
   type SeededRandomness,
   type VirtualNetwork,
   VirtualTime,
 } from '@ottla/platform-virtual';
+import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import { type Ended, ottla } from '../../../../packages/programs/cli/test/typed.ts';
 
 export const minuteMs = 60_000;
@@ -39,7 +41,7 @@ export class World {
     this.#isPaced = hasRealServer;
     this.time = new VirtualTime(hasRealServer ? { wallMs: Date.now() } : {});
     this.randomness = createSeededRandomness(seed);
-    const { network, links } = createVirtualLan(this.time, () => 0.25);
+    const { network, links } = createVirtualLan(this.time, () => 0.25, { createMemoryRpc, unaryCall });
     this.network = network;
     this.links = links;
   }

@@ -2,17 +2,21 @@
  * Machines on the virtual platform: time, disks and connections exist only in memory, and nothing happens between the
  * calls of the clock. The same seed and the same calls give the same run.
  */
+
 import { hostAndPort, silentLogger } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
   createRecordingMetrics,
   createSeededRandomness,
+  createVirtualLan,
   Life,
   type SeededRandomness,
+  VirtualMachine,
   VirtualTime,
 } from '@ottla/platform-virtual';
+import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import { virtualSettleMsMax, virtualWireMs } from '../limits.ts';
-import type { AssembledNode } from '../node/assemble.ts';
+import { type AssembledNode, assembleNode } from '../node/assemble.ts';
 import { StartWatch } from '../node/start-watch.ts';
 import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -20,13 +24,14 @@ import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { Machine, MachinePlace, Machines, MachinesOptions } from './machine.ts';
 import { killedInStart, nodeWithStop } from './node-process.ts';
-import { createVirtualLan, VirtualMachine } from './virtual-machine.ts';
+
+const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
 
 export function createVirtualMachines(seed: number, options: MachinesOptions): Machines {
   const randomness = createSeededRandomness(seed);
   const time = new VirtualTime();
   const clock = clockOf(time);
-  const { network, links } = createVirtualLan(time, () => virtualWireMs);
+  const { network, links } = createVirtualLan(time, () => virtualWireMs, { createMemoryRpc, unaryCall });
   return {
     clock,
     clientPlatform: {
@@ -34,15 +39,19 @@ export function createVirtualMachines(seed: number, options: MachinesOptions): M
       timers: time.timers,
       randomness: randomness.stream('clients'),
       rpc: links.of('clients', new Life()),
-      compression: createNodeCompression(),
-      crc32c: nodeCrc32c,
+      ...tools,
       logger: silentLogger,
       hasVirtualNetwork: true,
     },
     isInMemory: true,
     servesKafkaClients: false,
     all: options.places.map((place) => {
-      const machine = new VirtualMachine({ host: place.name, time, network, rpc: links.ofHost(place.name) });
+      const machine = new VirtualMachine<AssembledNode>({
+        host: place.name,
+        time,
+        network,
+        rpc: links.ofHost(place.name),
+      });
       return new SelfTimedMachine(machine, { ...options, place, clock, randomness: randomness.stream(place.name) });
     }),
     cut: ({ name: left }, { name: right }) => {
@@ -86,10 +95,10 @@ interface SelfTimedOptions extends Pick<MachinesOptions, 'logger' | 'errors'> {
 /** Advances the virtual clock during a start or a stop, so that users can await both as they do with a real clock. */
 class SelfTimedMachine implements Machine {
   readonly name: string;
-  readonly #machine: VirtualMachine;
+  readonly #machine: VirtualMachine<AssembledNode>;
   readonly #options: SelfTimedOptions;
 
-  constructor(machine: VirtualMachine, options: SelfTimedOptions) {
+  constructor(machine: VirtualMachine<AssembledNode>, options: SelfTimedOptions) {
     this.name = machine.host;
     this.#machine = machine;
     this.#options = options;
@@ -104,17 +113,18 @@ class SelfTimedMachine implements Machine {
     const starting = this.#machine.run({
       ports: () => ({
         randomness: randomness.stream(`process ${this.#machine.starts}`),
+        ...tools,
         logger,
         metrics: createRecordingMetrics(),
       }),
-      options: (platform) => {
+      start: (platform) => {
         const watch = new StartWatch(platform);
         void stopRequested.then(() => watch.stop());
         const onFailure = (error: Error): void => {
           fail(error);
           watch.giveUp(error);
         };
-        return { settings, directory: '/ottla', isInMemory: true, watch, onFailure };
+        return assembleNode(platform, { settings, directory: '/ottla', isInMemory: true, watch, onFailure });
       },
     });
     const result = await this.#settle(starting);

@@ -2,10 +2,18 @@
  * The machines of a cluster, and the network between them and their clients. Each machine gets the settings of its node
  * from the swarm, and a supervisor that restarts it. All scenarios with several nodes build on this class, except `scale`.
  */
+
 import { emptyImage, type MetadataImage } from '@ottla/metadata-core';
-import { createVirtualLan } from '@ottla/node';
 import { replicationRules } from '@ottla/replication';
-import { Life, type LossyRpc, type RpcLinks, type SeededRandomness, type VirtualNetwork } from '@ottla/testing';
+import { createMemoryRpc, unaryCall } from '@ottla/rpc';
+import {
+  createVirtualLan,
+  Life,
+  type LossyRpc,
+  type RpcLinks,
+  type SeededRandomness,
+  type VirtualNetwork,
+} from '@ottla/testing';
 import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { type BucketOfProcess, grpcPort, kafkaPort, Machine, type MachineOptions } from '../world/machine.ts';
@@ -90,7 +98,7 @@ export class Cluster {
       const wireMs = least + ((most - least) * delays.below(1000)) / 1000;
       return wireMs + (this.#slow.get(`${from} ${to}`) ?? 0) + (options.extraDelayMs?.() ?? 0);
     };
-    const { network, links } = beside ?? createVirtualLan(control.time, delayMs);
+    const { network, links } = beside ?? createVirtualLan(control.time, delayMs, { createMemoryRpc, unaryCall });
     this.network = network;
     this.links = links;
     this.#members = founderIds(swarm).map((id) => this.#member(id));

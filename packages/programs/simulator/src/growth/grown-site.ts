@@ -9,8 +9,8 @@ import {
   metadataLevel,
   plan,
 } from '@ottla/metadata-core';
-import type { AssembledNode, DiskImage } from '@ottla/node';
-import type { SeededRandomness } from '@ottla/testing';
+import type { AssembledNode } from '@ottla/node';
+import type { DiskImage, SeededRandomness } from '@ottla/testing';
 import { Cluster, type Member, restartFailed } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
 import { drawCalmSwarm } from '../cluster/swarm.ts';

@@ -5,7 +5,7 @@
  * All nodes are brokers. The learners are those without the role `metadata`.
  */
 import { messageOf } from '@ottla/base';
-import type { DiskImage } from '@ottla/node';
+import type { DiskImage } from '@ottla/testing';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import type { Violation } from '../checkers/violation.ts';
 import { metadataRecoverWithinMs } from '../limits.ts';

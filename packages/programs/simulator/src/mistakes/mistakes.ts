@@ -8,8 +8,8 @@
  */
 
 import { messageOf } from '@ottla/base';
-import type { DiskImage, StartResult } from '@ottla/node';
 import { sessionTimeoutsPerMark } from '@ottla/partitions';
+import type { DiskImage, StartResult } from '@ottla/testing';
 import type { Link, Member } from '../cluster/cluster.ts';
 import { calmSessionTimeoutMs } from '../cluster/swarm.ts';
 import { lostFrom } from './ledger.ts';
@@ -218,7 +218,11 @@ async function returnAfterOutage(site: Site, changeFiles: () => unknown): Promis
 }
 
 /** `start`: that of the process, unless it runs. */
-async function mustStop(site: Site, { machine, host }: Member, start: Promise<StartResult> | undefined): Promise<void> {
+async function mustStop(
+  site: Site,
+  { machine, host }: Member,
+  start: Promise<StartResult<unknown>> | undefined,
+): Promise<void> {
   const { control } = site.options;
   const refusal = { reason: '' };
   void start?.then((result) => (refusal.reason = result.kind === 'refused' ? messageOf(result.error) : ''));

@@ -1,8 +1,7 @@
 /** A cluster with three topics and their writers, on which an operator makes mistakes with one node, the victim. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
 import type { MetadataCommand } from '@ottla/metadata-core';
-import type { DiskImage } from '@ottla/node';
-import type { SeededRandomness } from '@ottla/testing';
+import type { DiskImage, SeededRandomness } from '@ottla/testing';
 import { Cluster, type Member, restartFailed } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
 import { drawCalmSwarm } from '../cluster/swarm.ts';

@@ -1,9 +1,11 @@
 /** Brokers on hosts in racks. Unlike the other simulated clusters, they keep the default timeouts and sizes, so that their figures apply to users. */
+
 import { messageOf } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
-import { createVirtualLan } from '@ottla/node';
+import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import type { RpcLinks, SeededRandomness, VirtualNetwork } from '@ottla/testing';
+import { createVirtualLan } from '@ottla/testing';
 import type { RunControl } from '../run-control.ts';
 import { grpcPort, Machine } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
@@ -38,7 +40,7 @@ export class DataCenter {
 
   constructor(control: RunControl, chance: SeededRandomness, layout: Layout, plant: Plant | undefined) {
     const { time, timeline } = control;
-    const { network, links } = createVirtualLan(time, () => wireMs);
+    const { network, links } = createVirtualLan(time, () => wireMs, { createMemoryRpc, unaryCall });
     this.#network = network;
     this.links = links;
     const hosts = layout.racks * layout.hostsPerRack;

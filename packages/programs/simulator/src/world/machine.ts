@@ -3,27 +3,24 @@
  * machine writes to the timeline, wraps its ports in the planted bug, and can have a wrong clock or a disk that hangs.
  */
 import { BufferPool, type LogFields, type PartitionIndex, type Platform, silentMetrics } from '@ottla/base';
-import {
-  type AssembleOptions,
-  type Devices,
-  type DiskImage,
-  type ProcessPorts,
-  resolveNodeSettings,
-  type StartResult,
-  VirtualMachine,
-  type VirtualMachineOptions,
-} from '@ottla/node';
-import { adaptedToWindows } from '@ottla/platform-node';
+import { type AssembledNode, type AssembleOptions, assembleNode, resolveNodeSettings } from '@ottla/node';
+import { adaptedToWindows, createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import type { ReplicationRules } from '@ottla/replication';
 import {
+  type Devices,
+  type DiskImage,
   Life,
   livingFiles,
   livingStores,
+  type ProcessPorts,
   randomCrash,
   type SeededRandomness,
+  type StartResult,
   testedFiles,
   VirtualDisk,
   VirtualKeyValueStores,
+  VirtualMachine,
+  type VirtualMachineOptions,
 } from '@ottla/testing';
 import type { Timeline } from '../trace/timeline.ts';
 import type { Plant } from './plant.ts';
@@ -61,7 +58,7 @@ export interface MachineOptions extends Pick<VirtualMachineOptions, 'host' | 'ti
 
 export type BucketOfProcess = (platform: Platform, life: Life) => AssembleOptions['remoteStorage'];
 
-export class Machine extends VirtualMachine {
+export class Machine extends VirtualMachine<AssembledNode> {
   /** Replace settings of the same names from the next start on. */
   changedSettings: Readonly<Record<string, string>> = {};
   /** The error of its wall clock. */
@@ -97,13 +94,13 @@ export class Machine extends VirtualMachine {
     return this.node?.logs.get(topicId, partition as PartitionIndex)?.startOffset ?? -1;
   }
 
-  start(): Promise<StartResult> {
+  start(): Promise<StartResult<AssembledNode>> {
     this.#diskResults = new Life();
     this.#gaveUp = undefined;
     return this.run({
       life: this.eventMs === 0 ? new Life() : new SlowLife(this.#options.time.timers, () => this.eventMs),
       ports: (devices, life) => this.#ports(devices, life),
-      options: (platform, life) => this.#assembleOptions(platform, life),
+      start: (platform, life) => assembleNode(platform, this.#assembleOptions(platform, life)),
     });
   }
 
@@ -146,7 +143,8 @@ export class Machine extends VirtualMachine {
     return {
       clock: plant?.clock?.(clock) ?? clock,
       timers: { ...time.timers, after: (delayMs, fire) => time.timers.after(delayMs / clockRate, fire) },
-      crc32c: plant?.crc32c ?? devices.crc32c,
+      crc32c: plant?.crc32c ?? nodeCrc32c,
+      compression: createNodeCompression(),
       randomness,
       files: livingFiles(files, this.#diskResults),
       keyValueStores: livingStores(stores, this.#diskResults),

@@ -1,28 +1,29 @@
 /**
  * A machine on the virtual platform, which runs a real node. Its disk and its key-value stores survive the process.
- * `startCluster` with a virtual clock, the simulator and the tests of whole clusters all use this class.
+ * `startCluster` with a virtual clock, the simulator and the tests of whole clusters all use this class. The node, its
+ * compression and the RPC network are in packages that depend on this one, so the caller passes them.
  *
  *   down ──run()──▶ starting ──▶ up ──stop(), kill(), crash()──▶ down
  *
  * A clean stop waits for the node. A kill keeps the page cache, so it loses no write. A crash loses unsynced writes.
  */
-import { assert, BufferPool, createSameThreadPool, messageOf, type Platform } from '@ottla/base';
-import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
-  type CrashChoice,
-  Life,
-  livingBytes,
-  livingFiles,
-  livingStores,
-  type ProcessRpc,
-  RpcLinks,
-  VirtualDisk,
-  VirtualKeyValueStores,
-  VirtualNetwork,
-  type VirtualTime,
-} from '@ottla/platform-virtual';
-import { createMemoryRpc, unaryCall } from '@ottla/rpc';
-import { type AssembledNode, type AssembleOptions, assembleNode } from '../node/assemble.ts';
+  assert,
+  BufferPool,
+  createSameThreadPool,
+  messageOf,
+  type Platform,
+  type RpcNetwork,
+  type Timers,
+} from '@ottla/base';
+import type { CrashChoice } from './disk/disk-state.ts';
+import { VirtualDisk } from './disk/virtual-disk.ts';
+import { VirtualKeyValueStores } from './key-value/virtual-key-value-stores.ts';
+import { VirtualNetwork } from './network/virtual-network.ts';
+import { Life } from './process/life.ts';
+import { livingBytes, livingFiles, livingStores, type ProcessRpc } from './process/living-ports.ts';
+import { RpcLinks, type UnaryCall } from './process/rpc-links.ts';
+import type { VirtualTime } from './virtual-time.ts';
 
 export interface VirtualMachineOptions {
   /** Its name in the network. */
@@ -43,29 +44,25 @@ export interface DiskImage {
 }
 
 /** The ports that the machine provides, before they are tied to one process. */
-export type Devices = Pick<
-  Platform,
-  'clock' | 'timers' | 'files' | 'keyValueStores' | 'buffers' | 'bytes' | 'rpc' | 'crc32c'
->;
+export type Devices = Pick<Platform, 'clock' | 'timers' | 'files' | 'keyValueStores' | 'buffers' | 'bytes' | 'rpc'>;
 
 /** Returns the ports that are no devices, and any device that the process should see with a fault. */
 export type ProcessPorts = (
   devices: Devices,
   life: Life,
-) => Pick<Platform, 'randomness' | 'logger' | 'metrics'> & Partial<Devices>;
+) => Pick<Platform, 'randomness' | 'logger' | 'metrics' | 'compression' | 'crc32c'> & Partial<Devices>;
 
-export interface ProcessOptions {
+export interface ProcessOptions<Node> {
   readonly ports: ProcessPorts;
-  readonly options: (platform: Platform, life: Life) => AssembleOptions;
+  /** Calls `assembleNode`. */
+  readonly start: (platform: Platform, life: Life) => Promise<Node>;
   /** Default: a process whose events take no time. */
   readonly life?: Life;
-  /** Default: the `assembleNode` of this version. */
-  readonly assemble?: typeof assembleNode;
 }
 
 /** `refused`: the start has thrown this error. `died`: the process was ended while it started. */
-export type StartResult =
-  | { readonly kind: 'up'; readonly node: AssembledNode }
+export type StartResult<Node> =
+  | { readonly kind: 'up'; readonly node: Node }
   | { readonly kind: 'refused'; readonly error: unknown }
   | { readonly kind: 'died' };
 
@@ -73,6 +70,10 @@ export type StartResult =
 export function createVirtualLan(
   time: VirtualTime,
   delayMs: (from: string, to: string) => number,
+  {
+    createMemoryRpc,
+    unaryCall,
+  }: { createMemoryRpc: (options: { timers: Timers }) => RpcNetwork; unaryCall: UnaryCall },
 ): { readonly network: VirtualNetwork; readonly links: RpcLinks } {
   const { timers } = time;
   const network = new VirtualNetwork({ timers, delayMs });
@@ -81,13 +82,13 @@ export function createVirtualLan(
   return { network, links };
 }
 
-export class VirtualMachine {
+export class VirtualMachine<Node extends { stop(): Promise<void> }> {
   readonly host: string;
   readonly #options: VirtualMachineOptions;
   #data: DiskImage;
   /** Defined while a process starts, runs or stops. */
   #life: Life | undefined;
-  #node: AssembledNode | undefined;
+  #node: Node | undefined;
   #starts = 0;
   #ended: Promise<void> = Promise.resolve();
   #reportEnd: () => void = () => undefined;
@@ -108,7 +109,7 @@ export class VirtualMachine {
   }
 
   /** Undefined while the node is down, starts or stops. */
-  get node(): AssembledNode | undefined {
+  get node(): Node | undefined {
     return this.#node;
   }
 
@@ -132,13 +133,13 @@ export class VirtualMachine {
   }
 
   /** Starts a process. A node of a cluster is up only when it has reached a majority of the voters. */
-  async run(process: ProcessOptions): Promise<StartResult> {
+  async run(process: ProcessOptions<Node>): Promise<StartResult<Node>> {
     assert(this.isDown, 'one process runs at a time');
     const { life = new Life() } = process;
     this.#life = life;
     this.#starts += 1;
     this.#note(`start ${this.#starts}`);
-    const died = new Promise<StartResult>((resolve) => {
+    const died = new Promise<StartResult<Node>>((resolve) => {
       this.#ended = new Promise((resolveEnded) => {
         this.#reportEnd = () => {
           resolve({ kind: 'died' });
@@ -146,7 +147,7 @@ export class VirtualMachine {
         };
       });
     });
-    const result = await Promise.race([this.#assemble(process, life), died]);
+    const result = await Promise.race([this.#start(process, life), died]);
     this.#note(result.kind === 'refused' ? `refused to start: ${messageOf(result.error)}` : result.kind);
     if (result.kind === 'up') this.#node = result.node;
     if (result.kind === 'refused') this.kill();
@@ -164,17 +165,16 @@ export class VirtualMachine {
       buffers: new BufferPool(),
       bytes: network.host(host),
       rpc: rpc.of(life),
-      crc32c: nodeCrc32c,
     };
     const chosen = { ...devices, ...ports(devices, life) };
-    const tools = { timers: life.timers(chosen.timers), compression: createNodeCompression(), crc32c: chosen.crc32c };
+    const timers = life.timers(chosen.timers);
     return {
       ...chosen,
-      ...tools,
+      timers,
       files: livingFiles(chosen.files, life),
       keyValueStores: livingStores(chosen.keyValueStores, life),
       bytes: livingBytes(chosen.bytes, life),
-      workerPool: createSameThreadPool(tools),
+      workerPool: createSameThreadPool({ timers, compression: chosen.compression, crc32c: chosen.crc32c }),
     };
   }
 
@@ -251,10 +251,10 @@ export class VirtualMachine {
     this.#replaceData({ disk: this.disk, stores: this.#newDisk().stores });
   }
 
-  async #assemble({ ports, options, assemble = assembleNode }: ProcessOptions, life: Life): Promise<StartResult> {
+  async #start({ ports, start }: ProcessOptions<Node>, life: Life): Promise<StartResult<Node>> {
     try {
       const platform = this.platformFor(life, ports);
-      return { kind: 'up', node: await assemble(platform, options(platform, life)) };
+      return { kind: 'up', node: await start(platform, life) };
     } catch (error) {
       return { kind: 'refused', error };
     }
