@@ -3,7 +3,7 @@ import type { Timer, Timers } from './ports/timers.ts';
 /** A pause without an end. The repeater then has no timer until `wake` or `reschedule` is called. */
 export const untilWoken: number = Number.POSITIVE_INFINITY;
 
-/** One run. If it returns a number, that is the pause before the next run. It must not throw or reject. */
+/** One run. If it returns a number, that is the pause before the next run. It must not reject. */
 export type RepeatedWork = (() => number | Promise<number>) | (() => void | Promise<void>);
 
 /**
@@ -70,9 +70,14 @@ class Repeater {
   #beginRun(): void {
     this.#timer = undefined;
     this.#run = {};
-    const result: unknown = this.#work();
-    if (typeof result === 'object') void Promise.resolve(result).then((settled) => this.#endRun(settled));
-    else this.#endRun(result);
+    let result: unknown;
+    try {
+      result = this.#work();
+    } finally {
+      // A program that embeds a node may survive an uncaught exception. The node's heartbeats must not end with it.
+      if (typeof result === 'object') void Promise.resolve(result).then((settled) => this.#endRun(settled));
+      else this.#endRun(result);
+    }
   }
 
   #endRun(result: unknown): void {

@@ -94,3 +94,14 @@ test.each([
 
   expect(timers.delaysMs).toEqual(delaysMs);
 });
+
+test('a run that throws reports its error, and is followed by the next one', () => {
+  const timers = new ManualTimers();
+  repeat(timers, 10, () => {
+    throw new Error('a bug');
+  });
+
+  expect(() => timers.fire()).toThrow('a bug');
+
+  expect(timers.delaysMs).toEqual([10]);
+});
