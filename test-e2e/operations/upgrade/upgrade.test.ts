@@ -1,7 +1,7 @@
 /**
  * Three nodes of each release are stopped one after another and started with the current version, the metadata leader
  * last. One node also returns to the release, as in an upgrade that is cancelled. `ottla cluster upgrade --execute` names
- * exactly the nodes that lack the current feature level, and succeeds when none does. If the release replicates partitions, clients write
+ * exactly the nodes that run the release, and succeeds when none does. If the release replicates partitions, clients write
  * and a group reads all the time. With the last release, all nodes return to it once, and it refuses their data after the level
  * is raised. With the last release that repairs no replicas, one is damaged while older nodes run, and is deleted as `doctor` advises.
  */
@@ -84,7 +84,7 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
   await damaged?.mustBeCopied();
   await restartWith(undefined, second);
   await mustNameOnly(leader, release, cluster, second);
-  if (release.isLast && release.level < metadataLevel) {
+  if (release.isLast) {
     const { code, stderr } = await cluster.cliAt(leader, 'cluster', 'upgrade', '--execute');
     expect([code, stderr], 'the upgrade through the older node').toEqual([
       1,
@@ -129,13 +129,14 @@ async function mustBeRefusedBy({ program }: Release, cluster: RealCluster): Prom
   await mustBeHealthy(cluster);
 }
 
-/** The command raises no level. It fails and names this node, unless its release has the current level. */
+/** The command raises no level. It fails and names this node, in its levels only if the release lacks the current one. */
 async function mustNameOnly(older: Member, { level }: Release, cluster: RealCluster, asked: Member): Promise<void> {
-  const { code, stdout } = await cluster.cliAt(asked, 'cluster', 'upgrade', '--execute', '--json');
+  const { code, stdout, stderr } = await cluster.cliAt(asked, 'cluster', 'upgrade', '--execute', '--json');
   const [found] = JSON.parse(stdout) as readonly { level: number; highest: number; olderBrokerIds: number[] }[];
   expect([code, found?.olderBrokerIds, found?.highest], 'exit code, older nodes and level of the upgrade').toEqual(
-    level < metadataLevel ? [1, [older.id], found?.level] : [0, [], level],
+    level < metadataLevel ? [1, [older.id], found?.level] : [1, [], level],
   );
+  expect(stderr).toContain(`start node ${older.id} `);
 }
 
 /** The commands of the release create a topic and write to it. */
