@@ -223,9 +223,9 @@ export class StandbyAdmin {
       onProgress?.(status);
       return undefined;
     });
+    if (reached !== undefined) return reached;
     signal?.throwIfAborted();
-    if (reached === undefined) throw failure(late, status);
-    return reached;
+    throw failure(late, status);
   }
 }
 

@@ -1,6 +1,8 @@
 /** The built-in serializers. Numbers are big-endian, as in Kafka's Java client. */
 
 import { shown } from '../arguments.ts';
+import { defaultClientPlatform } from '../main.ts';
+import { warnOnce } from '../warn-once.ts';
 import type { Serde } from './serializer.ts';
 import { immediateSerializer } from './waiting-value.ts';
 
@@ -69,8 +71,17 @@ function ofType<Value>(value: Value, type: 'string' | 'number' | 'bigint'): Valu
 /** `JSON.stringify` returns undefined for functions and symbols. */
 function jsonOf(value: unknown): string {
   const text = JSON.stringify(value) as string | undefined;
+  if (text === '{}' && (value instanceof Map || value instanceof Set) && value.size > 0) warnOfLostEntries(value);
   if (text !== undefined) return text;
   throw new TypeError(`it is ${shown(value)}, which JSON cannot hold`);
+}
+
+/** A serializer belongs to no client, so it has only the default logger. */
+function warnOfLostEntries({ constructor: { name } }: object): void {
+  warnOnce(defaultClientPlatform().logger, 'client.value.empty', name, () => ({
+    class: name,
+    advice: 'JSON stores a Map or a Set as {}; convert it with Object.fromEntries or Array.from first',
+  }));
 }
 
 function inView(size: number, write: (view: DataView) => void): Uint8Array {

@@ -152,7 +152,10 @@ function addHiddenProperties(copy: object, original: object): void {
   }
 }
 
-/** No copy has the `#private` fields of its class. A getter or method that needs one throws a `TypeError`, and then runs on the original. */
+/**
+ * No copy has the `#private` fields of its class. A getter or method that needs one throws a `TypeError`, and then runs on the original.
+ * State in a hand-written `WeakMap` reads as undefined instead, so the manual forbids changing such an object while it waits.
+ */
 function adoptClass(copy: object, original: object, prototype: object | null): void {
   const withFallback =
     (method: () => unknown) =>
@@ -166,18 +169,21 @@ function adoptClass(copy: object, original: object, prototype: object | null): v
     };
   Object.setPrototypeOf(copy, prototype);
   for (let heir = copy; isInstance(heir); heir = Object.getPrototypeOf(heir) as object) {
-    const inherited = Object.getOwnPropertyDescriptors<unknown>(Object.getPrototypeOf(heir));
-    for (const [name, property] of Object.entries<{ get?: () => unknown; value?: unknown }>(inherited)) {
-      if (name === 'constructor' || Object.hasOwn(copy, name)) continue;
+    const parent = Object.getPrototypeOf(heir) as object;
+    for (const name of Reflect.ownKeys(parent)) {
+      const property: Member = Object.getOwnPropertyDescriptor(parent, name) ?? {};
+      // The members of a `class` are not enumerable. Others stay inherited, so that `for…in` finds them and `Object.keys` does not.
+      if (name === 'constructor' || Object.hasOwn(copy, name) || property.enumerable === true) continue;
       const { get, value } = property;
-      if (get !== undefined)
-        Object.defineProperty(copy, name, { ...property, enumerable: false, get: withFallback(get) });
+      if (get !== undefined) Object.defineProperty(copy, name, { ...property, get: withFallback(get) });
       else if (typeof value === 'function')
-        Object.defineProperty(copy, name, {
-          ...property,
-          enumerable: false,
-          value: withFallback(value as () => unknown),
-        });
+        Object.defineProperty(copy, name, { ...property, value: withFallback(value as () => unknown) });
     }
   }
+}
+
+interface Member {
+  readonly enumerable?: boolean;
+  readonly get?: () => unknown;
+  readonly value?: unknown;
 }

@@ -1,6 +1,6 @@
 /** Values are deserialized as they were serialized, and invalid bytes are refused. */
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Serde, serdes } from '../../src/index.ts';
 
 /** Any JSON value as text, also with member names like `toString` and `__proto__`. */
@@ -72,4 +72,15 @@ describe('a serde', () => {
     expect(value).toEqual(Uint8Array.of(2, 3));
     expect(value?.buffer).toBe(batch.buffer);
   });
+});
+
+it('JSON warns once about each kind of collection whose entries it leaves out', () => {
+  class Tags extends Set<number> {}
+  const logged: string[] = [];
+  const warn = vi.spyOn(console, 'warn').mockImplementation((line: string) => logged.push(line));
+  onTestFinished(() => warn.mockRestore());
+
+  for (const value of [{}, new Map(), new Tags([1]), new Tags([2])]) serdes.json.serialize(value, 'any');
+
+  expect(logged).toEqual([expect.stringContaining('Tags')]);
 });

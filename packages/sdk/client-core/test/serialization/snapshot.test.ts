@@ -115,6 +115,26 @@ test('a changed instance keeps its public fields, and its private ones stay read
   expect(JSON.stringify(snapshot())).toBe('[[0,1],2,3]');
 });
 
+test('a changed instance keeps its iterator and its enumerable getters', () => {
+  class Items extends Box<number> {
+    readonly #items = [1, 2];
+    [Symbol.iterator](): Iterator<number> {
+      return this.#items.values();
+    }
+  }
+  Object.defineProperty(Items.prototype, 'kind', { enumerable: true, get: () => 'items' });
+  const value = new Items(0);
+
+  const snapshot = takeSnapshot(value);
+  value.content = 9;
+  const restored = snapshot();
+
+  const names: string[] = [];
+  for (const name in restored) names.push(name);
+  expect([...restored]).toEqual([1, 2]);
+  expect(names).toEqual(['content', 'kind']);
+});
+
 test('the source text of a class does not decide whether it is copied', () => {
   class Linked extends Box<number> {
     link(): string {
