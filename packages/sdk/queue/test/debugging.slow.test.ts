@@ -142,6 +142,8 @@ test('a declared result type applies to handlers, result, getJob and events', as
 
   const result = await settle(queue.result(id));
   const job = await settle(queue.getJob(id));
+  // The listener reads the results on a stream of its own, so its event can come after both calls.
+  await advance(100);
 
   expectTypeOf(result).toEqualTypeOf<{ length: number }>();
   expectTypeOf<() => number>().not.toExtend<Parameters<typeof queue.work>[0]>();
