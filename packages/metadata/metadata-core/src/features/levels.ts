@@ -74,6 +74,7 @@ const capabilities = {
   replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },
   bucketObjections: { level: 13, words: 'Checks for a replaced cluster that still needs its bucket' },
   jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },
+  jobStalls: { level: 14, words: 'Stalls of jobs that count apart from their attempts' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */
