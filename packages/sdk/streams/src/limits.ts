@@ -104,12 +104,6 @@ export const slabBytes = 65_536;
 /** A key or value that could be larger gets memory of its own. */
 export const slabPieceBytesMax = 4_096;
 
-/** The nesting of a value that is written as JSON by our own code. A deeper one is left to `JSON.stringify`. */
-export const writtenDepthMax = 16;
-
-/** The length of a text that is written as JSON in a loop. A longer one is faster with native code. */
-export const loopedTextCharsMax = 128;
-
 /** The size of a flat object that is read from JSON by our own code. A larger one is left to `JSON.parse`. */
 export const flatBytesMax = 512;
 

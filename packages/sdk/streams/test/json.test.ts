@@ -1,55 +1,7 @@
-/** The fast ways to write and read JSON, against `JSON.stringify` and `JSON.parse`. */
+/** The fast way to read JSON, against `JSON.parse`. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { JsonReader } from '../src/encoding/json-reader.ts';
-import { jsonBinaryOf, jsonBytesOf } from '../src/encoding/json-writer.ts';
-import { isJson } from '../src/encoding/values.ts';
-
-const runs = { seed: 1, numRuns: 500 };
-const text = fc.oneof(
-  fc.string(),
-  fc.string({ unit: 'binary' }),
-  fc.constantFrom('\ud800', 'é'.repeat(200), '__proto__'),
-);
-
-test('the writer has the bytes of JSON.stringify for plain data, and gives up only at other data', () => {
-  const values = fc.anything({
-    ...{
-      key: text,
-      maxKeys: 3,
-      maxDepth: 3,
-      withDate: true,
-      withSet: true,
-      withSparseArray: true,
-      withBoxedValues: true,
-    },
-    values: [text, fc.double(), fc.integer(), fc.nat(11), fc.boolean(), fc.constantFrom(null, undefined, 2 ** 31)],
-  });
-
-  fc.assert(
-    fc.property(values, (value) => {
-      const [bytes, binary] = [jsonBytesOf(value, 'exact'), jsonBinaryOf(value)];
-      const expected = isJson(value) ? Buffer.from(JSON.stringify(value)).toString('latin1') : undefined;
-      fc.pre((expected?.length ?? 0) < 1_000);
-
-      expect([bytes && Buffer.from(bytes).toString('latin1'), binary]).toEqual([expected, expected]);
-    }),
-    runs,
-  );
-});
-
-test('the writer is right or gives up for each size around its limit, and overwrites no earlier result', () => {
-  const values = Array.from({ length: 300 }, (_, index) => [
-    ...Array<string>(38).fill('x'.repeat(97)),
-    ...[{ ['y'.repeat(index % 100)]: [[-1.234_567_890_123_456_7e-300]] }, 'z'.repeat(100 * Math.floor(index / 100))],
-  ]);
-
-  const written = values.map((value) => jsonBytesOf(value, 'visible'));
-
-  for (const [index, bytes] of written.entries())
-    if (bytes !== undefined) expect(Buffer.from(bytes).toString()).toBe(JSON.stringify(values[index]));
-  expect([written[0] === undefined, written.at(-1)]).toEqual([false, undefined]);
-});
 
 test('the reader has the result or the error of JSON.parse', () => {
   const tokens = [

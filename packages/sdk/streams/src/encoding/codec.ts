@@ -13,7 +13,6 @@ import {
   textOfBytes,
 } from './ids.ts';
 import { JsonReader } from './json-reader.ts';
-import { jsonBinaryOf, jsonBytesOf } from './json-writer.ts';
 import { native } from './slab.ts';
 import { checkCloneable, checkWritable, isJson, type LossListener, lossInJson } from './values.ts';
 
@@ -75,9 +74,8 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
     };
     return {
       ...general,
-      encode: (value, _headers, onLoss) =>
-        jsonBytesOf(value, 'visible') ?? reporting(bytesOfText(jsonOf(value)), value, onLoss),
-      pack: (value, onLoss) => jsonBinaryOf(value) ?? reporting(general.pack(value), value, onLoss),
+      encode: (value, _headers, onLoss) => reporting(bytesOfText(jsonOf(value)), value, onLoss),
+      pack: (value, onLoss) => reporting(binaryOfText(jsonOf(value)), value, onLoss),
       decode: (bytes) => (bytes === null ? decode(bytes) : reader.read(bytes)),
     };
   }
@@ -98,8 +96,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
 export const anyValue: Codec = {
   ...packing('any', packValue, unpackValue),
-  encode: (value, _headers, onLoss) =>
-    jsonBytesOf(value, 'exact') ?? (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value, onLoss)),
+  encode: (value, _headers, onLoss) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value, onLoss)),
   decode: (bytes) => (bytes === null ? null : decodeValue(bytes)),
 };
 
@@ -116,8 +113,6 @@ export const plainOutput: Codec = {
     if (typeof value === 'string') return bytesOfText(value);
     if (isBytes(value)) return copyBytes(value);
     if (typeof value === 'bigint') return bytesOfText(String(value));
-    const bytes = jsonBytesOf(value, 'visible');
-    if (bytes !== undefined) return bytes;
     checkWritable(value);
     return bytesOfText(jsonOf(value));
   },
@@ -139,10 +134,7 @@ function packing(format: string, pack: Codec['pack'], unpack: Codec['unpack']): 
 
 function packValue(value: unknown, onLoss?: LossListener): string {
   if (Number.isFinite(value) && !Object.is(value, -0)) return String(value);
-  return (
-    jsonBinaryOf(value) ??
-    (isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value, onLoss).toString('latin1'))
-  );
+  return isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value, onLoss).toString('latin1');
 }
 
 function decodeValue(bytes: Uint8Array): unknown {
