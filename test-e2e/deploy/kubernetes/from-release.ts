@@ -27,19 +27,17 @@ export async function runHelmUpgrade(
   const released = { name: image.name, tag: 'released' };
   const sdkFolder = join(program, '../../../../../dist');
   const upgrade = ['upgrade', 'ottla', chart, '--reuse-values', imageFlag(image)];
-  // The released chart has put this secret into its ConfigMap.
   const secret = 'a-secret-of-the-test-with-more-than-32-characters';
   const values = [
     imageFlag(released),
     `--set=settings.http.token.secrets=${secret}`,
-    '--set=settingsSecret=own,settings.num.partitions=2',
+    '--set=settingsSecret=own,settings.num.partitions=2,settings.log.retention.ms=30d',
   ];
   await cluster.kubectl('create', 'secret', 'generic', 'own', '--from-literal=OTTLA_NUM_PARTITIONS=5');
   const change = (): Promise<void> =>
     underLoad(cluster, (servedBy) =>
       withReleasedClients(cluster, sdkFolder, async () => {
         await servedBy([10, 11, 12]);
-        await cluster.kubectl('patch', 'configmap/ottla', '--patch={"data":{"OTTLA_LOG_RETENTION_MS":"30d"}}');
         for (const command of [upgrade, ['rollback', 'ottla'], upgrade]) {
           const before = cluster.pods.running();
           await helm.must(...command);
@@ -54,7 +52,7 @@ export async function runHelmUpgrade(
           if (stdout.includes(ottlaVersion) !== (command === upgrade) || !stdout.includes(secret))
             throw new Error(`after helm ${command.join(' ')}, the version and the secret are ${stdout}`);
           const own = await cluster.pods.exec('ottla-0', 'printenv', 'OTTLA_NUM_PARTITIONS', 'OTTLA_LOG_RETENTION_MS');
-          expect(own.stdout, 'the settings that the user has put into a Secret and the ConfigMap').toBe('5\n30d\n');
+          expect(own.stdout, 'the settings that the user has put into a Secret and the values').toBe('5\n30d\n');
         }
         await cluster.ottla('cluster', 'upgrade', '--execute');
         await servedBy([10, 11, 12]);
