@@ -93,21 +93,29 @@ export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, 
   let renewed: Lock | undefined;
   const event = eventOf(one, cause.reason);
   for (let offset = startOffset; offset < endOffset; offset += 1) {
+    const startedMs = verdict === 'putBack' ? undefined : locks.of(offset)?.startedMs;
     if (renews) renewed = renew(parts, offset, { holder, worker, begins: verdict === 'begin' }, renewed);
     else locks.remove(offset);
     if (!renews && records.cancellations.has(offset)) {
       if (verdict === 'putBack') undoDelivery(parts, offset, one);
-      records.cancel(offset);
+      records.cancel(offset, startedMs);
       continue;
     }
     if (verdict === 'accept') records.totals.accepted += 1;
-    if (event !== undefined) records.addEvent(offset, event);
+    if (event !== undefined) records.addEvent(offset, event, renews ? undefined : startedMs);
     if (verdict === 'renew' && value !== undefined) records.history.note(offset, { progress: value });
     if (verdict === 'accept') records.finish(offset);
     else if (verdict === 'gap') records.lose(offset);
     else if (verdict === 'putBack' || verdict === 'postpone') undoDelivery(parts, offset, one);
     else if (!renews)
-      records.retry(offset, { cause, isSuspect: verdict === 'release', delayMs, workerName: worker.name, stack });
+      records.retry(offset, {
+        cause,
+        isSuspect: verdict === 'release',
+        delayMs,
+        workerName: worker.name,
+        stack,
+        startedMs,
+      });
   }
 }
 
@@ -122,10 +130,11 @@ function renew(
   const isReserved = before.isReserved && !begins;
   const sinceMs = records.now.monotonicMs;
   const untilMs = sinceMs + lockMsOf(records.rules, worker);
+  const startedMs = before.isReserved && begins ? sinceMs : (before.startedMs as number);
   const lock =
-    previous?.isReserved === isReserved && previous.workerId === before.workerId
+    previous?.isReserved === isReserved && previous.workerId === before.workerId && previous.startedMs === startedMs
       ? previous
-      : newLock({ ...before, holder, workerName: worker.name, sinceMs, untilMs, isReserved });
+      : newLock({ ...before, holder, workerName: worker.name, sinceMs, untilMs, startedMs, isReserved });
   locks.remove(offset);
   locks.add(offset, lock);
   if (isReserved !== before.isReserved) records.table.markDirty(pageOf(offset));

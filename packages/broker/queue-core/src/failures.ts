@@ -12,9 +12,10 @@ interface Entry {
   readonly attempts: string;
 }
 
-type Row = readonly [attempt: number, atMs: number, worker: string, error: string];
+/** `ranMs` occurs from feature level 14 on. */
+type Row = readonly [attempt: number, atMs: number, worker: string, error: string, ranMs?: number];
 
-const rowTypes = 'number,number,string,string';
+const rowTypes = /^number,number,string,string(,number)?$/;
 
 /** The last failed attempts of each record, and the stack trace of the newest one. They are stored from feature level 12 on. */
 export class Failures {
@@ -30,13 +31,20 @@ export class Failures {
   of(offset: number): RecordFailures | undefined {
     const entry = this.#entryOf.get(offset);
     if (entry === undefined) return undefined;
-    const attempts = rowsOf(entry).map(([attempt, atMs, worker, error]) => ({ attempt, atMs, worker, error }));
+    const attempts = rowsOf(entry).map(([attempt, atMs, worker, error, ranMs]) => ({
+      attempt,
+      atMs,
+      ranMs,
+      worker,
+      error,
+    }));
     return { stack: entry.stack, attempts };
   }
 
-  add(offset: number, { attempt, atMs, worker, error }: FailedAttempt, stack: string): void {
+  add(offset: number, { attempt, atMs, ranMs, worker, error }: FailedAttempt, stack: string): void {
     const before = this.#entryOf.get(offset);
-    const row: Row = [attempt, atMs, worker, shortened(error, earlierErrorCharsMax)];
+    const untimed = [attempt, atMs, worker, shortened(error, earlierErrorCharsMax)] as const;
+    const row: Row = ranMs === undefined ? untimed : [...untimed, ranMs];
     const rows = [...(before === undefined ? [] : rowsOf(before)), row].slice(-failuresPerRecordMax);
     this.drop(offset);
     const values = { offset, stack: shortened(stack, stackCharsMax), attempts: JSON.stringify(rows) };
@@ -76,7 +84,7 @@ function rowsOf({ attempts }: Entry): Row[] {
 function isReadable({ attempts }: Entry): boolean {
   const rows = parseJson(attempts);
   return (
-    Array.isArray(rows) && rows.every((row) => Array.isArray(row) && row.map((one) => typeof one).join() === rowTypes)
+    Array.isArray(rows) && rows.every((row) => Array.isArray(row) && rowTypes.test(row.map((one) => typeof one).join()))
   );
 }
 

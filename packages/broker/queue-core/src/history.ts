@@ -1,7 +1,8 @@
 import { Failures } from './failures.ts';
-import { recordsPerStepMax } from './limits.ts';
+import { recordsPerStepMax, unlistedResultsMs } from './limits.ts';
+import { OffsetIndex } from './offset-index.ts';
 import { bytesOf, ListKind, StoredList } from './stored-list.ts';
-import type { JobEvent, StoredPage } from './types.ts';
+import type { JobEvent, QueueRules, StoredPage } from './types.ts';
 
 /** The last error and the progress of an unfinished or dead record. Absent texts are empty. */
 export interface Note {
@@ -30,29 +31,32 @@ const expiredEvent = {
   value: '',
   error: '',
   duplicateOf: -1,
+  ranMs: -1,
 } as const;
 
 /** What has happened to records, beyond their phase. It decides no delivery, so its oldest entries go when memory is short. */
 export class History {
   /** The newest event is never deleted, so the sequence of a reader stays valid at the next leader. */
-  readonly events: StoredList<JobEvent> = new StoredList<JobEvent>(ListKind.events, { sequence: 0, ...expiredEvent });
+  readonly events: StoredList<JobEvent> = new StoredList<JobEvent>(
+    ListKind.events,
+    { sequence: 0, ...expiredEvent },
+    1,
+  );
   readonly notes: StoredList<Note> = new StoredList(ListKind.notes, noNote);
   /** Those of a finished record stay as long as the event of its end. */
   readonly failures: Failures = new Failures();
+  /** The completed records that are listed. After an interrupted write, a record with such an event can be unfinished. */
+  readonly completed: OffsetIndex = new OffsetIndex((offset) => this.#isListed(offset) && this.#isFinished(offset));
   readonly #isFinished: (offset: number) => boolean;
   /** Has exactly the entries of `notes`. */
   readonly #noteOf = new Map<number, Note>();
   /** The last end in `events` for each offset, and for each id without the duplicates. */
   readonly #endOf = new Map<number | string, JobEvent>();
-  #completed = 0;
+  /** The events below this sequence are beyond the limit of completed records. */
+  #listedFrom = 0;
 
   constructor(isFinished: (offset: number) => boolean) {
     this.#isFinished = isFinished;
-  }
-
-  /** The number of `completed` events. */
-  get completed(): number {
-    return this.#completed;
   }
 
   get bytes(): number {
@@ -74,14 +78,6 @@ export class History {
 
   endOf(offsetOrId: number | string): JobEvent | undefined {
     return this.#endOf.get(offsetOrId);
-  }
-
-  /** The completed records from this offset on whose outcome is kept, ascending. */
-  completedOffsets(fromOffset: number): Float64Array {
-    const offsets: number[] = [];
-    for (const [name, { kind, offset }] of this.#endOf)
-      if (name === offset && kind === 'completed' && offset >= fromOffset) offsets.push(offset);
-    return Float64Array.from(offsets).sort();
   }
 
   /** The last finished or dead record with this id. */
@@ -135,19 +131,27 @@ export class History {
     return { events, nextSequence, hasMissed };
   }
 
-  /** Drops the events up to this wall time, and the oldest entries of a list above this size. */
-  trim(expiredMs: number, bytesMax: number): void {
+  /** Forgets the outcome of a completed record. */
+  forget(offset: number): void {
+    const end = this.#endOf.get(offset) as JobEvent;
+    this.#unindex(end);
+    this.events.update(end, expiredEvent);
+  }
+
+  /** Drops the events that the rules do not keep at this wall time, and the oldest entries of a list above this size. */
+  trim(wallMs: number, { resultsMs, completedMax }: QueueRules, bytesMax: number): void {
     const { events, notes, failures } = this;
+    if (completedMax > 0) this.#unlistOldest(completedMax);
     failures.trim(bytesMax);
     for (let left = recordsPerStepMax; left > 0 && notes.bytes > bytesMax; left -= 1)
       this.#dropNote((notes.first as Note).offset);
     for (let left = recordsPerStepMax; left > 0; left -= 1) {
       const { first } = events;
-      if (first === undefined || (first.atMs > expiredMs && events.bytes <= bytesMax)) return;
+      if (first === undefined) return;
+      const keptMs = first.sequence < this.#listedFrom ? Math.min(resultsMs, unlistedResultsMs) : resultsMs;
+      if (first.atMs > wallMs - keptMs && events.bytes <= bytesMax) return;
       if (events.size === 1 && first.kind === 'expired') return;
-      for (const name of [first.offset, first.customId]) if (this.#endOf.get(name) === first) this.#endOf.delete(name);
-      if (failures.list.size > 0 && this.#isForgotten(first.offset)) failures.drop(first.offset);
-      if (first.kind === 'completed') this.#completed -= 1;
+      this.#unindex(first);
       if (events.size > 1) events.delete(first);
       else events.update(first, expiredEvent);
     }
@@ -185,9 +189,36 @@ export class History {
 
   #index(event: JobEvent): void {
     if (event.kind === 'progress' || event.kind === 'expired') return;
-    if (event.kind === 'completed') this.#completed += 1;
-    if (event.kind === 'redriven') this.#endOf.delete(event.offset);
-    else this.#endOf.set(event.offset, event);
+    this.#setEnd(event.offset, event.kind === 'redriven' ? undefined : event);
     if (event.customId !== '' && event.kind !== 'duplicate') this.#endOf.set(event.customId, event);
+  }
+
+  #unindex(event: JobEvent): void {
+    const { offset, customId } = event;
+    if (this.#endOf.get(offset) === event) this.#setEnd(offset, undefined);
+    if (this.#endOf.get(customId) === event) this.#endOf.delete(customId);
+    if (this.failures.list.size > 0 && this.#isForgotten(offset)) this.failures.drop(offset);
+  }
+
+  #setEnd(offset: number, end: JobEvent | undefined): void {
+    if (this.#isListed(offset)) this.completed.delete(offset);
+    if (end === undefined) this.#endOf.delete(offset);
+    else this.#endOf.set(offset, end);
+    if (end?.kind === 'completed') this.completed.add(offset);
+  }
+
+  #isListed(offset: number): boolean {
+    const end = this.#endOf.get(offset);
+    return end?.kind === 'completed' && end.sequence >= this.#listedFrom;
+  }
+
+  /** Their events stay for a moment. With a limit of 10, most of 100 records that complete together would otherwise reach no listener. */
+  #unlistOldest(countMax: number): void {
+    while (this.completed.size > countMax) {
+      const sequence = Math.max(this.#listedFrom, (this.events.first as JobEvent).sequence);
+      const event = this.events.at(sequence);
+      if (event?.kind === 'completed' && this.#endOf.get(event.offset) === event) this.completed.delete(event.offset);
+      this.#listedFrom = sequence + 1;
+    }
   }
 }

@@ -2,17 +2,9 @@ import { obstacleOf } from './acquire.ts';
 import type { QueueParts } from './changes.ts';
 import type { EventPage } from './history.ts';
 import { recordsPerStepMax, searchedOffsetsMax } from './limits.ts';
+import { mergeOffsets, type OffsetSearch } from './offset-index.ts';
 import { Flag, Phase, pageOf, phaseMask, Trait } from './record-table.ts';
-import type { Holder, JobOutcome, JobStatus, ListedState, RecordFailures } from './types.ts';
-
-const phaseOf: Readonly<Record<ListedState, number>> = {
-  ready: Phase.available,
-  blocked: Phase.available,
-  delayed: Phase.waiting,
-  active: Phase.held,
-  dying: Phase.dying,
-  dead: Phase.dead,
-};
+import type { Holder, JobOutcome, JobStatus, ListableState, RecordFailures } from './types.ts';
 
 /** Looks up, lists and changes the single records of a queue. The shell calls `advance` of the queue first. */
 export class Jobs {
@@ -52,7 +44,7 @@ export class Jobs {
 
   /** The number of accepted records whose outcome is kept. */
   get completed(): number {
-    return this.#parts.records.history.completed;
+    return this.#parts.records.history.completed.size;
   }
 
   events(fromSequence: number, bytesMax: number): EventPage {
@@ -62,6 +54,12 @@ export class Jobs {
   /** Whether the delay and the options of this offset are known. */
   isRead(offset: number): boolean {
     return offset < this.#parts.intake.nextOffset && (this.#parts.records.table.state(offset) & Flag.unread) === 0;
+  }
+
+  /** Whether that holds for all offsets below this one. */
+  hasRead(endOffset: number): boolean {
+    const { intake, records } = this.#parts;
+    return intake.nextOffset >= endOffset && records.table.count((state) => (state & Flag.unread) !== 0) === 0;
   }
 
   /** Whether all ids below this offset are known. */
@@ -84,6 +82,24 @@ export class Jobs {
   }
 
   status(offset: number): JobStatus {
+    const status = this.#untimedStatus(offset);
+    return { ...status, ...this.#timesOf(status) };
+  }
+
+  /** The start of the running or last attempt, and for a dead record its end. */
+  #timesOf({ offset, state, attempts, failures, finishedMs }: JobStatus): Pick<JobStatus, 'startedMs' | 'finishedMs'> {
+    const { records, locks } = this.#parts;
+    if (state === 'active') return { startedMs: this.#wallMsOf(locks.of(offset)?.startedMs) };
+    const end = records.history.endOf(offset);
+    if (finishedMs !== undefined && end !== undefined && end.ranMs >= 0) return { startedMs: end.atMs - end.ranMs };
+    // After a redrive, or if the start of a completed attempt is unknown, the last failure belongs to another attempt.
+    const last = failures?.attempts.at(-1);
+    const failure = state !== 'completed' && last?.attempt === attempts ? last : undefined;
+    const startedMs = failure?.ranMs === undefined ? undefined : failure.atMs - failure.ranMs;
+    return state === 'dead' || state === 'dying' ? { startedMs, finishedMs: end?.atMs ?? last?.atMs } : { startedMs };
+  }
+
+  #untimedStatus(offset: number): JobStatus {
     const { table, history } = this.#parts.records;
     if (offset >= this.#parts.intake.nextOffset) return { offset, state: 'ready', waitsFor: 'read', attempts: 0 };
     if (table.phase(offset) !== Phase.finished) {
@@ -105,28 +121,35 @@ export class Jobs {
     };
   }
 
-  /** Some records in this state, ascending. A further call continues at `nextOffset`, which is Infinity at the end. */
+  /** Some records in these states. If there are more, a further call continues at `nextOffset`. */
   list(
-    state: ListedState | 'completed',
-    fromOffset: number,
-    countMax: number,
-  ): { readonly jobs: JobStatus[]; readonly nextOffset: number } {
-    const { table, history } = this.#parts.records;
-    if (state === 'completed') {
-      const offsets = history.completedOffsets(fromOffset);
-      const completed = Array.from(offsets.subarray(0, countMax), (offset) => this.status(offset));
-      return { jobs: completed, nextOffset: offsets[countMax] ?? Infinity };
+    states: readonly ListableState[],
+    search: OffsetSearch,
+  ): { readonly jobs: JobStatus[]; readonly nextOffset: number | undefined } {
+    const { offsets, nextOffset } = this.#search(states, search);
+    return { jobs: offsets.map((offset) => this.status(offset)), nextOffset };
+  }
+
+  /**
+   * Promotes or removes some records in these states, which must all be read. A further step continues below the returned `endOffset`,
+   * until that is 0. The newest come first, because the end of a ready record makes the next one with its key ready too.
+   */
+  changeAll(
+    change: 'promote' | 'remove',
+    states: readonly ListableState[],
+    endOffset: number,
+  ): { readonly count: number; readonly endOffset: number } {
+    const { records } = this.#parts;
+    const search = { fromOffset: endOffset - 1, direction: -1, countMax: recordsPerStepMax } as const;
+    const { offsets, nextOffset = -1 } = this.#search(states, search);
+    for (const offset of offsets) {
+      const phase = records.table.phase(offset);
+      if (change === 'promote') this.promote(offset);
+      else if (phase === Phase.finished) records.history.forget(offset);
+      else if (phase === Phase.dead) records.finish(offset);
+      else this.#discard(offset);
     }
-    const phase = phaseOf[state];
-    const jobs: JobStatus[] = [];
-    const untilOffset = table.first(fromOffset, () => true) + searchedOffsetsMax;
-    const isInPhase = (one: number): boolean => (one & phaseMask) === phase;
-    if (table.count(isInPhase) === 0) return { jobs, nextOffset: Infinity };
-    let offset = table.first(fromOffset, isInPhase, untilOffset);
-    for (; offset < untilOffset && jobs.length < countMax; offset = table.first(offset + 1, isInPhase, untilOffset))
-      if (phase !== Phase.available || this.#isBlocked(offset) === (state === 'blocked'))
-        jobs.push(this.status(offset));
-    return { jobs, nextOffset: table.first(Math.min(offset, untilOffset), () => true) };
+    return { count: offsets.length, endOffset: nextOffset + 1 };
   }
 
   /** Ends a waiting or dead record. A held one needs `cancelHeld`, because its handler may have had its effect. */
@@ -166,11 +189,7 @@ export class Jobs {
     return true;
   }
 
-  /**
-   * Cancels some of the ready and blocked records in the range, and the delayed ones if asked. It stops at the first unread
-   * one. They get no events, because a backlog would push all results out of the history. The exception is a record
-   * whose id has the outcome of an earlier one, which a lookup by that id would otherwise return.
-   */
+  /** Cancels some of the ready and blocked records in the range, and the delayed ones if asked. It stops at the first unread one. */
   drain(
     startOffset: number,
     endOffset: number,
@@ -188,13 +207,9 @@ export class Jobs {
     let count = 0;
     let offset = table.first(startOffset, isDrained, untilOffset);
     for (; offset < untilOffset && count < recordsPerStepMax && this.isRead(offset); count += 1) {
-      const id = records.ids.idOf(offset);
-      if (id !== undefined && records.history.endOf(id) !== undefined) records.addEvent(offset, { kind: 'cancelled' });
-      records.takenIds.release(offset);
-      records.finish(offset);
+      this.#discard(offset);
       offset = table.first(offset + 1, isDrained, untilOffset);
     }
-    records.totals.cancelled += count;
     return { count, nextOffset: Math.max(startOffset, Math.min(offset, untilOffset)) };
   }
 
@@ -209,6 +224,27 @@ export class Jobs {
       offset = records.table.first(offset + 1, isDead);
     }
     return { count, nextOffset: Math.min(offset, endOffset) };
+  }
+
+  /**
+   * A drained record gets no event, because a backlog would push all results out of the history. The exception is a record whose id
+   * has the outcome of an earlier one, which a lookup by that id would otherwise return.
+   */
+  #discard(offset: number): void {
+    const { records } = this.#parts;
+    const id = records.ids.idOf(offset);
+    if (id !== undefined && records.history.endOf(id) !== undefined) records.addEvent(offset, { kind: 'cancelled' });
+    records.takenIds.release(offset);
+    records.finish(offset);
+    records.totals.cancelled += 1;
+  }
+
+  #search(states: readonly ListableState[], search: OffsetSearch): ReturnType<typeof mergeOffsets> {
+    const { table, history } = this.#parts.records;
+    return mergeOffsets(
+      states.map((state) => (state === 'completed' ? history.completed : table.listed[state])),
+      search,
+    );
   }
 
   #isBlocked(offset: number): boolean {
@@ -255,6 +291,6 @@ export class Jobs {
 
   #wallMsOf(monotonicMs = Infinity): number | undefined {
     const { now } = this.#parts.records;
-    return monotonicMs === Infinity ? undefined : Math.ceil(now.wallMs + monotonicMs - now.monotonicMs);
+    return Number.isFinite(monotonicMs) ? Math.ceil(now.wallMs + monotonicMs - now.monotonicMs) : undefined;
   }
 }

@@ -97,6 +97,9 @@ export const evictedPerWriteShare = 0.05;
  */
 export const historyBytesMax: number = 16 * 1024 * 1024;
 
+/** Milliseconds after its end for which `result` and `listen` still get the outcome of a job that is beyond the count of `keep.completed`. */
+export const unlistedResultsMs = 60_000;
+
 /** The share of the memory for queues that events, results, last errors and stack traces may use. Above it, the oldest ones are dropped early. */
 export const historyMemoryShare = 0.125;
 
@@ -115,7 +118,7 @@ export const listPageEntries = 32;
 /** The estimated memory at which such a page takes no further entry, because each change writes the whole page. */
 export const listPageBytesMax = 16_384;
 
-/** Offsets that one step of a listing or a drain searches. The next step continues behind them. */
+/** Offsets that one step of a drain searches. The next step continues behind them. */
 export const searchedOffsetsMax = 500_000;
 
 /** The share of a queue's rate that its partitions together request beyond what their workers ask for. */

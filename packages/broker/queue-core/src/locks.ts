@@ -16,6 +16,8 @@ export interface LockTerms {
   /** On the monotonic clock, like `untilMs`. No record joins the lock later. */
   readonly sinceMs: number;
   readonly untilMs: number;
+  /** When the delivery began, also after renewals; -Infinity if that was at an earlier leader. Default: `sinceMs`. */
+  readonly startedMs?: number;
   /** Whether the records are suspected of crashing their workers. */
   readonly hasSuspects: boolean;
   /** The worker must say `begin` before it starts a handler, so none has started. */
@@ -122,6 +124,7 @@ export function lockMsOf({ lockMs, lockGraceMs }: QueueRules, { hasGrace }: Work
   return hasGrace ? lockMs + lockGraceMs : lockMs;
 }
 
-export function newLock({ holder, workerName, workerId, sinceMs, untilMs, hasSuspects, isReserved }: LockTerms): Lock {
-  return { holder, workerName, workerId, sinceMs, untilMs, hasSuspects, isReserved, offsets: [], size: 0 };
+export function newLock(terms: LockTerms): Lock {
+  const { holder, workerName, workerId, sinceMs, untilMs, startedMs = sinceMs, hasSuspects, isReserved } = terms;
+  return { holder, workerName, workerId, sinceMs, untilMs, startedMs, hasSuspects, isReserved, offsets: [], size: 0 };
 }

@@ -66,12 +66,12 @@ export class PairHeap {
   }
 
   /** Removes the pairs whose offset fails the test. */
-  retain(test: (offset: number) => boolean): void {
+  retain(test: (offset: number, rank: number) => boolean): void {
     const size = this.#size;
     this.#size = 0;
     // A push writes only to places up to the one that was just read.
     for (let place = 0; place < size; place += 1)
-      if (test(this.#offset(place))) this.push(this.#rank(place), this.#offset(place));
+      if (test(this.#offset(place), this.#rank(place))) this.push(this.#rank(place), this.#offset(place));
     this.#chunks.splice((this.#size >> chunkBits) + 2);
   }
 

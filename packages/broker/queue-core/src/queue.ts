@@ -126,6 +126,7 @@ export class Queue {
       workerId: undefined,
       sinceMs: now.monotonicMs,
       untilMs: now.monotonicMs + lockMs,
+      startedMs: -Infinity,
       hasSuspects: false,
       isReserved: false,
     };
@@ -338,7 +339,8 @@ export class Queue {
     const { history } = this.#records;
     const spareBytes = this.isStoreFull ? -Infinity : historyMemoryShare * bytesMax - historyBytes;
     history.trim(
-      (now.expiryMs ?? now.wallMs) - this.rules.resultsMs,
+      now.expiryMs ?? now.wallMs,
+      this.rules,
       Math.max(historyBytesMin, Math.min(historyBytesMax, history.largestListBytes + spareBytes)),
     );
     this.#trimTakenIds(now);
@@ -446,7 +448,7 @@ export class Queue {
   }
 
   #endUnanswered(offset: number, delayMs: number | undefined): void {
-    const { workerName, isReserved } = this.#locks.of(offset) as Lock;
+    const { workerName, isReserved, startedMs } = this.#locks.of(offset) as Lock;
     const lapses = this.#lapses.get(offset) ?? 0;
     this.#lapses.delete(offset);
     if (isReserved && lapses < lapsedReservationsMax.perRecord) {
@@ -458,7 +460,7 @@ export class Queue {
       return;
     }
     this.#locks.remove(offset);
-    this.#records.retry(offset, { cause: unanswered, isSuspect: true, workerName, delayMs });
+    this.#records.retry(offset, { cause: unanswered, isSuspect: true, workerName, delayMs, startedMs });
   }
 
   #trimTakenIds({ wallMs, expiryMs = wallMs }: Moment): void {

@@ -9,6 +9,8 @@
  */
 import { assert } from '@ottla/base';
 import { estimatedBytes, pageOffsets } from './limits.ts';
+import { OffsetIndex } from './offset-index.ts';
+import type { ListedState } from './types.ts';
 
 /** The numbers are stored. */
 export const Phase = { finished: 0, available: 1, waiting: 2, held: 3, dying: 4, dead: 5 } as const;
@@ -65,6 +67,12 @@ interface Page {
   traits: Uint16Array | undefined;
 }
 
+function moveBetween(from: OffsetIndex | undefined, to: OffsetIndex | undefined, offset: number): void {
+  if (from === to) return;
+  from?.delete(offset);
+  to?.add(offset);
+}
+
 /** The stored part of a state. A first wait follows from the log, and a back-off begins with another change. */
 function storedPart(state: number): number {
   const phase = state & phaseMask;
@@ -72,6 +80,24 @@ function storedPart(state: number): number {
 }
 
 export class RecordTable {
+  /** The records in each state that users see. */
+  readonly listed: Readonly<Record<ListedState, OffsetIndex>> = {
+    ready: this.#newIndex(),
+    blocked: this.#newIndex(),
+    delayed: this.#newIndex(),
+    active: this.#newIndex(),
+    dying: this.#newIndex(),
+    dead: this.#newIndex(),
+  };
+  /** By the numbers of `Phase`. */
+  readonly #listedByPhase = [
+    undefined,
+    this.listed.ready,
+    this.listed.delayed,
+    this.listed.active,
+    this.listed.dying,
+    this.listed.dead,
+  ];
   /** The indexes of the pages that differ from their stored form. */
   readonly #dirty = new Set<number>();
   readonly #pages = new Map<number, Page>();
@@ -135,6 +161,8 @@ export class RecordTable {
     const page = this.#find(offset) ?? this.#create(pageOf(offset));
     const at = offset - page.startOffset;
     const before = page.bytes[at] as number;
+    const traits = page.traits?.[at] ?? 0;
+    moveBetween(this.#indexOf(before, traits), this.#indexOf(state, traits), offset);
     page.bytes[at] = state;
     if (state === 0) this.setDeliveries(offset, 0);
     if (state === 0 && page.traits !== undefined) this.setTraits(offset, 0);
@@ -188,6 +216,8 @@ export class RecordTable {
     if (page.traits === undefined) this.#columns += 0.5;
     page.traits ??= new Uint16Array(pageOffsets);
     page.traits[offset - page.startOffset] = traits;
+    const state = this.state(offset);
+    moveBetween(this.#indexOf(state, traits ^ changed), this.#indexOf(state, traits), offset);
     if ((changed & Trait.parked) !== 0) this.#parked += (traits & Trait.parked) === 0 ? -1 : 1;
     if ((changed & (Trait.undecided | Trait.ownTime)) !== 0) this.markDirty(pageOf(offset));
   }
@@ -268,6 +298,19 @@ export class RecordTable {
   /** Ascending. */
   dirtyPages(): number[] {
     return [...this.#dirty].sort((one, other) => one - other);
+  }
+
+  #newIndex(): OffsetIndex {
+    const index: OffsetIndex = new OffsetIndex(
+      (offset) => this.#indexOf(this.state(offset), this.traits(offset)) === index,
+    );
+    return index;
+  }
+
+  #indexOf(state: number, traits: number): OffsetIndex | undefined {
+    const phase = state & phaseMask;
+    const isBlocked = (state & Flag.blocked) !== 0 || (traits & Trait.parked) !== 0;
+    return phase === Phase.available && isBlocked ? this.listed.blocked : this.#listedByPhase[phase];
   }
 
   #find(offset: number): Page | undefined {

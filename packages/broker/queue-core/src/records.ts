@@ -4,7 +4,7 @@ import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
 import { Limiter } from './limiter.ts';
-import { estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
+import { deadRecordsMin, estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
 import { Moves } from './moves.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ReadyRecords } from './ready-records.ts';
@@ -33,6 +33,8 @@ export interface Failure {
   readonly isSuspect: boolean;
   readonly workerName: string;
   readonly stack?: string | undefined;
+  /** That of its lock. */
+  readonly startedMs?: number | undefined;
   /** Default: the back-off of the group. */
   readonly delayMs?: number | undefined;
 }
@@ -109,6 +111,7 @@ export class Records {
 
   /** The time until the next change that needs no input. */
   wakeInMs(now: Moment): number {
+    if (this.#hasTooManyDead) return 0;
     const { wallMs, expiryMs = wallMs } = now;
     return Math.min(this.#waiting.firstRank - wallMs, this.#dead.firstRank - expiryMs, this.limiter.wakeInMs(now));
   }
@@ -164,6 +167,7 @@ export class Records {
       const offset = this.#dead.pop();
       if (table.phase(offset) === Phase.dead && table.time(offset) <= expiryMs) this.finish(offset);
     }
+    if (this.#hasTooManyDead) this.#limitDead();
     this.limiter.advance(monotonicMs);
     // A cancelled record would keep its entry until its time, which may be a year ahead.
     if (this.#waiting.size > this.#waitingSizeMin && this.#waiting.size > 4 * table.count(isWaiting)) {
@@ -172,11 +176,13 @@ export class Records {
     }
   }
 
-  /** Adds an event, if the group keeps them. The record must not have ended yet. */
-  addEvent(offset: number, details: EventDetails): void {
+  /** Adds an event, if the group keeps them. The record must not have ended yet. `startedMs` is that of the lock that ends with it. */
+  addEvent(offset: number, details: EventDetails, startedMs?: number): void {
     if (this.rules.resultsMs === 0) return;
     const attempts = this.table.deliveries(offset);
-    this.history.add({ offset, attempts, customId: this.#idOf(offset), atMs: Math.floor(this.now.wallMs), ...details });
+    const atMs = Math.floor(this.now.wallMs);
+    const ranMs = this.#ranMs(startedMs) ?? -1;
+    this.history.add({ offset, attempts, customId: this.#idOf(offset), atMs, ranMs, ...details });
   }
 
   /** Forgets the oldest dead records before their time. */
@@ -204,10 +210,10 @@ export class Records {
   }
 
   /** The record must have no lock. */
-  cancel(offset: number): void {
+  cancel(offset: number, startedMs?: number): void {
     this.totals.cancelled += 1;
     this.takenIds.release(offset);
-    this.addEvent(offset, { kind: 'cancelled' });
+    this.addEvent(offset, { kind: 'cancelled' }, startedMs);
     // An unread record with this id may have been added after the cancellation, while the handler was still running.
     this.#releaseId(offset, this.cancellations.has(offset));
     this.cancellations.delete(offset);
@@ -231,12 +237,13 @@ export class Records {
     assert(table.phase(offset) === Phase.held, 'only a delivery can fail');
     const deliveries = table.deliveries(offset);
     if (this.cancellations.has(offset)) {
-      this.cancel(offset);
+      this.cancel(offset, how.startedMs);
       return;
     }
     if (rules.keepsFailures) {
       const atMs = Math.floor(this.now.wallMs);
-      const attempt = { attempt: deliveries, atMs, worker: how.workerName, error: errorOf(how.cause) };
+      const ranMs = this.#ranMs(how.startedMs);
+      const attempt = { attempt: deliveries, atMs, ranMs, worker: how.workerName, error: errorOf(how.cause) };
       this.history.failures.add(offset, attempt, how.stack ?? '');
     }
     if (how.cause.kind === 'rejected' || deliveries >= this.deliveriesMax(offset)) {
@@ -276,6 +283,27 @@ export class Records {
     this.moves.setDeath(offset, untilMs, this.table.deliveries(offset));
     this.table.setTime(offset, untilMs);
     this.#dead.push(untilMs, offset);
+  }
+
+  #ranMs(startedMs = -Infinity): number | undefined {
+    const isKnown = this.rules.storesDurations && startedMs > -Infinity;
+    return isKnown ? Math.round(this.now.monotonicMs - startedMs) : undefined;
+  }
+
+  get #hasTooManyDead(): boolean {
+    return this.rules.deadMax > 0 && this.table.listed.dead.size > this.rules.deadMax;
+  }
+
+  /** The lowest offsets go first. By their times, the newest records would go first after `deadMs` was lowered. */
+  #limitDead(): void {
+    const { table } = this;
+    const { dead } = table.listed;
+    for (let left = recordsPerStepMax, offset = 0; left > 0 && this.#hasTooManyDead; left -= 1) {
+      offset = dead.next(offset, 1);
+      this.finish(offset);
+    }
+    if (this.#dead.size > 2 * dead.size + deadRecordsMin)
+      this.#dead.retain((offset, untilMs) => table.phase(offset) === Phase.dead && table.time(offset) === untilMs);
   }
 
   /** A dead record has its id only in its note. */

@@ -37,18 +37,24 @@ export class StoredList<Entry extends Sequenced> {
   readonly dirty: Set<number> = new Set();
   /** Ascending. No page is empty. */
   readonly #pages = new Map<number, Entry[]>();
-  /** The names and types of the stored values, in their order. */
-  readonly #fields: readonly (readonly [name: string, type: string])[];
+  /** The names of the stored values in their order, each with the value of the sample. */
+  readonly #fields: readonly (readonly [name: string, sample: unknown])[];
+  /** The number of values that every stored entry has. */
+  readonly #requiredFields: number;
   #nextSequence = 0;
   /** The estimated memory of all that was added to the last page. */
   #lastPageBytes = 0;
   #size = 0;
   #bytes = 0;
 
-  /** The fields of `sample` are stored, in its order. They are numbers and texts. */
-  constructor(kind: number, sample: Entry) {
+  /**
+   * The fields of `sample` are stored, in its order. They are numbers and texts. The last `optionalFields` were added by a later
+   * feature level, and are left out while they have the sample's value.
+   */
+  constructor(kind: number, sample: Entry, optionalFields = 0) {
     this.kind = kind;
-    this.#fields = Object.entries(sample).map(([name, value]) => [name, typeof value]);
+    this.#fields = Object.entries(sample);
+    this.#requiredFields = this.#fields.length - optionalFields;
   }
 
   get size(): number {
@@ -66,6 +72,10 @@ export class StoredList<Entry extends Sequenced> {
 
   get first(): Entry | undefined {
     return this.#size === 0 ? undefined : this.#pages.values().next().value?.[0];
+  }
+
+  at(sequence: number): Entry | undefined {
+    return this.#pages.get(this.#indexOf(sequence))?.find((entry) => entry.sequence === sequence);
   }
 
   /** The entries from this sequence on. */
@@ -105,7 +115,7 @@ export class StoredList<Entry extends Sequenced> {
   }
 
   encode(index: number): Uint8Array {
-    const rows = this.#pages.get(index)?.map((entry) => this.#fields.map(([name]) => entry[name as keyof Entry]));
+    const rows = this.#pages.get(index)?.map((entry) => this.#rowOf(entry));
     return encoder.encode(rows === undefined ? '' : JSON.stringify(rows));
   }
 
@@ -115,7 +125,9 @@ export class StoredList<Entry extends Sequenced> {
     if (!Array.isArray(rows)) return undefined;
     const entries: Entry[] = [];
     for (const row of rows as unknown[]) {
-      if (!Array.isArray(row) || this.#fields.some(([, type], at) => typeof row[at] !== type)) return undefined;
+      if (!Array.isArray(row) || row.length < this.#requiredFields) return undefined;
+      row.push(...this.#fields.slice(row.length).map(([, sample]) => sample));
+      if (this.#fields.some(([, sample], at) => typeof row[at] !== typeof sample)) return undefined;
       const entry = Object.fromEntries(
         this.#fields.map(([name], at) => [name, row[at] as unknown]),
       ) as unknown as Entry;
@@ -124,6 +136,12 @@ export class StoredList<Entry extends Sequenced> {
       entries.push(entry);
     }
     return entries;
+  }
+
+  #rowOf(entry: Entry): unknown[] {
+    const row: unknown[] = this.#fields.map(([name]) => entry[name as keyof Entry]);
+    while (row.length > this.#requiredFields && row.at(-1) === this.#fields[row.length - 1]?.[1]) row.pop();
+    return row;
   }
 
   #add(entry: Entry): void {

@@ -51,6 +51,8 @@ export interface QueueRules {
   readonly hasDeadLetters: boolean;
   /** How long a dead record can be redriven. */
   readonly deadMs: number;
+  /** The number of dead records that are kept; 0 means no limit. */
+  readonly deadMax: number;
   /** Whether records may have `RecordOptions`. The log is then read to its end, and last errors are kept. */
   readonly readsOptions: boolean;
   /** Whether the failed attempts of records are kept, with a stack trace. */
@@ -66,6 +68,10 @@ export interface QueueRules {
   readonly keyConcurrency: number;
   /** How long events and results are kept; with 0 there are none. */
   readonly resultsMs: number;
+  /** The number of completed records that are listed; 0 means no limit. */
+  readonly completedMax: number;
+  /** Whether events and failed attempts have the duration of their attempt. */
+  readonly storesDurations: boolean;
 }
 
 /** The memory of all queues of a node. They change the numbers. */
@@ -150,6 +156,8 @@ export interface FailedAttempt {
   readonly attempt: number;
   /** The wall time at which the leader learned of the failure. */
   readonly atMs: number;
+  /** The time from the delivery until then, if it is known. */
+  readonly ranMs?: number | undefined;
   /** Empty if the lock is from an earlier leader, and nobody has renewed it. */
   readonly worker: string;
   readonly error: string;
@@ -273,6 +281,7 @@ export interface QueueTotals {
 /** The states of the records that a queue still has. */
 export const listedStates = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
 export type ListedState = (typeof listedStates)[number];
+export type ListableState = ListedState | 'completed';
 
 /** How a record has ended. */
 export type JobOutcome = 'completed' | 'failed' | 'cancelled' | 'duplicate';
@@ -292,6 +301,8 @@ export interface JobEvent {
   readonly error: string;
   /** The record that runs in place of a duplicate; otherwise -1. */
   readonly duplicateOf: number;
+  /** The duration of the attempt that has completed or was cancelled; otherwise, or if it is unknown, -1. */
+  readonly ranMs: number;
 }
 
 /** Why a record is not delivered now. `proto/ottla/v1/jobs.proto` explains each. */
@@ -325,6 +336,8 @@ export interface JobStatus {
   readonly failures?: RecordFailures | undefined;
   readonly progress?: string | undefined;
   readonly result?: string | undefined;
+  /** The wall time at which the running or last attempt was delivered. */
+  readonly startedMs?: number | undefined;
   readonly finishedMs?: number | undefined;
   readonly duplicateOf?: number | undefined;
 }

@@ -336,9 +336,9 @@ function play(seed: number): void {
         strictEqual(error, job.error);
     }
     const counts = { ...rig.queue.counts, active: rig.queue.counts.held };
-    for (const state of listedStates) strictEqual(rig.queue.jobs.list(state, 0, 1_000).jobs.length, counts[state]);
+    for (const state of listedStates) strictEqual(rig.list(state).length, counts[state]);
     deepStrictEqual(
-      rig.queue.jobs.list('completed', 0, 1_000).jobs.map(({ offset }) => offset),
+      rig.list('completed'),
       model
         .in('completed')
         .map(({ offset }) => offset)

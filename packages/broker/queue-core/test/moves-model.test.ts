@@ -138,7 +138,7 @@ class History {
   }
 
   #someDelayed(): number | undefined {
-    const { jobs } = this.rig.queue.jobs.list('delayed', 0, 100);
+    const { jobs } = this.rig.queue.jobs.list(['delayed'], { fromOffset: 0, direction: 1, countMax: 100 });
     return jobs[this.#random(Math.max(1, jobs.length))]?.offset;
   }
 }

@@ -1,6 +1,7 @@
 /** A queue with a log and a store in memory, and a clock that the test moves. */
 import {
   type AcquiredRange,
+  type ListableState,
   type Moment,
   Queue,
   type QueueRules,
@@ -21,6 +22,7 @@ export const plainRules: QueueRules = {
   isPaused: false,
   hasDeadLetters: false,
   deadMs: 1_000_000,
+  deadMax: 0,
   readsOptions: false,
   keepsFailures: false,
   storesWorkers: false,
@@ -29,6 +31,8 @@ export const plainRules: QueueRules = {
   keyRate: { max: 0, windowMs: 1_000 },
   keyConcurrency: 0,
   resultsMs: 0,
+  completedMax: 0,
+  storesDurations: false,
 };
 
 export interface LoggedRecord {
@@ -93,6 +97,12 @@ export class Rig {
   take(holder: number, recordsMax = 100_000): number[] {
     this.read();
     return offsetsOf(this.queue.acquire(holder, recordsMax, this.now));
+  }
+
+  /** The offsets of the records in these states, ascending. */
+  list(...states: ListableState[]): number[] {
+    const { jobs } = this.queue.jobs.list(states, { fromOffset: 0, direction: 1, countMax: Infinity });
+    return jobs.map(({ offset }) => offset);
   }
 
   say(holder: number, verdict: Verdict, offsets: readonly number[]): boolean {

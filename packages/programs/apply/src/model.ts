@@ -59,6 +59,8 @@ export interface WantedQueue extends WantedResource {
   readonly topics: readonly string[];
   /** The configs that `ottla/queue` gives to a new group. */
   readonly defaults: Values;
+  /** The configs that the `keep` option gives to topics, by their names. */
+  readonly topicConfigs: Readonly<Record<string, Values>>;
 }
 
 export interface Schedule extends NewSchedule {

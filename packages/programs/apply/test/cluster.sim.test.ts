@@ -91,6 +91,25 @@ it('the export of a cluster with a useless ACL and a broken queue changes nothin
   expect(await apply('queues: { a: }\ntopics: { dlq.a: }')).toEqual(['create topic dlq.a']);
 });
 
+it('keep sets the retention of the topics of a queue, unless the file has one for them', async () => {
+  const { apply, exported } = await started('queues: { a: , b: }');
+  const text = `
+topics: { b: { configs: { retention.ms: 9d } } }
+queues:
+  a: { keep: { completed: 1h, dead: { age: 2d, count: 10 } } }
+  b: { keep: { completed: 1h } }
+  c: { keep: { dead: 3d } }`;
+
+  await apply(text);
+
+  const retention = (age: string) => ({ configs: { 'retention.ms': age } });
+  expect(await exported()).toMatchObject({
+    topics: { a: retention('1h'), 'dlq.a': retention('2d'), b: retention('9d'), 'dlq.c': retention('3d') },
+    queues: { a: { configs: { 'share.results.window.ms': '1h', 'share.redrive.count.limit': 10 } } },
+  });
+  expect(await apply(text)).toEqual([]);
+});
+
 it('a queue of a file works, and equals one that the SDK creates', async () => {
   const text = 'queues: { emails: { attempts: 3 } }';
   const exports: object[] = [];

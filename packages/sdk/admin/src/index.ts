@@ -31,6 +31,9 @@ export type { History } from './history.ts';
 export type { JobAdmin } from './job-admin.ts';
 export {
   type CancelJobOptions,
+  type DrainableJobState,
+  type DrainOptions,
+  drainableJobStates,
   type JobDescription,
   type JobEvent,
   type JobEventPage,

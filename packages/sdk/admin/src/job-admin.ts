@@ -9,17 +9,26 @@ import {
   leaderlessError,
   objectArgument,
   RequestFailedError,
-  shown,
   type TopicView,
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
-import { type DrainJobsResponse, JobChange, type JobDetails, type JobPartition, jobsService } from '@ottla/rpc';
+import {
+  type ChangeJobsByStateRequest,
+  type DrainJobsResponse,
+  JobChange,
+  type JobPartition,
+  jobsService,
+} from '@ottla/rpc';
 import type { AdminContext } from './context.ts';
+import { kafkaErrorOf } from './error-kinds.ts';
+import { pageByPartition, pageOfNewest } from './job-pages.ts';
 import {
   type CancelJobOptions,
+  type DrainOptions,
   describedEvent,
   describedJob,
+  drainableJobStates,
   type JobDescription,
   type JobEventPage,
   type JobPage,
@@ -27,7 +36,7 @@ import {
   type ListJobsOptions,
   listableJobStates,
 } from './job-types.ts';
-import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobBytesMax, listedJobsMax } from './limits.ts';
+import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobsMax } from './limits.ts';
 
 interface JobName extends JobPosition {
   readonly customId?: string;
@@ -89,32 +98,30 @@ export class JobAdmin {
     });
   }
 
-  /** A page of the jobs in one state, with the reason that each is waiting and until when. */
-  list(state: ListableJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
-    return this.#guard.run({ method: 'list', names: { cursor: true, limit: true } }, options, async (options) => {
-      const { cursor = '0-0', limit = 100 } = objectArgument(
-        'options',
-        options,
-        'an object, for example { limit: 10 }',
-      );
-      wordArgument('state', state, listableJobStates);
+  /** A page of the jobs in one or more states, with the reason that each is waiting and until when. */
+  list(
+    state: ListableJobState | readonly ListableJobState[],
+    options: ListJobsOptions & AbortOptions = {},
+  ): Promise<JobPage> {
+    const names = { cursor: true, limit: true, newestFirst: true } as const;
+    return this.#guard.run({ method: 'list', names }, options, async (options) => {
+      const {
+        cursor,
+        limit = 100,
+        newestFirst = false,
+      } = objectArgument('options', options, 'an object, for example { limit: 10 }');
+      const states = statesArgument(state, listableJobStates);
       integerOption('limit', limit, 1, listedJobsMax);
-      const start = parseJobId(cursor);
-      if (start === undefined)
-        throw new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
-      let { partition, offset } = start;
-      const count = await this.partitionCount();
-      const jobs: JobDescription[] = [];
-      let bytes = 0;
-      while (partition < count && jobs.length < limit && bytes < listedJobBytesMax) {
-        const request = { state, startOffset: offset, jobsMax: limit - jobs.length };
-        const page = await this.#call(partition, jobsService.listJobs, () => request, 'list the jobs');
-        for (const job of page.jobs) jobs.push(describedJob(page.idOf, job));
-        bytes += page.jobs.reduce((sum, job) => sum + bytesOf(job), 0);
-        if (page.nextOffset === undefined) partition += 1;
-        offset = page.nextOffset ?? 0;
-      }
-      return { jobs, cursor: partition < count ? `${partition}-${offset}` : undefined };
+      // A node before 0.9.0 would ignore the newer fields, so they come without `state`, and it refuses them.
+      const isPlain = !flagOption('newestFirst', newestFirst) && states.length === 1;
+      const wanted = isPlain ? { state: states.join(), states: [] } : { state: '', states, newestFirst };
+      return (newestFirst ? pageOfNewest : pageByPartition)({
+        cursor,
+        limit,
+        partitionCount: () => this.partitionCount(),
+        list: (partition, startOffset, jobsMax) =>
+          this.#call(partition, jobsService.listJobs, () => ({ ...wanted, startOffset, jobsMax }), 'list the jobs'),
+      }).catch(explainOldNode);
     });
   }
 
@@ -129,32 +136,66 @@ export class JobAdmin {
   }
 
   /** Skips a job's remaining delay or backoff. Resolves with false if the job is not delayed. */
-  promote(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('promote', options, () => this.#change(id, 'promote'));
+  promote(id: string, options?: AbortOptions): Promise<boolean>;
+  /** Promotes all delayed jobs, and resolves with their number. */
+  promote(options: { readonly state: 'delayed' } & AbortOptions): Promise<number>;
+  promote(target: string | ({ readonly state: 'delayed' } & AbortOptions), options?: AbortOptions): Promise<unknown> {
+    // JavaScript can pass anything.
+    if (typeof target !== 'object' || (target as unknown) === null)
+      return this.#guard.run('promote', options, () => this.#change(target as string, 'promote'));
+    return this.#guard.run({ method: 'promote', names: { state: true } }, target, async ({ state, signal }) => {
+      // A listed job has a state too, and must not promote all the others.
+      if ('id' in target)
+        throw new InvalidOptionError("promote takes the id of a job, or { state: 'delayed' } for all");
+      return this.#changeByState('promote', [wordArgument('state', state, ['delayed'])], signal);
+    });
   }
 
   /**
-   * Cancels the ready and blocked jobs that were added before this call, and also delayed ones if `delayed` is set.
-   * Resolves with the number cancelled.
+   * Cancels the ready and blocked jobs that were added before this call, and also delayed ones if `delayed` is set. With `state`,
+   * it removes the jobs in exactly those states. Resolves with the number of jobs.
    */
-  drain(
-    options: {
-      readonly delayed?: boolean | undefined;
-      readonly onProgress?: (jobs: number) => void;
-    } & AbortOptions = {},
-  ): Promise<number> {
+  drain(options: DrainOptions & { readonly onProgress?: (jobs: number) => void } & AbortOptions = {}): Promise<number> {
     return this.#guard.run(
-      { method: 'drain', names: { delayed: true, onProgress: true } },
+      { method: 'drain', names: { delayed: true, state: true, onProgress: true }, restricting: ['state'] },
       options,
       async (options) => {
-        const { delayed = false, onProgress } = objectArgument(
+        const { delayed, state, onProgress, signal } = objectArgument(
           'options',
           options,
           'an object, for example { delayed: true }',
         );
-        return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed), options.signal, onProgress);
+        if (state === undefined)
+          return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed ?? false), signal, onProgress);
+        if (delayed !== undefined)
+          throw new InvalidOptionError("drain takes either state or delayed; add 'delayed' to the states");
+        return this.#changeByState('cancel', statesArgument(state, drainableJobStates), signal, onProgress);
       },
     );
+  }
+
+  async #changeByState(
+    change: 'cancel' | 'promote',
+    states: readonly string[],
+    signal: AbortSignal | undefined,
+    onProgress?: (jobs: number) => void,
+  ): Promise<number> {
+    const action = `${change === 'cancel' ? 'drain' : change} the ${states.join(' and ')} jobs`;
+    let count = 0;
+    const changePartition = async (partition: number): Promise<void> => {
+      for (let endOffset: number | undefined; endOffset !== 0; ) {
+        if (endOffset !== undefined) onProgress?.(count);
+        signal?.throwIfAborted();
+        const request: ChangeJobsByStateRequest = { change: JobChange[change], states, endOffset };
+        const response = await this.#call(partition, jobsService.changeJobsByState, () => request, action);
+        count += response.jobs;
+        ({ endOffset } = response);
+      }
+    };
+    await Promise.all(
+      Array.from({ length: await this.partitionCount() }, (_, partition) => changePartition(partition)),
+    );
+    return count;
   }
 
   /**
@@ -331,9 +372,12 @@ export class JobAdmin {
     const about = `${action} of queue ${this.#group}`;
     const timeoutMs = connection.settings.requestTimeoutMs + jobCallWaitMs;
     // After an unknown outcome, a repeated change would report that it has found nothing to change.
-    const isChange = [jobsService.changeJob, jobsService.drainJobs, jobsService.removeDeadJobs].some(
-      ({ path }) => path === method.path,
-    );
+    const isChange = [
+      jobsService.changeJob,
+      jobsService.changeJobsByState,
+      jobsService.drainJobs,
+      jobsService.removeDeadJobs,
+    ].some(({ path }) => path === method.path);
     const [response] = leaders.each<JobPartition, InLife<Response>>([queue], {
       about,
       aboutOne: () => about,
@@ -351,6 +395,21 @@ export class JobAdmin {
   }
 }
 
+function statesArgument(value: string | readonly string[], allowed: readonly string[]): string[] {
+  const states = [value].flat().map((state) => wordArgument('state', state, allowed));
+  if (states.length === 0) throw new InvalidOptionError(`state is an empty list; add some of ${allowed.join(', ')}`);
+  return states;
+}
+
+/** The arguments of a listing are checked before it is sent, so only a node that does not know its fields finds it invalid. */
+function explainOldNode(cause: unknown): never {
+  if (kafkaErrorOf(cause) !== 'INVALID_REQUEST') throw cause;
+  throw new RequestFailedError('the node cannot list several states or the newest jobs first; upgrade it to 0.9.0', {
+    cause,
+    kafkaError: 'UNSUPPORTED_VERSION',
+  });
+}
+
 /** The leader is also asked for a job that is gone, with an offset that has none. Only it knows whether this life is the present one. */
 function nameIn(life: TopicLife, name: JobName): { readonly offset: number; readonly customId: string | undefined } {
   return { offset: isJobOf(life, name) ? name.offset : -1, customId: name.customId };
@@ -359,11 +418,4 @@ function nameIn(life: TopicLife, name: JobName): { readonly offset: number; read
 /** The end of a job stands in for that time if retention has deleted its record. */
 function addedMsOf({ addedAt, finishedAt }: JobDescription): number {
   return (addedAt ?? finishedAt)?.getTime() ?? 0;
-}
-
-/** A listing cuts the value of a job, but its key and headers can have a megabyte. */
-function bytesOf({ record, progress = '', result = '', failures }: JobDetails): number {
-  const textChars = progress.length + result.length + (failures === undefined ? 0 : JSON.stringify(failures).length);
-  const parts = record === undefined ? [] : [record, ...record.headers];
-  return parts.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), textChars);
 }

@@ -9,6 +9,10 @@ export type ListedJobState = (typeof listedJobStates)[number];
 export const listableJobStates: readonly ListableJobState[] = [...listedJobStates, 'completed'];
 export type ListableJobState = ListedJobState | 'completed';
 
+/** The states that you can pass to `drain`. */
+export const drainableJobStates = ['ready', 'delayed', 'blocked', 'dead', 'completed'] as const;
+export type DrainableJobState = (typeof drainableJobStates)[number];
+
 /**
  * The state of a job. `failed`: it failed permanently, and cannot be redriven. `finished`: it has ended, but the queue
  * no longer knows the outcome.
@@ -39,6 +43,8 @@ export const jobWaitReasons = {
 export interface JobFailure {
   /** The attempt number, starting at 1. It restarts at 1 after a redrive. */
   readonly attempt: number;
+  /** When the worker got the job for this attempt, if that is known. */
+  readonly startedAt?: Date | undefined;
   /** When the cluster learned of the failure. */
   readonly at: Date;
   /** The worker's `clientId`, host and process id, such as "shop@web-1:4711". */
@@ -89,7 +95,9 @@ export interface JobStatus {
   readonly duplicateOf: string | undefined;
   /** When the job was added. Undefined if its record is no longer in the topic. */
   readonly addedAt: Date | undefined;
-  /** When the job finished. Available as long as the queue keeps the outcome. */
+  /** When a worker got the job for its running or last attempt, if that is known. `failures` has the earlier attempts. */
+  readonly startedAt?: Date | undefined;
+  /** When the job finished or became dead. Available as long as the queue keeps the outcome. */
   readonly finishedAt: Date | undefined;
 }
 
@@ -116,10 +124,19 @@ export interface ListJobsOptions {
   readonly cursor?: string | undefined;
   /** From 1 to 1,000. Default: 100. A page also ends after about 4 MiB. */
   readonly limit?: number | undefined;
+  /** Starts with the job that was added last, in whichever partition it is. Default: false. */
+  readonly newestFirst?: boolean | undefined;
+}
+
+export interface DrainOptions {
+  /** Also cancels the delayed jobs. Default: false. */
+  readonly delayed?: boolean | undefined;
+  /** Removes the jobs in exactly these states. Default: 'ready' and 'blocked'. */
+  readonly state?: DrainableJobState | readonly DrainableJobState[] | undefined;
 }
 
 export interface JobPage<Job = JobDescription> {
-  /** The jobs, sorted by partition and then in the order in which they were added. */
+  /** The jobs. Without `newestFirst`, they are sorted by partition and then in the order in which they were added. */
   readonly jobs: readonly Job[];
   /** The cursor for the next page, which may be empty. Undefined on the last page. */
   readonly cursor: string | undefined;
@@ -168,6 +185,7 @@ export function describedJob(idOf: (offset: number) => string, { record, ...job 
     result: valueOf(job.result),
     duplicateOf: job.duplicateOf === undefined ? undefined : idOf(job.duplicateOf),
     addedAt: dateOf(record?.timestampMs),
+    startedAt: dateOf(job.startedMs),
     finishedAt: dateOf(job.finishedMs),
     record: record && {
       key: record.key ?? null,
@@ -204,6 +222,7 @@ function failuresOf({
       stack: failures.stack || undefined,
       failures: failures.attempts.map((one) => ({
         attempt: one.attempt,
+        startedAt: one.ranMs === undefined ? undefined : new Date(one.atMs - one.ranMs),
         at: new Date(one.atMs),
         worker: one.worker || undefined,
         error: one.error,

@@ -18,7 +18,7 @@ import type { ClientPlatform } from './platform.ts';
 import { checkCallOptions, type KnownOptions } from './unknown-options.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
 
-interface CallRule {
+interface CallRule extends Pick<KnownOptions, 'restricting'> {
   readonly method: string;
   /** The options beside `signal`. */
   readonly names?: Readonly<Record<string, true>>;
@@ -101,8 +101,13 @@ export class CallGuard {
   #check(call: string | CallRule, options: unknown): AbortSignal | undefined {
     // The transactions of Knex and postgres.js are functions.
     if (!isOptions(options) && typeof options !== 'function') return undefined;
-    const { method, names, readsSignal }: CallRule = typeof call === 'string' ? { method: call } : call;
-    const known = { event: this.#event, of: method, names: { ...names, signal: true }, advice };
+    const {
+      method,
+      names,
+      restricting = [],
+      readsSignal,
+    }: CallRule = typeof call === 'string' ? { method: call } : call;
+    const known = { event: this.#event, of: method, names: { ...names, signal: true }, restricting, advice };
     checkCallOptions(this.#platform.logger, options, known);
     return readsSignal === true ? undefined : ((options as AbortOptions).signal ?? undefined);
   }

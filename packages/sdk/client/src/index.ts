@@ -290,6 +290,8 @@ export type {
   JobOptions,
   JobPage,
   JobState,
+  KeepLimit,
+  KeepOptions,
   NewJob,
   Priority,
   Queue,

@@ -9,18 +9,26 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
+import { keepConfigs, keepTopicConfigs } from './keep.ts';
 import { activeJobsMax, delayMsMax } from './limits.ts';
 import { checkAttempts, checkBackoff, given, type QueueOptions, type RateLimit } from './options.ts';
 
+type Configs = Readonly<Record<string, string>>;
+
 /**
  * The configs of a queue's share group, for tools that create it before its first worker. `chosen` follow from the options;
- * `defaults` apply where the group has no value. Throws an `InvalidOptionError`.
+ * `defaults` apply where the group has no value. `topics` has the retention that `keep` gives to the topics that are named after the
+ * group. Throws an `InvalidOptionError`.
  */
 export function groupConfigsOf(
   group: string,
   options: QueueOptions<Duration> = {},
-): Record<'chosen' | 'defaults', Readonly<Record<string, string>>> {
-  return { chosen: chosenConfigs(options), defaults: defaultConfigs(group) };
+): Record<'chosen' | 'defaults', Configs> & { readonly topics: Readonly<Record<string, Configs>> } {
+  return {
+    chosen: chosenConfigs(options),
+    defaults: defaultConfigs(group),
+    topics: keepTopicConfigs(group, options.keep),
+  };
 }
 
 export const orderConfig = 'share.key.order.enable';
@@ -54,7 +62,10 @@ export function chosenConfigs(options: QueueOptions<Duration>): Record<string, s
   const { orderByKey = keyConcurrency === undefined ? undefined : !runsKeysTogether } = options;
   if (runsKeysTogether && orderByKey === true)
     throw new InvalidOptionError('orderByKey runs one job of a key at a time; leave it out to use keyConcurrency');
+  if (keepResults !== undefined && options.keep?.completed !== undefined)
+    throw new InvalidOptionError('keep.completed replaces keepResults; leave out one of them');
   return Object.fromEntries([
+    ...keepConfigs(options.keep),
     ...given('share.delivery.count.limit', attempts, checkAttempts),
     ...given('share.retry.backoff.type', type, String),
     ...given('share.retry.backoff.ms', delayMs, String),

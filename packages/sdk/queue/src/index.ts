@@ -1,5 +1,6 @@
 export type {
   CancelJobOptions,
+  DrainOptions,
   JobEvent,
   JobFailure,
   JobPage,
@@ -39,6 +40,7 @@ export type { QueueEvent, QueueListener } from './event-feed.ts';
 export { groupConfigsOf } from './group-configs.ts';
 export type { BatchHandler, BatchJob, Job, JobHandler } from './job.ts';
 export type { JobInfo, QueueTopic } from './job-codec.ts';
+export type { KeepLimit, KeepOptions } from './keep.ts';
 export type {
   AddManyOptions,
   AddOptions,

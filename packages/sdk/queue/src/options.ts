@@ -19,6 +19,7 @@ import {
 import type { Transaction } from '@ottla/producer';
 import { type Duration, msOf } from './duration.ts';
 import type { Job } from './job.ts';
+import type { KeepOptions } from './keep.ts';
 import { delayMsMax } from './limits.ts';
 
 /** From the highest to the lowest. */
@@ -92,7 +93,14 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
    * off. Any other value turns it on, unless you also pass `orderByKey: false`.
    */
   readonly keyConcurrency?: number | false;
-  /** How long to keep job outcomes and results. Required for `result` and `listen`. Default: false. */
+  /**
+   * How long to keep completed and dead jobs, and how many.
+   *
+   * @example
+   * await client.queue('emails', { keep: { completed: '1h', dead: { age: '14d', count: 5000 } } });
+   */
+  readonly keep?: KeepOptions | undefined;
+  /** Like `keep.completed`, but it leaves the topic's retention as it is. Default: false. */
   readonly keepResults?: Duration | false;
 }
 
@@ -206,6 +214,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     rateLimit: true,
     keyRateLimit: true,
     keyConcurrency: true,
+    keep: true,
     keepResults: true,
   },
   advice: {
@@ -263,7 +272,8 @@ export const newJobNames: Omit<KnownOptions<NewJob & AddOptions>, 'event'> = {
     tx: 'the transaction of a database is the option db',
     trx: 'the transaction of a database is the option db',
     deduplication: 'use customId, with deduplicateFor, debounce or keepOneMore',
-    removeOnComplete: 'see keepResults of new Queue',
+    removeOnComplete: 'see keep.completed of new Queue',
+    removeOnFail: 'see keep.dead of new Queue',
     repeat: 'use the method schedule',
   },
   usage: `the call is add(data, { ${Object.keys(commonJobNames).join(', ')}, customId, transaction, db, signal })`,

@@ -11,6 +11,7 @@ import {
 import { type Duration, msOf } from './duration.ts';
 import { chosenConfigs } from './group-configs.ts';
 import type { AnyTopic, QueueTopic } from './job-codec.ts';
+import { keepTopicConfigs } from './keep.ts';
 import { addMsDefault } from './limits.ts';
 import type { QueueOptions } from './options.ts';
 
@@ -21,6 +22,7 @@ interface QueueSettings {
   readonly addTimeoutMs: number;
   readonly uniqueIds: boolean;
   readonly chosen: ReturnType<typeof chosenConfigs>;
+  readonly topicConfigs: ReturnType<typeof keepTopicConfigs>;
   /** The options of the clients that the queue creates. */
   readonly client: ClientOptions<Duration>;
   readonly limits: ReturnType<typeof resolveWriteLimits>;
@@ -49,6 +51,7 @@ export function resolveQueueSettings<Data, Key, Received, ReceivedKey>(
     uniqueIds,
     limits: resolveWriteLimits(options),
     chosen: chosenConfigs(options),
+    topicConfigs: keepTopicConfigs(group, options.keep),
     client: Object.fromEntries(Object.entries(options).filter(([option]) => option in clientOptionNames.names)),
   };
 }

@@ -1,6 +1,7 @@
 import {
   Admin,
   type CancelJobOptions,
+  type DrainOptions,
   type JobAdmin,
   type JobPage,
   type ListableJobState,
@@ -122,6 +123,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       group,
       partitions,
       chosen,
+      topicConfigs: settings.topicConfigs,
       isClosed,
       timeoutMs,
     });
@@ -179,7 +181,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
   }
 
-  /** Like `add` with a `customId`, but also reports whether the job was dropped as a duplicate. Requires `keepResults`. */
+  /** Like `add` with a `customId`, but also reports whether the job was dropped as a duplicate. Requires `keep.completed`. */
   async addUnique(
     data: Data,
     options: Omit<AddOptions<Key>, 'transaction'> & AbortOptions & { readonly customId: string },
@@ -275,12 +277,18 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
-  /** A page of the jobs in one state. */
+  /**
+   * A page of the jobs in one or more states.
+   *
+   * @example
+   * const { jobs, cursor } = await queue.listJobs(['dead', 'completed'], { newestFirst: true, limit: 20 });
+   */
   listJobs(
-    state: ListableJobState,
+    state: ListableJobState | readonly ListableJobState[],
     options: ListJobsOptions & AbortOptions = {},
   ): Promise<JobPage<JobInfo<Received, ReceivedKey, Result>>> {
-    return this.#guard.run({ method: 'listJobs', names: { cursor: true, limit: true } }, options, async (options) => {
+    const names = { cursor: true, limit: true, newestFirst: true } as const;
+    return this.#guard.run({ method: 'listJobs', names }, options, async (options) => {
       const page = await this.#withJobs((admin) => admin.list(state, options));
       const jobs = await decodeListed(this.#topic, page.jobs, this.#jobs);
       return { jobs: jobs as JobInfo<Received, ReceivedKey, Result>[], cursor: page.cursor };
@@ -295,20 +303,34 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Skips a job's remaining delay or backoff. The job still waits for its key. Resolves with false if it is not delayed. */
-  promote(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('promote', options, () => this.#withJob(id, options, (jobs) => jobs.promote(id, options)));
+  promote(id: string, options?: AbortOptions): Promise<boolean>;
+  /** Promotes all delayed jobs, and resolves with their number. */
+  promote(options: { readonly state: 'delayed' } & AbortOptions): Promise<number>;
+  promote(target: string | ({ readonly state: 'delayed' } & AbortOptions), options?: AbortOptions): Promise<unknown> {
+    if (typeof target === 'object')
+      return this.#guard.run({ method: 'promote', names: { state: true } }, target, () =>
+        this.#withJobs((jobs) => jobs.promote(target)),
+      );
+    return this.#guard.run('promote', options, () =>
+      this.#withJob(target, options, (jobs) => jobs.promote(target, options)),
+    );
   }
 
-  /** Cancels all ready and blocked jobs, and also delayed ones if `delayed` is set. Resolves with the number cancelled. */
-  drain(options: { readonly delayed?: boolean } & AbortOptions = {}): Promise<number> {
-    return this.#guard.run({ method: 'drain', names: { delayed: true } }, options, (options) =>
-      this.#withJobs((jobs) => jobs.drain(options)),
+  /**
+   * Cancels all ready and blocked jobs, and also delayed ones if `delayed` is set. With `state`, it removes the jobs in exactly those
+   * states. Resolves with the number of jobs.
+   */
+  drain(options: DrainOptions & AbortOptions = {}): Promise<number> {
+    return this.#guard.run(
+      { method: 'drain', names: { delayed: true, state: true }, restricting: ['state'] },
+      options,
+      (options) => this.#withJobs((jobs) => jobs.drain(options)),
     );
   }
 
   /**
    * Waits for a job to finish in any process, and resolves with its handler's return value. For a duplicate, it waits for the job that runs instead.
-   * Rejects with a `JobFailedError`, or after `timeout`. Requires `keepResults`.
+   * Rejects with a `JobFailedError`, or after `timeout`. Requires `keep.completed`.
    *
    * @example
    * const receipt = await queue.result(await queue.add({ order: 7 }), { timeout: '30s' });
@@ -322,7 +344,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#results.wait(id, timeLimitMsOf(timeout), signal) as Promise<Result>;
   }
 
-  /** Calls the listener when a job finishes or reports progress on any worker. Resolves, once listening, with a stop function. Requires `keepResults`. */
+  /** Calls the listener when a job finishes or reports progress on any worker. Resolves, once listening, with a stop function. Requires `keep.completed`. */
   listen(listener: QueueListener<Result>, options?: AbortOptions): Promise<() => void> {
     return this.#guard.run('listen', options, async () => {
       if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');

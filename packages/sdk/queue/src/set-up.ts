@@ -10,6 +10,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './group-configs.ts';
+import { setRetention } from './keep.ts';
 import { activeJobsMax } from './limits.ts';
 import { checkSharedGroup, inheritedRisks } from './shared-group.ts';
 
@@ -21,6 +22,8 @@ interface SetUpParts {
   readonly partitions: number | undefined;
   /** The configs of the group that the options name. */
   readonly chosen: Readonly<Record<string, string>>;
+  /** The configs that `keep` gives to topics, by their names. */
+  readonly topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly isClosed: () => boolean;
   readonly timeoutMs: number;
 }
@@ -150,6 +153,7 @@ export class SetUp {
         await this.#allowConcurrency(concurrency, configs);
         await this.#checkOtherQueues(configs);
         this.#checkKeyOrder(configs);
+        await this.#setRetentions(configs);
         return Object.keys({ ...defaults, ...chosen });
       } catch (error) {
         if (!isDenied(error) || Object.keys(chosen).length > 0) throw error;
@@ -183,6 +187,17 @@ export class SetUp {
     const inherited = (await inheritedRisks(this.#parts, configs)).join(' ');
     const hint = 'all queues of a group have the same options; pass them to this queue too, or give it its own group';
     if (inherited !== '') platform.logger.warn('queue.option.inherited', { topic, group, inherited, hint });
+  }
+
+  async #setRetentions(groupBefore: readonly ConfigDescription[]): Promise<void> {
+    const { admin, platform, topic, group, chosen, topicConfigs } = this.#parts;
+    const stored = groupBefore.find(({ name, source }) => name === deadLetterConfig && source === 'group');
+    const lettersTopic = chosen[deadLetterConfig] ?? (stored ? stored.value : defaultConfigs(group)[deadLetterConfig]);
+    for (const [name, wanted] of Object.entries(topicConfigs)) {
+      const kind = name === group ? 'completed' : 'dead';
+      if (name === (kind === 'dead' ? lettersTopic : topic))
+        await setRetention(admin, platform.logger, { topic: name, kind, wanted, groupBefore });
+    }
   }
 
   /** Keys for a limit are often tenants, whose jobs need no order. */

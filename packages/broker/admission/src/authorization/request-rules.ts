@@ -208,6 +208,7 @@ export const grpcRules: RequestRules = {
   'Jobs/ChangeJob': commits,
   'Jobs/DrainJobs': commits,
   'Jobs/RemoveDeadJobs': commits,
+  'Jobs/ChangeJobsByState': commits,
   'Jobs/ReadJobEvents': watches,
   'Schedules/PutSchedule': needs('write topic'),
   'Schedules/DeleteSchedule': needs('write topic'),

@@ -131,6 +131,7 @@ function writtenSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.queuesService.redrive, queue),
     sample(rpc.jobsService.getJob, { queue: { ...queue, partition: 0 } }),
     sample(rpc.jobsService.listJobs, { queue: { ...queue, partition: 0 }, state: 'ready', jobsMax: 1 }),
+    sample(rpc.jobsService.changeJobsByState, { queue: { ...queue, partition: 0 }, change: 1, states: ['dead'] }),
     sample(rpc.jobsService.removeDeadJobs, { queue: { ...queue, partition: 0 } }),
     sample(rpc.jobsService.changeJob, { queue: { ...queue, partition: 0 }, change: rpc.JobChange.cancel }),
     sample(rpc.jobsService.drainJobs, { queue: { ...queue, partition: 0 } }),

@@ -43,6 +43,9 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
     unary(parts, jobsService.removeDeadJobs, ({ services }, caller, request) =>
       replyOf(services.queues.jobs.drain(caller, { ...request, delayed: false }, 'dead')),
     ),
+    unary(parts, jobsService.changeJobsByState, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.changeByState(caller, request)),
+    ),
     unary(parts, jobsService.readJobEvents, ({ services }, caller, request) =>
       replyOf(services.queues.jobs.events(caller, request)),
     ),

@@ -42,6 +42,8 @@ export function shareRulesOf(
   const lockGraceMs = hasAttempts ? Math.ceil(lockGrace.share * rules.lockMs) + lockGrace.ms : 0;
   if (readsOptions !== rules.readsOptions || lockGraceMs !== rules.lockGraceMs)
     rules = { ...rules, readsOptions, lockGraceMs, keepsFailures: readsOptions && hasAttempts };
+  const storesDurations = hasCapability(metadata.image(), 'jobKeeping');
+  if (storesDurations !== rules.storesDurations) rules = { ...rules, storesDurations };
   const storesWorkers = keepsLocks(rules) && hasCapability(metadata.image(), 'jobWorkers');
   if (storesWorkers !== rules.storesWorkers) rules = { ...rules, storesWorkers };
   const storesMoves = rules.readsOptions && hasCapability(metadata.image(), 'jobIdPeriods');
@@ -76,10 +78,13 @@ function resolve(
     keyRate: { max: value(configs.keyRateMax), windowMs: value(configs.keyRateWindowMs) },
     keyConcurrency: value(configs.keyConcurrency),
     resultsMs: value(configs.resultsMs),
+    completedMax: value(configs.completedMax),
+    storesDurations: false,
     keepsLocks: value(configs.keepsLocks),
     isPaused: value(configs.isPaused),
     hasDeadLetters: value(configs.deadLetterTopic) !== '',
     deadMs: value(configs.redriveMs),
+    deadMax: value(configs.deadMax),
     start: shareStartOf(value(configs.start)) ?? 'latest',
     isolation: value(configs.isolation) === 'read_committed' ? 'readCommitted' : 'readUncommitted',
     allowsRenewal: value(configs.allowsRenewal),

@@ -48,6 +48,20 @@ export async function readDetails(
   }
 }
 
+/** Like `readDetails`, for descending jobs. The log is read upwards, so a read that does not fit is repeated without the oldest jobs. */
+export async function readNewestDetails(
+  context: QueuesContext,
+  queue: LedQueue,
+  jobs: readonly JobStatus[],
+  valueBytesMax: number,
+): Promise<JobDetails[]> {
+  for (let count = jobs.length; ; ) {
+    const details = await readDetails(context, queue, jobs.slice(0, count).reverse(), valueBytesMax);
+    if (details.length === count) return details.reverse();
+    count = details.length;
+  }
+}
+
 export function detailsOf({ rules }: LedQueue, job: JobStatus, record: JobContent | undefined): JobDetails {
   const headers = record?.headers.map(({ key, value = null }) => ({ key, value })) ?? [];
   const options = rules.readsOptions ? optionsOf(headers, () => undefined) : undefined;

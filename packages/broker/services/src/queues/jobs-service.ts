@@ -2,10 +2,12 @@ import { describeError, ErrorCode, nextTurn, outcome, type ProtocolOutcome } fro
 import type { Caller } from '@ottla/login';
 import { hasCapability, levelProblem, topicByName } from '@ottla/metadata-core';
 import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
-import { type JobStatus, listedStates, type Queue } from '@ottla/queue-core';
+import { type JobStatus, type ListableState, listedStates, type Queue } from '@ottla/queue-core';
 import {
   type ChangeJobRequest,
   type ChangeJobResponse,
+  type ChangeJobsByStateRequest,
+  type ChangeJobsByStateResponse,
   type CheckJobOptionsRequest,
   type CheckJobOptionsResponse,
   type DrainJobsRequest,
@@ -21,7 +23,7 @@ import {
 } from '@ottla/rpc';
 import { jobResponseBytesMax, listedJobs, queueMeasureMsMax } from '../limits.ts';
 import { momentOf } from './context.ts';
-import { detailsOf, isInOpenTransaction, readDetails } from './job-details.ts';
+import { detailsOf, isInOpenTransaction, readDetails, readNewestDetails } from './job-details.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
 import { jobRetentionMs, lifeProblem } from './queue-topics.ts';
@@ -58,6 +60,7 @@ const behindTransaction = refused(
 );
 const inTransaction = refused(ErrorCode.INVALID_REQUEST, 'The job is in an open transaction; try again after its end.');
 const listableStates = [...listedStates, 'completed'] as const;
+const removableStates = ['ready', 'delayed', 'blocked', 'dead', 'completed'] as const;
 const unconfirmed = refused(
   ErrorCode.REQUEST_TIMED_OUT,
   'The change was not confirmed, and may be stored or not; look the jobs up.',
@@ -101,8 +104,8 @@ export class JobsService {
   }
 
   async list(caller: Caller, request: ListJobsRequest): Promise<Submitted<ListJobsResponse>> {
-    const state = listableStates.find((one) => one === request.state);
-    if (state === undefined || request.jobsMax < 1)
+    const states = statesOf(request.states.length > 0 ? request.states : [request.state], listableStates);
+    if (states === undefined || request.jobsMax < 1)
       return refused(
         ErrorCode.INVALID_REQUEST,
         `A listing needs a number of jobs, and one of the states ${listableStates.join(', ')}.`,
@@ -110,19 +113,54 @@ export class JobsService {
     const call = await this.#open(caller, request.queue, 'look');
     if ('ok' in call) return call;
     const { queue } = call;
-    const withoutResults = state === 'completed' ? await this.#resultsProblem(queue) : undefined;
+    const withoutResults = states.join() === 'completed' ? await this.#resultsProblem(queue) : undefined;
     if (withoutResults !== undefined) return withoutResults;
-    await queue.whenStable();
-    await queue.waitUntil(() => queue.isCaughtUp, call.untilMs);
-    const page = this.#advanced(queue)?.jobs.list(
-      state,
-      request.startOffset,
-      Math.min(request.jobsMax, listedJobs.countMax),
-    );
+    const { newestFirst = false } = request;
+    if (needsLog(states)) await queue.whenStable();
+    const isRead = await whenRead(call, states, queue.readEnd);
+    // The newest jobs are the last ones that the leader reads.
+    if (newestFirst && !isRead && !queue.isCaughtUp) return loading;
+    const page = this.#advanced(queue)?.jobs.list(states, {
+      fromOffset: request.startOffset,
+      direction: newestFirst ? -1 : 1,
+      countMax: Math.min(request.jobsMax, listedJobs.countMax),
+    });
     if (page === undefined) return loading;
-    const jobs = await readDetails(this.#host, queue, page.jobs, listedJobs.valueBytesMax);
-    const nextOffset = page.jobs[jobs.length]?.offset ?? page.nextOffset;
-    return confirm(queue, { jobs, nextOffset: nextOffset === Infinity ? undefined : nextOffset });
+    const read = newestFirst ? readNewestDetails : readDetails;
+    const jobs = await read(this.#host, queue, page.jobs, listedJobs.valueBytesMax);
+    return confirm(queue, { jobs, nextOffset: page.jobs[jobs.length]?.offset ?? page.nextOffset });
+  }
+
+  async changeByState(
+    caller: Caller,
+    request: ChangeJobsByStateRequest,
+  ): Promise<Submitted<ChangeJobsByStateResponse>> {
+    const promotes = request.change === JobChange.promote;
+    const states = statesOf(request.states, promotes ? ['delayed'] : removableStates);
+    if (states === undefined || !(promotes || request.change === JobChange.cancel))
+      return refused(
+        ErrorCode.INVALID_REQUEST,
+        `The request must promote the delayed jobs, or cancel those in some of the states ${removableStates.join(', ')}.`,
+      );
+    const call = await this.#open(caller, request.queue, 'change');
+    if ('ok' in call) return call;
+    const { queue, untilMs } = call;
+    if (request.endOffset === undefined && needsLog(states)) await queue.whenStable();
+    let endOffset = Math.max(0, Math.min(request.endOffset ?? Infinity, queue.readEnd));
+    if (!(await whenRead(call, states, endOffset))) return unread(queue);
+    let jobs = 0;
+    do {
+      const known = this.#advanced(queue)?.jobs;
+      // A redrive between two steps makes its records unread.
+      if (known === undefined || (needsLog(states) && !known.hasRead(endOffset))) break;
+      const step = known.changeAll(promotes ? 'promote' : 'remove', states, endOffset);
+      jobs += step.count;
+      ({ endOffset } = step);
+      queue.stepSoon();
+      await nextTurn(this.#host.timers);
+    } while (endOffset > 0 && this.#host.clock.monotonicMs() < untilMs);
+    if (jobs > 0) this.#audit(caller, promotes ? 'queue.promote' : 'queue.drain', queue, { jobs });
+    return confirm(queue, { jobs, endOffset }, jobs > 0 ? unconfirmed : loading);
   }
 
   async change(caller: Caller, request: ChangeJobRequest): Promise<Submitted<ChangeJobResponse>> {
@@ -204,7 +242,7 @@ export class JobsService {
     if (queue.rules.resultsMs > 0) return undefined;
     return refused(
       ErrorCode.INVALID_CONFIG,
-      `Group ${queue.address.groupId} keeps no results and events. Give new Queue the option keepResults, such as '1h', or set share.results.window.ms of the group.`,
+      `Group ${queue.address.groupId} keeps no results and events. Give new Queue keep: { completed: '1h' } or the option keepResults, or set share.results.window.ms of the group.`,
     );
   }
 
@@ -284,6 +322,28 @@ export class JobsService {
     const names = { group: address.groupId, topic: partition.topicName, partition: partition.index };
     this.#host.admission.audit.changed(caller, action, { ...names, ...facts });
   }
+}
+
+/** Undefined unless there are some names, and all are allowed. */
+function statesOf(names: readonly string[], allowed: readonly ListableState[]): ListableState[] | undefined {
+  const states = allowed.filter((state) => names.includes(state));
+  return states.length > 0 && states.length === new Set(names).size ? states : undefined;
+}
+
+/** The stored state does not say whether a waiting job is ready, delayed or blocked. Its key and its delay are in the log. */
+function needsLog(states: readonly ListableState[]): boolean {
+  return states.some((state) => state === 'ready' || state === 'delayed' || state === 'blocked');
+}
+
+/** Resolves with whether the leader knows all jobs in these states below the offset. */
+async function whenRead(
+  { queue, untilMs }: JobCall,
+  states: readonly ListableState[],
+  endOffset: number,
+): Promise<boolean> {
+  if (!needsLog(states)) return true;
+  await queue.waitUntil(({ jobs }) => jobs.hasRead(endOffset) || queue.isCaughtUp, untilMs);
+  return queue.core?.jobs.hasRead(endOffset) === true;
 }
 
 async function confirm<Reply>(queue: LedQueue, reply: Reply, otherwise: Refused = loading): Promise<Submitted<Reply>> {

@@ -63,7 +63,7 @@ export class QueueReport {
 const largerHeap = 'give the nodes a larger heap (NODE_OPTIONS=--max-old-space-size)';
 const lostHint =
   'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it, and do not compact it';
-const forgottenHint = `the oldest dead records cannot be redriven any more, but their letters stay; lower share.redrive.window.ms, or ${largerHeap}`;
+const forgottenHint = `the oldest dead records cannot be redriven any more, but their letters stay; lower keep.dead of the queue (share.redrive.window.ms), or ${largerHeap}`;
 const evictedHint = `ids were freed before the end of their period, so their duplicates can run; shorten deduplicateFor, use more partitions, or ${largerHeap}`;
 const droppedHint =
   'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';

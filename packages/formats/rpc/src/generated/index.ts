@@ -383,6 +383,8 @@ export {
 export {
   ChangeJobRequest,
   ChangeJobResponse,
+  ChangeJobsByStateRequest,
+  ChangeJobsByStateResponse,
   CheckJobOptionsRequest,
   CheckJobOptionsResponse,
   DrainJobsRequest,

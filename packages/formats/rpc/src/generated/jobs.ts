@@ -108,6 +108,7 @@ export interface JobDetails {
   /** JSON. */
   readonly progress?: string | undefined;
   readonly result?: string | undefined;
+  /** Also of a dying or dead job. */
   readonly finishedMs?: number | undefined;
   /** The offset of the job that runs in place of a duplicate. */
   readonly duplicateOf?: number | undefined;
@@ -117,6 +118,8 @@ export interface JobDetails {
   readonly failures?: JobFailures | undefined;
   /** The group keeps `failures`. That needs `share.delay.enable` and feature level 12. */
   readonly keepsFailures?: boolean | undefined;
+  /** When the running or last attempt was delivered. After its end, that needs feature level 14. */
+  readonly startedMs?: number | undefined;
 }
 
 /** Encodes and decodes {@link JobDetails}. */
@@ -127,6 +130,10 @@ export const JobDetails: MessageCodec<JobDetails> = {
 };
 
 export function writeJobDetails(writer: ProtoWriter, message: JobDetails): void {
+  if (message.startedMs !== undefined) {
+    writer.int64(message.startedMs);
+    writer.tag(120);
+  }
   if (message.keepsFailures !== undefined) {
     writer.bool(message.keepsFailures);
     writer.tag(112);
@@ -210,6 +217,7 @@ export function readJobDetails(reader: ProtoReader): JobDetails {
   let record: JobContent | undefined;
   let failures: JobFailures | undefined;
   let keepsFailures: boolean | undefined;
+  let startedMs: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -261,11 +269,14 @@ export function readJobDetails(reader: ProtoReader): JobDetails {
       case 112:
         keepsFailures = reader.bool();
         break;
+      case 120:
+        startedMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { offset, state, waitsFor, untilMs, attempts, attemptsMax, error, progress, result, finishedMs, duplicateOf, record, failures, keepsFailures };
+  return { offset, state, waitsFor, untilMs, attempts, attemptsMax, error, progress, result, finishedMs, duplicateOf, record, failures, keepsFailures, startedMs };
 }
 
 /** The message JobFailures. */
@@ -326,6 +337,8 @@ export interface JobFailedAttempt {
   readonly worker: string;
   /** At most 200 characters. */
   readonly error: string;
+  /** The time from the delivery until `at_ms`. */
+  readonly ranMs?: number | undefined;
 }
 
 /** Encodes and decodes {@link JobFailedAttempt}. */
@@ -335,6 +348,10 @@ export const JobFailedAttempt: MessageCodec<JobFailedAttempt> = {
 };
 
 export function writeJobFailedAttempt(writer: ProtoWriter, message: JobFailedAttempt): void {
+  if (message.ranMs !== undefined) {
+    writer.int64(message.ranMs);
+    writer.tag(40);
+  }
   if (message.error !== '') {
     writer.string(message.error);
     writer.tag(34);
@@ -358,6 +375,7 @@ export function readJobFailedAttempt(reader: ProtoReader): JobFailedAttempt {
   let atMs: number = 0;
   let worker: string = '';
   let error: string = '';
+  let ranMs: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -373,11 +391,14 @@ export function readJobFailedAttempt(reader: ProtoReader): JobFailedAttempt {
       case 34:
         error = reader.string();
         break;
+      case 40:
+        ranMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { attempt, atMs, worker, error };
+  return { attempt, atMs, worker, error, ranMs };
 }
 
 /** The message JobContent. */
@@ -660,9 +681,14 @@ export interface ListJobsRequest {
   readonly queue?: JobPartition | undefined;
   /** ready, active, delayed, blocked, dying or dead; or completed, if the group keeps results. */
   readonly state: string;
+  /** Inclusive, in both directions. */
   readonly startOffset: number;
   /** From 1. A response has at most 200. */
   readonly jobsMax: number;
+  /** In place of `state`, from 0.9.0 on. Earlier nodes refuse a request without `state`. */
+  readonly states: readonly string[];
+  /** With `states`: lists downwards from `start_offset`. */
+  readonly newestFirst?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link ListJobsRequest}. */
@@ -672,6 +698,14 @@ export const ListJobsRequest: MessageCodec<ListJobsRequest> = {
 };
 
 export function writeListJobsRequest(writer: ProtoWriter, message: ListJobsRequest): void {
+  if (message.newestFirst !== undefined) {
+    writer.bool(message.newestFirst);
+    writer.tag(48);
+  }
+  for (let index = message.states.length - 1; index >= 0; index -= 1) {
+    writer.string(message.states[index] as string);
+    writer.tag(42);
+  }
   if (message.jobsMax !== 0) {
     writer.int32(message.jobsMax);
     writer.tag(32);
@@ -697,6 +731,8 @@ export function readListJobsRequest(reader: ProtoReader): ListJobsRequest {
   let state: string = '';
   let startOffset: number = 0;
   let jobsMax: number = 0;
+  const states: string[] = [];
+  let newestFirst: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -715,11 +751,18 @@ export function readListJobsRequest(reader: ProtoReader): ListJobsRequest {
       case 32:
         jobsMax = reader.int32();
         break;
+      case 42:
+        reader.element();
+        states.push(reader.string());
+        break;
+      case 48:
+        newestFirst = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { queue, state, startOffset, jobsMax };
+  return { queue, state, startOffset, jobsMax, states, newestFirst };
 }
 
 /** The message ListJobsResponse. */
@@ -1128,6 +1171,116 @@ export function readRemoveDeadJobsResponse(reader: ProtoReader): RemoveDeadJobsR
   return { jobs, startOffset, endOffset };
 }
 
+/** The message ChangeJobsByStateRequest. */
+export interface ChangeJobsByStateRequest {
+  readonly queue?: JobPartition | undefined;
+  /** CANCEL takes ready, delayed, blocked, dead and completed, and forgets the outcome of the last. PROMOTE takes delayed. */
+  readonly change: JobChange;
+  readonly states: readonly string[];
+  /** Exclusive. Absent: the end of what the group can read now. */
+  readonly endOffset?: number | undefined;
+}
+
+/** Encodes and decodes {@link ChangeJobsByStateRequest}. */
+export const ChangeJobsByStateRequest: MessageCodec<ChangeJobsByStateRequest> = {
+  encode: (message) => encodeWith(message, writeChangeJobsByStateRequest, 0),
+  decode: (bytes) => readChangeJobsByStateRequest(new ProtoReader(bytes)),
+};
+
+export function writeChangeJobsByStateRequest(writer: ProtoWriter, message: ChangeJobsByStateRequest): void {
+  if (message.endOffset !== undefined) {
+    writer.int64(message.endOffset);
+    writer.tag(32);
+  }
+  for (let index = message.states.length - 1; index >= 0; index -= 1) {
+    writer.string(message.states[index] as string);
+    writer.tag(26);
+  }
+  if (message.change !== 0) {
+    writer.int32(message.change);
+    writer.tag(16);
+  }
+  if (message.queue !== undefined) {
+    const mark1 = writer.written;
+    writeJobPartition(writer, message.queue);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readChangeJobsByStateRequest(reader: ProtoReader): ChangeJobsByStateRequest {
+  let queue: JobPartition | undefined;
+  let change: JobChange = 0;
+  const states: string[] = [];
+  let endOffset: number | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        queue = readJobPartition(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        change = knownJobChange(reader.int32());
+        break;
+      case 26:
+        reader.element();
+        states.push(reader.string());
+        break;
+      case 32:
+        endOffset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { queue, change, states, endOffset };
+}
+
+/** The message ChangeJobsByStateResponse. */
+export interface ChangeJobsByStateResponse {
+  readonly jobs: number;
+  readonly endOffset: number;
+}
+
+/** Encodes and decodes {@link ChangeJobsByStateResponse}. */
+export const ChangeJobsByStateResponse: MessageCodec<ChangeJobsByStateResponse> = {
+  encode: (message) => encodeWith(message, writeChangeJobsByStateResponse, 0),
+  decode: (bytes) => readChangeJobsByStateResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeChangeJobsByStateResponse(writer: ProtoWriter, message: ChangeJobsByStateResponse): void {
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(16);
+  }
+  if (message.jobs !== 0) {
+    writer.int64(message.jobs);
+    writer.tag(8);
+  }
+}
+
+export function readChangeJobsByStateResponse(reader: ProtoReader): ChangeJobsByStateResponse {
+  let jobs: number = 0;
+  let endOffset: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        jobs = reader.int64();
+        break;
+      case 16:
+        endOffset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { jobs, endOffset };
+}
+
 /** The message ReadJobEventsRequest. */
 export interface ReadJobEventsRequest {
   readonly queue?: JobPartition | undefined;
@@ -1338,13 +1491,18 @@ export const jobsService: {
   /** Fails unless the cluster follows the options in the headers of jobs. Any node serves it. */
   readonly checkJobOptions: RpcMethod<CheckJobOptionsRequest, CheckJobOptionsResponse>;
   readonly getJob: RpcMethod<GetJobRequest, GetJobResponse>;
-  /** The jobs in one state, by offset. */
+  /** The jobs in some states, by offset. */
   readonly listJobs: RpcMethod<ListJobsRequest, ListJobsResponse>;
   readonly changeJob: RpcMethod<ChangeJobRequest, ChangeJobResponse>;
   /** Cancels waiting jobs for up to two seconds. Repeat it with the offsets of the response until they are equal. */
   readonly drainJobs: RpcMethod<DrainJobsRequest, DrainJobsResponse>;
   /** Like `DrainJobs`, for the dead jobs only. Their letters stay. */
   readonly removeDeadJobs: RpcMethod<RemoveDeadJobsRequest, RemoveDeadJobsResponse>;
+  /**
+   * Changes all jobs in some states for up to two seconds, the newest first. Repeat it with the `end_offset` of the response
+   * until that is 0.
+   */
+  readonly changeJobsByState: RpcMethod<ChangeJobsByStateRequest, ChangeJobsByStateResponse>;
   /** Waits up to two seconds for events. The group needs `share.results.window.ms`. */
   readonly readJobEvents: RpcMethod<ReadJobEventsRequest, ReadJobEventsResponse>;
 } = {
@@ -1383,6 +1541,12 @@ export const jobsService: {
     kind: 'unary',
     request: RemoveDeadJobsRequest,
     response: RemoveDeadJobsResponse,
+  },
+  changeJobsByState: {
+    path: '/ottla.v1.Jobs/ChangeJobsByState',
+    kind: 'unary',
+    request: ChangeJobsByStateRequest,
+    response: ChangeJobsByStateResponse,
   },
   readJobEvents: {
     path: '/ottla.v1.Jobs/ReadJobEvents',

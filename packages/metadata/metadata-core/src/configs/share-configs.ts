@@ -9,7 +9,7 @@ import {
   type StringSetting,
 } from '@ottla/base';
 import type { ClusterState } from '../features/cluster.ts';
-import { levelProblem } from '../features/levels.ts';
+import { hasCapability, levelProblem } from '../features/levels.ts';
 
 const dayMs = 86_400_000;
 
@@ -113,7 +113,24 @@ const jobConfigs: Readonly<Record<JobNumbers, NumberSetting>> = {
   ),
 };
 
+/** The configs that need the capability `jobKeeping`. */
+const keepConfigs: Readonly<Record<'completedMax' | 'deadMax', NumberSetting>> = {
+  completedMax: number(
+    'int',
+    'share.results.count.limit',
+    [0, 0, 1_000_000_000],
+    'The maximum number of completed records per partition whose outcomes a share group keeps. 0 means no limit.',
+  ),
+  deadMax: number(
+    'int',
+    'share.redrive.count.limit',
+    [0, 0, 1_000_000_000],
+    'The maximum number of records per partition that you can redrive. Those with the lowest offsets are dropped first. 0 means no limit.',
+  ),
+};
+
 export const shareConfigs: typeof shareNodeConfigs &
+  typeof keepConfigs &
   typeof jobConfigs &
   Readonly<Record<Numbers, NumberSetting> & Record<Flags, BooleanSetting>> & {
     readonly start: StringSetting;
@@ -123,6 +140,7 @@ export const shareConfigs: typeof shareNodeConfigs &
   } = {
   ...shareNodeConfigs,
   ...jobConfigs,
+  ...keepConfigs,
   start: text(
     'share.auto.offset.reset',
     'latest',
@@ -232,6 +250,8 @@ export function shareConfigProblem(
     );
   if (!/^[\w.-]*$/.test(topic) || topic.startsWith('__'))
     return invalid(`${deadLetterTopic.name} is "${topic}"; it must be the name of a topic, and not begin with "__".`);
+  if (Object.values(keepConfigs).some(({ name }) => values.has(name)) && !hasCapability(image, 'jobKeeping'))
+    return levelProblem(image, 'jobKeeping');
   const hasJobConfig = Object.values(jobConfigs).some(({ name }) => values.has(name));
   return levelProblem(image, hasJobConfig ? 'jobOptions' : 'shareGroups');
 }

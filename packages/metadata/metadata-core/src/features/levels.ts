@@ -75,6 +75,7 @@ const capabilities = {
   bucketObjections: { level: 13, words: 'Checks for a replaced cluster that still needs its bucket' },
   jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },
   jobStalls: { level: 14, words: 'Stalls of jobs that count apart from their attempts' },
+  jobKeeping: { level: 14, words: 'Limits for kept jobs and stored durations of attempts' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -11,7 +11,7 @@ import {
 } from '@ottla/metadata-core';
 import { groupConfigsOf, type QueueOptions } from '@ottla/queue';
 import { type ConfigOwner, deadLetterConfig, declarations } from '../configs.ts';
-import type { Values, WantedQueue, WantedResource, WantedTopic, WantedValues } from '../model.ts';
+import type { WantedQueue, WantedResource, WantedTopic, WantedValues } from '../model.ts';
 import type { Field } from './field.ts';
 
 export function readBroker(field: Field): WantedResource {
@@ -62,6 +62,7 @@ const queueOptions = [
   'rateLimit',
   'keyRateLimit',
   'keyConcurrency',
+  'keep',
   'keepResults',
 ] as const satisfies readonly (keyof QueueOptions)[];
 
@@ -77,7 +78,7 @@ export function readQueue(field: Field): WantedQueue {
   partitions?.refuse('partitions belong to the topic of the queue; add that under "topics"');
   // Each option is first checked alone, so that a problem has its line.
   const valid = Object.values(options).filter((option) => configsOfOptions(option, [option]) !== undefined);
-  const chosen = configsOfOptions(field, valid) ?? {};
+  const { chosen = {}, topics: topicConfigs = {} } = configsOfOptions(field, valid) ?? {};
   const own = readConfigs('group', configs);
   const repeated = Object.keys(own).find((config) => config in chosen);
   if (repeated !== undefined) configs?.refuse(`an option of this queue already sets ${repeated}; keep one of them`);
@@ -85,13 +86,14 @@ export function readQueue(field: Field): WantedQueue {
   const deadLetterTopic = all[deadLetterConfig] ?? '';
   if (deadLetterTopic !== '') checkedTopic(options.deadLetterTopic ?? field, deadLetterTopic);
   const topics = topic?.oneOrMore().map((item) => checkedTopic(item)) ?? [checkedTopic(field, name)];
-  return { name, line, topics: [...new Set(topics)], configs: all, defaults: groupConfigsOf(name).defaults };
+  const { defaults } = groupConfigsOf(name);
+  return { name, line, topics: [...new Set(topics)], configs: all, defaults, topicConfigs };
 }
 
-function configsOfOptions(owner: Field, options: readonly Field[]): Values | undefined {
+function configsOfOptions(owner: Field, options: readonly Field[]): ReturnType<typeof groupConfigsOf> | undefined {
   try {
     const values = options.map((option): [string, unknown] => [option.name, JSON.parse(option.json())]);
-    return groupConfigsOf(owner.name, Object.fromEntries(values)).chosen;
+    return groupConfigsOf(owner.name, Object.fromEntries(values));
   } catch (error) {
     owner.refuse(messageOf(error));
     return undefined;

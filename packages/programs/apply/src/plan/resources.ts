@@ -76,6 +76,13 @@ export function topicsOf(file: ClusterFile, state: Groups): ReadonlyMap<string, 
     // The export of a queue whose topic for dead letters was deleted must not bring that back.
     if (name !== '' && (topics.has(name) || getsDeadLetterTopic(queue, state)))
       need(name, queue.line, { partitions: 1, configs });
+    for (const [kept, ofKeep] of Object.entries(queue.topicConfigs)) {
+      if (kept !== name && !queue.topics.includes(kept)) continue;
+      if (!topics.has(kept)) need(kept, queue.line, { partitions: 1, configs });
+      const topic = topics.get(kept) as NeededTopic;
+      // A retention under "topics" takes precedence.
+      if (!('retention.ms' in topic.configs)) topics.set(kept, { ...topic, configs: { ...ofKeep, ...topic.configs } });
+    }
   }
   return topics;
 }

@@ -1,5 +1,7 @@
 /** `ottla queue jobs, job, cancel, promote, drain, remove-dead`. */
 import {
+  type DrainableJobState,
+  drainableJobStates,
   type JobAdmin,
   type JobDescription,
   jobWaitReasons,
@@ -7,8 +9,9 @@ import {
   listableJobStates,
   type QueueDescription,
 } from '@ottla/admin';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
+import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
@@ -18,9 +21,16 @@ interface JobFlags extends ClientFlags {
 }
 
 interface ListFlags extends JobFlags {
-  readonly state: ListableJobState;
+  readonly state?: readonly ListableJobState[];
+  readonly newest?: boolean;
   readonly limit?: number;
   readonly cursor?: string;
+}
+
+interface BulkFlags extends JobFlags {
+  readonly state?: readonly DrainableJobState[];
+  readonly delayed?: boolean;
+  readonly execute?: boolean;
 }
 
 interface ChangeFlags extends JobFlags {
@@ -34,8 +44,9 @@ export function addJobCommands(queue: Command): void {
       '--topic <name>',
       "the queue's topic; required if the group reads several topics",
     );
-  command('jobs <group>', 'list the jobs in one state, and show why and until when each one is waiting')
-    .addOption(new Option('--state <state>', 'list the jobs in this state').choices(listableJobStates).default('ready'))
+  command('jobs <group>', 'list jobs, and show when each one ran, or why and until when it is waiting')
+    .addOption(stateOption('list the jobs in these states (default: ready, or all with --newest)', listableJobStates))
+    .option('--newest', 'start with the job that was added last')
     .option('--limit <count>', 'the maximum number of jobs to list, up to 1000 (default: 100)', wholeNumber(1))
     .option('--cursor <cursor>', 'continue from the cursor that an earlier listing printed')
     .action(list);
@@ -49,11 +60,15 @@ export function addJobCommands(queue: Command): void {
       'cancel the job even if it is running: its signal is aborted, and it is cancelled once its handler stops',
     )
     .action((group: string, id: string, flags: ChangeFlags) => change('cancel', group, id, flags));
-  command('promote <group> <id>', 'run a delayed job now, instead of waiting for its delay or backoff').action(
-    (group: string, id: string, flags: JobFlags) => change('promote', group, id, flags),
-  );
+  command('promote <group> [id]', 'run a delayed job now, instead of waiting for its delay or backoff')
+    .addOption(
+      stateOption('in place of an id: count the jobs in this state, and promote them with --execute', ['delayed']),
+    )
+    .option('--execute', 'promote the jobs')
+    .action(promote);
   command('drain <group>', 'count the ready and blocked jobs, and cancel them with --execute')
     .option('--delayed', 'include delayed jobs')
+    .addOption(stateOption('remove the jobs in exactly these states', drainableJobStates).conflicts('delayed'))
     .option('--execute', 'cancel the jobs')
     .action(drain);
   command(
@@ -62,6 +77,17 @@ export function addJobCommands(queue: Command): void {
   )
     .option('--execute', 'remove the jobs')
     .action(removeDead);
+}
+
+/** Several states are separated by commas, or the option is repeated. */
+function stateOption(description: string, allowed: readonly string[]): Option {
+  return new Option('--state <states>', `${description}: ${allowed.join(', ')}`).argParser(
+    (text, earlier: readonly string[] | undefined) => {
+      const states = text.split(',');
+      if (states.every((state) => allowed.includes(state))) return [...new Set([...(earlier ?? []), ...states])];
+      throw new InvalidArgumentError(`Allowed choices are ${allowed.join(', ')}.`);
+    },
+  );
 }
 
 function withJobs<Result>(
@@ -91,22 +117,42 @@ const completedColumns: Columns = {
   result: ({ result, error = '-' }) => oneLine(result === undefined ? error : JSON.stringify(result)),
 };
 
+const timeColumns: Columns = {
+  state: ({ state }) => state,
+  added: ({ addedAt }) => addedAt?.toISOString() ?? '-',
+  started: ({ startedAt }) => startedAt?.toISOString() ?? '-',
+  ran: ({ startedAt, finishedAt }) => spanText(startedAt, finishedAt),
+  details: ({ waitsFor, result, error }) => {
+    const wait = waitsFor && `waits for ${jobWaitReasons[waitsFor]}`;
+    return oneLine(error ?? wait ?? (result === undefined ? '-' : JSON.stringify(result)));
+  },
+};
+
+function spanText(start: Date | undefined, end: Date | undefined): string {
+  if (start === undefined || end === undefined) return '-';
+  const ms = end.getTime() - start.getTime();
+  return ms < 10_000 ? `${ms} ms` : durationText(ms);
+}
+
 async function list(group: string, flags: ListFlags): Promise<void> {
+  const { newest = false, state: states = newest ? listableJobStates : ['ready' as const] } = flags;
+  const stateColumns = states[0] === 'completed' ? completedColumns : waitColumns;
   const { jobs, cursor } = await withJobs(group, flags, (admin) =>
-    admin.list(flags.state, { cursor: flags.cursor, limit: flags.limit }),
+    admin.list(states, { cursor: flags.cursor, limit: flags.limit, newestFirst: newest }),
   );
   if (flags.json === true) {
     printJson({ jobs: jobs.map(jsonOf), cursor: cursor ?? null });
     return;
   }
-  if (jobs.length === 0) printLines(`there are no ${flags.cursor === undefined ? '' : 'further '}${flags.state} jobs`);
+  const which = states === listableJobStates ? '' : `${states.join(' or ')} `;
+  if (jobs.length === 0) printLines(`there are no ${flags.cursor === undefined ? '' : 'further '}${which}jobs`);
   else
     print<JobDescription>(flags, jobs, {
       id: ({ id }) => id,
       name: ({ name = '-' }) => oneLine(name),
       key: ({ record }) => oneLine(textOf(record?.key) ?? '-'),
       attempts: ({ attempts, attemptsMax }) => `${attempts}/${attemptsMax}`,
-      ...(flags.state === 'completed' ? completedColumns : waitColumns),
+      ...(newest || states.length > 1 ? timeColumns : stateColumns),
     });
   if (cursor !== undefined) notice(`more may follow; continue with --cursor ${cursor}`);
 }
@@ -122,9 +168,10 @@ async function show(group: string, id: string, flags: JobFlags): Promise<void> {
 }
 
 function failureLines({ failures = [], stack }: JobDescription): string[] {
-  const attempts = failures.map(({ attempt, at, worker = 'an unknown worker', error }) =>
-    lineOf(`  ${attempt}  ${at.toISOString()}  on ${worker}: ${error}`),
-  );
+  const attempts = failures.map(({ attempt, startedAt, at, worker = 'an unknown worker', error }) => {
+    const ran = startedAt === undefined ? '' : `after ${spanText(startedAt, at)} `;
+    return lineOf(`  ${attempt}  ${at.toISOString()}  ${ran}on ${worker}: ${error}`);
+  });
   return [
     ...(attempts.length === 0 ? [] : ['', 'failed attempts', ...attempts]),
     ...(stack === undefined ? [] : ['', 'stack trace', ...stack.split('\n').map((line) => lineOf(`  ${line}`))]),
@@ -147,19 +194,35 @@ async function change(action: 'cancel' | 'promote', group: string, id: string, f
   say(flags, `${done} job ${id} of ${group}`, { group, id, [done]: true });
 }
 
-async function drain(
-  group: string,
-  flags: JobFlags & { readonly delayed?: boolean; readonly execute?: boolean },
-): Promise<void> {
-  const { delayed = false, execute: executed = false } = flags;
-  const onProgress = (count: number): void => notice(`cancelled ${counted(count, 'job')} so far`);
-  const jobs = await withJobs(group, flags, (admin, queue) =>
-    executed
-      ? admin.drain({ delayed, onProgress })
-      : Promise.resolve(queue.ready + queue.blocked + (delayed ? queue.delayed : 0)),
+async function promote(group: string, id: string | undefined, flags: BulkFlags): Promise<void> {
+  const { state, execute: executed = false } = flags;
+  if ((id === undefined) === (state === undefined))
+    throw new UsageError('either give the id of a job, or pass --state delayed for all delayed jobs');
+  if (id !== undefined) return change('promote', group, id, flags);
+  const jobs = await withJobs(group, flags, (admin, { delayed }) =>
+    executed ? admin.promote({ state: 'delayed' }) : Promise.resolve(delayed),
   );
   const what = `${counted(jobs, 'job')} of ${group}`;
-  say(flags, executed ? `cancelled ${what}` : `nothing was changed; add --execute to cancel ${what}`, {
+  say(flags, executed ? `promoted ${what}` : `nothing was changed; add --execute to promote ${what}`, {
+    group,
+    jobs,
+    executed,
+  });
+}
+
+async function drain(group: string, flags: BulkFlags): Promise<void> {
+  const { delayed, state, execute: executed = false } = flags;
+  const states: readonly DrainableJobState[] =
+    state ?? (delayed === true ? ['ready', 'blocked', 'delayed'] : ['ready', 'blocked']);
+  const [verb, done] = state === undefined ? ['cancel', 'cancelled'] : ['remove', 'removed'];
+  const onProgress = (count: number): void => notice(`${done} ${counted(count, 'job')} so far`);
+  const jobs = await withJobs(group, flags, (admin, queue) =>
+    executed
+      ? admin.drain({ delayed, state, onProgress })
+      : Promise.resolve(states.reduce((sum, one) => sum + (queue[one] ?? 0), 0)),
+  );
+  const what = `${counted(jobs, 'job')} of ${group}`;
+  say(flags, executed ? `${done} ${what}` : `nothing was changed; add --execute to ${verb} ${what}`, {
     group,
     jobs,
     executed,

@@ -10,6 +10,7 @@ import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from 
 import { reportFailure } from './each-name.ts';
 import { addCleanupCommands } from './queue-cleanup.ts';
 import { addJobCommands } from './queue-jobs.ts';
+import { addSetCommand } from './queue-options.ts';
 
 type Columns<Item> = Readonly<Record<string, (item: Item) => string | number>>;
 
@@ -41,6 +42,7 @@ export function addQueueCommands(program: Command): void {
     .option('--topic <name>', 'retry only the dead jobs in this topic')
     .option('--job <partition-offset>', 'retry only this job, such as 0-42')
     .action(redrive);
+  addSetCommand(queue);
   addJobCommands(queue);
   addCleanupCommands(queue);
 }

@@ -96,6 +96,40 @@ test('jobs are listed in pages, shown, promoted, cancelled and drained', async (
   expect((await jobs('drain', '--delayed', '--execute')).out).toBe('cancelled 2 jobs of letters\n');
 });
 
+test('jobs are promoted and drained by their state', async () => {
+  await using queue = new Queue<string>('calls', { bootstrapServers: node.grpcBootstrap, orderByKey: true });
+  await queue.addMany([{ data: 'a', delay: '1h', key: 'k' }, { data: 'b', key: 'k' }, { data: 'c' }]);
+  const jobs = (command: string, ...args: string[]): Promise<Ended> => run('queue', command, 'calls', ...args);
+
+  expect((await jobs('promote')).err).toContain('--state delayed');
+  expect((await jobs('promote', '--state', 'delayed')).out).toContain('add --execute to promote 1 job');
+  expect((await jobs('drain', '--state', 'active')).code).toBe(2);
+  expect((await jobs('drain', '--state', 'ready,dead')).out).toContain('add --execute to remove 1 job');
+  expect((await jobs('drain', '--state', 'blocked', '--execute')).out).toBe('removed 1 job of calls\n');
+  expect((await jobs('promote', '--state', 'delayed', '--execute')).out).toBe('promoted 1 job of calls\n');
+
+  expect(await queue.describe()).toMatchObject({ ready: 2, delayed: 0, blocked: 0 });
+});
+
+test('the options of a queue are set, with the retention of its topics', async () => {
+  await using queue = new Queue<string>('notes', { bootstrapServers: node.grpcBootstrap });
+  await queue.add('first');
+  await new Promise((resolve) => queue.work(resolve));
+  const set = (...args: string[]): Promise<Ended> => run('queue', 'set', 'notes', ...args);
+
+  expect((await set()).code).toBe(2);
+  expect((await set('--keep-dead', '1h,2h')).code).toBe(2);
+  expect((await set('--keep-completed', '2h', '--plan')).out).toContain('nothing was changed');
+  expect((await queue.describe()).completed).toBeUndefined();
+  expect((await run('queue', 'set', 'nots', '--keep-dead', 'off')).err).toContain('there is no queue');
+  expect((await set('--keep-completed', '100', '--keep-dead', '1d,5')).out).toBe(
+    'set group notes: share.results.window.ms=604800000 share.results.count.limit=100 share.redrive.window.ms=86400000 share.redrive.count.limit=5\n' +
+      'set topic dlq.notes: retention.ms=86400000 segment.ms=86400000\n',
+  );
+
+  expect((await run('config', 'describe', 'topic', 'dlq.notes')).out).toMatch(/^retention\.ms +86400000 /m);
+});
+
 test('a failed job shows its attempts and stack trace, an active one is cancelled, and completed ones are listed', async () => {
   const options = { bootstrapServers: node.grpcBootstrap, clientId: 'shop', attempts: 1, keepResults: '1h' } as const;
   await using queue = new Queue<string>('prints', options);
@@ -115,14 +149,25 @@ test('a failed job shows its attempts and stack trace, an active one is cancelle
 
   const worker = `shop@${hostname()}:${process.pid}`;
   const { out } = await jobs('job', '0-0');
-  expect(out).toContain(`Z  on ${worker}: no paper: the tray is empty\n`);
+  expect(out).toMatch(/Z {2}after \d+ ms on /);
+  expect(out).toContain(` on ${worker}: no paper: the tray is empty\n`);
   expect(out).toMatch(/^ {2}TypeError: no paper\n +at .*print[^]*^ {2}Caused by: Error: the tray is empty$/m);
   expect(await rest('GET', '/0-0')).toMatchObject({
     stack: expect.stringContaining('Caused by: Error: the tray is empty'),
-    failures: [{ attempt: 1, atMs: expect.any(Number), worker }],
+    failures: [{ attempt: 1, startedMs: expect.any(Number), atMs: expect.any(Number), worker }],
   });
   expect((await jobs('jobs', '--state', 'completed')).out).toMatch(/^0-1 +- +- +1\/1 +\d{4}-\S+Z +"printed"$/m);
   expect(await rest('GET', '?state=completed')).toMatchObject({ jobs: [{ id: '0-1', result: 'printed' }] });
+  expect((await jobs('jobs', '--newest')).out).toMatch(
+    /^0-3 .* active .*\n0-2 .*\n0-1 .* completed +\S+Z +\S+Z +\d+ ms +"printed"\n0-0 .* dead /m,
+  );
+  const times = { startedMs: expect.any(Number), finishedMs: expect.any(Number) };
+  expect(await rest('GET', '?state=dead&state=completed&newestFirst=true')).toMatchObject({
+    jobs: [
+      { id: '0-1', ...times },
+      { id: '0-0', ...times },
+    ],
+  });
   expect((await jobs('cancel', '0-2')).err).toContain('add --active');
   expect((await jobs('cancel', '0-2', '--active')).out).toBe('cancelled job 0-2 of prints\n');
   expect(await rest('POST', '/0-3/cancel')).toEqual({ cancelled: false });

@@ -817,6 +817,8 @@ export interface RestTypes {
     readonly input: {
       /** Also the delayed jobs. */
       readonly delayed?: boolean | undefined;
+      /** Exactly these states, in place of `delayed`. */
+      readonly state?: ReadonlyArray<'ready' | 'delayed' | 'blocked' | 'dead' | 'completed'> | undefined;
     };
     readonly answer: {
       readonly drained: number;
@@ -940,7 +942,9 @@ export interface RestTypes {
       /** The last ten failed attempts, the oldest first. */
       readonly failures?: ReadonlyArray<{
         readonly attempt: number;
-        /** Milliseconds since 1970. */
+        /** When the worker got the job for this attempt. Milliseconds since 1970. */
+        readonly startedMs?: number;
+        /** When the attempt failed. Milliseconds since 1970. */
         readonly atMs: number;
         readonly worker?: string;
         /** At most 200 characters. */
@@ -956,7 +960,9 @@ export interface RestTypes {
       readonly duplicateOf?: string;
       /** Milliseconds since 1970. */
       readonly addedMs?: number;
-      /** Milliseconds since 1970. */
+      /** When a worker got the job for its running or last attempt. Milliseconds since 1970. */
+      readonly startedMs?: number;
+      /** When the job finished or became dead. Milliseconds since 1970. */
       readonly finishedMs?: number;
       readonly record?: {
         readonly key: string | null;
@@ -1117,8 +1123,10 @@ export interface RestTypes {
   };
   readonly listJobs: {
     readonly input: {
-      /** `completed` needs a queue that keeps results. */
-      readonly state: 'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'completed';
+      /** Repeat it for several states. `completed` alone needs a queue that keeps results. */
+      readonly state: ReadonlyArray<'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'completed'>;
+      /** Starts with the job that was added last. Default: by partition and offset. */
+      readonly newestFirst?: boolean | undefined;
       /** Default: 100. */
       readonly limit?: number | undefined;
       /** That of the previous page. */
@@ -1148,7 +1156,9 @@ export interface RestTypes {
         /** The last ten failed attempts, the oldest first. */
         readonly failures?: ReadonlyArray<{
           readonly attempt: number;
-          /** Milliseconds since 1970. */
+          /** When the worker got the job for this attempt. Milliseconds since 1970. */
+          readonly startedMs?: number;
+          /** When the attempt failed. Milliseconds since 1970. */
           readonly atMs: number;
           readonly worker?: string;
           /** At most 200 characters. */
@@ -1164,7 +1174,9 @@ export interface RestTypes {
         readonly duplicateOf?: string;
         /** Milliseconds since 1970. */
         readonly addedMs?: number;
-        /** Milliseconds since 1970. */
+        /** When a worker got the job for its running or last attempt. Milliseconds since 1970. */
+        readonly startedMs?: number;
+        /** When the job finished or became dead. Milliseconds since 1970. */
         readonly finishedMs?: number;
         readonly record?: {
           readonly key: string | null;

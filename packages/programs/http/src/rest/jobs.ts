@@ -1,7 +1,14 @@
 /** The single jobs of a queue. A group can read several topics, so each path names both. */
 
 import { isUtf8 } from 'node:buffer';
-import { type JobAdmin, type JobDescription, jobWaitReasons, listableJobStates, listedJobStates } from '@ottla/admin';
+import {
+  drainableJobStates,
+  type JobAdmin,
+  type JobDescription,
+  jobWaitReasons,
+  listableJobStates,
+  listedJobStates,
+} from '@ottla/admin';
 import { HttpError } from '@ottla/http-guards';
 import type { RestAnswer } from './generated/rest-types.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
@@ -27,7 +34,8 @@ const job = members({
   'failures?': list(
     members({
       attempt: integer(),
-      atMs: integer('Milliseconds since 1970.'),
+      'startedMs?': integer('When the worker got the job for this attempt. Milliseconds since 1970.'),
+      atMs: integer('When the attempt failed. Milliseconds since 1970.'),
       'worker?': text(),
       error: text('At most 200 characters.'),
     }),
@@ -38,7 +46,8 @@ const job = members({
   'result?': { description: 'Any JSON: what the handler has returned, if the queue keeps results.' },
   'duplicateOf?': text('The job that runs in place of a duplicate.'),
   'addedMs?': integer('Milliseconds since 1970.'),
-  'finishedMs?': integer('Milliseconds since 1970.'),
+  'startedMs?': integer('When a worker got the job for its running or last attempt. Milliseconds since 1970.'),
+  'finishedMs?': integer('When the job finished or became dead. Milliseconds since 1970.'),
   'record?': members({
     key: textOrNull,
     'keyEncoding?': encoding,
@@ -54,9 +63,13 @@ const listJobs: Operation = {
   method: 'get',
   path: `${queuePath}/jobs`,
   rights: ['read group', 'read topic'],
-  summary: 'Lists the jobs in one state by partition and offset, with why and until when they wait.',
+  summary: 'Lists the jobs in one or more states, with when they ran, or why and until when they wait.',
   query: {
-    state: choice(listableJobStates, '`completed` needs a queue that keeps results.'),
+    state: list(
+      choice(listableJobStates),
+      'Repeat it for several states. `completed` alone needs a queue that keeps results.',
+    ),
+    'newestFirst?': flag('Starts with the job that was added last. Default: by partition and offset.'),
     'limit?': integer('Default: 100.', 1, 1_000),
     'cursor?': text('That of the previous page.'),
   },
@@ -115,8 +128,11 @@ const drainJobs: Operation = {
   method: 'post',
   path: `${queuePath}/drain`,
   rights: ['read group', 'read topic'],
-  summary: 'Cancels all ready and blocked jobs.',
-  body: members({ 'delayed?': flag('Also the delayed jobs.') }),
+  summary: 'Cancels all ready and blocked jobs, or removes those in other states.',
+  body: members({
+    'delayed?': flag('Also the delayed jobs.'),
+    'state?': list(choice(drainableJobStates), 'Exactly these states, in place of `delayed`.'),
+  }),
   answer: members({ drained: integer() }),
   run: async (call) => ({ drained: await jobsOf(call).drain(call.input) }),
 };
@@ -127,13 +143,26 @@ function jobsOf({ c, param }: Call<unknown>): JobAdmin {
   return c.var.clients.admin.queues.jobs(param('queue'), param('topic'));
 }
 
-function jobJson({ until, addedAt, finishedAt, failures, record, ...status }: JobDescription): RestAnswer<'getJob'> {
+function jobJson({
+  until,
+  addedAt,
+  startedAt,
+  finishedAt,
+  failures,
+  record,
+  ...status
+}: JobDescription): RestAnswer<'getJob'> {
   return {
     ...status,
     waitsForText: status.waitsFor && jobWaitReasons[status.waitsFor],
-    failures: failures?.map(({ at, ...failure }) => ({ ...failure, atMs: at.getTime() })),
+    failures: failures?.map(({ startedAt: start, at, ...failure }) => ({
+      ...failure,
+      startedMs: start?.getTime(),
+      atMs: at.getTime(),
+    })),
     untilMs: until?.getTime(),
     addedMs: addedAt?.getTime(),
+    startedMs: startedAt?.getTime(),
     finishedMs: finishedAt?.getTime(),
     record: record && {
       ...bytesJson('key', record.key),

@@ -133,6 +133,8 @@ const written: Readonly<Record<string, readonly Load[]>> = {
   'GET /api/v1/queues/:queue/topics/:topic/jobs': [
     at('/api/v1/queues/w/topics/todo/jobs?state=ready&limit=1000', 20),
     at('/api/v1/queues/q/topics/partitioned/jobs?state=dead', 2),
+    at('/api/v1/queues/w/topics/todo/jobs?state=ready&state=dead&newestFirst=true&limit=1000', 20),
+    at('/api/v1/queues/q/topics/partitioned/jobs?state=dead&newestFirst=true', 2),
   ],
   'GET /api/v1/queues/:queue/topics/:topic/jobs/:job': [at('/api/v1/queues/w/topics/todo/jobs/0-1000', 20)],
   'POST /api/v1/queues/:queue/topics/:topic/jobs/:job/cancel': [many],

@@ -159,6 +159,28 @@ test('deduplicateFor and debounce are refused at level 12, and apply to a runnin
   expect((await queue.listJobs('delayed')).jobs).toMatchObject([{ data: 'new' }]);
 });
 
+test('keep is refused at level 13, where the newest jobs are listed without the start of ended attempts', async () => {
+  const dataDir = join(root, 'level-13-keep');
+  await restoreOld(dataDir, 13);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  const options = { bootstrapServers: node.grpcBootstrap };
+  await using admin = new Admin(options);
+  await using keeping = new Queue<string>('kept', { ...options, keep: { dead: { count: 10 } } });
+  await using queue = new Queue<string>('jobs', { ...options, keepResults: '1h' });
+  queue.work(() => undefined);
+
+  await expect(keeping.counts()).rejects.toThrow(/need level 14 .* "ottla cluster upgrade --execute"/);
+  await queue.result(await queue.add('before'));
+  await admin.raiseFeatureLevels();
+  await queue.result(await queue.add('after'));
+
+  expect(await keeping.counts()).toMatchObject({ dead: 0 });
+  expect((await queue.listJobs('completed', { newestFirst: true })).jobs).toMatchObject([
+    { data: 'after', startedAt: expect.any(Date) },
+    { data: 'before', startedAt: undefined },
+  ]);
+});
+
 test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {
   const dataDir = join(root, 'level-11-jobs');
   await restoreOld(dataDir, 11);

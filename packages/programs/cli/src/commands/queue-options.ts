@@ -1,0 +1,77 @@
+/** `ottla queue set`. */
+import type { ConfigChange } from '@ottla/admin';
+import type { KeepLimit, QueueOptions } from '@ottla/queue';
+import { type Command, InvalidArgumentError } from 'commander';
+import { notice } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { clientCommand, say, withAdmin } from './client-options.ts';
+import { combined, configuring, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
+
+interface SetFlags extends UseFlags {
+  readonly keepCompleted?: KeepLimit;
+  readonly keepDead?: KeepLimit;
+}
+
+/** Adds the command to `ottla queue`. */
+export function addSetCommand(queue: Command): void {
+  const forms = 'an age such as 7d, a count such as 1000, both as 7d,1000, or off';
+  withUseFlags(
+    clientCommand(queue.command('set <group>'))
+      .description('change the options of a queue while it runs; a worker that starts with other values replaces them')
+      .option(
+        '--keep-completed <limit>',
+        `keep completed jobs: ${forms}; an age is also the topic's retention`,
+        keepLimit,
+      )
+      .option('--keep-dead <limit>', 'the same for dead jobs and the dead-letter topic', keepLimit),
+  ).action(set);
+}
+
+function keepLimit(text: string): KeepLimit {
+  if (text === 'off') return false;
+  const parts = text.split(',').map((part) => part.trim());
+  const [count, ...moreCounts] = parts.filter((part) => /^\d+$/.test(part));
+  const [age, ...moreAges] = parts.filter((part) => !/^\d+$/.test(part));
+  if (moreCounts.length + moreAges.length > 0) throw new InvalidArgumentError('it can have one age and one count');
+  return { age, count: count === undefined ? undefined : Number(count) };
+}
+
+async function set(group: string, flags: SetFlags): Promise<void> {
+  const { groupConfigsOf } = await import('@ottla/queue');
+  const options: QueueOptions = { keep: { completed: flags.keepCompleted, dead: flags.keepDead } };
+  const { chosen, topics } = groupConfigsOf(group, options);
+  if (Object.keys(chosen).length === 0)
+    throw new UsageError('an option is missing, such as --keep-completed 1h; "ottla queue set --help" lists them');
+  await withAdmin(flags, async (admin) => {
+    const used = (await admin.queues.describe(group)).flatMap(({ topic, deadLetterTopic }) => [topic, deadLetterTopic]);
+    const ofTopics = Object.entries(topics)
+      .filter(([name]) => used.includes(name))
+      .map(([name, configs]) => ({ type: 'topic' as const, name, configs }));
+    for (const name of Object.keys(topics).filter((one) => !used.includes(one)))
+      notice(
+        `an age sets the retention only of topic ${name}, which this queue does not use; "ottla config set topic" changes others`,
+      );
+    const all = [{ type: 'group' as const, name: group, configs: chosen }, ...ofTopics];
+    // A missing permission on a topic must not leave the group with the new age.
+    for (const { type, name, configs } of all)
+      await admin.alterConfigs({ type, name }, changesOf(configs), { validateOnly: true });
+    const affected = combined(
+      await Promise.all(
+        ofTopics.map(({ name, configs }) => consultUses(admin, name, [configuring(changesOf(configs))], flags)),
+      ),
+    );
+    if (flags.plan === true) {
+      sayPlan(flags, affected);
+      return;
+    }
+    for (const { type, name, configs } of all) await admin.alterConfigs({ type, name }, changesOf(configs));
+    const lines = all.map(({ type, name, configs }) =>
+      [`set ${type} ${name}:`, ...Object.entries(configs).map((config) => config.join('='))].join(' '),
+    );
+    say(flags, lines, { group, changed: all, ...affected });
+  });
+}
+
+function changesOf(configs: Readonly<Record<string, string>>): ConfigChange[] {
+  return Object.entries(configs).map(([name, value]) => ({ name, operation: 'set', value }));
+}

@@ -1,0 +1,107 @@
+/** Combines the lists of a queue's partitions into pages. */
+import { parseJobId } from '@ottla/base';
+import { InvalidOptionError, shown } from '@ottla/client-core';
+import type { JobDetails, ListJobsResponse } from '@ottla/rpc';
+import { describedJob, type JobDescription, type JobPage } from './job-types.ts';
+import { listedJobBytesMax } from './limits.ts';
+
+type PartitionPage = ListJobsResponse & { readonly idOf: (offset: number) => string };
+
+interface PageRequest {
+  readonly cursor: string | undefined;
+  readonly limit: number;
+  readonly partitionCount: () => Promise<number>;
+  /** Lists one partition in the order of the page. */
+  readonly list: (partition: number, startOffset: number, jobsMax: number) => Promise<PartitionPage>;
+}
+
+/** Lists one partition after the other, each from its oldest job on. The cursor is the id of the next job. */
+export async function pageByPartition({ cursor = '0-0', limit, partitionCount, list }: PageRequest): Promise<JobPage> {
+  const start = parseJobId(cursor);
+  if (start === undefined) throw wrongCursor(cursor);
+  let { partition, offset } = start;
+  const count = await partitionCount();
+  const jobs: JobDescription[] = [];
+  let bytes = 0;
+  while (partition < count && jobs.length < limit && bytes < listedJobBytesMax) {
+    const page = await list(partition, offset, limit - jobs.length);
+    for (const job of page.jobs) jobs.push(describedJob(page.idOf, job));
+    bytes += page.jobs.reduce((sum, job) => sum + bytesOf(job), 0);
+    if (page.nextOffset === undefined) partition += 1;
+    offset = page.nextOffset ?? 0;
+  }
+  return { jobs, cursor: partition < count ? `${partition}-${offset}` : undefined };
+}
+
+/** The part of a partition that is not on the page yet. */
+interface Remainder {
+  readonly partition: number;
+  /** The offset above its newest job; 0 if it has none. */
+  endOffset: number;
+  /** The last response, whose first `taken` jobs are on the page. */
+  page: PartitionPage | undefined;
+  taken: number;
+}
+
+/**
+ * Merges the partitions by the times at which their jobs were added. Each partition stays in the order of its offsets, so a cursor
+ * with one offset for each skips and repeats no job, even if the clocks of the producers disagree.
+ */
+export async function pageOfNewest({ cursor, limit, partitionCount, list }: PageRequest): Promise<JobPage> {
+  if (cursor !== undefined && !/^n\d{1,15}(\.\d{1,15})*$/.test(cursor)) throw wrongCursor(cursor);
+  const endOffsets =
+    cursor?.slice(1).split('.').map(Number) ?? new Array<number>(await partitionCount()).fill(Number.MAX_SAFE_INTEGER);
+  if (cursor !== undefined && endOffsets.length > (await partitionCount())) throw wrongCursor(cursor);
+  const all = endOffsets.map(
+    (endOffset, partition): Remainder => ({ partition, endOffset, page: undefined, taken: 0 }),
+  );
+  const jobs: JobDescription[] = [];
+  const fill = async (remainder: Remainder): Promise<void> => {
+    // A partition begins with its share of the page, and gets twice as much each time that it runs out.
+    const jobsMax = Math.min(limit - jobs.length, 2 * (remainder.page?.jobs.length ?? Math.ceil(limit / all.length)));
+    remainder.page = await list(remainder.partition, remainder.endOffset - 1, jobsMax);
+    moveTo(remainder, 0);
+  };
+  for (let bytes = 0; jobs.length < limit && bytes < listedJobBytesMax; ) {
+    const open = all.filter(({ endOffset }) => endOffset > 0);
+    if (open.length === 0) break;
+    const exhausted = open.filter((remainder) => headOf(remainder) === undefined);
+    if (exhausted.length > 0) {
+      await Promise.all(exhausted.map(fill));
+      continue;
+    }
+    const newest = open.reduce((one, other) => (addedMsOf(other) > addedMsOf(one) ? other : one));
+    const job = headOf(newest) as JobDetails;
+    jobs.push(describedJob((newest.page as PartitionPage).idOf, job));
+    bytes += bytesOf(job);
+    moveTo(newest, newest.taken + 1);
+  }
+  const left = all.map(({ endOffset }) => endOffset);
+  return { jobs, cursor: left.some((endOffset) => endOffset > 0) ? `n${left.join('.')}` : undefined };
+}
+
+function headOf({ page, taken }: Remainder): JobDetails | undefined {
+  return page?.jobs[taken];
+}
+
+function moveTo(remainder: Remainder, taken: number): void {
+  remainder.taken = taken;
+  remainder.endOffset = 1 + (headOf(remainder)?.offset ?? remainder.page?.nextOffset ?? -1);
+}
+
+/** The end of a job stands in for that time if retention has deleted its record. */
+function addedMsOf(remainder: Remainder): number {
+  const job = headOf(remainder);
+  return job?.record?.timestampMs ?? job?.finishedMs ?? 0;
+}
+
+function wrongCursor(cursor: string): Error {
+  return new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
+}
+
+/** A listing cuts the value of a job, but its key and headers can have a megabyte. */
+function bytesOf({ record, progress = '', result = '', failures }: JobDetails): number {
+  const textChars = progress.length + result.length + (failures === undefined ? 0 : JSON.stringify(failures).length);
+  const parts = record === undefined ? [] : [record, ...record.headers];
+  return parts.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), textChars);
+}

@@ -1,0 +1,151 @@
+/** The `keep` option, and the configs of the group and of its two topics that follow from it. */
+import type { Admin, ConfigDescription } from '@ottla/admin';
+import { deadLetterTopicOf, type Logger, messageOf } from '@ottla/base';
+import {
+  durationOption,
+  InvalidOptionError,
+  integerOption,
+  OttlaClientError,
+  objectArgument,
+  rejectUnknownOptions,
+  shown,
+} from '@ottla/client-core';
+import { delayMsMax } from './limits.ts';
+
+/** An age with a unit, such as '1h', or limits of age and number, or false to keep none. */
+export type KeepLimit =
+  | string
+  | false
+  | {
+      /** With a unit, from '1s' to '366d'. Default: '7d'. */
+      readonly age?: string | undefined;
+      /** The number of jobs in each partition. Default: no limit. */
+      readonly count?: number | undefined;
+    };
+
+/** How long a queue keeps jobs after they have ended. An age also sets the retention of the topic that has their data. */
+export interface KeepOptions {
+  /** Outcomes and results, which `result` and `listen` require. Default: false. */
+  readonly completed?: KeepLimit | undefined;
+  /** Jobs that have failed permanently, and can be redriven. Default: 7 days, and their dead-letter records forever. */
+  readonly dead?: KeepLimit | undefined;
+}
+
+type Configs = Readonly<Record<string, string>>;
+type Kind = keyof KeepOptions;
+
+const kinds: readonly Kind[] = ['completed', 'dead'];
+const configPrefixes: Readonly<Record<Kind, string>> = { completed: 'share.results', dead: 'share.redrive' };
+const dayMs = 86_400_000;
+const keepConfig = 'retention.keep.unfinished';
+
+/** The configs of the group. Throws an `InvalidOptionError`. */
+export function keepConfigs(keep: KeepOptions = {}): [string, string][] {
+  objectArgument('keep', keep, "an object, for example { completed: '1h', dead: { count: 1000 } }");
+  rejectUnknownOptions(keep, { of: 'keep', names: { completed: true, dead: true } });
+  return kinds.flatMap((kind): [string, string][] => {
+    const limit = keep[kind];
+    if (limit === undefined) return [];
+    const { ageMs = limit === false ? 0 : 7 * dayMs, count = 0 } = limitsOf(kind, limit);
+    return [
+      [`${configPrefixes[kind]}.window.ms`, String(ageMs)],
+      [`${configPrefixes[kind]}.count.limit`, String(count)],
+    ];
+  });
+}
+
+/** The configs of the topics that are named after the group, by topic. Any other topic may belong to another application. */
+export function keepTopicConfigs(group: string, keep: KeepOptions = {}): Record<string, Configs> {
+  return Object.fromEntries(
+    kinds.flatMap((kind) => {
+      const { ageMs } = limitsOf(kind, keep[kind] ?? false);
+      if (ageMs === undefined) return [];
+      // Retention deletes whole segments, and a quiet topic would otherwise fill one for seven days.
+      const configs = { 'retention.ms': String(ageMs), 'segment.ms': String(dayMs) };
+      return [kind === 'dead' ? [deadLetterTopicOf(group), configs] : [group, { ...configs, [keepConfig]: 'true' }]];
+    }),
+  );
+}
+
+function limitsOf(kind: Kind, limit: KeepLimit): { readonly ageMs?: number; readonly count?: number } {
+  const name = `keep.${kind}`;
+  if (limit === false) return {};
+  if (typeof limit === 'string') return { ageMs: ageMsOf(name, limit) };
+  const { age, count } = objectArgument(
+    name,
+    limit,
+    "an age such as '1h', { count: 1000 }, both as { age, count }, or false",
+  );
+  rejectUnknownOptions(limit, { of: name, names: { age: true, count: true } });
+  if (age === undefined && count === undefined) throw new InvalidOptionError(`${name} needs an age or a count`);
+  return {
+    ...(age !== undefined && { ageMs: ageMsOf(`${name}.age`, age) }),
+    ...(count !== undefined && { count: integerOption(`${name}.count`, count, 1, 1_000_000_000) }),
+  };
+}
+
+/** In BullMQ, `age: 86400` is a day. As milliseconds, it would delete dead letters after a minute and a half. */
+function ageMsOf(name: string, age: unknown): number {
+  if (typeof age === 'string' && /[a-z]/i.test(age)) return durationOption(name, age, 1_000, delayMsMax);
+  throw new InvalidOptionError(`${name} is ${shown(age)}; it must be text with a unit, such as '3600s' or '7d'`);
+}
+
+interface KeptTopic {
+  readonly topic: string;
+  readonly kind: Kind;
+  readonly wanted: Configs;
+  /** The configs of the group before this worker stored its options. */
+  readonly groupBefore: readonly ConfigDescription[];
+}
+
+/** Gives a topic the retention of `keep`. It only warns if somebody has chosen another one, or if the user may not change it. */
+export async function setRetention(admin: Admin, logger: Logger, kept: KeptTopic): Promise<void> {
+  const { topic, kind, wanted, groupBefore } = kept;
+  const resource = { type: 'topic', name: topic } as const;
+  const ageBefore = ownValue(groupBefore, `${configPrefixes[kind]}.window.ms`);
+  const config = Object.entries(wanted)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(' ');
+  const hint = `the keep option does not apply to its records; run "ottla config set topic ${topic} ${config}"`;
+  const warn = (reason: string): void => logger.warn('queue.retention.not_set', { topic, reason, hint });
+  // The role of a worker cannot see the configs of the dead-letter topic. It warns of that only when the age changes.
+  let isChanged = ageBefore !== wanted['retention.ms'];
+  try {
+    const present = await admin.describeConfigs(resource);
+    isChanged = ownValue(present, 'retention.ms') !== wanted['retention.ms'];
+    if (!isChanged) return;
+    const reason = chosenRetention(kind, present, ageBefore);
+    if (reason !== undefined) {
+      warn(reason);
+      return;
+    }
+    const changes = Object.entries(wanted)
+      .filter(([name]) => name === 'retention.ms' || ownValue(present, name) === undefined)
+      .map(([name, value]) => ({ name, operation: 'set' as const, value }));
+    await admin.alterConfigs(resource, changes);
+    logger.info('queue.retention.set', { topic, config });
+  } catch (error) {
+    if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return;
+    if (!(error instanceof OttlaClientError) || error.retriable) throw error;
+    if (isChanged) warn(messageOf(error));
+  }
+}
+
+/** Describes the retention of the topic, unless it is from the queue: a default, or the age that `keep` had before. */
+function chosenRetention(
+  kind: Kind,
+  present: readonly ConfigDescription[],
+  ageBefore: string | undefined,
+): string | undefined {
+  const retention = ownValue(present, 'retention.ms');
+  // A new dead-letter topic gets -1.
+  const isOfQueue = retention === undefined || retention === ageBefore || (kind === 'dead' && retention === '-1');
+  if (!isOfQueue) return `the topic has its own retention.ms=${retention}`;
+  if (kind === 'completed' && ownValue(present, keepConfig) !== 'true')
+    return 'its retention also deletes unfinished jobs';
+  return undefined;
+}
+
+function ownValue(configs: readonly ConfigDescription[], config: string): string | undefined {
+  return configs.find(({ name, source }) => name === config && (source === 'topic' || source === 'group'))?.value;
+}
