@@ -1,11 +1,11 @@
 /** Selects the records of a delivery. */
 import { assert } from '@ottla/base';
 import type { QueueParts } from './changes.ts';
-import { dyingRecordsMax, recordsPerStepMax } from './limits.ts';
+import { deliveredCheckpointCharsMax, dyingRecordsMax, recordsPerStepMax } from './limits.ts';
 import { lockMsOf, newLock } from './locks.ts';
 import type { Level } from './ready-records.ts';
 import { Phase } from './record-table.ts';
-import { causeOf, type Records } from './records.ts';
+import type { Records } from './records.ts';
 import type { AcquiredRange, Holder, WaitReason, WorkerProfile } from './types.ts';
 
 /** The reason why no record at all is delivered now. */
@@ -53,9 +53,10 @@ export function acquire(
     hasSuspects: takesSuspects(parts, level, holder),
     isReserved: false,
   });
-  // A worker that crashes would otherwise use up the last deliveries of the records that it has only fetched ahead.
-  const lastLock = rules.storesWorkers && worker.id !== undefined ? newLock({ ...lock, isReserved: true }) : lock;
+  // A worker that crashes would otherwise use up the deliveries and stalls of the records that it has only fetched ahead.
+  const reserved = rules.storesWorkers && worker.id !== undefined ? newLock({ ...lock, isReserved: true }) : lock;
   const offsets: number[] = [];
+  let checkpointChars = 0;
   const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.rate.room);
   for (let sizeMax = room, skipped = 0; offsets.length < sizeMax && skipped < dyingRecordsMax; ) {
     limiter.unparkWindowless();
@@ -64,18 +65,18 @@ export function acquire(
     if (offset === Infinity) break;
     const deliveries = table.deliveries(offset) + 1;
     const deliveriesMax = records.deliveriesMax(offset);
-    if (lock.hasSuspects) sizeMax = Math.min(sizeMax, suspectsMax(room, deliveries, deliveriesMax));
-    if (offsets.length >= sizeMax) break;
+    if (lock.hasSuspects)
+      sizeMax = Math.min(sizeMax, records.stalls.isAtLimit(offset) ? 1 : suspectsMax(room, deliveries, deliveriesMax));
+    if (offsets.length >= sizeMax || checkpointChars >= deliveredCheckpointCharsMax) break;
     heap.pop();
-    // The limit was lowered after the last delivery.
-    if (deliveries > deliveriesMax) records.fail(offset, causeOf('failed'));
-    if (deliveries > deliveriesMax || limiter.tryPark(offset)) {
+    if (records.failIfUsedUp(offset, worker) || limiter.tryPark(offset)) {
       skipped += 1;
       continue;
     }
     table.setPhase(offset, Phase.held);
     table.setDeliveries(offset, deliveries);
-    locks.add(offset, deliveries === deliveriesMax ? lastLock : lock);
+    locks.add(offset, records.needsBegin(offset) ? reserved : lock);
+    checkpointChars += records.checkpoints.of(offset)?.length ?? 0;
     offsets.push(offset);
     limiter.acquired(offset);
   }

@@ -32,6 +32,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
     isCancelled,
     workerId,
     isReserved,
+    stalls,
   } of runs) {
     const phase = state & phaseMask;
     const lock = phase === Phase.held ? newLock({ ...terms, workerId, isReserved }) : undefined;
@@ -43,6 +44,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
       table.setState(offset, state);
       table.setDeliveries(offset, deliveries);
       table.setTraits(offset, traits);
+      if (stalls !== undefined) records.stalls.set(offset, stalls);
       if (isCancelled) records.cancellations.add(offset);
       if (isUnread) intake.markUnread(offset, !mayHaveKeys);
       if (phase === Phase.dead) records.bury(offset, wallMs);
@@ -79,6 +81,7 @@ function appliesTo(lock: Lock, holder: Holder, { id }: WorkerProfile, one: Ackno
   const isOwn = id !== undefined && lock.workerId === id;
   if (lockedBeforeMs !== undefined) return isOwn && lock.sinceMs < lockedBeforeMs;
   if (verdict === 'begin') return isOwn;
+  if (verdict === 'checkpoint') return isOwn && !lock.isReserved;
   if (deliveries === undefined || verdict === 'putBack' || (verdict === 'postpone' && isOwn))
     return lock.holder === holder;
   return isOwn || id === undefined || lock.workerId === undefined;
@@ -88,6 +91,10 @@ function appliesTo(lock: Lock, holder: Holder, { id }: WorkerProfile, one: Ackno
 export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, one: Acknowledgement): void {
   const { startOffset, endOffset, verdict, reason, stack, delayMs, value } = one;
   const { records, locks } = parts;
+  if (verdict === 'checkpoint') {
+    records.checkpoints.set(startOffset, value as string);
+    return;
+  }
   const cause = causeOf(verdict === 'reject' ? 'rejected' : 'failed', reason);
   const renews = verdict === 'renew' || verdict === 'begin';
   let renewed: Lock | undefined;
@@ -101,6 +108,7 @@ export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, 
       records.cancel(offset, startedMs);
       continue;
     }
+    if (verdict === 'retry' || verdict === 'postpone') records.stalls.answered(offset);
     if (verdict === 'accept') records.totals.accepted += 1;
     if (event !== undefined) records.addEvent(offset, event, renews ? undefined : startedMs);
     if (verdict === 'renew' && value !== undefined) records.history.note(offset, { progress: value });
@@ -151,10 +159,10 @@ function eventOf(
 }
 
 /** A postponed delivery has begun, so it still counts for the rate limits. */
-function undoDelivery(
+export function undoDelivery(
   { records, intake }: QueueParts,
   offset: number,
-  { verdict, delayMs = 0 }: Acknowledgement,
+  { verdict, delayMs = 0 }: Pick<Acknowledgement, 'verdict' | 'delayMs'>,
 ): void {
   const { table } = records;
   assert(table.phase(offset) === Phase.held, 'only a delivery can be undone');

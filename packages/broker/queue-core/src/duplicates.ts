@@ -34,13 +34,13 @@ export function dropIfDuplicate(
 
 /** Since it was copied, the record may have been cancelled, promoted or delivered, or a record with its key or id may have been added. */
 function isMovable(
-  { table, chains, ids }: Records,
+  { table, chains, ids, checkpoints }: Records,
   offset: number,
   customId: string | undefined,
   dueMs: number | undefined,
 ): boolean {
   const phase = table.phase(offset);
-  if (table.deliveries(offset) > 0 || chains.hasSuccessor(offset)) return false;
+  if (table.deliveries(offset) > 0 || chains.hasSuccessor(offset) || checkpoints.of(offset) !== undefined) return false;
   if (ids.idOf(offset) !== customId || (customId !== undefined && ids.offsetsOf(customId).length > 1)) return false;
   if (table.hasOwnTime(offset)) return phase === Phase.waiting && table.time(offset) === dueMs;
   // After a load, a delayed record is available until its time is read again.

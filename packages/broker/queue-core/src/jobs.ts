@@ -100,12 +100,13 @@ export class Jobs {
   }
 
   #untimedStatus(offset: number): JobStatus {
-    const { table, history } = this.#parts.records;
+    const { table, history, checkpoints, stalls } = this.#parts.records;
     if (offset >= this.#parts.intake.nextOffset) return { offset, state: 'ready', waitsFor: 'read', attempts: 0 };
     if (table.phase(offset) !== Phase.finished) {
       const { error, progress } = history.noteOf(offset) ?? {};
       const texts = { error: error || undefined, progress: progress || undefined, failures: this.failuresOf(offset) };
-      return { offset, attempts: table.deliveries(offset), ...texts, ...this.#waitOf(offset) };
+      const carried = { checkpoint: checkpoints.of(offset), stalls: stalls.of(offset)?.count };
+      return { offset, attempts: table.deliveries(offset), ...texts, ...carried, ...this.#waitOf(offset) };
     }
     const end = history.endOf(offset);
     if (end === undefined) return { offset, state: 'finished', attempts: 0 };

@@ -58,10 +58,11 @@ export const estimatedBytes = {
   takenId: 100,
   entry: 250,
   parkedKey: 500,
+  stalls: 80,
 } as const;
 
 /**
- * How often the workers of a job's last attempt can vanish before they start it. The next time, the attempt counts, because
+ * How often the workers of a job can vanish before they announce its start. The next time, an attempt counts, because
  * merely receiving the job may be what crashes them. A leader remembers that for `records` jobs, and then forgets them all.
  * After `together` times, a worker gets only one such job at a time, so the jobs behind a crashing one do not reach the limit.
  */
@@ -105,6 +106,18 @@ export const historyMemoryShare = 0.125;
 
 /** The estimated memory that each of those three lists of a partition keeps while memory is short. */
 export const historyBytesMin: number = 256 * 1024;
+
+/**
+ * Estimated memory for the checkpoints of a partition, and the same while the memory for queues is used up. A checkpoint counts as 250 bytes
+ * and two for each character. Above it, `saveCheckpoint` rejects a new or longer value.
+ */
+export const checkpointsBytes: Readonly<Record<'max' | 'whileShort', number>> = {
+  max: 16 * 1024 * 1024,
+  whileShort: 256 * 1024,
+};
+
+/** Characters of checkpoints at which a delivery takes no further record. */
+export const deliveredCheckpointCharsMax = 100_000;
 
 /**
  * Keys in a partition that have had a job within their rate limit window. At this limit, jobs with other keys wait

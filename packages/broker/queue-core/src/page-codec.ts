@@ -1,15 +1,16 @@
 /**
  * The stored form of a page: a byte with its kind, then runs of equal records. All numbers are unsigned varints.
  *
- *   run: offsets skipped since the last run, length, phase | suspect | cancelled | worker | reserved, deliveries,
+ *   run: offsets skipped since the last run, length, phase | suspect | cancelled | worker | reserved | stalls, deliveries,
  *        if the kind has `traits`: the traits
  *        with `worker`: the id of the worker
+ *        with `stalls`: twice their count, plus 1 if the last handler has stalled
  *        waiting and dead: the wall time
  *        dying: the kind of the cause, the length of the reason, its bytes
  *
  * The kind is a set of bits. `keyless` says that no unfinished record of the page has a key, and `ids` that one may have an id.
  * `traits` and `ids` occur from feature level 10 on, and `cancelled`, which only a held record has, from level 12 on.
- * A held record can have `worker`, and then also `reserved`, from level 13 on.
+ * A held record can have `worker`, and then also `reserved`, from level 13 on. `stalls` occurs from level 14 on.
  *
  * A record that waits for its first delivery is stored as available, because its time is in the log. So a page of
  * delayed records has 6 bytes.
@@ -19,6 +20,7 @@ import type { Locks } from './locks.ts';
 import { Flag, hasUnknownKey, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
 import type { Records } from './records.ts';
 import { readsKeys } from './rules.ts';
+import type { RecordStalls } from './stalls.ts';
 import { type Cause, causeKinds, type QueueRules, type StoredPage } from './types.ts';
 
 export interface StoredRun {
@@ -32,11 +34,14 @@ export interface StoredRun {
   readonly isCancelled: boolean;
   readonly workerId: number | undefined;
   readonly isReserved: boolean;
+  readonly stalls: RecordStalls | undefined;
 }
 
 const Kind = { keyless: 1, traits: 2, ids: 4, all: 7 } as const;
 /** Bits of the stored state of a held run. */
 const Held = { cancelled: 16, worker: 32, reserved: 64, all: 112 } as const;
+/** A bit of the stored state in any phase. */
+const stallsBit = 128;
 
 const mayHaveKey = (state: number): boolean => (state & Flag.linked) !== 0 || hasUnknownKey(state);
 
@@ -65,15 +70,18 @@ export function encodePage(records: Records, locks: Locks, index: number, hasRoo
     isCancelled,
     workerId,
     isReserved,
+    stalls,
   } of runs) {
     const storedState =
       state |
       (isCancelled ? Held.cancelled : 0) |
       (workerId === undefined ? 0 : Held.worker) |
-      (isReserved ? Held.reserved : 0);
+      (isReserved ? Held.reserved : 0) |
+      (stalls === undefined ? 0 : stallsBit);
     for (const value of [startOffset - endOffset, length, storedState, deliveries]) writeNumber(bytes, value);
     if ((kind & Kind.traits) !== 0) writeNumber(bytes, traits);
     if (workerId !== undefined) writeNumber(bytes, workerId);
+    if (stalls !== undefined) writeNumber(bytes, 2 * stalls.count + Number(stalls.isLatest));
     if (hasTime(state)) writeNumber(bytes, wallMs);
     if (cause !== undefined) {
       writeNumber(bytes, causeKinds.indexOf(cause.kind));
@@ -120,9 +128,10 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
     const heldBits = (storedState & phaseMask) === Phase.held ? storedState & Held.all : 0;
     const isCancelled = (heldBits & Held.cancelled) !== 0;
     const isReserved = (heldBits & Held.reserved) !== 0;
-    const state = storedState - heldBits;
+    const state = storedState - heldBits - (storedState & stallsBit);
     const traits = (pageKind & Kind.traits) === 0 ? 0 : read();
     const workerId = (heldBits & Held.worker) === 0 ? undefined : read();
+    const stalls = (storedState & stallsBit) === 0 ? undefined : stallsOf(read());
     const phase = state & ~Flag.suspect;
     const wallMs = hasTime(state) ? read() : 0;
     let cause: Cause | undefined;
@@ -136,16 +145,34 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
     const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0 && traits < Trait.parked;
     if (!fits || phase < Phase.available || phase > Phase.dead) return undefined;
     if (phase === Phase.held && (deliveries === 0 || Number.isNaN(workerId))) return undefined;
-    runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled, workerId, isReserved });
+    if (Number.isNaN(stalls?.count)) return undefined;
+    runs.push({
+      startOffset,
+      length,
+      state,
+      deliveries,
+      traits,
+      wallMs,
+      cause,
+      isCancelled,
+      workerId,
+      isReserved,
+      stalls,
+    });
   }
   return runs;
+}
+
+function stallsOf(stored: number): RecordStalls {
+  return { count: Math.floor(stored / 2), isLatest: stored % 2 === 1 };
 }
 
 function hasTime(state: number): boolean {
   return (state & phaseMask) === Phase.waiting || (state & phaseMask) === Phase.dead;
 }
 
-function runsOf({ table, causes, cancellations, rules }: Records, locks: Locks, pageStart: number): StoredRun[] {
+function runsOf(records: Records, locks: Locks, pageStart: number): StoredRun[] {
+  const { table, causes, cancellations, rules } = records;
   const runs: StoredRun[] = [];
   let last: StoredRun | undefined;
   for (let offset = pageStart; offset < pageStart + pageOffsets; offset += 1) {
@@ -163,6 +190,7 @@ function runsOf({ table, causes, cancellations, rules }: Records, locks: Locks, 
     const lock = rules.storesWorkers && (state & phaseMask) === Phase.held ? locks.of(offset) : undefined;
     const workerId = lock?.workerId || undefined;
     const isReserved = lock?.isReserved === true;
+    const stalls = records.stalls.of(offset);
     if (
       last?.state === state &&
       last.deliveries === deliveries &&
@@ -171,7 +199,8 @@ function runsOf({ table, causes, cancellations, rules }: Records, locks: Locks, 
       last.cause === cause &&
       last.isCancelled === isCancelled &&
       last.workerId === workerId &&
-      last.isReserved === isReserved
+      last.isReserved === isReserved &&
+      last.stalls === stalls
     ) {
       last.length += 1;
     } else {
@@ -186,6 +215,7 @@ function runsOf({ table, causes, cancellations, rules }: Records, locks: Locks, 
         isCancelled,
         workerId,
         isReserved,
+        stalls,
       };
       runs.push(last);
     }

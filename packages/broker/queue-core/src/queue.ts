@@ -22,7 +22,6 @@ import {
   historyBytesMin,
   historyMemoryShare,
   keysMax,
-  lapsedReservationsMax,
   movesMemoryShare,
   readAheadMemoryShare,
   reclaimMs,
@@ -32,10 +31,10 @@ import {
   takenIdsMin,
   unfinishedRecordsMin,
 } from './limits.ts';
-import { type Lock, Locks, type LockTerms, nobody, unknownWorker } from './locks.ts';
+import { Locks, type LockTerms, nobody, unknownWorker } from './locks.ts';
 import type { QueueRate } from './queue-rate.ts';
 import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
-import { causeOf, Records } from './records.ts';
+import { Records } from './records.ts';
 import { keepsLocks, readsKeys } from './rules.ts';
 import { StoredPages } from './stored-pages.ts';
 import type {
@@ -52,10 +51,12 @@ import type {
   QueueRules,
   QueueTotals,
   QueueWrite,
+  RecordState,
   StoredQueue,
   WantedRead,
   WorkerProfile,
 } from './types.ts';
+import { Unanswered } from './unanswered.ts';
 
 export interface QueueOptions {
   readonly rules: QueueRules;
@@ -68,7 +69,6 @@ export interface QueueOptions {
   readonly brokerCount?: () => number;
 }
 
-const unanswered = causeOf('unanswered');
 const isUnfinished = (state: number): boolean => (state & phaseMask) > 0 && (state & phaseMask) < Phase.dead;
 const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
 const isKept = (state: number): boolean => (state & phaseMask) > 0;
@@ -88,8 +88,7 @@ export class Queue {
   readonly #memory: QueueMemory;
   readonly #brokerCount: () => number;
   #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0, moveBytes: 0 };
-  /** How often the reservation of each record has ended without an answer. */
-  readonly #lapses = new Map<number, number>();
+  readonly #unanswered: Unanswered;
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
   #mayForget = true;
   #mayEvictIds = true;
@@ -111,6 +110,7 @@ export class Queue {
     this.#memory = memory;
     this.#brokerCount = brokerCount;
     this.#pages = new StoredPages(this.#parts);
+    this.#unanswered = new Unanswered(this.#parts);
     this.jobs = new Jobs(this.#parts, () => this.mayBegin);
   }
 
@@ -271,6 +271,26 @@ export class Queue {
     return acquire(this.#parts, { holder, worker }, recordsMax, this.mayBegin);
   }
 
+  /** The states of the acquired records that have stalled or have a checkpoint, ascending. */
+  statesOf(ranges: readonly AcquiredRange[]): RecordState[] {
+    const { stalls, checkpoints } = this.#records;
+    const states: RecordState[] = [];
+    if (stalls.size + checkpoints.size === 0) return states;
+    for (const { startOffset, endOffset } of ranges)
+      for (let offset = startOffset; offset < endOffset; offset += 1) {
+        const { count = 0, isLatest = false } = stalls.of(offset) ?? {};
+        const checkpoint = checkpoints.of(offset);
+        if (count > 0 || checkpoint !== undefined)
+          states.push({ offset, stalls: count, hasStalled: isLatest, checkpoint });
+      }
+    return states;
+  }
+
+  /** False for a checkpoint that the shell must refuse. */
+  hasRoomFor({ verdict, startOffset, value = '' }: Acknowledgement): boolean {
+    return verdict !== 'checkpoint' || this.#records.checkpoints.hasRoom(startOffset, value, this.#isShort);
+  }
+
   receivePermits(grant: PermitGrant, now: Moment): void {
     this.#records.now = now;
     this.#records.limiter.rate.receive(grant);
@@ -323,7 +343,7 @@ export class Queue {
       for (const lock of locks) this.#locks.orphan(lock);
       return;
     }
-    for (const offset of this.#locks.offsetsOf(locks)) this.#endUnanswered(offset, how === 'lost' ? undefined : 0);
+    for (const offset of this.#locks.offsetsOf(locks)) this.#unanswered.end(offset, how === 'lost' ? undefined : 0);
   }
 
   /** Ends the locks and waits whose time is over. */
@@ -331,7 +351,7 @@ export class Queue {
     this.#records.now = now;
     for (const offset of this.#locks.expired(now.monotonicMs)) {
       this.#records.totals.expired += 1;
-      this.#endUnanswered(offset, undefined);
+      this.#unanswered.end(offset, undefined);
     }
     this.#records.advance();
     this.#mustPark = !parkLimited(this.#records);
@@ -445,22 +465,6 @@ export class Queue {
 
   get #isShort(): boolean {
     return this.#memory.usedBytes >= this.#memory.bytesMax || this.isStoreFull;
-  }
-
-  #endUnanswered(offset: number, delayMs: number | undefined): void {
-    const { workerName, isReserved, startedMs } = this.#locks.of(offset) as Lock;
-    const lapses = this.#lapses.get(offset) ?? 0;
-    this.#lapses.delete(offset);
-    if (isReserved && lapses < lapsedReservationsMax.perRecord) {
-      if (this.#lapses.size >= lapsedReservationsMax.records) this.#lapses.clear();
-      this.#lapses.set(offset, lapses + 1);
-      const { table } = this.#records;
-      if (lapses + 1 >= lapsedReservationsMax.together) table.setState(offset, table.state(offset) | Flag.suspect);
-      apply(this.#parts, nobody, unknownWorker, { startOffset: offset, endOffset: offset + 1, verdict: 'putBack' });
-      return;
-    }
-    this.#locks.remove(offset);
-    this.#records.retry(offset, { cause: unanswered, isSuspect: true, workerName, delayMs, startedMs });
   }
 
   #trimTakenIds({ wallMs, expiryMs = wallMs }: Moment): void {

@@ -8,7 +8,7 @@ export interface Level {
   readonly fresh: OffsetHeap;
   /** The same for further deliveries. */
   readonly retries: OffsetHeap;
-  /** The same for suspects that have used half of their deliveries, or have only one. They are delivered apart from the others. */
+  /** The same for records that may crash their worker, and have few chances left. They are delivered apart from the others. */
   readonly suspects: OffsetHeap;
 }
 
@@ -39,12 +39,10 @@ export class ReadyRecords {
     return isFree && !this.#table.has(offset, Trait.parked);
   }
 
-  add(offset: number, deliveriesMax: number): void {
+  add(offset: number, isApart: boolean): void {
     const table = this.#table;
     const level = this.#levelOf(table.priority(offset));
     const deliveries = table.deliveries(offset);
-    const isApart =
-      (table.state(offset) & Flag.suspect) !== 0 && (2 * deliveries >= deliveriesMax || deliveriesMax === 1);
     (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset);
   }
 

@@ -1,5 +1,6 @@
 import { assert, backoffMs } from '@ottla/base';
 import { Cancellations } from './cancellations.ts';
+import { Checkpoints } from './checkpoints.ts';
 import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
@@ -9,8 +10,9 @@ import { Moves } from './moves.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ReadyRecords } from './ready-records.ts';
 import { Flag, Phase, phaseMask, RecordTable, Trait } from './record-table.ts';
+import { Stalls } from './stalls.ts';
 import { TakenIds } from './taken-ids.ts';
-import type { Backoff, Cause, JobEvent, Moment, QueueRules, QueueTotals } from './types.ts';
+import type { Backoff, Cause, JobEvent, Moment, QueueRules, QueueTotals, WorkerProfile } from './types.ts';
 import { Unseen } from './unseen.ts';
 import { decoder } from './utf8.ts';
 
@@ -53,6 +55,8 @@ export class Records {
   readonly unseen: Unseen = new Unseen(() => this.rules.storesMoves);
   readonly history: History = new History((offset) => this.table.phase(offset) === Phase.finished);
   readonly cancellations: Cancellations = new Cancellations();
+  readonly stalls: Stalls = new Stalls(this);
+  readonly checkpoints: Checkpoints = new Checkpoints();
   readonly limiter: Limiter;
   /** The causes of the dying records. */
   readonly causes: Map<number, Cause> = new Map();
@@ -97,6 +101,8 @@ export class Records {
       this.unseen.gaps.bytes +
       this.unseen.excluded.bytes +
       this.history.bytes +
+      this.stalls.bytes +
+      this.checkpoints.bytes +
       this.limiter.bytes
     );
   }
@@ -125,11 +131,21 @@ export class Records {
     return this.table.traits(offset) & Trait.deliveriesMask || this.rules.deliveriesMax;
   }
 
+  /**
+   * Whether the current delivery of the record is reserved until its worker says `begin`. That costs a replicated write, so it is asked
+   * only if the start decides something: the end of the record, a stall, or the back-off after a second crash.
+   */
+  needsBegin(offset: number): boolean {
+    const { table } = this;
+    const isLast = table.deliveries(offset) === this.deliveriesMax(offset);
+    return this.rules.storesWorkers && (isLast || this.stalls.areCounted || (table.state(offset) & Flag.suspect) !== 0);
+  }
+
   /** One obstacle of the record is gone. It gets ready if it has no other one. */
   offer(offset: number): void {
     if (!this.ready.isReady(offset)) return;
     if (this.ids.mustWait(offset)) this.table.setTrait(offset, Trait.parked, true);
-    else this.ready.add(offset, this.deliveriesMax(offset));
+    else this.ready.add(offset, this.#runsApart(offset));
   }
 
   unpark(offset: number): void {
@@ -199,6 +215,7 @@ export class Records {
 
   finish(offset: number): void {
     this.history.finished(offset);
+    this.checkpoints.delete(offset);
     this.endMoves(offset);
     this.#end(offset, Phase.finished);
   }
@@ -240,12 +257,12 @@ export class Records {
       this.cancel(offset, how.startedMs);
       return;
     }
-    if (rules.keepsFailures) {
-      const atMs = Math.floor(this.now.wallMs);
-      const ranMs = this.#ranMs(how.startedMs);
-      const attempt = { attempt: deliveries, atMs, ranMs, worker: how.workerName, error: errorOf(how.cause) };
-      this.history.failures.add(offset, attempt, how.stack ?? '');
+    // The worker only reports the end of this record. Its last failure stays that of the worker which has stalled.
+    if (this.stalls.isOverLimit(offset)) {
+      this.fail(offset, { ...how.cause, kind: 'unanswered' });
+      return;
     }
+    this.noteFailure(offset, how);
     if (how.cause.kind === 'rejected' || deliveries >= this.deliveriesMax(offset)) {
       this.fail(offset, how.cause);
       return;
@@ -256,6 +273,27 @@ export class Records {
     const flags = (table.state(offset) & (chainFlags | Flag.unread)) | (how.isSuspect ? Flag.suspect : 0);
     table.setState(offset, Phase.available | flags);
     this.offerAfter(offset, how.delayMs ?? retryDelayMs(rules.backoff, deliveries, this.#random));
+  }
+
+  /** Adds the current delivery to the failed attempts of the record, if the group keeps them. */
+  noteFailure(offset: number, { cause, workerName, stack = '', startedMs }: Failure): void {
+    if (!this.rules.keepsFailures) return;
+    const attempt = this.table.deliveries(offset);
+    const atMs = Math.floor(this.now.wallMs);
+    const ranMs = this.#ranMs(startedMs);
+    this.history.failures.add(offset, { attempt, atMs, ranMs, worker: workerName, error: errorOf(cause) }, stack);
+  }
+
+  /** Fails a ready record for good if it must not go to this worker or any other, and returns whether it has. */
+  failIfUsedUp(offset: number, { knowsStalls = false }: WorkerProfile): boolean {
+    const deliveries = this.table.deliveries(offset);
+    // The limit was lowered after the last delivery.
+    if (deliveries >= this.deliveriesMax(offset)) this.fail(offset, causeOf('failed'));
+    else if (this.stalls.isOverLimit(offset) && !knowsStalls) {
+      this.table.setDeliveries(offset, deliveries + 1);
+      this.fail(offset, causeOf('unanswered'));
+    } else return false;
+    return true;
   }
 
   /** The record has failed for good. Its key stays blocked until the dead letter is written. */
@@ -306,6 +344,15 @@ export class Records {
       this.#dead.retain((offset, untilMs) => table.phase(offset) === Phase.dead && table.time(offset) === untilMs);
   }
 
+  /** A suspect is delivered apart from other records if it has used half of its deliveries, or has only one. */
+  #runsApart(offset: number): boolean {
+    const { table } = this;
+    if (this.stalls.isAtLimit(offset)) return true;
+    if ((table.state(offset) & Flag.suspect) === 0) return false;
+    const deliveriesMax = this.deliveriesMax(offset);
+    return 2 * table.deliveries(offset) >= deliveriesMax || deliveriesMax === 1;
+  }
+
   /** A dead record has its id only in its note. */
   #idOf(offset: number): string {
     return this.ids.idOf(offset) ?? this.history.noteOf(offset)?.customId ?? '';
@@ -319,6 +366,7 @@ export class Records {
   #end(offset: number, phase: number): void {
     assert(this.table.phase(offset) !== Phase.finished, 'a record is finished once');
     this.table.setTrait(offset, Trait.parked, false);
+    this.stalls.delete(offset);
     this.limiter.release(offset);
     this.#releaseId(offset, false);
     const state = this.table.state(offset);

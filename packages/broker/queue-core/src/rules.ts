@@ -10,7 +10,7 @@ export function readsKeys(rules: QueueRules): boolean {
 
 /** The holder of a lost connection may still work on its records, and then still counts for their keys. */
 export function keepsLocks(rules: QueueRules): boolean {
-  return rules.keepsLocks || rules.ordersByKey || rules.keyConcurrency > 0;
+  return rules.keepsLocks || rules.stallsMax >= 0 || rules.ordersByKey || rules.keyConcurrency > 0;
 }
 
 /** Whether only a new `Queue` can follow the change, because it must read the log or its windows again. */

@@ -20,9 +20,10 @@ export const ListKind = {
   unseen: 8,
   gaps: 9,
   excluded: 10,
+  checkpoints: 11,
 } as const;
 
-const indexesPerList = 2 ** 45;
+export const indexesPerList: number = 2 ** 45;
 
 /** 0 for a page of records. */
 export const listKindOf = (index: number): number => Math.floor(index / indexesPerList);

@@ -7,10 +7,12 @@ import { Phase, phaseMask, Trait } from './record-table.ts';
 import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
 import type { QueueWrite, StoredPage } from './types.ts';
 
+type List = Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>;
+
 /** Loads the pages of a queue's records and lists, and divides their changes into writes. */
 export class StoredPages {
   readonly #parts: QueueParts;
-  readonly #lists: readonly Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>[];
+  readonly #lists: readonly List[];
   /** The pages below this offset are stored, though maybe in an earlier form. */
   #storedOffset: number;
 
@@ -28,6 +30,7 @@ export class StoredPages {
       limiter.rate.windows.list,
       limiter.keyWindows.list,
       parts.records.takenIds.list,
+      parts.records.checkpoints,
     ];
     this.#storedOffset = parts.intake.nextOffset;
   }
@@ -41,7 +44,7 @@ export class StoredPages {
 
   /** Held records get locks with these terms. False if the page cannot be read. */
   restore(page: StoredPage, terms: LockTerms): boolean {
-    const { history, limiter, moves, unseen, now } = this.#parts.records;
+    const { history, limiter, moves, unseen, checkpoints, table, now } = this.#parts.records;
     switch (listKindOf(page.index)) {
       case 0:
         return restorePage(this.#parts, page, terms);
@@ -65,12 +68,18 @@ export class StoredPages {
         return unseen.restoreExcluded(page, this.#parts.intake.nextOffset);
       case ListKind.moves:
         return this.#restoreMoves(page);
+      case ListKind.checkpoints:
+        checkpoints.restore(page, (offset) => table.phase(offset) === Phase.finished);
+        return true;
       default:
         return false;
     }
   }
 
-  /** The lists come first. If a leader dies between two writes, a job may run again, but no finished job lacks its result. */
+  /**
+   * The lists come first. If a leader dies between two writes, a job may run again, but no finished job lacks its result. Checkpoints
+   * come last, so such a job still has its checkpoint.
+   */
   take(hasRoom: boolean): QueueWrite {
     const { records, intake } = this.#parts;
     assertCounts(this.#parts);
@@ -82,20 +91,25 @@ export class StoredPages {
       pages.push({ index, bytes });
       size += bytes.length;
     };
-    for (const list of this.#lists) {
+    const addAll = (list: List): boolean => {
       for (const index of list.dirty) {
-        if (isFull()) return { pages, nextOffset: this.#storedOffset, isComplete: false };
+        if (isFull()) return false;
         add(index, list.encode(index));
         list.dirty.delete(index);
       }
-    }
+      return true;
+    };
+    for (const list of this.#lists)
+      if (list !== records.checkpoints && !addAll(list))
+        return { pages, nextOffset: this.#storedOffset, isComplete: false };
     for (const index of records.table.dirtyPages()) {
       const nextOffset = Math.max(this.#storedOffset, Math.min(index * pageOffsets, intake.nextOffset));
       if (isFull()) return { pages, nextOffset, isComplete: false };
       add(index, encodePage(records, this.#parts.locks, index, hasRoom));
       records.table.markClean(index);
     }
-    return { pages, nextOffset: intake.nextOffset, isComplete: true };
+    const isComplete = addAll(records.checkpoints);
+    return { pages, nextOffset: intake.nextOffset, isComplete };
   }
 
   written({ nextOffset }: QueueWrite): void {

@@ -57,8 +57,12 @@ export interface QueueRules {
   readonly readsOptions: boolean;
   /** Whether the failed attempts of records are kept, with a stack trace. */
   readonly keepsFailures: boolean;
-  /** Whether held records are stored with the id of their worker, and last deliveries are reserved. */
+  /** Whether held records are stored with the id of their worker, and deliveries can be reserved. */
   readonly storesWorkers: boolean;
+  /** How often a record comes again after a stall, without using a delivery. -1: a stall is a failed delivery. It needs `storesWorkers`. */
+  readonly stallsMax: number;
+  /** Whether workers may save checkpoints. */
+  readonly storesCheckpoints: boolean;
   /** Whether the offsets that the group has skipped or lost are stored, for decisions about copies. */
   readonly storesMoves: boolean;
   /** For all partitions of the topic together. */
@@ -102,6 +106,17 @@ export interface WorkerProfile {
   readonly hasGrace: boolean;
   /** The same on all its connections, and above 0. Only a worker with an id answers inquiries, and says when it begins. */
   readonly id?: number | undefined;
+  /** Whether it rejects a record with more than `stallsMax` stalls, and starts no handler on it. */
+  readonly knowsStalls?: boolean | undefined;
+}
+
+/** What earlier deliveries of a record have left for its next worker. */
+export interface RecordState {
+  readonly offset: number;
+  readonly stalls: number;
+  /** Whether the last handler that has started on it has stalled. */
+  readonly hasStalled: boolean;
+  readonly checkpoint: string | undefined;
 }
 
 /** Successive records that were acquired together. */
@@ -122,9 +137,11 @@ export interface AcquiredRange {
  * - `putBack`: the holder has not begun, so the delivery does not count
  * - `postpone`: the holder has begun and asks for a later delivery; this one does not count
  * - `begin`: like `renew`, and a reserved delivery counts from now on
+ * - `checkpoint`: the holder continues, and saves a value for later deliveries
  * - `gap`: the offset has no record
  */
-export type Verdict = 'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'begin' | 'putBack' | 'postpone' | 'gap';
+export type Verdict =
+  'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'begin' | 'putBack' | 'postpone' | 'checkpoint' | 'gap';
 
 export interface Acknowledgement {
   readonly startOffset: number;
@@ -140,7 +157,7 @@ export interface Acknowledgement {
   readonly stack?: string | undefined;
   /** With `retry` and `postpone`: the wait until the next delivery, in place of the group's back-off. */
   readonly delayMs?: number | undefined;
-  /** With `accept` the result, and with `renew` the progress. An acceptance with a `reason` says why it has no result. */
+  /** With `accept` the result, with `renew` the progress, and with `checkpoint` its value. An acceptance with a `reason` says why it has no result. */
   readonly value?: string | undefined;
 }
 
@@ -335,6 +352,8 @@ export interface JobStatus {
   readonly error?: string | undefined;
   readonly failures?: RecordFailures | undefined;
   readonly progress?: string | undefined;
+  readonly checkpoint?: string | undefined;
+  readonly stalls?: number | undefined;
   readonly result?: string | undefined;
   /** The wall time at which the running or last attempt was delivered. */
   readonly startedMs?: number | undefined;

@@ -26,6 +26,8 @@ export const plainRules: QueueRules = {
   readsOptions: false,
   keepsFailures: false,
   storesWorkers: false,
+  stallsMax: -1,
+  storesCheckpoints: false,
   storesMoves: false,
   rate: { max: 0, windowMs: 1_000 },
   keyRate: { max: 0, windowMs: 1_000 },

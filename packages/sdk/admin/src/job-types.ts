@@ -89,6 +89,10 @@ export interface JobStatus {
   readonly failuresOmitted?: string | undefined;
   /** The last value of `job.progress`, until the job has ended. */
   readonly progress: unknown;
+  /** The last value of `job.saveCheckpoint`, while the job is unfinished or dead. */
+  readonly checkpoint?: unknown;
+  /** How often an unfinished job has stalled, in a queue with `maxStalls`. Undefined if it has not. */
+  readonly stalls?: number | undefined;
   /** The handler's return value, if the queue keeps results. */
   readonly result: unknown;
   /** The id of the job that runs in place of a duplicate. */
@@ -182,6 +186,8 @@ export function describedJob(idOf: (offset: number) => string, { record, ...job 
     error: job.error,
     ...failuresOf(job),
     progress: valueOf(job.progress),
+    checkpoint: valueOf(job.checkpoint),
+    stalls: job.stalls,
     result: valueOf(job.result),
     duplicateOf: job.duplicateOf === undefined ? undefined : idOf(job.duplicateOf),
     addedAt: dateOf(record?.timestampMs),

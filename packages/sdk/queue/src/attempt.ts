@@ -1,15 +1,18 @@
 /** One attempt at a job, from its bytes to its verdict. */
+import { counted } from '@ottla/base';
 import {
   type ClientPlatform,
   detach,
   InvalidStateError,
+  RejectJobError,
   SerializationError,
   TimedOutError,
   within,
 } from '@ottla/client-core';
 import type { BatchRecord } from '@ottla/record-batch';
-import { WorkVerdict } from '@ottla/rpc';
-import type { HeldJob } from './held-job.ts';
+import { type WorkState, WorkVerdict } from '@ottla/rpc';
+import { CheckpointSaves, unsavedError } from './checkpoint-saves.ts';
+import { type HeldJob, hasTooManyStalls } from './held-job.ts';
 import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
 import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
 import { abortedHandlerMsMax, jobValueCharsMax, timeoutMsMax } from './limits.ts';
@@ -29,7 +32,9 @@ export interface AttemptHost {
   keepsResults(): boolean;
   /** The handler still runs after its timeout. */
   timedOut(job: HeldJob, handling: Promise<unknown>): void;
-  sendProgress(job: HeldJob, value: string): void;
+  /** Sends a progress or a checkpoint. */
+  send(job: HeldJob, verdict: WorkVerdict, details: OutcomeDetails): void;
+  reportStall(job: HeldJob): void;
   report(error: unknown, job: HeldJob): void;
 }
 
@@ -47,6 +52,8 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
     job.key = deserialize(topic, 'key', record);
     job.data = deserialize(topic, 'value', record);
     job.progress = (value) => reportProgress(host, job, value);
+    job.saveCheckpoint = (value) => saveCheckpoint(host, job, value);
+    if (job.lock.state !== undefined) resume(host, job, job.lock.state);
     accept(host, job, await callHandler(host, job));
   } catch (thrown) {
     // A handler that follows its signal throws, and that is no failure.
@@ -61,6 +68,16 @@ export function sendOwnOutcome(host: AttemptHost, job: HeldJob): void {
   if (ownOutcome === undefined || isOver || isCancelled === true) return;
   if ('error' in ownOutcome) fail(host, job, ownOutcome.error);
   else accept(host, job, ownOutcome.result);
+}
+
+/** Passes on what earlier attempts have left. Throws if no handler may start. */
+function resume(host: AttemptHost, job: HeldJob, { checkpoint, hasStalled, stalls }: WorkState): void {
+  if (checkpoint !== undefined) job.checkpoint = JSON.parse(checkpoint);
+  if (hasStalled) host.reportStall(job);
+  if (!hasTooManyStalls(job.lock)) return;
+  throw new RejectJobError(
+    `the job has stalled ${counted(stalls, 'time')}, and maxStalls is ${job.lock.group.stallsMax}: its worker has crashed, or blocked its event loop for longer than lockDuration`,
+  );
 }
 
 function accept(host: AttemptHost, job: HeldJob, result: unknown): void {
@@ -144,7 +161,22 @@ function reportProgress(host: AttemptHost, job: HeldJob, value: unknown): void {
   const json = jsonOf('the progress', value) ?? 'null';
   if (job.lock.isOver || json === job.lock.progress) return;
   job.lock.progress = json;
-  host.sendProgress(job, json);
+  host.send(job, WorkVerdict.renew, { value: json });
+}
+
+async function saveCheckpoint(host: AttemptHost, job: HeldJob, value: unknown): Promise<void> {
+  const { lock } = job;
+  const json = jsonOf('the checkpoint', value) ?? 'null';
+  // After a blocked event loop, the lock may have expired before the worker has noticed it.
+  if (lock.isOver || host.platform.clock.monotonicMs() >= lock.untilMs)
+    throw unsavedError(job.id, 'the attempt has ended or lost its lock, so the handler should stop');
+  await new Promise<void>((resolve, reject) => {
+    const save = { resolve, reject };
+    lock.saves ??= new CheckpointSaves(job.id);
+    lock.saves.add(save);
+    host.send(job, WorkVerdict.checkpoint, { value: json, save });
+  });
+  job.checkpoint = JSON.parse(json);
 }
 
 function jsonOf(what: string, value: unknown): string | undefined {

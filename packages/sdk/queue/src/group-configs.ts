@@ -80,6 +80,9 @@ export function chosenConfigs(options: QueueOptions<Duration>): Record<string, s
       ms === false ? 0 : msOf('keepResults', ms, 1_000, delayMsMax),
     ),
     ...given('share.record.lock.duration.ms', lockDuration, (ms) => msOf('lockDuration', ms, 1_000, 3_600_000)),
+    ...given('share.stall.count.limit', options.maxStalls, (count) =>
+      count === false ? -1 : integerOption('maxStalls', count, 0, 255),
+    ),
     ...given(orderConfig, orderByKey, (flag) => flagOption('orderByKey', flag)),
     ...given(deadLetterConfig, deadLetterTopic, (topic) =>
       topic === false ? '' : textArgument('deadLetterTopic', topic),

@@ -1,5 +1,5 @@
 import { messageOf } from '@ottla/base';
-import { type ClientPlatform, missingCodecOf, type TracedSpan } from '@ottla/client-core';
+import { type ClientPlatform, InvalidStateError, missingCodecOf, type TracedSpan } from '@ottla/client-core';
 import {
   type BatchRecord,
   batchCrc,
@@ -9,12 +9,14 @@ import {
   RecordCursor,
   recordAt,
 } from '@ottla/record-batch';
-import type { JobFailedAttempt, WorkDelivery, WorkResponse, WorkVerdict } from '@ottla/rpc';
+import type { JobFailedAttempt, WorkDelivery, WorkResponse, WorkState, WorkVerdict } from '@ottla/rpc';
+import type { CheckpointSaves } from './checkpoint-saves.ts';
 import type { Job } from './job.ts';
 import { jobHeaders, numberIn, priorityRankOf } from './job-headers.ts';
 import { renewalAfter } from './limits.ts';
 
 const ignore = (): void => undefined;
+const notStarted = (): Promise<void> => Promise.reject(new InvalidStateError('the handler of the job has not started'));
 const decoder = new TextDecoder();
 
 /** An attempt that this worker holds. Its handler gets it as the `Job`. */
@@ -33,11 +35,14 @@ export class HeldJob implements Job<unknown, unknown> {
   readonly name: string | undefined;
   /** Set by the worker when the handler begins. */
   progress: Job['progress'] = ignore;
+  saveCheckpoint: Job['saveCheckpoint'] = notStarted;
+  checkpoint: unknown;
   data: unknown;
   key: unknown;
   readonly partition: number;
   readonly offset: number;
   readonly attempt: number;
+  readonly stalls: number;
   readonly isLastAttempt: boolean;
   readonly timestamp: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -55,9 +60,11 @@ export class HeldJob implements Job<unknown, unknown> {
     this.headers = textsOf(lock.record?.headers ?? []);
     this.customId = this.headers[jobHeaders.customId];
     this.name = this.headers[jobHeaders.name] ?? this.headers['ottla-schedule'];
+    this.stalls = lock.state?.stalls ?? 0;
     this.isLastAttempt =
+      hasTooManyStalls(lock) ||
       place.attempt >=
-      (numberIn(lock.group.readsOptions ? this.options : {}, jobHeaders.attempts, 255) ?? lock.group.attemptsMax);
+        (numberIn(lock.group.readsOptions ? this.options : {}, jobHeaders.attempts, 255) ?? lock.group.attemptsMax);
     this.#lock = lock;
     this.#rank = priorityRankOf(this.options);
     Object.defineProperty(this, 'signal', HeldJob.#signalProperty);
@@ -84,6 +91,11 @@ export class HeldJob implements Job<unknown, unknown> {
   }
 }
 
+/** Such a job is delivered only so that a worker learns of its end. */
+export function hasTooManyStalls({ state, group }: JobLock): boolean {
+  return state?.hasStalled === true && state.stalls > (group.stallsMax ?? Infinity);
+}
+
 function textsOf(headers: BatchRecord['headers']): Record<string, string> {
   if (headers.length === 0) return {};
   return Object.fromEntries(headers.map(({ key, value }) => [key, decoder.decode(value ?? undefined)]));
@@ -101,7 +113,14 @@ export interface JobLock extends LockTimes {
   /** Since when the job waits for a handler: its delivery, or the confirmation of a renewal that it needed first. */
   readyMs: number;
   /** The rules at the time of the delivery. */
-  readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers'>;
+  readonly group: Pick<
+    WorkResponse,
+    'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers' | 'stallsMax'
+  >;
+  /** Set if the job has stalled or has a checkpoint. */
+  state?: WorkState | undefined;
+  /** Set by the first `saveCheckpoint`. */
+  saves?: CheckpointSaves;
   /** The JSON of the last progress. Earlier ones are not sent any more. */
   progress?: string;
   /** The earlier attempts, if the node has sent them. */
@@ -110,7 +129,7 @@ export interface JobLock extends LockTimes {
   isCancelled?: boolean;
   /** 'disabled': the group allows no renewal, so the lock ends at `untilMs`. */
   renewal: 'none' | 'sent' | 'disabled';
-  /** This is the last attempt, and no handler may start until the node has confirmed `begin`. */
+  /** No handler may start until the node has confirmed `begin`. */
   isReserved: boolean;
   hasStarted: boolean;
   /** From `complete` or `fail` in a batch. It also applies if a timeout or `close` interrupts the batch. */
@@ -155,13 +174,14 @@ export function jobsOf(
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
-  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers } = response;
-  const { partition, batches, ranges, failures, idOf } = delivery;
+  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax } = response;
+  const { partition, batches, ranges, failures, states, idOf } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
-  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers };
+  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax };
   const jobs: HeldJob[] = [];
   let place = 0;
+  let nextState = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
   const add = (record: BatchRecord | undefined, fault?: string, isCodecMissing = false): void => {
     const { attempt = 0, endOffset = 0, isReserved = false } = ranges[place] ?? {};
@@ -180,6 +200,7 @@ export function jobsOf(
       isOver: false,
     };
     if (isCodecMissing) lock.isCodecMissing = true;
+    if (nextState < states.length && states[nextState]?.offset === next) lock.state = states[nextState++];
     if (attempt > 1) lock.failures = failures.find(({ offset }) => offset === next)?.attempts;
     jobs.push(new HeldJob({ id: idOf(next), partition, offset: next, attempt }, lock));
     next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);

@@ -39,11 +39,13 @@ export class JobLedger {
 
   /** The outcome of the job is replicated. */
   settle(job: HeldJob): void {
+    job.lock.saves?.end();
     if (this.has(job)) this.#held.delete(job.offset);
   }
 
   /** The worker sends nothing more about the job, which may still be locked. */
   giveUp(job: HeldJob): void {
+    job.lock.saves?.end();
     if (!this.has(job)) return;
     const { offset, attempt, lock } = job;
     this.#held.delete(offset);

@@ -15,6 +15,8 @@ export interface Job<Data = unknown, Key = string | null> {
   readonly key: Key;
   /** The attempt number, starting at 1. */
   readonly attempt: number;
+  /** How often the job has stalled. Always 0 unless the queue has `maxStalls`. */
+  readonly stalls: number;
   /** True if the job will not be retried when this attempt fails. */
   readonly isLastAttempt: boolean;
   /**
@@ -35,6 +37,19 @@ export interface Job<Data = unknown, Key = string | null> {
    * event loop, only the last value is reported.
    */
   readonly progress: (value: unknown) => void;
+  /** The last value that this attempt or an earlier one has saved with `saveCheckpoint`; undefined if there is none. */
+  readonly checkpoint: unknown;
+  /**
+   * Stores a JSON value of up to 65,536 characters for later attempts, and resolves when it is replicated. Rejects if the value
+   * cannot be stored, for example because the job has lost its lock.
+   *
+   * @example
+   * for (let page = Number(job.checkpoint ?? 0); page < 100; page += 1) {
+   *   console.log(`importing page ${page}`);
+   *   await job.saveCheckpoint(page + 1);
+   * }
+   */
+  readonly saveCheckpoint: (value: unknown) => Promise<void>;
 }
 
 /**

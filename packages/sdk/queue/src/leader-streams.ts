@@ -11,6 +11,7 @@ import {
   warnOnce,
 } from '@ottla/client-core';
 import { type WorkCancellation, type WorkDelivery, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
+import { checkpointRefusals } from './checkpoint-saves.ts';
 import { type HeldJob, jobsOf, type LockDuration, lockTimesOf } from './held-job.ts';
 import { JobLedger } from './job-ledger.ts';
 import {
@@ -179,16 +180,20 @@ export class LeaderStreams implements WorkStreamEvents {
   }
 
   outcomeSettled(outcome: Outcome, code: number | undefined, timing: LockDuration & { readonly sentMs: number }): void {
-    const { jobs, verdict } = outcome;
+    const { jobs, verdict, save } = outcome;
     const first = jobs[0] as HeldJob;
-    if (code === ErrorCode.NONE) {
+    if (save !== undefined && (code === ErrorCode.NONE || checkpointRefusals.has(code))) {
+      const reason = checkpointRefusals.get(code);
+      if (reason === undefined) first.lock.saves?.confirm(save);
+      else first.lock.saves?.refuse(save, reason);
+    } else if (code === ErrorCode.NONE) {
       for (const job of jobs) this.#confirm(job, verdict, timing);
     } else if (code === ErrorCode.INVALID_RECORD_STATE) {
       // The node refuses a whole range if one of its locks has expired, so each job is sent again alone.
       if (jobs.length > 1) for (const job of jobs) this.#unsent.push({ ...outcome, jobs: [job], isAlone: true });
       else if (verdict === WorkVerdict.postpone) this.#postponementFailed(outcome);
       // Only the confirmation of the first one was lost.
-      else if (outcome.isRepeated === true && !isRenewal(verdict) && this.#isStillLocked(first, timing.lockMs))
+      else if (outcome.isRepeated === true && !keepsLock(verdict) && this.#isStillLocked(first, timing.lockMs))
         this.#confirm(first, verdict, timing);
       else this.#reportLost(outcome);
     } else if (code === ErrorCode.INVALID_REQUEST) {
@@ -202,7 +207,7 @@ export class LeaderStreams implements WorkStreamEvents {
   #confirm(job: HeldJob, verdict: WorkVerdict, timing: LockDuration & { readonly sentMs: number }): void {
     const { lock } = job;
     if (verdict === WorkVerdict.begin) lock.isReserved = false;
-    if (isRenewal(verdict)) Object.assign(lock, lockTimesOf(timing.sentMs, timing), { renewal: 'none' });
+    if (keepsLock(verdict)) Object.assign(lock, lockTimesOf(timing.sentMs, timing), { renewal: 'none' });
     else {
       lock.outcomeSpan?.end();
       this.#ledgerOf(job).settle(job);
@@ -245,7 +250,7 @@ export class LeaderStreams implements WorkStreamEvents {
   #retryLater(outcome: Outcome): void {
     const { verdict, jobs } = outcome;
     if (verdict === WorkVerdict.putBack) this.#reportLost(outcome);
-    if (verdict === WorkVerdict.putBack || (isRenewal(verdict) && jobs.every(({ lock }) => lock.isOver))) return;
+    if (verdict === WorkVerdict.putBack || (keepsLock(verdict) && jobs.every(({ lock }) => lock.isOver))) return;
     this.#toRetry.push(outcome);
     this.#refreshSoon();
   }
@@ -403,14 +408,15 @@ export class LeaderStreams implements WorkStreamEvents {
 
   #reportLost({ jobs, verdict }: Outcome): void {
     for (const job of jobs) {
-      if (!isRenewal(verdict)) this.giveUp(job);
-      this.#events.lost(job, isRenewal(verdict) ? WorkVerdict.renew : verdict);
+      if (!keepsLock(verdict)) this.giveUp(job);
+      this.#events.lost(job, keepsLock(verdict) ? WorkVerdict.renew : verdict);
     }
   }
 }
 
-function isRenewal(verdict: WorkVerdict): boolean {
-  return verdict === WorkVerdict.renew || verdict === WorkVerdict.begin;
+/** Whether the job stays locked after this verdict. */
+function keepsLock(verdict: WorkVerdict): boolean {
+  return verdict === WorkVerdict.renew || verdict === WorkVerdict.begin || verdict === WorkVerdict.checkpoint;
 }
 
 function countInMessage(outcomes: readonly Outcome[]): number {
@@ -421,6 +427,7 @@ function countInMessage(outcomes: readonly Outcome[]): number {
 }
 
 /** The last progress of a job is also sent if its handler has returned in the same turn. */
-function isNeeded({ verdict, jobs, value }: Outcome): boolean {
-  return !isRenewal(verdict) || jobs.some(({ lock }) => (value === undefined ? !lock.isOver : value === lock.progress));
+function isNeeded({ verdict, jobs, value, save }: Outcome): boolean {
+  if (save !== undefined) return jobs[0]?.lock.saves?.isLatest(save) === true;
+  return !keepsLock(verdict) || jobs.some(({ lock }) => (value === undefined ? !lock.isOver : value === lock.progress));
 }

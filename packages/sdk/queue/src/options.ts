@@ -74,6 +74,11 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
    * may block the event loop for up to this long. Default: 30 s.
    */
   readonly lockDuration?: Duration;
+  /**
+   * How often a job runs again after its worker has crashed or lost its lock, from 0 to 255. Such a stall uses no attempt,
+   * and one more fails the job permanently. With `false`, a stall uses an attempt. Default: false.
+   */
+  readonly maxStalls?: number | false | undefined;
   /** Whether a job with a key waits until the previous job with that key is completed or dead. Default: true. */
   readonly orderByKey?: boolean;
   /**
@@ -178,6 +183,11 @@ export interface WorkOptions<Data = unknown, Key = string | null> {
    * Default: logs a warning.
    */
   readonly onError?: (error: unknown, job: Job<Data, Key> | undefined) => unknown;
+  /**
+   * Called when this worker gets a job that has just stalled, in a queue with `maxStalls`. If that was one stall too
+   * many, `onError` is called next, and the handler is not. Default: logs a warning.
+   */
+  readonly onStalled?: ((job: Job<Data, Key>) => unknown) | undefined;
 }
 
 /** When a schedule runs. Set either `cron` or `every`. */
@@ -209,6 +219,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     attempts: true,
     backoff: true,
     lockDuration: true,
+    maxStalls: true,
     orderByKey: true,
     deadLetterTopic: true,
     rateLimit: true,
@@ -226,7 +237,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
 export const workOptionNames: KnownOptions<WorkOptions> = {
   event,
   of: 'work',
-  names: { concurrency: true, timeout: true, onError: true },
+  names: { concurrency: true, timeout: true, onError: true, onStalled: true },
   outer: queueOptionNames,
 };
 

@@ -127,7 +127,7 @@ export async function oldJobs(
   const lastOfKey = new Map<string, string>();
   let excess: { readonly id: string; count: number } | undefined;
   for (const state of ['delayed', 'blocked'] as const) {
-    for await (const { id, attempts, record, until } of listed(jobs, state, partition)) {
+    for await (const { id, attempts, checkpoint, record, until } of listed(jobs, state, partition)) {
       const key = ordersByKey && record?.key ? Buffer.from(record.key).toString('latin1') : undefined;
       const earlier = key === undefined ? undefined : lastOfKey.get(key);
       if (earlier !== undefined)
@@ -138,6 +138,7 @@ export async function oldJobs(
         excess ??= { id, count: 0 };
         excess.count += 1;
       } else if (isDueSoon(clock, until)) found.set(id, { id, keptBecause: dueSoon });
+      else if (checkpoint !== undefined) found.set(id, { id, keptBecause: 'a copy would lose its checkpoint' });
       else {
         found.set(id, attempts === 0 ? { id } : { id, keptBecause: 'a copy would get its used attempts back' });
         if (key !== undefined) lastOfKey.set(key, id);

@@ -29,6 +29,7 @@ export interface WorkSettings {
   readonly timeoutMs: number;
   readonly handler: JobHandler<unknown, unknown>;
   readonly onError: WorkOptions<unknown, unknown>['onError'];
+  readonly onStalled: WorkOptions<unknown, unknown>['onStalled'];
   /** The jobs of one handler, and how long they wait for each other: 1 and 0 without `batches`. */
   readonly size: number;
   readonly waitMs: number;
@@ -75,12 +76,16 @@ function commonSettingsOf<Data, Key>({
   concurrency = 1,
   timeout,
   onError,
-}: WorkOptions<Data, Key>): Pick<WorkSettings, 'concurrency' | 'timeoutMs' | 'onError'> {
+  onStalled,
+}: WorkOptions<Data, Key>): Pick<WorkSettings, 'concurrency' | 'timeoutMs' | 'onError' | 'onStalled'> {
   if (onError !== undefined && (onError as unknown) !== null && typeof onError !== 'function')
     throw new InvalidOptionError(`onError is ${shown(onError)}; it must be a function`);
+  if (onStalled !== undefined && typeof onStalled !== 'function')
+    throw new InvalidOptionError(`onStalled is ${shown(onStalled)}; it must be a function`);
   return {
     concurrency: integerOption('concurrency', concurrency, 1),
     timeoutMs: timeLimitMsOf(timeout),
     onError: (onError ?? undefined) as WorkSettings['onError'],
+    onStalled: onStalled as WorkSettings['onStalled'],
   };
 }

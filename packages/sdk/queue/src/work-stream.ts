@@ -8,10 +8,14 @@ import {
   type WorkStart,
   type WorkVerdict,
 } from '@ottla/rpc';
+import type { CheckpointSave } from './checkpoint-saves.ts';
 import type { HeldJob, LockDuration } from './held-job.ts';
 
 /** What accompanies a verdict; see `WorkOutcome`. */
-export type OutcomeDetails = Partial<Pick<WorkOutcome, 'reason' | 'stack' | 'delayMs' | 'value'>>;
+export type OutcomeDetails = Partial<Pick<WorkOutcome, 'reason' | 'stack' | 'delayMs' | 'value'>> & {
+  /** The call that waits for a checkpoint. */
+  readonly save?: CheckpointSave;
+};
 
 /** The verdict of the worker on successive jobs. */
 export interface Outcome extends OutcomeDetails {

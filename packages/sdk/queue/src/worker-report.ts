@@ -1,31 +1,56 @@
 import type { Logger, Timers } from '@ottla/base';
-import { detach } from '@ottla/client-core';
+import { detach, warnOnce } from '@ottla/client-core';
 import type { HeldJob } from './held-job.ts';
 import type { WorkOptions } from './options.ts';
 import { originOf, reasonOf, stackOf } from './thrown.ts';
 
-interface ReportParts {
+export interface ReportParts {
   readonly logger: Logger;
   readonly timers: Timers;
   readonly queue: string;
   readonly workerName: string;
   readonly onError: WorkOptions<unknown, unknown>['onError'];
+  readonly onStalled: WorkOptions<unknown, unknown>['onStalled'];
 }
 
 /** Passes a failed attempt, or a problem without a job, to `onError` or to the log. */
 export function report(parts: ReportParts, error: unknown, job: HeldJob | undefined): void {
-  const { onError, logger, timers, queue, workerName } = parts;
-  const log = (event: string, logged: unknown): void =>
-    logger.warn(event, { queue, reason: reasonOf(logged), ...(job && detailsOf(job, workerName, logged)) });
-  if (onError === undefined) log(job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error);
-  // An async function that rejects would otherwise end the process.
-  else
-    detach(
-      timers,
-      new Promise((resolve) => resolve(onError(error, job))).catch((thrown: unknown) =>
-        log('queue.on_error.failed', thrown),
-      ),
-    );
+  const { onError } = parts;
+  if (onError === undefined) log(parts, job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error, job);
+  else callLogged(parts, 'queue.on_error.failed', () => onError(error, job), job);
+}
+
+/** Passes a job whose last handler has stalled to `onStalled` or to the log. */
+export function reportStall(parts: ReportParts, job: HeldJob): void {
+  const { onStalled, logger, queue } = parts;
+  if (onStalled === undefined) logger.warn('queue.job.stalled', { queue, job: job.id, stalls: job.stalls });
+  else callLogged(parts, 'queue.on_stalled.failed', () => onStalled(job), job);
+}
+
+/** For a worker with `onStalled`. */
+export function checkStallsAreCounted({ logger, queue }: ReportParts, [job]: readonly HeldJob[]): void {
+  if (job === undefined || job.lock.group.stallsMax !== undefined) return;
+  warnOnce(logger, 'queue.stalls.not_counted', queue, () => ({
+    queue,
+    advice: 'onStalled is never called, because the queue does not count stalls; give it the maxStalls option',
+  }));
+}
+
+/** An async function that rejects would otherwise end the process. */
+function callLogged(parts: ReportParts, event: string, call: () => unknown, job: HeldJob | undefined): void {
+  detach(
+    parts.timers,
+    new Promise((resolve) => resolve(call())).catch((thrown: unknown) => log(parts, event, thrown, job)),
+  );
+}
+
+function log(
+  { logger, queue, workerName }: ReportParts,
+  event: string,
+  error: unknown,
+  job: HeldJob | undefined,
+): void {
+  logger.warn(event, { queue, reason: reasonOf(error), ...(job && detailsOf(job, workerName, error)) });
 }
 
 function detailsOf({ id, attempt, lock }: HeldJob, worker: string, thrown: unknown): object {

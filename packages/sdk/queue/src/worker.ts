@@ -39,7 +39,7 @@ import { tracedHandler } from './traced-handler.ts';
 import { type StopReason, type UntilEmptyOptions, whenToStop, workingMsOf } from './until-empty.ts';
 import type { WorkSettings } from './work-settings.ts';
 import type { OutcomeDetails } from './work-stream.ts';
-import { report } from './worker-report.ts';
+import { checkStallsAreCounted, type ReportParts, report, reportStall } from './worker-report.ts';
 
 interface WorkerParts extends WorkSettings {
   readonly client: ClientOptions<Duration>;
@@ -62,7 +62,9 @@ interface Run {
 
 const isReserved = ({ lock }: HeldJob): boolean => lock.isReserved;
 const isLocked = ({ lock }: HeldJob): boolean => !lock.isOver;
-const hasOneAttempt = ({ attempt, isLastAttempt }: HeldJob): boolean => attempt === 1 && isLastAttempt;
+/** With `maxStalls`, an interrupted job may run again whatever its attempts are. */
+const hasOneAttempt = ({ attempt, isLastAttempt, lock }: HeldJob): boolean =>
+  attempt === 1 && isLastAttempt && (lock.group.stallsMax ?? 0) === 0;
 
 /**
  * Runs a handler for each job, and renews the job's lock while it runs. If the handler is fast, the worker prefetches
@@ -78,7 +80,7 @@ export class Worker {
   readonly #name: string;
   readonly #running = new Set<HeldJob>();
   readonly #overdue: OverdueHandlers;
-  /** Runs with a last attempt wait here until the node has counted it, and then in `#permitted` for the pacer. */
+  /** Runs with a reserved job wait here until the node has confirmed its start, and then in `#permitted` for the pacer. */
   readonly #announced = new Set<Run>();
   readonly #permitted = new Set<Run>();
   /** The runs that are announced, permitted or running. */
@@ -131,7 +133,8 @@ export class Worker {
       finish: (job, verdict, details) => this.#finish(job, verdict, details),
       timedOut: (job, handling) => this.#overdue.add(job, handling),
       keepsResults: () => this.#streams?.keepsResults === true,
-      sendProgress: (job, value) => this.#streams?.send(job, WorkVerdict.renew, { value }),
+      send: (job, verdict, details) => this.#streams?.send(job, verdict, details),
+      reportStall: (job) => reportStall(this.#reportParts, job),
       report: (error, job) => this.#report(error, job),
     };
     this.#start();
@@ -275,6 +278,7 @@ export class Worker {
         requiredConfigs,
         keepsLocks: true,
         wantsGrace: true,
+        knowsStalls: true,
         workerName: this.#name,
       };
       this.#streams = new LeaderStreams(this.#connection, start, {
@@ -311,6 +315,7 @@ export class Worker {
   }
 
   #take(jobs: readonly HeldJob[]): void {
+    if (this.#parts.onStalled !== undefined) checkStallsAreCounted(this.#reportParts, jobs);
     this.#waiting = this.#waiting.slice(this.#next);
     this.#next = 0;
     for (const job of jobs) {
@@ -503,8 +508,12 @@ export class Worker {
   }
 
   #report(error: unknown, job: HeldJob | undefined): void {
-    const { onError, topic } = this.#parts;
+    report(this.#reportParts, error, job);
+  }
+
+  get #reportParts(): ReportParts {
+    const { onError, onStalled, topic } = this.#parts;
     const { logger, timers } = this.#platform;
-    report({ logger, timers, queue: topic.name, workerName: this.#name, onError }, error, job);
+    return { logger, timers, queue: topic.name, workerName: this.#name, onError, onStalled };
   }
 }

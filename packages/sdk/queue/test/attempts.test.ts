@@ -1,53 +1,14 @@
 /** An attempt counts only if its handler may have started. */
-import { RpcError, type RpcNetwork } from '@ottla/base';
-import { queuesService, type WorkRequest, type WorkResponse, WorkVerdict } from '@ottla/rpc';
+import { WorkVerdict } from '@ottla/rpc';
 import { afterEach, expect, test } from 'vitest';
-import { type QueueOptions, RetryLaterError } from '../src/index.ts';
+import { RetryLaterError } from '../src/index.ts';
+import { cutting, has, type Message } from './cut-streams.ts';
 import { advance, cluster, collect, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
-
-type Message = Partial<WorkRequest & WorkResponse>;
 
 const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
 const forever = (): Promise<void> => new Promise(() => undefined);
-const has =
-  (wanted: WorkVerdict) =>
-  ({ outcomes = [] }: Message) =>
-    outcomes.some(({ verdict }) => verdict === wanted);
 
 afterEach(stop);
-
-/** A network that breaks the stream of a worker at each chosen message, which is lost. */
-function cutting(isCut: (message: Message) => boolean): QueueOptions {
-  const { rpc } = cluster.clientPlatform;
-  const channel: RpcNetwork['channel'] = (options) => {
-    const real = rpc.channel(options);
-    return {
-      unary: (method, request, call) => real.unary(method, request, call),
-      close: () => real.close(),
-      open: (method, handler, call) => {
-        if (method.path !== queuesService.work.path) return real.open(method, handler, call);
-        let isBroken = false;
-        const passes = (message: unknown): boolean => {
-          if (isBroken || !isCut(message as Message)) return !isBroken;
-          isBroken = true;
-          const error = new RpcError('unavailable', 'the connection was cut');
-          stream.abort(error);
-          void sleep(1).then(() => handler.failed(error));
-          return false;
-        };
-        const stream = real.open(
-          method,
-          { ...handler, message: (one) => (passes(one) ? handler.message(one) : undefined) },
-          call,
-        );
-        const write = stream.write.bind(stream);
-        stream.write = (one) => !passes(one) || write(one);
-        return stream;
-      },
-    };
-  };
-  return { platform: { ...cluster.clientPlatform, rpc: { ...rpc, channel } } };
-}
 
 test.each([1, 5])('with %i attempts, jobs run once and without errors, whichever message is lost', async (attempts) => {
   await start();

@@ -53,6 +53,7 @@ const verdicts: readonly (Verdict | undefined)[] = [
   'release',
   'postpone',
   'begin',
+  'checkpoint',
 ];
 const encoder = new TextEncoder();
 
@@ -160,7 +161,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (missing.length > 0) return unconfigured(groupId, missing);
     services.queues.keepDeadLettersOf(groupId);
     const session = services.queues.openSession(groupId);
-    session.identify(this.#caller, { name: start.workerName, hasGrace: start.wantsGrace, id: workerId });
+    const { workerName, wantsGrace, knowsStalls } = start;
+    session.identify(this.#caller, { name: workerName, hasGrace: wantsGrace, id: workerId, knowsStalls });
     session.changed = () => this.#take();
     this.#started = {
       ...start,
@@ -321,7 +323,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const bufferRefs = [...taken.bufferRefs];
     let failuresLeft = workFailuresMax;
     const deliveries = found.map((delivery) => {
-      const { partition, batches, ranges, leaderEpoch } = delivery;
+      const { partition, batches, ranges, leaderEpoch, states = [] } = delivery;
       const failures = session.failuresOf(delivery, failuresLeft);
       failuresLeft -= failures.length;
       const { bytes, bufferRef } = joined(
@@ -335,6 +337,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         partition,
         batches: bytes,
         failures,
+        states,
         ranges: workRangesOf(ranges),
         leaderEpoch,
       };
@@ -360,7 +363,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
-    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers } =
+    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers, stallsMax } =
       this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
     this.#keepsResults = resultsMs > 0;
     const isWritable = this.#stream.write(
@@ -371,6 +374,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         inquiries: [],
         knowsWorkers: storesWorkers,
         attemptsMax: deliveriesMax,
+        stallsMax: stallsMax < 0 ? undefined : stallsMax,
         readsOptions,
         keepsResults: this.#keepsResults,
         retentionMs: this.#retentionMs,

@@ -48,6 +48,8 @@ export function shareRulesOf(
   if (storesWorkers !== rules.storesWorkers) rules = { ...rules, storesWorkers };
   const storesMoves = rules.readsOptions && hasCapability(metadata.image(), 'jobIdPeriods');
   if (storesMoves !== rules.storesMoves) rules = { ...rules, storesMoves };
+  const storesCheckpoints = hasCapability(metadata.image(), 'jobCheckpoints');
+  if (storesCheckpoints !== rules.storesCheckpoints) rules = { ...rules, storesCheckpoints };
   resolved.set(defaults, known.set(own, rules));
   return rules;
 }
@@ -73,6 +75,8 @@ function resolve(
     keepsFailures: false,
     storesWorkers: false,
     storesMoves: false,
+    storesCheckpoints: false,
+    stallsMax: value(configs.stallsMax),
     lockGraceMs: 0,
     rate: { max: value(configs.rateMax), windowMs: value(configs.rateWindowMs) },
     keyRate: { max: value(configs.keyRateMax), windowMs: value(configs.keyRateWindowMs) },

@@ -95,9 +95,12 @@ function contentOf({ key, value, headers, timestampMs }: BatchRecord, valueBytes
   };
 }
 
-function charsOf({ progress = '', error = '', result = '', failures }: JobStatus): number {
+function charsOf({ progress = '', checkpoint = '', error = '', result = '', failures }: JobStatus): number {
   const ofAttempts = failures?.attempts.flatMap((one) => [one.worker, one.error]) ?? [];
-  return [progress, error, result, failures?.stack ?? '', ...ofAttempts].reduce((sum, { length }) => sum + length, 0);
+  return [progress, checkpoint, error, result, failures?.stack ?? '', ...ofAttempts].reduce(
+    (sum, { length }) => sum + length,
+    0,
+  );
 }
 
 function sizeOf(content: JobContent | undefined): number {

@@ -1,7 +1,15 @@
 import { type BufferRef, ErrorCode, releaseAll, type TopicId, wait } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { type CurrentLeader, findPermitted, type Partition, topicWithId } from '@ottla/partitions';
-import type { Acknowledgement, AcquiredRange, FailedAttempt, Holder, Verdict, WorkerProfile } from '@ottla/queue-core';
+import type {
+  Acknowledgement,
+  AcquiredRange,
+  FailedAttempt,
+  Holder,
+  RecordState,
+  Verdict,
+  WorkerProfile,
+} from '@ottla/queue-core';
 import {
   delayMsMax,
   deliveryBytesMax,
@@ -29,6 +37,7 @@ export interface Delivery extends SessionPartition, PartitionFailure {
   readonly batches: readonly Uint8Array[];
   readonly ranges: readonly AcquiredRange[];
   readonly leaderEpoch?: number;
+  readonly states?: readonly RecordState[] | undefined;
 }
 
 /** Records that are locked for a worker that may not have them. */
@@ -102,10 +111,11 @@ export class QueueSession {
       readonly name?: string | undefined;
       readonly hasGrace?: boolean | undefined;
       readonly id?: number | undefined;
+      readonly knowsStalls?: boolean | undefined;
     } = {},
   ): void {
     const { name = clientId ? `${clientId}@${host}` : host, hasGrace = false } = own;
-    this.#worker = { name: name.slice(0, workerNameCharsMax), hasGrace, id: own.id };
+    this.#worker = { name: name.slice(0, workerNameCharsMax), hasGrace, id: own.id, knowsStalls: own.knowsStalls };
   }
 
   /** Applies all acknowledgements or none, at once. Resolves when they are replicated. */
@@ -117,6 +127,7 @@ export class QueueSession {
     const isLoading = all.some((one) => queue.core?.needsRead(one) !== false);
     if (isLoading && all.every(({ deliveries }) => deliveries !== undefined))
       return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
+    if (all.some((one) => queue.core?.hasRoomFor(one) === false)) return { error: ErrorCode.THROTTLING_QUOTA_EXCEEDED };
     const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
     // A worker with a grace period renews early, and would take INVALID_RECORD_STATE for the loss of a lock that it still has.
     if (!isAllowed && this.#worker.hasGrace) return { error: ErrorCode.INVALID_REQUEST };
@@ -327,7 +338,14 @@ export class QueueSession {
         2 * waitedMs < queue.rules.lockMs;
       if (!isHeld) this.#applyVerdict(queue, 'putBack', found);
       if (isHeld && found.length > 0)
-        deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found, leaderEpoch: queue.epoch });
+        deliveries.push({
+          ...at,
+          error: ErrorCode.NONE,
+          batches,
+          ranges: found,
+          leaderEpoch: queue.epoch,
+          states: queue.core?.statesOf(found),
+        });
       else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });
     }
     const bytes = reads.reduce((sum, read) => sum + read.bytes, 0);
@@ -381,6 +399,7 @@ function isValid(
 ): boolean {
   if (delayMs < 0 || delayMs > delayMsMax) return false;
   if (value !== undefined && (value.length > jobValueCharsMax || endOffset - startOffset > 1)) return false;
+  if (verdict === 'checkpoint') return rules.storesCheckpoints && value !== undefined && value !== '';
   return rules.readsOptions || !(verdict === 'postpone' || (verdict === 'renew' && value !== undefined));
 }
 

@@ -546,6 +546,7 @@ export {
   WorkRequest,
   WorkResponse,
   WorkStart,
+  WorkState,
   WorkVerdict,
   queuesService,
   schedulesService,

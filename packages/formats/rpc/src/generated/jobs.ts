@@ -120,6 +120,10 @@ export interface JobDetails {
   readonly keepsFailures?: boolean | undefined;
   /** When the running or last attempt was delivered. After its end, that needs feature level 14. */
   readonly startedMs?: number | undefined;
+  /** JSON, of an unfinished or dead job. */
+  readonly checkpoint?: string | undefined;
+  /** Of an unfinished job, in a group with `share.stall.count.limit`. Absent: none. */
+  readonly stalls?: number | undefined;
 }
 
 /** Encodes and decodes {@link JobDetails}. */
@@ -130,6 +134,14 @@ export const JobDetails: MessageCodec<JobDetails> = {
 };
 
 export function writeJobDetails(writer: ProtoWriter, message: JobDetails): void {
+  if (message.stalls !== undefined) {
+    writer.int32(message.stalls);
+    writer.tag(136);
+  }
+  if (message.checkpoint !== undefined) {
+    writer.string(message.checkpoint);
+    writer.tag(130);
+  }
   if (message.startedMs !== undefined) {
     writer.int64(message.startedMs);
     writer.tag(120);
@@ -218,6 +230,8 @@ export function readJobDetails(reader: ProtoReader): JobDetails {
   let failures: JobFailures | undefined;
   let keepsFailures: boolean | undefined;
   let startedMs: number | undefined;
+  let checkpoint: string | undefined;
+  let stalls: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -272,11 +286,17 @@ export function readJobDetails(reader: ProtoReader): JobDetails {
       case 120:
         startedMs = reader.int64();
         break;
+      case 130:
+        checkpoint = reader.string();
+        break;
+      case 136:
+        stalls = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { offset, state, waitsFor, untilMs, attempts, attemptsMax, error, progress, result, finishedMs, duplicateOf, record, failures, keepsFailures, startedMs };
+  return { offset, state, waitsFor, untilMs, attempts, attemptsMax, error, progress, result, finishedMs, duplicateOf, record, failures, keepsFailures, startedMs, checkpoint, stalls };
 }
 
 /** The message JobFailures. */

@@ -31,13 +31,18 @@ export const WorkVerdict = {
   postpone: 8,
   /** Like RENEW, and the attempt of reserved records counts from now on. Start their handlers after the confirmation. */
   begin: 9,
+  /**
+   * The work continues, and later deliveries have `value` as their checkpoint. It needs `worker_id`, and does not renew the lock.
+   * The code is 42 INVALID_REQUEST below feature level 14, and 89 THROTTLING_QUOTA_EXCEEDED if there is no memory for it.
+   */
+  checkpoint: 10,
   /** A value that this version does not know. */
   unrecognized: -1,
 } as const;
 export type WorkVerdict = (typeof WorkVerdict)[keyof typeof WorkVerdict];
 
 function knownWorkVerdict(value: number): WorkVerdict {
-  return value >= 0 && value <= 9 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
+  return value >= 0 && value <= 10 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
 }
 
 /** The message WorkRequest. */
@@ -142,6 +147,11 @@ export interface WorkStart {
    * worker gets inquiries and reserved records, and its outcomes apply only to its own deliveries.
    */
   readonly workerId?: number | undefined;
+  /**
+   * The worker rejects a record that has just stalled more than `stalls_max` times, and starts no handler on it. Other workers
+   * do not get such a record.
+   */
+  readonly knowsStalls?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkStart}. */
@@ -151,6 +161,10 @@ export const WorkStart: MessageCodec<WorkStart> = {
 };
 
 export function writeWorkStart(writer: ProtoWriter, message: WorkStart): void {
+  if (message.knowsStalls !== undefined) {
+    writer.bool(message.knowsStalls);
+    writer.tag(80);
+  }
   if (message.workerId !== undefined) {
     writer.int64(message.workerId);
     writer.tag(72);
@@ -199,6 +213,7 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
   let workerName: string | undefined;
   let wantsGrace: boolean | undefined;
   let workerId: number | undefined;
+  let knowsStalls: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -230,11 +245,14 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
       case 72:
         workerId = reader.int64();
         break;
+      case 80:
+        knowsStalls = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId, workerName, wantsGrace, workerId };
+  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId, workerName, wantsGrace, workerId, knowsStalls };
 }
 
 /** The outcome of successive records. It is valid on any stream to the leader of the partition, also to a new leader. */
@@ -400,6 +418,8 @@ export interface WorkResponse {
    * lock, the first one is replicated. It needs feature level 13.
    */
   readonly knowsWorkers?: boolean | undefined;
+  /** How often a record comes again with the same attempt after its lock has expired since BEGIN. Absent: that uses an attempt. */
+  readonly stallsMax?: number | undefined;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -410,6 +430,10 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.stallsMax !== undefined) {
+    writer.int32(message.stallsMax);
+    writer.tag(120);
+  }
   if (message.knowsWorkers !== undefined) {
     writer.bool(message.knowsWorkers);
     writer.tag(112);
@@ -499,6 +523,7 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   const cancellations: WorkCancellation[] = [];
   const inquiries: WorkInquiry[] = [];
   let knowsWorkers: boolean | undefined;
+  let stallsMax: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -563,11 +588,14 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
       case 112:
         knowsWorkers = reader.bool();
         break;
+      case 120:
+        stallsMax = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers, stallsMax };
 }
 
 /**
@@ -693,6 +721,8 @@ export interface WorkDelivery {
   readonly failures: readonly WorkFailures[];
   /** See `WorkInquiry`. */
   readonly leaderEpoch?: number | undefined;
+  /** Of all records that have stalled or have a checkpoint. Ascending. */
+  readonly states: readonly WorkState[];
 }
 
 /** Encodes and decodes {@link WorkDelivery}. */
@@ -703,6 +733,12 @@ export const WorkDelivery: MessageCodec<WorkDelivery> = {
 };
 
 export function writeWorkDelivery(writer: ProtoWriter, message: WorkDelivery): void {
+  for (let index = message.states.length - 1; index >= 0; index -= 1) {
+    const mark6 = writer.written;
+    writeWorkState(writer, message.states[index] as WorkState);
+    writer.lengthSince(mark6);
+    writer.tag(50);
+  }
   if (message.leaderEpoch !== undefined) {
     writer.int32(message.leaderEpoch);
     writer.tag(40);
@@ -741,6 +777,7 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
   const ranges: WorkRange[] = [];
   const failures: WorkFailures[] = [];
   let leaderEpoch: number | undefined;
+  const states: WorkState[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -767,11 +804,79 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
       case 40:
         leaderEpoch = reader.int32();
         break;
+      case 50: {
+        const outer = reader.enter();
+        reader.element();
+        states.push(readWorkState(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { partition, batches, ranges, failures, leaderEpoch };
+  return { partition, batches, ranges, failures, leaderEpoch, states };
+}
+
+/** What earlier deliveries of a record have left. */
+export interface WorkState {
+  readonly offset: number;
+  readonly stalls: number;
+  /** The last handler that has started on the record has stalled. */
+  readonly hasStalled: boolean;
+  readonly checkpoint?: string | undefined;
+}
+
+/** Encodes and decodes {@link WorkState}. */
+export const WorkState: MessageCodec<WorkState> = {
+  encode: (message) => encodeWith(message, writeWorkState, 0),
+  decode: (bytes) => readWorkState(new ProtoReader(bytes)),
+};
+
+export function writeWorkState(writer: ProtoWriter, message: WorkState): void {
+  if (message.checkpoint !== undefined) {
+    writer.string(message.checkpoint);
+    writer.tag(34);
+  }
+  if (message.hasStalled) {
+    writer.bool(message.hasStalled);
+    writer.tag(24);
+  }
+  if (message.stalls !== 0) {
+    writer.int32(message.stalls);
+    writer.tag(16);
+  }
+  if (message.offset !== 0) {
+    writer.int64(message.offset);
+    writer.tag(8);
+  }
+}
+
+export function readWorkState(reader: ProtoReader): WorkState {
+  let offset: number = 0;
+  let stalls: number = 0;
+  let hasStalled: boolean = false;
+  let checkpoint: string | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        offset = reader.int64();
+        break;
+      case 16:
+        stalls = reader.int32();
+        break;
+      case 24:
+        hasStalled = reader.bool();
+        break;
+      case 34:
+        checkpoint = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { offset, stalls, hasStalled, checkpoint };
 }
 
 /** The earlier attempts of a record. */
@@ -829,7 +934,7 @@ export interface WorkRange {
   readonly endOffset: number;
   /** From 1. */
   readonly attempt: number;
-  /** This is the last attempt, and it needs BEGIN. If the lock ends before that, the attempt does not count. */
+  /** The attempt needs BEGIN, for example because it is the last one. If the lock ends before that, the attempt does not count. */
   readonly isReserved?: boolean | undefined;
 }
 

@@ -35,7 +35,7 @@ function text(name: string, value: string, documentation: string): StringSetting
 }
 
 type NodeNumbers = 'sessionTimeoutMs' | 'heartbeatMs' | 'lockMs' | 'deliveriesMax' | 'locksMax';
-type Numbers = 'backoffMs' | 'backoffMsMax' | 'jitterPercent' | 'redriveMs';
+type Numbers = 'backoffMs' | 'backoffMsMax' | 'jitterPercent' | 'redriveMs' | 'stallsMax';
 type JobNumbers = 'rateMax' | 'rateWindowMs' | 'keyRateMax' | 'keyRateWindowMs' | 'keyConcurrency' | 'resultsMs';
 type Flags = 'allowsRenewal' | 'ordersByKey' | 'readsDelays' | 'keepsLocks' | 'isPaused' | 'copiesDeadRecords';
 
@@ -179,6 +179,12 @@ export const shareConfigs: typeof shareNodeConfigs &
     [0, 20, 100],
     'Each wait between retries is shortened by a random amount of up to this percentage.',
   ),
+  stallsMax: number(
+    'int',
+    'share.stall.count.limit',
+    [-1, -1, 255],
+    "How often a job can run again without using an attempt after its worker has stopped responding. The next such stall fails it permanently. With -1, and for Kafka's share consumers, a stall uses an attempt.",
+  ),
   readsDelays: flag(
     'share.delay.enable',
     false,
@@ -252,6 +258,8 @@ export function shareConfigProblem(
     return invalid(`${deadLetterTopic.name} is "${topic}"; it must be the name of a topic, and not begin with "__".`);
   if (Object.values(keepConfigs).some(({ name }) => values.has(name)) && !hasCapability(image, 'jobKeeping'))
     return levelProblem(image, 'jobKeeping');
+  if (values.has(shareConfigs.stallsMax.name) && !hasCapability(image, 'jobStalls'))
+    return levelProblem(image, 'jobStalls');
   const hasJobConfig = Object.values(jobConfigs).some(({ name }) => values.has(name));
   return levelProblem(image, hasJobConfig ? 'jobOptions' : 'shareGroups');
 }

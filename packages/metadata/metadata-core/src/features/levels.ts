@@ -76,6 +76,7 @@ const capabilities = {
   jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },
   jobStalls: { level: 14, words: 'Stalls of jobs that count apart from their attempts' },
   jobKeeping: { level: 14, words: 'Limits for kept jobs and stored durations of attempts' },
+  jobCheckpoints: { level: 14, words: 'Checkpoints of jobs' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

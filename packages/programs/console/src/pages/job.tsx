@@ -76,6 +76,7 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
       </div>
       <Failures job={job} />
       {job.progress !== undefined && <DataView title="Progress" data={{ value: JSON.stringify(job.progress) }} />}
+      {job.checkpoint !== undefined && <DataView title="Checkpoint" data={{ value: JSON.stringify(job.checkpoint) }} />}
       {job.result !== undefined && <DataView title="Result" data={{ value: JSON.stringify(job.result) }} />}
       {record === undefined ? (
         <Notice>The topic does not have the record of this job any more, or cannot read it.</Notice>

@@ -43,6 +43,8 @@ const job = members({
   ),
   'failuresOmitted?': text('Why `stack` and `failures` are missing, although an attempt has failed.'),
   'progress?': { description: 'Any JSON: the last progress of an unfinished job.' },
+  'checkpoint?': { description: 'Any JSON: the last checkpoint of an unfinished or dead job.' },
+  'stalls?': integer('How often an unfinished job has stalled, in a queue with `maxStalls`.'),
   'result?': { description: 'Any JSON: what the handler has returned, if the queue keeps results.' },
   'duplicateOf?': text('The job that runs in place of a duplicate.'),
   'addedMs?': integer('Milliseconds since 1970.'),

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { encodeRecords, metadataLevel } from '@ottla/metadata-core';
 import { Producer } from '@ottla/producer';
-import { Queue } from '@ottla/queue';
+import { type Job, Queue } from '@ottla/queue';
 import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { restoreSnapshot, snapshotWriter, startNode } from '../../src/index.ts';
@@ -179,6 +179,34 @@ test('keep is refused at level 13, where the newest jobs are listed without the 
     { data: 'after', startedAt: expect.any(Date) },
     { data: 'before', startedAt: undefined },
   ]);
+});
+
+test('maxStalls and checkpoints are refused at level 13, and apply to a running job after the upgrade', async () => {
+  const dataDir = join(root, 'level-13-jobs');
+  await restoreOld(dataDir, 13);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using queue = new Queue<string>('jobs', { bootstrapServers: node.grpcBootstrap });
+  const limit = { name: 'share.stall.count.limit', operation: 'set', value: '1' } as const;
+  const setLimit = () => admin.alterConfigs({ type: 'group', name: 'jobs' }, [limit]);
+  const advice = /level 14.* "ottla cluster upgrade --execute"/;
+  const end = new AbortController();
+  await queue.add('long');
+  const job = await new Promise<Job<string>>((resolve) =>
+    queue.work((held) => {
+      resolve(held);
+      return once(end.signal, 'abort');
+    }),
+  );
+
+  await expect(setLimit()).rejects.toThrow(advice);
+  await expect(job.saveCheckpoint(1)).rejects.toThrow(advice);
+  await admin.raiseFeatureLevels();
+  await setLimit();
+  await job.saveCheckpoint(2);
+  end.abort();
+
+  expect(job.checkpoint).toBe(2);
 });
 
 test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {

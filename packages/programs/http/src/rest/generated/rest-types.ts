@@ -954,6 +954,10 @@ export interface RestTypes {
       readonly failuresOmitted?: string | undefined;
       /** Any JSON: the last progress of an unfinished job. */
       readonly progress?: unknown | undefined;
+      /** Any JSON: the last checkpoint of an unfinished or dead job. */
+      readonly checkpoint?: unknown | undefined;
+      /** How often an unfinished job has stalled, in a queue with `maxStalls`. */
+      readonly stalls?: number | undefined;
       /** Any JSON: what the handler has returned, if the queue keeps results. */
       readonly result?: unknown | undefined;
       /** The job that runs in place of a duplicate. */
@@ -1168,6 +1172,10 @@ export interface RestTypes {
         readonly failuresOmitted?: string | undefined;
         /** Any JSON: the last progress of an unfinished job. */
         readonly progress?: unknown | undefined;
+        /** Any JSON: the last checkpoint of an unfinished or dead job. */
+        readonly checkpoint?: unknown | undefined;
+        /** How often an unfinished job has stalled, in a queue with `maxStalls`. */
+        readonly stalls?: number | undefined;
         /** Any JSON: what the handler has returned, if the queue keeps results. */
         readonly result?: unknown | undefined;
         /** The job that runs in place of a duplicate. */
