@@ -62,6 +62,10 @@ write(
   'packages/programs/console/src/generated/connect-types.ts',
   copiedTypes('packages/connect/connect-worker/src/rest/responses.ts'),
 );
+write(
+  'packages/programs/console/src/generated/short-retention.ts',
+  copiedTypes('packages/foundation/base/src/settings/short-retention.ts'),
+);
 write('docs/reference/metrics.md', await metricsDocument());
 write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());

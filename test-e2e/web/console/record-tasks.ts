@@ -74,12 +74,16 @@ export const recordTasks: Tasks = {
     await visitor.sees('Records (estimate)');
     await visitor.submit('Create topic', { Name: 'a b', Replicas: '1' }, /Create topic a b/);
     await inspect('create topic');
-    await visitor.fill({ Name: 'made', Partitions: '2', Replicas: '2', Cleanup: 'compact' });
+    await visitor.fill({ Name: 'made', Partitions: '2', Replicas: '2', Cleanup: 'compact', Retention: '365' });
+    await visitor.confirm(/write 365d for days/);
+    await visitor.fill({ Retention: '365d' });
     await visitor.confirm('Created topic made.');
     await visitor.sees('No records here');
     await visitor.sees('Records (estimate)');
     await visitor.open('topics/made/configs');
-    await visitor.submit('Edit retention.ms', { Value: '2d' }, 'Changed retention.ms.');
+    await visitor.submit('Edit retention.ms', { Value: '2' }, /write 2d for days/);
+    await visitor.fill({ Value: '2d' });
+    await visitor.confirm('Changed retention.ms.');
     await visitor.open('topics/made/partitions');
     await visitor.submit('Add partitions', { 'New total': '3' }, 'has 3 partitions');
     await visitor.seesRows('partitions', [0], ['0', '1', '2']);

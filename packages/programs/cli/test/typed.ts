@@ -1,5 +1,6 @@
 /** Commands as a user runs them: in this process, which is fast, or in a separate one. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '../src/program.ts';
 
@@ -31,6 +32,21 @@ export async function ottla(...args: readonly string[]): Promise<Ended> {
   } finally {
     [stdout.write, stderr.write] = writes;
     process.exitCode = undefined;
+  }
+}
+
+/** The same on a terminal, on which the user types `typed`. */
+export async function ottlaOnTerminal(typed: string, ...args: readonly string[]): Promise<Ended> {
+  const stdin = Object.getOwnPropertyDescriptor(process, 'stdin');
+  const { isTTY } = process.stderr;
+  const terminal = Object.assign(Readable.from([Buffer.from(typed)]), { isTTY: true });
+  Object.defineProperty(process, 'stdin', { configurable: true, value: terminal });
+  process.stderr.isTTY = true;
+  try {
+    return await ottla(...args);
+  } finally {
+    Object.defineProperty(process, 'stdin', stdin ?? {});
+    process.stderr.isTTY = isTTY;
   }
 }
 

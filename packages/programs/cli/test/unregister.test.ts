@@ -1,9 +1,8 @@
 /** `ottla cluster unregister` warns before it gives up the last copy of a partition. */
-import { Readable } from 'node:stream';
 import { Admin } from '@ottla/admin';
 import { type Cluster, startCluster } from '@ottla/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Ended, ottla } from './typed.ts';
+import { type Ended, ottla, ottlaOnTerminal } from './typed.ts';
 
 let cluster: Cluster;
 let admin: Admin;
@@ -32,18 +31,8 @@ async function lose(nodeId: number): Promise<void> {
   await expect.poll(isFenced, { timeout: 60_000 }).toBe(true);
 }
 
-async function onTerminal(typed: string, ...args: readonly string[]): Promise<Ended> {
-  const stdin = Object.getOwnPropertyDescriptor(process, 'stdin');
-  const { isTTY } = process.stderr;
-  const terminal = Object.assign(Readable.from([Buffer.from(typed)]), { isTTY: true });
-  Object.defineProperty(process, 'stdin', { configurable: true, value: terminal });
-  process.stderr.isTTY = true;
-  try {
-    return await ottla('cluster', 'unregister', ...args);
-  } finally {
-    Object.defineProperty(process, 'stdin', stdin ?? {});
-    process.stderr.isTTY = isTTY;
-  }
+function onTerminal(typed: string, ...args: readonly string[]): Promise<Ended> {
+  return ottlaOnTerminal(typed, 'cluster', 'unregister', ...args);
 }
 
 test('the last complete replica is named before the cluster is asked, and again after the other one has gone', async () => {

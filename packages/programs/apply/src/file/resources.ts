@@ -1,5 +1,5 @@
 /** Reads the objects that have configs: brokers, topics, groups and queues. */
-import { formatSetting, messageOf, nearestName, parseTypedSetting } from '@ottla/base';
+import { formatSetting, messageOf, nearestName, parseTypedSetting, shortRetentionWarning } from '@ottla/base';
 import {
   ConfigResourceType,
   groupNameProblem,
@@ -125,11 +125,8 @@ function readConfig(owner: ConfigOwner, field: Field): string | null {
         .map((item) => item.text())
         .join()
     : field.anyText().trim();
-  // "retention.ms: 30" would delete all records. 0 and 1 are in use for "at once".
-  if (name.endsWith('retention.ms') && /^\d{1,3}$/.test(text) && Number(text) > 1)
-    field.refuse(
-      `${name}: ${text} means ${text} milliseconds; write ${text}d for days, or ${text}ms if this is intended`,
-    );
+  const warning = shortRetentionWarning(name, text);
+  if (warning !== undefined) field.refuse(warning);
   const parsed = parseTypedSetting(declaration, text);
   if (parsed.ok) return formatSetting(parsed.value);
   field.refuse(parsed.problem.sentence);

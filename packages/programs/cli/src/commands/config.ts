@@ -65,7 +65,7 @@ async function set(type: string, name: string, texts: readonly string[], flags: 
         : `a setting is missing: ottla config set ${type} ${name} name=value`,
     );
   const { type: kind } = resourceOf(type, name);
-  const configs = await configsFrom(`config set ${type} ${name}`, kind, texts);
+  const configs = await configsFrom(`config set ${type} ${name}`, kind, texts, flags);
   const changes = configs.map(([config, value]): ConfigChange => ({ name: config, operation: 'set', value }));
   await alter(type, name, { flags, changes });
 }

@@ -25,7 +25,7 @@ import { type Command, Option } from 'commander';
 import { adaptHeapGrowth } from '../heap-growth.ts';
 import { homePath } from '../input/home-path.ts';
 import { nameAndRest } from '../input/pattern.ts';
-import { warnOfShortTime } from '../input/short-times.ts';
+import { confirmShortRetention, warnOfShortTimes } from '../input/short-times.ts';
 import { notice } from '../output/print.ts';
 import { boundYoungGeneration } from '../young-generation.ts';
 
@@ -94,14 +94,17 @@ function tuneHeap(settings: NodeSettings): void {
 
 async function sourcesFrom(flags: StartFlags, problems: string[]): Promise<SettingSource[]> {
   const environment = environmentSource(process.env, allSettings);
-  const sources: SettingSource[] = [flagSource(flags, problems), environment.source];
+  const typed = flagSource(flags, problems);
+  const sources: SettingSource[] = [typed, environment.source];
   const path = flags.config ?? process.env['OTTLA_CONFIG'];
   if (path !== undefined) {
     const file = await readSettingsFile(resolve(homePath('--config', path)));
     if ('sentence' in file) problems.push(file.sentence);
     else sources.push(file);
   }
-  for (const { texts } of sources) for (const [name, text] of texts) warnOfShortTime(name, text);
+  warnOfShortTimes(sources.flatMap(({ texts }) => [...texts]));
+  // A container may have a terminal that nobody watches, so its variables and files must not hold up a restart.
+  if (flags.json !== true) await confirmShortRetention([...typed.texts]);
   return sources.map((source) => withHomePath(source, problems));
 }
 

@@ -53,7 +53,7 @@ export function addTopicRestore(topic: Command): void {
 }
 
 async function restore(name: string, flags: RestoreFlags): Promise<void> {
-  const configs = Object.fromEntries(await configsFrom('--config', 'topic', flags.config));
+  const configs = Object.fromEntries(await configsFrom('--config', 'topic', flags.config, flags));
   const { onCheck, onUndoPoint, onProgress } = progressPrinters();
   const target = flags.as ?? name;
   const seen = { isUnfinished: false, pointFlag: '', safeguards: [] as string[] };

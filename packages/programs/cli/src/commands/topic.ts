@@ -99,7 +99,7 @@ async function create(name: string, flags: CreateFlags): Promise<void> {
     name,
     ...(flags.partitions === undefined ? {} : { partitions: flags.partitions }),
     ...(flags.replicationFactor === undefined ? {} : { replicationFactor: flags.replicationFactor }),
-    configs: Object.fromEntries(await configsFrom('--config', 'topic', flags.config)),
+    configs: Object.fromEntries(await configsFrom('--config', 'topic', flags.config, flags)),
   };
   await withAdmin(flags, async (admin) => {
     if (
@@ -216,7 +216,7 @@ function knownOrDash(value: number): number | string {
 }
 
 async function alter(name: string, flags: AlterFlags): Promise<void> {
-  const configs = await configsFrom('--config', 'topic', flags.config);
+  const configs = await configsFrom('--config', 'topic', flags.config, flags);
   const changes = [
     ...configs.map(([config, value]) => ({ name: config, operation: 'set' as const, value })),
     ...flags.deleteConfig.map((config) => ({ name: config, operation: 'delete' as const })),

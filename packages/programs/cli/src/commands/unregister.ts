@@ -1,10 +1,9 @@
 /** `ottla cluster unregister`. Before a possible loss, it asks on a terminal. It deletes no file, so in a script it warns and goes on. */
-import { createInterface } from 'node:readline';
 import type { Admin, ClusterHealth } from '@ottla/admin';
 import { messageOf, nodesText, placesText } from '@ottla/base';
+import { confirmOnTerminal } from '../input/confirmation.ts';
 import { completeOf } from '../output/partition-list.ts';
-import { notice, progressOutput } from '../output/print.ts';
-import { UsageError } from '../usage-error.ts';
+import { notice } from '../output/print.ts';
 import { type ClientFlags, say, withAdmin } from './client-options.ts';
 import { unregisteredWith } from './whole-host.ts';
 
@@ -16,7 +15,11 @@ export async function unregister(id: number, flags: ClientFlags & { readonly for
       `cannot check whether other brokers have the records of ${nodesText(leaving)}, so keep the data directory: ${messageOf(error)}`,
     ]);
     for (const warning of warnings) notice(warning);
-    if (warnings.length > 0 && flags.force !== true && flags.json !== true) await confirmOnTerminal(leaving);
+    if (warnings.length > 0 && flags.force !== true && flags.json !== true)
+      await confirmOnTerminal(
+        `Unregister ${nodesText(leaving)} anyway?`,
+        'nothing was changed; --force unregisters without asking',
+      );
     for (const one of leaving) await admin.unregisterBroker(one);
     return leaving;
   });
@@ -27,17 +30,6 @@ export async function unregister(id: number, flags: ClientFlags & { readonly for
     unregistered: true,
     ...(further.length > 0 && { further }),
   });
-}
-
-async function confirmOnTerminal(leaving: readonly number[]): Promise<void> {
-  const output = progressOutput();
-  if (!process.stdin.isTTY || !output.isTerminal) return;
-  output.write(`Unregister ${nodesText(leaving)} anyway? [y/N] `);
-  const lines = createInterface({ input: process.stdin, terminal: false });
-  const answer = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  if (answer.done === true || !/^y(es)?$/i.test(answer.value.trim()))
-    throw new UsageError('nothing was changed; --force unregisters without asking');
 }
 
 /** A broker that was unregistered earlier is still among the replicas of its partitions, but is no copy that the cluster can count on. */

@@ -1,16 +1,16 @@
 /** Warns of times that are a few milliseconds because their unit was forgotten. */
+import { shortRetentionWarning } from '@ottla/base';
 import { notice } from '../output/print.ts';
+import { confirmOnTerminal } from './confirmation.ts';
 
-/** Settings that are hours or days in practice, of topics and of nodes. */
+type Settings = readonly (readonly [name: string, text: string])[];
+
+/** Other settings than the retention that are hours or days in practice. A short value only wastes work, so nobody is asked. */
 const longTimes: ReadonlySet<string> = new Set([
-  'retention.ms',
   'segment.ms',
-  'delete.retention.ms',
   'min.compaction.lag.ms',
   'max.compaction.lag.ms',
-  'log.retention.ms',
   'log.roll.ms',
-  'log.cleaner.delete.retention.ms',
   'log.cleaner.min.compaction.lag.ms',
   'log.cleaner.max.compaction.lag.ms',
 ]);
@@ -18,13 +18,23 @@ const longTimes: ReadonlySet<string> = new Set([
 /** 0 and 1 are in use for "at once", and compaction is often tried out with 100 ms. */
 const suspiciousMs = { from: 2, to: 99 };
 
-/** Prints a warning if `text` is a small number without a unit. */
-export function warnOfShortTime(name: string, text: string): void {
-  const typed = text.trim();
-  if (!longTimes.has(name) || !/^\d+$/.test(typed)) return;
-  const ms = Number(typed);
-  if (ms < suspiciousMs.from || ms > suspiciousMs.to) return;
-  notice(
-    `${name}=${ms} means ${ms} milliseconds; write ${name}=${ms}d for days or ${ms}h for hours, or ${ms}ms if this is intended`,
-  );
+/** Prints a warning for each small number without a unit. */
+export function warnOfShortTimes(settings: Settings): void {
+  for (const [name, text] of settings) {
+    const warning = shortRetentionWarning(name, text) ?? shortTimeWarning(name, text);
+    if (warning !== undefined) notice(warning);
+  }
+}
+
+/** Asks on a terminal if one of the settings would delete data. Throws unless the user agrees. */
+export async function confirmShortRetention(settings: Settings): Promise<void> {
+  if (settings.some(([name, text]) => shortRetentionWarning(name, text) !== undefined))
+    await confirmOnTerminal('Use this retention anyway?', 'nothing was changed');
+}
+
+function shortTimeWarning(name: string, text: string): string | undefined {
+  if (!longTimes.has(name) || !/^\d+$/.test(text.trim())) return undefined;
+  const ms = Number(text);
+  if (ms < suspiciousMs.from || ms > suspiciousMs.to) return undefined;
+  return `${name}=${ms} means ${ms} milliseconds; write ${ms}d for days, or ${ms}ms if this is intended`;
 }

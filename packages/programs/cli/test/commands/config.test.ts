@@ -1,7 +1,7 @@
 /** `ottla config` against a node, as a user runs it. */
 import { type Node, startNode } from '@ottla/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ottla } from '../typed.ts';
+import { ottla, ottlaOnTerminal } from '../typed.ts';
 
 let node: Node;
 
@@ -38,12 +38,46 @@ test('a setting for all brokers is shown until it is unset', async () => {
 test('a retention of a few milliseconds gets a warning with the value to type; values in use for tests get none', async () => {
   const set = (value: string) => ottla('config', 'set', 'broker', 'all', `log.retention.ms=${value}`);
 
-  const forgotten = await set('7');
-  const others = [await set('7ms'), await set('1'), await set('100'), await set('7 days')];
+  const forgotten = await set('365');
+  const others = [await set('7ms'), await set('1'), await set('1000'), await set('7 days')];
   await ottla('config', 'unset', 'broker', 'all', 'log.retention.ms');
 
-  expect(forgotten).toMatchObject({ code: 0, err: expect.stringContaining('write log.retention.ms=7d for days') });
+  expect(forgotten).toMatchObject({ code: 0, err: expect.stringContaining('write 365d for days') });
   expect(others.map(({ code, err }) => [code, err])).toEqual(others.map(() => [0, '']));
+});
+
+test('on a terminal, a retention without a unit is set only after a yes', async () => {
+  await ottla('topic', 'create', 'orders');
+  const set = ['config', 'set', 'topic', 'orders', 'retention.ms=365'];
+  const settings = async (): Promise<string> => (await ottla('config', 'describe', 'topic', 'orders')).out;
+
+  const declined = [
+    await ottlaOnTerminal('\n', ...set),
+    await ottlaOnTerminal('', 'topic', 'alter', 'orders', '--config', 'retention.ms=365'),
+    await ottlaOnTerminal('n\n', 'topic', 'create', 'other', '--config', 'retention.ms=365'),
+    await ottlaOnTerminal('n\n', 'topic', 'restore', 'orders', '--config', 'retention.ms=365'),
+  ];
+  const before = await settings();
+  const confirmed = await ottlaOnTerminal('y\n', ...set);
+
+  for (const { code, err } of declined)
+    expect([code, err]).toEqual([2, expect.stringMatching(/write 365d for days.*\n.*anyway\? .*nothing was changed/)]);
+  expect(before).not.toContain('retention.ms');
+  expect([confirmed.code, await settings()]).toEqual([0, expect.stringMatching(/retention\.ms +365 /)]);
+});
+
+test.each(['--json', '--force', '--plan'])('with %s, a terminal gets the warning and no question', async (flag) => {
+  await ottla('topic', 'create', 'scripted', '--if-not-exists');
+
+  const { code, err } = await ottlaOnTerminal('', 'config', 'set', 'topic', 'scripted', 'retention.ms=365', flag);
+
+  expect([code, err]).toEqual([0, expect.stringMatching(/^ottla: retention\.ms=365 keeps data .* intended\n$/)]);
+});
+
+test('a short time that deletes nothing gets a warning and no question', async () => {
+  const { code, err } = await ottlaOnTerminal('', 'topic', 'create', 'rolled', '--config', 'segment.ms=7');
+
+  expect([code, err]).toEqual([0, expect.stringContaining('segment.ms=7 means 7 milliseconds')]);
 });
 
 test('config unset refuses a value and an unknown name, and changes nothing', async () => {

@@ -1,11 +1,24 @@
 /** Settings on the command line of `ottla start`. No node starts here, because one of them is wrong. */
 import { expect, test } from 'vitest';
-import { ottla } from '../typed.ts';
+import { ottla, ottlaOnTerminal } from '../typed.ts';
 
 test('a retention without a unit gets a warning', async () => {
   const { err } = await ottla('start', '--set', 'log.retention.ms=7', '--set', 'log.segment.bytes=1');
 
-  expect(err).toContain('log.retention.ms=7 means 7 milliseconds; ');
+  expect(err).toContain('log.retention.ms=7 keeps data for only 7 milliseconds; ');
+});
+
+test('on a terminal, the node starts with such a retention only after a yes', async () => {
+  const { code, err } = await ottlaOnTerminal(
+    'n\n',
+    'start',
+    '--set',
+    'log.retention.ms=365',
+    '--set',
+    'log.segment.bytes=1',
+  );
+
+  expect([code, err]).toEqual([2, expect.stringMatching(/anyway\? .*nothing was changed\n$/)]);
 });
 
 test('spaces around the name of a setting are ignored', async () => {

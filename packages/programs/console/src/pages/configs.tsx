@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { send, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { visible } from '../text/bytes.ts';
+import { refuseShortRetention } from '../text/configs.ts';
 import { duration, size } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
@@ -71,7 +72,11 @@ function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: 
 
 function EditConfig({ owner, config }: { readonly owner: Owner; readonly config: Config }): ReactNode {
   const { name, value, documentation, source } = config;
-  const changeOf = (values: Values): Record<string, string | null> => ({ [name]: values('value').trim() || null });
+  const changeOf = (values: Values): Record<string, string | null> => {
+    const change = { [name]: values('value').trim() || null };
+    refuseShortRetention(change);
+    return change;
+  };
   const save = async (values: Values): Promise<string> => {
     await send('PATCH', owner.target, { body: changeOf(values) });
     return `Changed ${name}.`;

@@ -5,6 +5,7 @@ import { go, link, linkWith, useAddress } from '../address.ts';
 import { send, useApi } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
 import { topicsPath } from '../request.ts';
+import { refuseShortRetention } from '../text/configs.ts';
 import { count, size, unknown } from '../text/format.ts';
 import { propertiesOf } from '../text/properties.ts';
 import { Action } from '../ui/dialog.tsx';
@@ -100,6 +101,7 @@ function CreateTopic(): ReactNode {
       ...Object.fromEntries(chosen.map((config) => [config, values(config)])),
       ...propertiesOf(values('configs')),
     };
+    refuseShortRetention(configs);
     const counts = {
       partitions: numberIn(values('partitions')),
       replicationFactor: numberIn(values('replicas')),
