@@ -28,6 +28,12 @@ it('a healthy cluster has no problem, and the exit code 0', async () => {
   expect(code).toBe(0);
 });
 
+it('"ottla status" is "ottla cluster status"', async () => {
+  const { code, out } = await ottla('status', '--bootstrap-server', cluster.grpcBootstrap);
+
+  expect([code, out]).toEqual([0, expect.stringMatching(/^cluster .*\nmetadata quorum +leader \d.*\nbrokers\n/s)]);
+});
+
 it('topics with the defaults are fine, and one with one replica on three nodes is a warning', async () => {
   const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
   await admin.createTopics([{ name: 'orders' }]);

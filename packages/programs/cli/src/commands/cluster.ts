@@ -18,9 +18,7 @@ import { unregister } from './unregister.ts';
 /** Adds the commands. */
 export function addClusterCommands(program: Command): void {
   const cluster = program.command('cluster').description('manage the cluster, its nodes and its metadata quorum');
-  clientCommand(
-    cluster.command('status').description('show the metadata quorum, and the brokers with their addresses'),
-  ).action(status);
+  addStatusCommand(cluster);
   addMemberCommands(cluster);
   clientCommand(cluster.command('transfer-leader').description('transfer the metadata leadership to another member'))
     .argument('<id>', 'the id of the voter that should become the leader', wholeNumber(0))
@@ -60,6 +58,13 @@ export function addClusterCommands(program: Command): void {
       .command('snapshot')
       .description('make the connected node write a metadata snapshot now, which shortens its metadata log'),
   ).action(snapshot);
+}
+
+/** Adds `ottla cluster status`, or its short form `ottla status`. */
+export function addStatusCommand(parent: Command): void {
+  clientCommand(
+    parent.command('status').description('show the metadata quorum, and the brokers with their addresses'),
+  ).action(status);
 }
 
 async function status(flags: ClientFlags): Promise<void> {

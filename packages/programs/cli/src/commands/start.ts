@@ -46,6 +46,17 @@ const flagSettings: readonly SettingDeclaration[] = [
   ),
 ];
 
+/** The headings of the help, in their order. A flag is below the first one that matches the name of its setting. */
+const flagGroups: readonly (readonly [heading: string, names: RegExp])[] = [
+  ['Options:', /^(data\.dir|host|advertised\.host|join|brokers|log\.level)$/],
+  ['Ports:', /\.port\b|^peer\./],
+  ['Cluster:', /^(node|cluster|metadata|bootstrap|broker|data)\.|^roles$/],
+  ['Backup and tiered storage:', /^(backup|remote)\./],
+  ['Web console and REST API:', /^http\./],
+  ['Named listeners:', /listener/],
+];
+const otherFlags = 'Other options:';
+
 /** Adds the command. */
 export function addStartCommand(program: Command): void {
   const command = program
@@ -59,17 +70,25 @@ export function addStartCommand(program: Command): void {
     )
     .option('--json', 'print the listeners as one line of JSON on standard output')
     .addOption(new Option('--supervised <version>').hideHelp());
-  for (const setting of flagSettings) {
-    command.option(
-      `${flagOf(setting.name === 'broker.rack' ? 'rack' : setting.name)} <value>`,
-      `${setting.documentation} (default: ${formatSetting(setting.default) || 'empty'})`,
-    );
-  }
+  for (const heading of [...flagGroups.map(([title]) => title), otherFlags])
+    for (const setting of flagSettings.filter(({ name }) => headingOf(name) === heading))
+      command.addOption(optionOf(setting).helpGroup(heading));
   command.action(async (flags: StartFlags) => {
     process.exitCode = await (flags.supervised === undefined
       ? start(flags)
       : runSupervised(flags.supervised, tuneHeap));
   });
+}
+
+function headingOf(setting: string): string {
+  return flagGroups.find(([, names]) => names.test(setting))?.[0] ?? otherFlags;
+}
+
+function optionOf(setting: SettingDeclaration): Option {
+  return new Option(
+    `${flagOf(setting.name === 'broker.rack' ? 'rack' : setting.name)} <value>`,
+    `${setting.documentation} (default: ${formatSetting(setting.default) || 'empty'})`,
+  );
 }
 
 async function start(flags: StartFlags): Promise<number> {
