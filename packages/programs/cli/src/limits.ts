@@ -31,6 +31,9 @@ export const readmissionRetryMs = 500;
 /** Bytes of a file with a new password. A larger one is refused. */
 export const passwordFileBytesMax = 8192;
 
+/** Pages and sections that a search of `ottla manual` lists. Weaker matches are omitted. */
+export const manualMatchesMax = 10;
+
 /** Deleted rules for which `acl revoke` checks whether another rule still allows the same. */
 export const revokedCheckedMax = 20;
 /** Milliseconds for which `cluster remove` repeats the change of the members, and waits until the broker is fenced. */

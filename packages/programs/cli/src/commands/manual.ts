@@ -1,20 +1,21 @@
 /** `ottla manual`: the manual of the installed version. Messages refer to its sections. */
 import { nearestName } from '@ottla/base';
 import type { Command } from 'commander';
+import { searchTopics } from '../manual/search.ts';
 import { anchorOf, readTopics, type Topic, topicsNamed } from '../manual/topics.ts';
-import { printJson, printLines, printTable } from '../output/print.ts';
+import { notice, printJson, printLines, printTable } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 
 /** Adds the command. */
 export function addManualCommand(program: Command): void {
   program
     .command('manual')
-    .description('list the pages of the manual, or print one page or section')
-    .argument('[topic...]', 'a page or a heading, such as runbook or a-lost-node')
+    .description('print a page or section of the manual, search its headings, or list its pages')
+    .argument('[topic...]', 'a page, a heading or words to search for, such as runbook, a-lost-node or retry')
     .option('--json', 'print the output as JSON')
     .action((words: readonly string[], { json = false }: { readonly json?: boolean }) => {
       if (words.length === 0) listPages(json);
-      else printTopic(topicNamed(words.join(' ')), json);
+      else show(words.join(' '), json);
     });
 }
 
@@ -33,16 +34,32 @@ function printTopic({ name, title, lines }: Topic, json: boolean): void {
   else printLines(...lines.map((line) => line.replaceAll('\t', '  ')));
 }
 
-function topicNamed(typed: string): Topic {
+function show(typed: string, json: boolean): void {
   const topics = readTopics();
   const found = topicsNamed(topics, typed);
   const names = [...new Set(found.map(({ name }) => name))];
   if (names.length > 1) throw new UsageError(`several topics have this name; choose one of ${names.join(', ')}`);
-  if (found[0] !== undefined) return found[0];
+  if (found[0] !== undefined) {
+    printTopic(found[0], json);
+    return;
+  }
+  const matches = searchTopics(topics, typed);
+  const missing = `the manual has no page or heading "${typed}"`;
+  if (matches.length === 0) throw new UsageError(`${missing}; ${spellingAdvice(topics, typed)}`);
+  if (json) throw new UsageError(`${missing}; the best matches are ${matches.map(({ name }) => name).join(', ')}`);
+  printTable(
+    ['name', 'title'],
+    matches.map(({ name, title }) => [name, title]),
+  );
+  notice('these are the best matches; give one of their names to "ottla manual" to read it');
+  // A script must not take this list for the page that it has asked for.
+  process.exitCode = 2;
+}
+
+function spellingAdvice(topics: readonly Topic[], typed: string): string {
   const nearest = nearestName(
     anchorOf(typed),
     topics.map(({ name }) => name.replace(/.*[/#]/, '')),
   );
-  const advice = nearest === undefined ? '"ottla manual" lists its pages' : `did you mean ${nearest}?`;
-  throw new UsageError(`the manual has no page or heading "${typed}"; ${advice}`);
+  return nearest === undefined ? '"ottla manual" lists its pages' : `did you mean ${nearest}?`;
 }

@@ -71,3 +71,22 @@ test('the list has the pages, and a wrong or ambiguous name gets the right ones'
   expect(await ottla('manual', 'runbok')).toMatchObject({ code: 2, err: expect.stringContaining('mean runbook?') });
   expect(await ottla('manual', 'queues')).toMatchObject({ code: 2, err: expect.stringContaining('guides/queues') });
 });
+
+test('words that name no topic list the headings that have them, in any form, and each name prints its topic', async () => {
+  const { code, out } = await ottla('manual', 'retry');
+
+  const rows = out.trimEnd().split('\n').slice(1);
+  const names = rows.map((row) => row.split(' ')[0] ?? '');
+  expect(code).toBe(2);
+  expect(names[0]).toBe('guides/retries');
+  expect(rows.filter((row) => !/ .*retr(y|ie)/i.test(row))).toEqual([]);
+  for (const name of names) expect((await ottla('manual', name)).code, name).toBe(0);
+});
+
+test('the heading with the most words comes first, and --json has the matches in its error', async () => {
+  const { out } = await ottla('manual', 'how to replace lost machines');
+  const { err } = await ottla('manual', 'how to replace lost machines', '--json');
+
+  expect(out.split('\n')[1]).toMatch(/^operations\/cluster#replace-a-lost-machine /);
+  expect(JSON.parse(err)).toMatchObject({ error: { message: expect.stringContaining('#replace-a-lost-machine') } });
+});

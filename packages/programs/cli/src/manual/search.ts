@@ -1,0 +1,33 @@
+/** Finds pages and sections by the words of their titles. */
+import { manualMatchesMax } from '../limits.ts';
+import type { Topic } from './topics.ts';
+
+const fillers: ReadonlySet<string> = new Set('a an and do for how i in is my of on or the to with'.split(' '));
+
+/**
+ * The topics with one of the words in their title, the best first. A further word also counts if the name of the page has it. Among
+ * topics with as many words, a page about them wins, so "retry" begins with `guides/retries`. Otherwise the guides come first.
+ */
+export function searchTopics(topics: readonly Topic[], typed: string): readonly Topic[] {
+  const wanted = stemsOf(typed);
+  const countIn = (text: string): number => {
+    const stems = stemsOf(text);
+    return wanted.filter((word) => stems.includes(word)).length;
+  };
+  return topics
+    .filter(({ title }) => countIn(title) > 0)
+    .map((topic) => ({
+      topic,
+      words: countIn(`${topic.name} ${topic.title}`),
+      ofPage: countIn(topic.name.replace(/#.*/, '')),
+    }))
+    .sort((one, other) => other.words - one.words || other.ofPage - one.ofPage)
+    .slice(0, manualMatchesMax)
+    .map(({ topic }) => topic);
+}
+
+/** The words without their endings: "retry", "retries" and "retrying" are all "retr". */
+function stemsOf(text: string): readonly string[] {
+  const words = text.toLowerCase().match(/[a-z\d]+/g) ?? [];
+  return words.filter((word) => !fillers.has(word)).map((word) => word.replace(/(?<=...)(y?ing|i?e[sd]|[sey])$/, ''));
+}
