@@ -29,7 +29,7 @@ export async function checkPackageIndex(
   const metrics = await (await fetch(`http://${node.at('http')}/metrics`)).text();
   const metric = (name: string): number => Number(new RegExp(`^${name}\\S* (\\S+)`, 'm').exec(metrics)?.[1] ?? 0);
   const share = metric('ottla_log_sendfile_bytes_total') / Buffer.byteLength(index);
-  const doctor = await runToEnd([program, 'doctor', '--bootstrap-server', node.bootstrap()]);
+  const doctor = await runToEnd([program, 'doctor', '--all', '--bootstrap-server', node.bootstrap()]);
   console.log(`  ${Buffer.byteLength(index)} bytes of Debian's package index, ${share.toFixed(2)} of that by sendfile`);
   // A diff of the two texts would have many megabytes.
   expect.soft(read.stdout === index, `kcat has read another index: ${written.stderr}${read.stderr}`).toBe(true);

@@ -26,7 +26,8 @@ export function runHelmSecure(cluster: KubernetesCluster, helm: Helm, image: Ima
       const applied = await cluster.pods.exec('ottla-0', 'sh', '-c', 'echo "topics: { bills: {} }" | ottla apply -');
       expectOutput('ottla apply', applied, 0, /^1 change made$/m);
       // The exit code would depend on the speed of the disk. On a busy machine, one of 30 handshakes can miss the probe's two seconds.
-      const doctor = async (): Promise<string> => (await cluster.pods.exec('ottla-0', 'ottla', 'doctor')).stdout;
+      const doctor = async (): Promise<string> =>
+        (await cluster.pods.exec('ottla-0', 'ottla', 'doctor', '--all')).stdout;
       await expect.poll(doctor).toContain('30 of 30 connections work');
     }),
   );

@@ -53,7 +53,7 @@ test('a stopped node with the only replica of a partition is removed only with -
 test('ottla doctor does not advise to start a removed node, and names the partition without a leader once', async () => {
   const removed = await ottla('doctor');
   const { err } = await ottla('cluster', 'unregister', '3');
-  const unregistered = await ottla('doctor');
+  const unregistered = await ottla('doctor', '--all');
 
   expect(err).toMatch(/no other broker has the records of partition \d of single; unregistering would lose them/);
   expect(removed.out).toMatch(

@@ -64,7 +64,7 @@ test('one node follows three, forgets a drill, and takes over with records, keys
   expect(await west.ok('standby status')).toContain('is not paired');
   await west.ok(`standby pair --primary ${east.address}`);
   await west.nextPoint();
-  expect((await west.run('doctor')).out).toContain('paired with');
+  expect((await west.run('doctor --all')).out).toContain('paired with');
   expect(await west.refusal('standby promote')).toContain('The primary responds');
   expect(await east.refusal('standby switch')).toContain('is the primary');
 
@@ -409,10 +409,10 @@ test('doctor expects the Kafka port of a former primary to be closed, also after
   await east.cluster.restart(0);
   await east.nextPoint();
 
-  const { out } = await east.run('doctor');
+  const { out } = await east.run('doctor --all');
 
   await expect(once(createConnection(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
   expect(out).not.toContain('advertised.listeners');
   expect(out).toContain('closed until this site is the primary');
-  expect((await west.run('doctor')).out).toContain(`:${west.cluster.nodes[0]!.ports.kafka}`);
+  expect((await west.run('doctor --all')).out).toContain(`:${west.cluster.nodes[0]!.ports.kafka}`);
 });

@@ -29,9 +29,10 @@ function found(brokers: readonly Configs[], ...topics: readonly TopicDescription
   return findings.filter(({ level }) => level !== 'ok').map((finding) => `${finding.level}: ${finding.found}`);
 }
 
-test('a topic with one replica is reported from three brokers on', () => {
+test('a topic with one replica is reported from two brokers on', () => {
   expect(found([{}], topic('a', 1))).toEqual([]);
-  expect(found([{}, {}], topic('a', 1))).toEqual([]);
+  expect(found([{}, {}], topic('a', 1))).toEqual(['warning: only one for topic a, with 2 brokers']);
+  expect(found([{}, {}], topic('a', 2))).toEqual([]);
   expect(found([{}, {}, {}], topic('a', 1), topic('b', 2))).toEqual(['warning: only one for topic a']);
 });
 
@@ -76,6 +77,7 @@ test('min.insync.replicas above the brokers or above the replicas of a topic is 
 
   expect(found([two])).toEqual([expect.stringMatching(/^warning: min.insync.replicas=2 on node 1, with 1 broker/)]);
   expect(found([two, two], topic('a', 1), topic('b', 2), topic('c', 1, { 'min.insync.replicas': '1' }))).toEqual([
+    'warning: only one for topics a, c, with 2 brokers',
     expect.stringContaining('above the replicas of topic a:'),
   ]);
   expect(found([{}], topic('a', 1, two))).toEqual([expect.stringContaining('above the replicas of topic a:')]);

@@ -98,8 +98,12 @@ function checkSingleReplicas({ usable, unit }: Capacity, topics: readonly TopicD
   const foundFor = (some: readonly TopicDescription[]): string =>
     `only one for ${topicsText(some.map(({ name }) => name))}`;
   if (single.length === 0) return [];
-  if (usable < replicatingHostsMin)
-    return [fine(check, undefined, `${foundFor(single)}, with ${counted(usable, unit)}`)];
+  if (usable < replicatingHostsMin) {
+    const found = `${foundFor(single)}, with ${counted(usable, unit)}`;
+    const remedy =
+      'two nodes with one replica are less available than one node, because each has partitions that the other lacks; add a third with "ottla start --join HOST" on a new machine';
+    return [usable === 2 ? { level: 'warning', check, node: undefined, found, remedy } : fine(check, undefined, found)];
+  }
   const warning = (some: readonly TopicDescription[], advice: string): Finding[] =>
     some.length === 0
       ? []
