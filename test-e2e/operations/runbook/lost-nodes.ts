@@ -122,20 +122,16 @@ async function restoreNode(stage: Stage): Promise<void> {
 async function shrink(stage: Stage): Promise<void> {
   const { cluster } = stage;
   const lost = stage.member(1);
-  const setReplicas = async (count: string): Promise<void> => {
-    for (const topic of ['orders', '__consumer_offsets'])
-      await cluster.mustCli('topic', 'alter', topic, '--replication-factor', count);
-  };
   await cluster.kill(lost);
   await stage.untilFenced(lost);
-  await setReplicas('2');
-  await cluster.mustCli('cluster', 'remove', String(lost.id), '--host', '--execute');
+  await cluster.mustCli('cluster', 'remove', String(lost.id), '--host', '--execute', '--reduce-replicas');
   cluster.forget(lost);
   await stage.mustHaveOrders();
   await cluster.mustCli('topic', 'create', 'pair', '--replication-factor', '2');
   await write(cluster, 'pair', ['written']);
   await stage.addVoters(1);
-  await setReplicas('3');
+  for (const topic of ['orders', '__consumer_offsets'])
+    await cluster.mustCli('topic', 'alter', topic, '--replication-factor', '3');
   await stage.replicate('pair');
 }
 

@@ -40,6 +40,8 @@ export const revokedCheckedMax = 20;
 export const removalMsMax = 60_000;
 /** Milliseconds between two looks at that broker. */
 export const removalPollMs = 100;
+/** Milliseconds for which `cluster remove` waits until a learner has the missing vote. Then it warns of the even number of voters. */
+export const promotionMsMax = 5_000;
 /** Milliseconds for which `ottla record` waits for a leader, an index or an open transaction. Then it fails with the reason. */
 export const keyRequestMsMax = 20_000;
 /** Bytes of the input of `ottla record append`, which is also the limit of the SDK. Above: nothing is stored. */

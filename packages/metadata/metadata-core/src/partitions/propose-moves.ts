@@ -69,6 +69,7 @@ function resize(
     );
   const ofTopic = new BrokerLoads([...image.brokers.values()], (id) => id);
   for (const state of topic.partitions) ofTopic.add(targetOf(state));
+  const uncordoned = new Set(replicaBrokers(image).map(({ id }) => id));
   const leadersOn = (id: BrokerId): [number, number] => [ofTopic.leadersOn(id), loads.leadersOn(id)];
   const moves: ProposedMove[] = [];
   for (const [partition, state] of topic.partitions.entries()) {
@@ -79,7 +80,7 @@ function resize(
       if (added === undefined) break;
       to = loads.replace(to, [...to, added]);
     }
-    while (to.length > replicationFactor) to = loads.replace(to, withoutLeastUseful(state, to));
+    while (to.length > replicationFactor) to = loads.replace(to, withoutLeastUseful(state, to, uncordoned));
     // A new leader of an internal partition must load its groups or transactions, which wait meanwhile.
     if (!isInternalTopic(name)) to = loads.replace(to, withGrownLeader(state, to, leadersOn));
     ofTopic.replace(from, to);
@@ -93,9 +94,14 @@ function resize(
   return { ok: true, moves };
 }
 
-/** Removes a replica that is not in sync, otherwise the last one. */
-function withoutLeastUseful({ isr }: PartitionState, replicas: readonly BrokerId[]): readonly BrokerId[] {
-  const removed = replicas.findLast((id) => !isr.includes(id)) ?? replicas.at(-1);
+/** Removes a replica that is not in sync, otherwise one on a cordoned broker, which is about to leave, otherwise the last one. */
+function withoutLeastUseful(
+  { isr }: PartitionState,
+  replicas: readonly BrokerId[],
+  uncordoned: ReadonlySet<BrokerId>,
+): readonly BrokerId[] {
+  const removed =
+    replicas.findLast((id) => !isr.includes(id)) ?? replicas.findLast((id) => !uncordoned.has(id)) ?? replicas.at(-1);
   return replicas.filter((id) => id !== removed);
 }
 

@@ -52,6 +52,23 @@ test('a rebalance moves no replicas to the broker, until it may get new ones aga
   expect(again.ok && again.moves.map(({ to }) => to)).toEqual([[2], [2], [2]]);
 });
 
+test('a topic that gets fewer replicas loses those on the broker', () => {
+  const filled = run(four, createTopics(newTopic('t', { partitions: 4, replicationFactor: 4 }))).image;
+
+  const proposed = proposeMoves(run(filled, cordon(2)).image, {
+    kind: 'replicationFactor',
+    topic: 't',
+    replicationFactor: 3,
+  });
+
+  expect(proposed.ok && proposed.moves.map(({ to }) => to.toSorted().join())).toEqual([
+    '1,3,4',
+    '1,3,4',
+    '1,3,4',
+    '1,3,4',
+  ]);
+});
+
 test('a broker that was unregistered may get new replicas when it returns', () => {
   const { image } = run(cordoned, { kind: 'unregisterBroker', brokerId: id(2) });
 

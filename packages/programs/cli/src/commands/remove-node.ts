@@ -2,21 +2,35 @@
  * `ottla cluster remove`: takes a node, or all nodes of a host, out of the cluster for good, whether it runs or not. Each step looks at what is left to do, so
  * an interrupted command can be repeated.
  *
- *     cordon ─▶ move the replicas ─▶ remove from the quorum ─▶ wait until it is fenced ─▶ unregister
+ *     cordon ─▶ reduce or move the replicas ─▶ remove from the quorum ─▶ wait until it is fenced ─▶ unregister
  */
 
-import type { Admin, ClusterHealth } from '@ottla/admin';
-import { nodesText } from '@ottla/base';
+import type { Admin, ClusterHealth, MoveAim, ProposedMove } from '@ottla/admin';
+import { messageOf, nodesText, pollUntil } from '@ottla/base';
+import { defaultClientPlatform, OttlaClientError } from '@ottla/client-core';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
-import { removalMsMax, voterSilenceMsMin } from '../limits.ts';
-import { notice } from '../output/print.ts';
+import { promotionMsMax, removalMsMax, removalPollMs, voterSilenceMsMin } from '../limits.ts';
+import { notice, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, counted, say, withAdmin } from './client-options.ts';
 import { unregisterWhenFenced } from './fenced-broker.ts';
+import { type Reduction, reduceReplicas, reductionSteps, reductionsWithout } from './fewer-replicas.ts';
 import { changeUntilDone } from './member-change.ts';
 import { addThrottle, type HostFlags, type MoveFlags, withProgress } from './moves.ts';
 import { queryServers, serversBut } from './query-servers.ts';
+
+interface RemoveFlags extends HostFlags {
+  readonly reduceReplicas?: boolean;
+}
+
+type Decommission = Extract<MoveAim, { kind: 'decommission' }>;
+
+interface Plan {
+  /** Empty if there are reductions, because the cluster proposes moves only after those. */
+  readonly moves: readonly ProposedMove[];
+  readonly reductions: readonly Reduction[];
+}
 
 /** What the leaving nodes still are in their cluster. */
 interface Ties {
@@ -29,6 +43,8 @@ interface Ties {
   readonly stayingHost: number | undefined;
   /** The voters without these nodes. */
   readonly voters: readonly number[];
+  /** Whether a member without a vote stays. Only that node knows whether it may get one. */
+  readonly hasLearner: boolean;
 }
 
 /** Adds the command. */
@@ -41,13 +57,14 @@ export function addRemoveCommand(cluster: Command): void {
       ),
   )
     .argument('<id>', 'the id of the node, which may be running or lost', wholeNumber(0))
-    .option('--host', "remove all brokers on the node's host");
+    .option('--host', "remove all brokers on the node's host")
+    .option('--reduce-replicas', 'lower the replication factor of topics that have more replicas than hosts remain');
   addThrottle(
     removing.option('--execute', 'remove the node, and wait until its replicas are copied to other nodes'),
   ).action(remove);
 }
 
-async function remove(nodeId: number, given: HostFlags): Promise<void> {
+async function remove(nodeId: number, given: RemoveFlags): Promise<void> {
   const { server, health, result } = await queryServers(given, async (admin) => {
     const onHost = given.host === true ? await admin.moves.nodesOnHostOf(nodeId) : [];
     const leaving = [...onHost.filter((id) => id !== nodeId), nodeId];
@@ -73,7 +90,8 @@ async function remove(nodeId: number, given: HostFlags): Promise<void> {
   if (others.length === 0) throw new UsageError(`name another node than ${nodeIds.join(', ')} in --bootstrap-server`);
   const flags = { ...given, bootstrapServer: [...new Set(others)].join(',') };
   suggestReadmission(nodeId, health, flags);
-  await withAdmin(flags, (admin) => (flags.execute === true ? execute : preview)(admin, nodeId, ties, flags));
+  const aim = { kind: 'decommission', nodeId, wholeHost: nodeIds.length > 1 } as const;
+  await withAdmin(flags, (admin) => (flags.execute === true ? execute : preview)(admin, aim, ties, flags));
 }
 
 function mustBeRemovableAlone(nodeId: number, { brokers }: ClusterHealth): void {
@@ -116,30 +134,61 @@ function tiesOf(
   const memberIds = quorum.members.map(({ id }) => id).filter((id) => nodeIds.includes(id));
   const registered = brokers.find(({ id }) => nodeIds.includes(id));
   const stayingHost = nodeIds.length === 1 ? registered?.hostId : undefined;
-  return { nodeIds, partitions, memberIds, isRegistered: registered !== undefined, stayingHost, voters };
+  const hasLearner = quorum.members.length > voters.length + memberIds.length;
+  return { nodeIds, partitions, memberIds, isRegistered: registered !== undefined, stayingHost, voters, hasLearner };
 }
 
-async function preview(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlags): Promise<void> {
-  const moves = await admin.moves.plan({ kind: 'decommission', nodeId, wholeHost: ties.nodeIds.length > 1 });
+/** Throws if the replicas have no place. If fewer replicas would fit, the error follows the plan for that. */
+async function planOf(admin: Admin, aim: Decommission, ties: Ties, flags: RemoveFlags): Promise<Plan> {
+  try {
+    return { moves: await admin.moves.plan(aim), reductions: [] };
+  } catch (error) {
+    if (!(error instanceof OttlaClientError) || error.kafkaError !== 'INVALID_REPLICATION_FACTOR') throw error;
+    if (flags.json === true && flags.reduceReplicas !== true) throw error;
+    const tooFew = `too few brokers would remain without ${subjectOf(ties)}`;
+    const reductions = await reductionsWithout(admin, ties.nodeIds).catch((cause: unknown) => {
+      throw new Error(`${tooFew}; ${messageOf(cause)}. Nothing was changed`, { cause });
+    });
+    if (reductions.length === 0) throw error;
+    if (flags.reduceReplicas === true) return { moves: [], reductions };
+    printLines(...planLines(ties, reductions));
+    throw new Error(
+      `${tooFew} for the replicas of ${counted(reductions.length, 'topic')}, so nothing was changed. Add a broker first, or carry out this plan with --execute --reduce-replicas`,
+      { cause: error },
+    );
+  }
+}
+
+function planLines(ties: Ties, reductions: readonly Reduction[]): readonly string[] {
+  const copied = reductions.reduce((left, { partitions }) => left - partitions, ties.partitions);
+  const successor = ties.hasLearner && ties.voters.length % 2 === 0 ? ', and a standby voter if there is one' : '';
   const steps = [
-    ...(ties.partitions > 0 ? [`copy its replicas of ${counted(ties.partitions, 'partition')} to other nodes`] : []),
+    ...reductionSteps(reductions),
+    ...(copied > 0 ? [`copy its replicas of ${counted(copied, 'partition')} to other nodes`] : []),
     ...(ties.memberIds.length > 0
-      ? [`remove it from the metadata quorum, whose voters are then ${ties.voters.join(', ')}`]
+      ? [`remove it from the metadata quorum, whose voters are then ${ties.voters.join(', ')}${successor}`]
       : []),
     ...(ties.isRegistered ? ['remove it from the list of brokers'] : []),
   ];
-  const lines = [`to remove ${subjectOf(ties)}, --execute would`, ...steps.map((step) => `- ${step}`)];
   const advice =
     ties.isRegistered && ties.stayingHost === undefined
       ? 'Its data directory cannot be used again afterwards.'
       : `Afterwards, ${adviceOf(ties)}.`;
-  say(flags, [...lines, advice], { nodeId, removed: false, moves });
-  warnOfEvenVoters(ties, flags);
+  const flags = reductions.length > 0 ? '--execute --reduce-replicas' : '--execute';
+  return [`to remove ${subjectOf(ties)}, ${flags} would`, ...steps.map((step) => `- ${step}`), advice];
 }
 
-async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlags): Promise<void> {
+async function preview(admin: Admin, aim: Decommission, ties: Ties, flags: RemoveFlags): Promise<void> {
+  const { moves, reductions } = await planOf(admin, aim, ties, flags);
+  const result = { nodeId: aim.nodeId, removed: false, moves, ...(reductions.length > 0 && { reductions }) };
+  say(flags, planLines(ties, reductions), result);
+  if (flags.json !== true && !ties.hasLearner) warnOfEvenVoters(ties.voters.length);
+}
+
+async function execute(admin: Admin, aim: Decommission, ties: Ties, flags: RemoveFlags): Promise<void> {
+  const { reductions } = await planOf(admin, aim, ties, flags);
+  if (reductions.length > 0) await reduceReplicas(admin, ties.nodeIds, reductions, flags);
   const isBroker = ties.isRegistered || ties.partitions > 0;
-  const aim = { kind: 'decommission', nodeId, wholeHost: ties.nodeIds.length > 1 } as const;
   const { moved } = isBroker ? await withProgress(flags, (options) => admin.moves.run(aim, options)) : { moved: 0 };
   if (ties.memberIds.length > 0)
     await changeUntilDone(
@@ -148,12 +197,9 @@ async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
       { timeoutMs: removalMsMax, showsProgress: false },
     );
   for (const id of ties.nodeIds) await unregisterWhenFenced(admin, id);
-  say(flags, `${subjectOf(ties)} is removed; ${adviceOf(ties)}`, {
-    nodeId,
-    removed: true,
-    moved,
-  });
-  warnOfEvenVoters(ties, flags);
+  const result = { nodeId: aim.nodeId, removed: true, moved, ...(reductions.length > 0 && { reductions }) };
+  say(flags, `${subjectOf(ties)} is removed; ${adviceOf(ties)}`, result);
+  if (flags.json !== true && ties.voters.length % 2 === 0) await reportVoters(admin, ties);
 }
 
 function adviceOf({ stayingHost, isRegistered }: Ties): string {
@@ -168,10 +214,22 @@ function subjectOf({ nodeIds }: Ties): string {
   return nodeIds.length === 1 ? nodes : `the host with ${nodes}`;
 }
 
-function warnOfEvenVoters({ voters: { length } }: Ties, flags: MoveFlags): void {
-  if (length % 2 === 1 || flags.json === true) return;
-  const tolerated = length === 2 ? 'no failure' : `only ${counted(length / 2 - 1, 'failure')}`;
+/** The leader gives the missing vote to a node that was started with `--join`, but only a moment after the removal. */
+async function reportVoters(admin: Admin, { voters, hasLearner }: Ties): Promise<void> {
+  const options = { intervalMs: removalPollMs, timeoutMs: hasLearner ? promotionMsMax : 0 };
+  const successor = await pollUntil(defaultClientPlatform(), options, async () => {
+    // The node is removed, so a failure of this request must not fail the command.
+    const health = await admin.describeQuorum().catch(() => undefined);
+    return health?.quorum?.members.find(({ id, role }) => role === 'voter' && !voters.includes(id));
+  });
+  if (successor === undefined) warnOfEvenVoters(voters.length);
+  else notice(`node ${successor.id} has taken over its vote`);
+}
+
+function warnOfEvenVoters(voters: number): void {
+  if (voters % 2 === 1) return;
+  const tolerated = voters === 2 ? 'no failure' : `only ${counted(voters / 2 - 1, 'failure')}`;
   notice(
-    `the ${length} remaining voters of the metadata quorum tolerate ${tolerated}; a node that was started with --join gets the missing vote by itself, and any other with "ottla cluster members add"`,
+    `the ${voters} remaining voters of the metadata quorum tolerate ${tolerated}; to add one, run "ottla start --join HOST" on a new machine`,
   );
 }
