@@ -5,7 +5,7 @@ import { peerProbeMsMax } from '../limits.ts';
 import { isSameCluster } from '../probes/same-cluster.ts';
 import type { Probe } from './facts.ts';
 import { callPeer, probe } from './peer-calls.ts';
-import { faultOf } from './reasons.ts';
+import { faultOf, withNextStep } from './reasons.ts';
 
 interface EnrolOptions {
   /** The peer addresses of some members. */
@@ -32,7 +32,7 @@ export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enr
   const members = membersAmong(probes, wanted);
   const member = members.find(({ leaderId }) => leaderId >= 0);
   if (member === undefined)
-    return probes.map((one) => faultOf(one, wanted === undefined ? undefined : { clusterId: wanted })).join('; ');
+    return withNextStep(probes.map((one) => faultOf(one, wanted === undefined ? undefined : { clusterId: wanted })));
   const other = members.find((one) => !isSameCluster(one, member));
   if (other !== undefined) return `${member.at} and ${other.at} belong to different clusters; name only one of them`;
   const { clusterId, leaderId, leaderAddress = member.at } = member;
@@ -43,7 +43,7 @@ export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enr
   const response = await callPeer(rpc, member.nodeId === leaderId ? member.at : leaderAddress, (channel) =>
     channel.unary(learnersService.assignNodeId, { clusterId, address }, { deadlineMs: peerProbeMsMax }),
   );
-  return typeof response === 'string' ? response : { ...found, nodeId: response.assignedId };
+  return typeof response === 'string' ? withNextStep([response]) : { ...found, nodeId: response.assignedId };
 }
 
 /** Whether one of the targets is a member of this cluster, or of any cluster if the id is undefined. It need not have a leader. */

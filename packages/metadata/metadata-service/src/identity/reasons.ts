@@ -37,6 +37,25 @@ export function faultOf({ address, found, fault = '' }: Probe, own: ClusterIds |
   return found.leaderId < 0 ? `${who} knows no leader now` : `${who} may not know the latest members yet`;
 }
 
+/** The next step for each fault of `faultOf` and `unreachedText` that does not name its own. */
+const nextSteps: readonly (readonly [fault: RegExp, step: string])[] = [
+  [/^nothing listens/, 'start that node, with a --host that this machine reaches'],
+  [/cannot be resolved$/, 'correct the name in --join, or add it to DNS'],
+  [/^there is no route|did not respond in time$/, 'check the address, and the firewalls between the machines'],
+  [
+    /requires TLS$|TLS with \S+ failed/,
+    'both need the same security settings: see "ottla manual in-a-secured-cluster"',
+  ],
+  [/is no member itself$/, 'name a member of the cluster in --join'],
+  [/knows no leader now$/, 'start the other voters of its cluster'],
+];
+
+/** Why none of the nodes in `join` admits a new one. A step that helps with several of them stands once. */
+export function withNextStep(faults: readonly string[]): string {
+  const steps = nextSteps.filter(([known]) => faults.some((fault) => known.test(fault))).map(([, step]) => step);
+  return [...faults, ...steps].join('; ');
+}
+
 export function amongOtherCluster({ nodeId, address }: FoundMember): string {
   return `the metadata has no leader, and node ${nodeId} at ${address} belongs to another cluster. If that node lacks its data directory, restart it with the right one. If the cluster was restored or recovered there, move the data directory of this node away, and start it with --join ${address}`;
 }

@@ -9,6 +9,8 @@ export function isConnectionRefused({ code, message }: Pick<RpcError, 'code' | '
 /** A part of a sentence. */
 export function unreachedText({ code, message }: RpcError, address: string): string {
   if (code === 'deadlineExceeded') return `${address} did not respond in time`;
+  // The rest of that message is advice for clients.
+  if (code === 'unauthenticated' && message.startsWith('This port requires TLS')) return `${address} requires TLS`;
   if (code !== 'unavailable') return `${address} responded with ${code}: ${message}`;
   if (isConnectionRefused({ code, message })) return `nothing listens at ${address}`;
   if (/ENOTFOUND|EAI_AGAIN|Name resolution failed/.test(message))

@@ -86,9 +86,7 @@ function untilEnrolled(
     }
     throw new NodeError('stopped', 'the node was stopped before it had joined');
   };
-  const reason = (): string =>
-    `this node cannot join yet: ${fault}. The other node must run, with a --host that this machine reaches (and with --metadata-nodes ID@HOST:PORT if it is a single host with --brokers), and both need the same security settings`;
-  return watch.waitFor(reason, attempts());
+  return watch.waitFor(() => `this node cannot join yet: ${fault}`, attempts());
 }
 
 /** A loopback address in the metadata would send the nodes and the clients of other machines to themselves. */
