@@ -31,7 +31,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
     schedule: async () => (await import('./commands/schedule.ts')).addScheduleCommands,
     transaction: async () => (await import('./commands/transaction.ts')).addTransactionCommands,
   },
-  'Settings': {
+  Settings: {
     config: async () => (await import('./commands/config.ts')).addConfigCommands,
     apply: async () => (await import('./commands/apply.ts')).addApplyCommand,
     export: async () => (await import('./commands/apply.ts')).addExportCommand,
@@ -41,19 +41,19 @@ const groups: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
     connect: async () => (await import('./commands/connect.ts')).addConnectCommands,
     streams: async () => (await import('./commands/streams.ts')).addStreamsCommands,
   },
-  'Coordination': {
+  Coordination: {
     key: async () => (await import('./commands/key.ts')).addKeyCommands,
     lock: async () => (await import('./commands/election.ts')).addLockCommands,
     election: async () => (await import('./commands/election.ts')).addElectionCommands,
     session: async () => (await import('./commands/session.ts')).addSessionCommands,
   },
-  'Security': {
+  Security: {
     security: async () => (await import('./commands/security.ts')).addSecurityCommands,
     user: async () => (await import('./commands/user.ts')).addUserCommands,
     acl: async () => (await import('./commands/acl.ts')).addAclCommands,
     quota: async () => (await import('./commands/quota.ts')).addQuotaCommands,
   },
-  'Cluster': {
+  Cluster: {
     cluster: async () => (await import('./commands/cluster.ts')).addClusterCommands,
     storage: async () => (await import('./commands/storage.ts')).addStorageCommands,
     mirror: async () => (await import('./commands/mirror.ts')).addMirrorCommands,
@@ -69,12 +69,16 @@ const groups: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
 
 /** Runs the command line (`argv` as in `process.argv`). Returns the exit code: 0 success, 1 failure, 2 wrong usage. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
+  let servers: string | undefined;
   try {
     const program = await createProgram(argv[2]);
+    program.hook('preAction', (_program, command) => {
+      servers = command.opts<{ readonly bootstrapServer?: string }>().bootstrapServer;
+    });
     await program.parseAsync([...argv]);
     return Number(process.exitCode ?? 0);
   } catch (error) {
-    return exitCodeOf(error, argv);
+    return exitCodeOf(error, argv, servers);
   }
 }
 
@@ -115,9 +119,9 @@ function optionDescription(this: Help, option: Option): string {
   return Help.prototype.optionDescription.call(this, option).replace(' (default: [])', '');
 }
 
-function exitCodeOf(error: unknown, argv: readonly string[]): number {
+function exitCodeOf(error: unknown, argv: readonly string[], servers: string | undefined): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-  reportError(error, argv.includes('--json'));
+  reportError(error, argv.includes('--json'), servers);
   const usage =
     error instanceof UsageError || (error instanceof Error && 'code' in error && error.code === 'invalidSettings');
   return usage ? 2 : 1;

@@ -1,5 +1,6 @@
 /** What the command says to typical mistakes. No server is needed. */
 import { expect, it } from 'vitest';
+import { freePort } from '../../node/test/support/free-port.ts';
 import { ottla } from './typed.ts';
 
 it.each([
@@ -13,3 +14,14 @@ it.each([
 
   expect([code, err]).toEqual([2, expect.stringContaining(advice)]);
 });
+
+it.each(['status', 'doctor', 'topic list', 'topic describe orders', 'consume orders', 'key get /a'])(
+  '%s without a node says how to start one',
+  async (line) => {
+    const port = await freePort();
+
+    const { code, err } = await ottla(...line.split(' '), '--bootstrap-server', `127.0.0.1:${port}`);
+
+    expect([code, err]).toEqual([1, expect.stringContaining(`port ${port} of this machine; run "ottla start"`)]);
+  },
+);

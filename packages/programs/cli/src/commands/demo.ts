@@ -34,7 +34,17 @@ async function demo(flags: { readonly json?: boolean; readonly port?: number }):
         '',
         `  Kafka clients  ${addresses.kafka}`,
         `  gRPC, SDKs     ${addresses.grpc}`,
+        '',
+        'To use other ottla commands with it, run this in their terminal:',
+        '',
+        `  ${variableLine('OTTLA_BOOTSTRAP_SERVER', addresses.grpc)}`,
+        '',
         `Ctrl-C stops it, and deletes ${addresses.directory}.`,
       );
   });
+}
+
+/** For PowerShell on Windows, and for a POSIX shell elsewhere. */
+function variableLine(name: string, value: string): string {
+  return process.platform === 'win32' ? `$env:${name} = '${value}'` : `export ${name}=${value}`;
 }

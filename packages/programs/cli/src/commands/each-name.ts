@@ -18,7 +18,7 @@ export async function forEachName(
 }
 
 /** Reports an error on standard error; the command then ends with exit code 1. */
-export function reportFailure(error: unknown, { json }: ClientFlags): void {
-  reportError(error, json === true);
+export function reportFailure(error: unknown, { json, bootstrapServer }: ClientFlags): void {
+  reportError(error, json === true, bootstrapServer);
   process.exitCode = 1;
 }

@@ -1,12 +1,29 @@
 import { plainMessage } from './plain-message.ts';
 import { jsonText, notice } from './print.ts';
 
-/** Writes an error to standard error: one sentence, or one object with `--json`, so that programs need not parse sentences. */
-export function reportError(error: unknown, isJson: boolean): void {
+/**
+ * Writes an error to standard error: one sentence, or one object with `--json`, so that programs need not parse sentences. `servers` is the
+ * value of `--bootstrap-server`.
+ */
+export function reportError(error: unknown, isJson: boolean, servers = ''): void {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : 'failed';
   const message = plainMessage(error);
   // Wrong settings have one line each. In other messages, a newline is part of a name.
   const [first = '', ...more] = ['invalidSettings', 'CONNECT_CONFIG'].includes(code) ? message.split('\n') : [message];
   if (isJson) process.stderr.write(`${jsonText({ error: { code, message } })}\n`);
-  else notice(first, ...more);
+  else notice(withStartAdvice(first, servers), ...more);
+}
+
+/** The SDK's message about a closed port on this machine, with its questions about that port. */
+const closedLocalPort =
+  /the request did not reach a node: connect ECONNREFUSED (?:127\.0\.0\.1|::1):(\d+).*?has the reason/;
+
+/** Other addresses, such as the source of a mirror, keep their message: `--bootstrap-server` does not change them. */
+function withStartAdvice(message: string, servers: string): string {
+  const port = closedLocalPort.exec(message)?.[1];
+  if (port === undefined || !servers.split(',').some((server) => server.trim().endsWith(`:${port}`))) return message;
+  return message.replace(
+    closedLocalPort,
+    `no node listens on port ${port} of this machine; run "ottla start" and wait until it is ready, or give the gRPC address of another node in --bootstrap-server`,
+  );
 }
