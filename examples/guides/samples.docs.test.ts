@@ -106,6 +106,7 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
   const [command = '', ...args] = commandOf(sample);
   const env = {
     ...process.env,
+    DATA_DIR: join(copies, 'data'),
     EVENTS: join(copies, 'events'),
     NO_COLOR: '1',
     FORCE_COLOR: '0',

@@ -9,7 +9,7 @@ const load = (): Promise<typeof node> => import('./index.ts');
  *
  * @example
  * await using node = await startNode({ memory: true });
- * await using client = await connect({ bootstrapServers: node.grpcBootstrap });
+ * const client = await node.connect();
  */
 export async function startNode(options: node.StartNodeOptions): Promise<node.Node> {
   return (await load()).startNode(options);

@@ -17,6 +17,7 @@ import {
   type Timers,
 } from '@ottla/base';
 import type { ClientProtocol } from '@ottla/broker';
+import type { Client, ConnectOptions } from '@ottla/client';
 import {
   createFileSystemWithoutNativeCalls,
   createNodePlatform,
@@ -33,7 +34,7 @@ import { joinedSettings } from './joined-settings.ts';
 import { createMemoryDisk, type MemoryDisk } from './memory-disk.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
-import { takeDataDirectory } from './node/data-directory.ts';
+import { explainedToApplication, takeDataDirectory } from './node/data-directory.ts';
 import { mustBeOnlyBroker } from './node/further-brokers.ts';
 import { HttpApi } from './node/http-api.ts';
 import { NodeStatus, openHttp } from './node/node-status.ts';
@@ -42,6 +43,7 @@ import { makeRoomForStart } from './node/reserve-file.ts';
 import { RestartNeeded } from './node/restart-needed.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
+import { httpAddressOf, OwnClients } from './own-clients.ts';
 import { checkRealTimers } from './real-timers.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { sendingSecret } from './security/host-secret.ts';
@@ -103,7 +105,19 @@ export interface Node {
    * Resolves with the reason if the node fails, for example because of its disk. Never resolves after a normal stop.
    */
   readonly failed: Promise<Error>;
-  /** Stops the node: finishes requests in flight, syncs, closes. May be called more than once. */
+  /**
+   * Creates a client of this node, which `stop` closes for you. It ignores the `OTTLA_*` variables. With `security`, it logs in as the
+   * super user unless you pass `sasl`. In a cluster from `startCluster`, the client stays open until the whole cluster stops.
+   *
+   * @example
+   * const node = await startNode({ dataDir: 'ottla-data' });
+   * const client = await node.connect();
+   */
+  connect(options?: ConnectOptions): Promise<Client>;
+  /**
+   * Closes the clients from `connect`, which gives their handlers up to 30 seconds. Then stops the node: finishes requests in flight,
+   * syncs, closes. May be called more than once.
+   */
   stop(): Promise<void>;
   /** Same as `stop`, for `await using node = await startNode(…)`. */
   [Symbol.asyncDispose](): Promise<void>;
@@ -118,6 +132,8 @@ export async function startNode(options: StartNodeOptions): Promise<Node> {
     startNodeWith(resolveNodeSettings([sourceOf(plain), ...defaults]), {
       memory: options.memory === true,
       logger: options.logger ?? silentLogger,
+    }).catch((error: unknown) => {
+      throw explainedToApplication(error);
     });
   const startSecured = (): Promise<Node> =>
     withTestSecurity({ ...plain, nodeIds: [Number(plain.settings?.['node.id'] ?? 1)] }, start);
@@ -273,13 +289,15 @@ async function handleOf(
   if (node.hasCreatedCluster)
     platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });
   platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
-  const stopOnce = (): Promise<void> => {
+  const clients = new OwnClients();
+  const stopOnce = async (): Promise<void> => {
+    await clients.close();
     state.isStopping = true;
     metrics.close();
     context.tls?.close();
-    return stop(node, { http, api: state.httpApi }, platform);
+    await stop(node, { http, api: state.httpApi }, platform);
   };
-  return {
+  const handle: Node = {
     ports,
     host: settings.host,
     nodeId: node.identity.nodeId,
@@ -289,8 +307,20 @@ async function handleOf(
     remarks: singleNodeWarnings(settings, node.hasCreatedCluster),
     hasCreatedCluster: node.hasCreatedCluster,
     failed,
+    connect: (options) => clients.connect({ ...clientOptionsOf(handle), ...options }),
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
+  };
+  return handle;
+}
+
+/** `withTestSecurity` sets `security` after the start. */
+function clientOptionsOf(node: Node): ConnectOptions {
+  return {
+    bootstrapServers: node.grpcBootstrap,
+    httpUrl: httpAddressOf(node),
+    env: {},
+    ...node.security?.clientOptions,
   };
 }
 

@@ -1,14 +1,20 @@
 /** Sends one request through a channel's streams, and returns the response as a promise. */
-import { type RpcCallOptions, type RpcChannel, RpcError, type RpcMethod } from '@ottla/base';
+import { onAbort, type RpcCallOptions, type RpcChannel, RpcError, type RpcMethod } from '@ottla/base';
 
 /** Rejects with an `RpcError`: the server's status, or `internal` if the server did not send exactly one response. */
 export function unaryCall<Request, Response>(
   channel: Pick<RpcChannel, 'open'>,
   method: RpcMethod<Request, Response>,
   request: Request,
-  options: RpcCallOptions,
+  { signal, ...options }: RpcCallOptions,
 ): Promise<Response> {
   return new Promise((resolve, reject) => {
+    if (signal?.aborted === true) throw cancelled(method.path);
+    let forgetSignal = (): void => undefined;
+    const fail = (error: RpcError): void => {
+      forgetSignal();
+      reject(error);
+    };
     let answers = 0;
     let answer: Response;
     const stream = channel.open(
@@ -20,10 +26,11 @@ export function unaryCall<Request, Response>(
         },
         drained: () => undefined,
         ended: () => {
+          forgetSignal();
           if (answers === 1) resolve(answer);
           else reject(new RpcError('internal', `${method.path} received ${answers} responses instead of one`));
         },
-        failed: reject,
+        failed: fail,
       },
       options,
     );
@@ -34,5 +41,15 @@ export function unaryCall<Request, Response>(
       stream.abort(new RpcError('cancelled', `the request of ${method.path} could not be encoded`));
       throw thrown;
     }
+    if (signal === undefined) return;
+    forgetSignal = onAbort(signal, () => {
+      const error = cancelled(method.path);
+      stream.abort(error);
+      fail(error);
+    });
   });
+}
+
+function cancelled(path: string): RpcError {
+  return new RpcError('cancelled', `${path} was cancelled, because its client was closed`);
 }

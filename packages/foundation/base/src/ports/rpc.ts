@@ -1,3 +1,4 @@
+import type { CancelSignal } from '../budget.ts';
 import type { RpcError } from '../errors/rpc-error.ts';
 import type { BufferRef } from '../memory/buffer-ref.ts';
 import type { ConnectionSecurity, TlsClient, TlsServer } from './tls.ts';
@@ -152,6 +153,8 @@ export interface RpcCallOptions {
   readonly borrowsResponses?: boolean;
   /** Whether the call sends much and receives little. Such calls share a second connection, on which more bytes can be in flight. */
   readonly isUpload?: boolean;
+  /** Only for `unary`: cancels the call, also at the server. The request may have taken effect. */
+  readonly signal?: CancelSignal;
 }
 
 /** A connection to one server. It connects at the first use, and reconnects after a failure. */

@@ -10,7 +10,15 @@
  */
 import fs from 'node:fs/promises';
 import os from 'node:os';
-import { type DirectoryLock, FileSystemError, fileSystemError, isError, messageOf, systemCodeOf } from '@ottla/base';
+import {
+  type DirectoryLock,
+  FileSystemError,
+  fileSystemError,
+  isError,
+  messageOf,
+  systemCodeOf,
+  weakMapOfAllCopies,
+} from '@ottla/base';
 import type { Level } from 'level';
 import { lockRepairsMax } from '../limits.ts';
 
@@ -19,20 +27,25 @@ type Store = Level;
 /** The smallest possible LevelDB store. It stays empty. */
 const emptyStore = { cacheSize: 0, writeBufferSize: 64 * 1024 };
 
-/** The real paths that this process has locked or is locking. */
-const heldHere = new Set<string>();
-
 /** Locks an existing directory. Throws `locked` with the holder, or the error of the disk. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const place = await makePlace(directory, `${directory}/lock`);
-  if (heldHere.has(place)) throw await lockedError(directory, place);
-  heldHere.add(place);
+  if (heldHere().has(place)) throw await lockedError(directory, place);
+  heldHere().add(place);
   try {
     return await takePlace(directory, place);
   } catch (error) {
-    heldHere.delete(place);
+    heldHere().delete(place);
     throw error;
   }
+}
+
+/** The real paths that this process has locked or is locking. A hot reload loads this module again, and must still find them. */
+function heldHere(): Set<string> {
+  const sets = weakMapOfAllCopies<object, Set<string>>('lockedDirectories');
+  const places = sets.get(globalThis) ?? new Set();
+  sets.set(globalThis, places);
+  return places;
 }
 
 async function takePlace(directory: string, place: string): Promise<DirectoryLock> {
@@ -49,7 +62,7 @@ async function takePlace(directory: string, place: string): Promise<DirectoryLoc
         // A volume that has failed or become read-only keeps the file. The next holder overwrites it.
         .catch(() => undefined)
         .then(() => store.close())
-        .then(() => void heldHere.delete(place));
+        .then(() => void heldHere().delete(place));
       return released;
     },
   };

@@ -102,9 +102,9 @@ class NodeWorkerPool implements WorkerPool {
     const started: BusyWorker = { worker: startWorker(this.#entry, this.#limits?.heapBytesMax), tasks: [] };
     this.#workers.add(started);
     let reason = 'it ended by itself';
-    started.worker.on('message', (answer: TaskAnswer | 'loaded') => {
+    started.worker.on('message', (answer: object | 'loaded') => {
       if (answer === 'loaded') this.#limitTime(started);
-      else if (started.exceeded === undefined) this.#finish(started, answer);
+      else if (isAnswer(answer) && started.exceeded === undefined) this.#finish(started, answer);
     });
     started.worker.on('error', (thrown) => {
       reason = messageOf(thrown);
@@ -140,6 +140,11 @@ class NodeWorkerPool implements WorkerPool {
       reject(this.#queue.isClosed ? poolClosed(task.name) : workerEnded(task.name, ended, reason));
     this.#assign();
   }
+}
+
+/** Under `node --watch`, Node 24 also posts the name of each module that a worker imports. */
+function isAnswer(message: object): message is TaskAnswer {
+  return 'output' in message || 'failure' in message;
 }
 
 function takesShortTask({ tasks }: BusyWorker): boolean {

@@ -5,6 +5,7 @@ import { mkdir, mkdtemp, readdir, rm, symlink, truncate, writeFile } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { compiled } from '../../../testing/test/support/compiled.ts';
 import { createNodeFileSystem } from '../../src/index.ts';
@@ -44,6 +45,17 @@ test('a second process is refused, and the error names the holder of the directo
 
   await expect(refused).rejects.toMatchObject({ code: 'locked', holder: expect.stringContaining(String(child.pid)) });
   await expect(refused).rejects.toThrow('stop it or choose another data directory');
+});
+
+test('a copy of the module, as after a hot reload, is refused without releasing the lock', async () => {
+  const module = compiled(new URL('../../src/files/directory-lock.ts', import.meta.url));
+  const copy = (await import(pathToFileURL(module).href)) as { lockDirectory(path: string): Promise<unknown> };
+  const lock = await files.lock(root);
+
+  await expect(copy.lockDirectory(root)).rejects.toMatchObject({ code: 'locked' });
+
+  expect((await contender()).said).not.toBe('locked');
+  await lock.release();
 });
 
 test('a directory is free immediately after its holder was killed', async () => {

@@ -187,6 +187,19 @@ export function rpcContract(create: () => RpcSubject): void {
       expect(recorder.events).toEqual([]);
     });
 
+    it('the signal of a unary call cancels it at both ends', async () => {
+      const { first } = await listenSilently();
+      const closing = new AbortController();
+      const call = channel.unary(echo, chunk, { signal: closing.signal }).catch((thrown: unknown) => thrown);
+      const served = await subject.wait(first);
+      await subject.wait(served.received('ended'));
+
+      closing.abort();
+      await subject.wait(served.received('failed'));
+
+      expect(await call).toMatchObject({ code: 'cancelled' });
+    });
+
     it('the response may arrive before the client has ended, and ends the call', async () => {
       const { first } = await listenSilently();
       const recorder = new EventRecorder();

@@ -1,16 +1,16 @@
 /** A running cluster in the caller's process, with the faults that a test can cause. */
 
-import { type ErrorName, hostAndPort } from '@ottla/base';
+import type { ErrorName } from '@ottla/base';
 import type { Client, ConnectOptions } from '@ottla/client';
 import { clusterClientsCloseMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
+import { httpAddressOf, OwnClients } from '../own-clients.ts';
 import { unlessTimersStall } from '../real-timers.ts';
 import type { TestSecurity } from '../security/test-security.ts';
-import { isWildcard } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';
 import { type ClusterClock, realClusterClock } from './cluster-clock.ts';
-import type { ClusterClientPlatform, Machine, Machines } from './machine.ts';
+import type { ClusterClientPlatform, Machine, MachineNode, Machines } from './machine.ts';
 import type { FailingApi, PlannedErrors } from './planned-errors.ts';
 
 /** A running cluster. */
@@ -102,7 +102,7 @@ class RunningCluster implements Cluster {
   /** `withTestSecurity` sets it. */
   declare readonly security?: TestSecurity;
   readonly #parts: ClusterParts;
-  readonly #clients: Client[] = [];
+  readonly #clients = new OwnClients();
   readonly #restarts = new Set<Promise<Node>>();
   #cancelRestarts: () => void = () => undefined;
   readonly #stopRequested = new Promise<void>((resolve) => {
@@ -110,9 +110,9 @@ class RunningCluster implements Cluster {
   });
   #stopping: Promise<void> | undefined;
 
-  constructor(parts: ClusterParts, nodes: readonly Node[]) {
+  constructor(parts: ClusterParts, nodes: readonly MachineNode[]) {
     this.#parts = parts;
-    this.nodes = [...nodes];
+    this.nodes = nodes.map((node) => this.#withConnect(node));
   }
 
   get clusterId(): string {
@@ -144,16 +144,12 @@ class RunningCluster implements Cluster {
     const common = { bootstrapServers: this.grpcBootstrap, env: {} };
     // Virtual time stands still during `await connect()`, so no node would respond.
     if (!this.#parts.machines.servesKafkaClients) return { ...common, platform: this.clientPlatform, lazy: true };
-    const httpUrl = this.nodes.map(({ host, ports }) => hostAndPort(isWildcard(host) ? '127.0.0.1' : host, ports.http));
-    return { ...common, httpUrl, ...this.security?.clientOptions };
+    return { ...common, httpUrl: this.nodes.map(httpAddressOf), ...this.security?.clientOptions };
   }
 
   async connect(options: ConnectOptions = {}): Promise<Client> {
     if (this.#stopping !== undefined) throw wrong('the cluster is stopped');
-    const { connect } = await import('@ottla/client');
-    const client = await connect({ ...this.clientOptions, ...options });
-    this.#clients.push(client);
-    return client;
+    return await this.#clients.connect({ ...this.clientOptions, ...options });
   }
 
   async restart(index: number): Promise<Node> {
@@ -212,9 +208,14 @@ class RunningCluster implements Cluster {
     return member;
   }
 
+  /** The clients belong to the cluster, because they outlive the node through which they have found it. */
+  #withConnect(node: MachineNode): Node {
+    return { ...node, connect: (options) => this.connect({ bootstrapServers: node.grpcBootstrap, ...options }) };
+  }
+
   async #restart(index: number, { machine, settings }: Member): Promise<Node> {
     await this.nodes[index]?.stop();
-    const node = await machine.start(settings, this.#stopRequested);
+    const node = this.#withConnect(await machine.start(settings, this.#stopRequested));
     this.nodes[index] = node;
     return node;
   }
@@ -228,16 +229,14 @@ class RunningCluster implements Cluster {
     await Promise.allSettled(this.#restarts);
     const { machines } = this.#parts;
     machines.heal();
-    // The nodes must stop also if a client fails to close. Its own `close` reports that error.
-    if (this.#clients.length > 0)
-      await this.clock.settle(Promise.allSettled(this.#clients.map((client) => client.close(clusterClientsCloseMs))));
+    if (!this.#clients.isEmpty) await this.clock.settle(this.#clients.close(clusterClientsCloseMs));
     if (machines.isInMemory) await Promise.all(machines.all.map((machine) => machine.kill()));
     else await stopAll(this.nodes);
   }
 }
 
 /** Starts all nodes at once, because each waits for the others. */
-async function startAll(members: readonly Member[]): Promise<readonly Node[]> {
+async function startAll(members: readonly Member[]): Promise<readonly MachineNode[]> {
   let giveUp: () => void = () => undefined;
   const stopRequested = new Promise<void>((resolve) => {
     giveUp = resolve;
@@ -259,7 +258,7 @@ async function startAll(members: readonly Member[]): Promise<readonly Node[]> {
 }
 
 /** Stops all nodes, even if one fails to stop. Rejects with the first error. */
-async function stopAll(nodes: readonly Node[]): Promise<void> {
+async function stopAll(nodes: readonly MachineNode[]): Promise<void> {
   const ends = await Promise.allSettled(nodes.map((node) => node.stop()));
   const failed = ends.find((end) => end.status === 'rejected');
   if (failed !== undefined) throw failed.reason;

@@ -31,10 +31,13 @@ export interface MachinesOptions {
   readonly errors: PlannedErrors;
 }
 
+/** The cluster adds `connect`. */
+export type MachineNode = Omit<Node, 'connect'>;
+
 export interface Machine {
   readonly name: string;
   /** Starts a node. `stopRequested` cancels the start. */
-  start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<Node>;
+  start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<MachineNode>;
   /** Ends the node as SIGKILL does. Written data remains. Resolves when the machine can start again. */
   kill(): Promise<void>;
   /** Stops the node as SIGSTOP does, until `resume`. */

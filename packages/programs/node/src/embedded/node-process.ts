@@ -1,7 +1,7 @@
 /** The process of one node inside the caller's process. It can end at any moment. */
 import { Life } from '@ottla/platform-virtual';
 import { NodeError } from '../node-error.ts';
-import type { Node } from '../start-node.ts';
+import type { MachineNode } from './machine.ts';
 
 export class NodeProcess {
   readonly life: Life = new Life();
@@ -35,7 +35,10 @@ export function killedInStart(): NodeError {
 }
 
 /** A node whose `stop` runs once. */
-export function nodeWithStop(node: Omit<Node, 'stop' | typeof Symbol.asyncDispose>, stop: () => Promise<void>): Node {
+export function nodeWithStop(
+  node: Omit<MachineNode, 'stop' | typeof Symbol.asyncDispose>,
+  stop: () => Promise<void>,
+): MachineNode {
   let stopping: Promise<void> | undefined;
   const stopOnce = (): Promise<void> => {
     stopping ??= stop();

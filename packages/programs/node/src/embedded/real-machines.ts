@@ -18,7 +18,7 @@ import { createMemoryDisk, type MemoryDisk } from '../memory-disk.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { type Node, type ProcessControl, startNodeWith } from '../start-node.ts';
 import { realClusterClock } from './cluster-clock.ts';
-import type { ClusterClientPlatform, Machine, Machines, MachinesOptions } from './machine.ts';
+import type { ClusterClientPlatform, Machine, MachineNode, Machines, MachinesOptions } from './machine.ts';
 import { NodeProcess, nodeWithStop } from './node-process.ts';
 
 export function createRealMachines(options: MachinesOptions): Machines {
@@ -123,7 +123,7 @@ class RealMachine implements Machine {
     this.#memory = options.isInMemory ? createMemoryDisk() : false;
   }
 
-  async start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<Node> {
+  async start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<MachineNode> {
     const process = new NodeProcess();
     this.#process = process;
     const { logger, errors } = this.#options;

@@ -20,9 +20,8 @@ import { type AssembledNode, assembleNode } from '../node/assemble.ts';
 import { StartWatch } from '../node/start-watch.ts';
 import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
-import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';
-import type { Machine, MachinePlace, Machines, MachinesOptions } from './machine.ts';
+import type { Machine, MachineNode, MachinePlace, Machines, MachinesOptions } from './machine.ts';
 import { killedInStart, nodeWithStop } from './node-process.ts';
 
 const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
@@ -104,7 +103,7 @@ class SelfTimedMachine implements Machine {
     this.#options = options;
   }
 
-  async start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<Node> {
+  async start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<MachineNode> {
     const { randomness, logger, errors } = this.#options;
     let fail: (error: Error) => void = () => undefined;
     const failed = new Promise<Error>((resolve) => {

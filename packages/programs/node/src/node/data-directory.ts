@@ -42,7 +42,21 @@ async function mustBeWritable(files: FileSystem, directory: string): Promise<voi
   const path = `${directory}/.write-test`;
   const file = await files.open(path, 'write');
   await file.close();
-  await files.remove(path);
+  await files.remove(path).catch((error: unknown) => {
+    // Another process that starts at the same moment has removed it. The lock decides between the two.
+    if (!(error instanceof FileSystemError) || error.code !== 'notFound') throw error;
+  });
+}
+
+/** The advice of `dataDirectoryInUse` is for the command. This replaces it with advice for an application that embeds its node. */
+export function explainedToApplication(error: unknown): unknown {
+  if (!(error instanceof NodeError) || error.code !== 'dataDirectoryInUse') return error;
+  const { path, holder = 'another process' } = error.cause as FileSystemError;
+  const advice = holder.startsWith('this process')
+    ? 'call startNode only once, and keep its promise on globalThis if a hot reload runs your module again'
+    : 'only one process can run its node, so stop that one first. For several processes, as in the cluster mode of PM2, run "ottla start" separately, and call connect() in each';
+  const message = `the data directory ${path} is in use by ${holder}; ${advice}`;
+  return new NodeError('dataDirectoryInUse', message, { cause: error.cause });
 }
 
 function explained(error: FileSystemError, directory: string): NodeError {

@@ -5,9 +5,10 @@ import { Admin } from '@ottla/admin';
 import { silentLogger } from '@ottla/base';
 import { encodeRecords } from '@ottla/metadata-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import type { MachineNode } from '../../src/embedded/machine.ts';
 import { PlannedErrors } from '../../src/embedded/planned-errors.ts';
 import { createVirtualMachines } from '../../src/embedded/virtual-machines.ts';
-import { type Node, resolveNodeSettings, restoreSnapshot, snapshotWriter, startNode } from '../../src/index.ts';
+import { resolveNodeSettings, restoreSnapshot, snapshotWriter, startNode } from '../../src/index.ts';
 import { configuredProtections, missingProtections } from '../../src/settings/listener-protections.ts';
 import { Files } from './tls-rig.ts';
 
@@ -122,7 +123,7 @@ function virtualNodes() {
     await Promise.all(all.map((machine) => machine.kill()));
   });
   const common = { 'cluster.id': 'shop', 'metadata.nodes': '1@node-1:9094,2@node-2:9094,3@node-3:9094' };
-  const running = new Map<number, Node | undefined>();
+  const running = new Map<number, MachineNode | undefined>();
   const start = async (id: number, texts: Texts = {}): Promise<void> => {
     await running.get(id)?.stop();
     running.delete(id);

@@ -40,6 +40,8 @@ export class Connection {
   /** The first and the last of the successive responses in which a node led no partition, by address. */
   readonly #notLeader = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
   #closed = false;
+  /** A closed channel lets its calls finish. One that waits for events would keep the process alive, and delay the stop of its node. */
+  readonly #openCalls = new AbortController();
   readonly #leaveLeaders: (() => void)[] = [];
   #leaveClient: (() => void) | undefined;
 
@@ -242,6 +244,7 @@ export class Connection {
     this.#leaveClient?.();
     for (const leave of this.#leaveLeaders.splice(0)) leave();
     this.#login?.close();
+    this.#openCalls.abort();
     this.channels.close();
   }
 
@@ -252,6 +255,7 @@ export class Connection {
     timeoutMs: number = this.settings.requestTimeoutMs,
   ): Promise<Response> {
     if (this.#closed) return Promise.reject(new RpcError('cancelled', 'the client is closed'));
-    return this.channels.to(server).unary(method, request, { deadlineMs: timeoutMs, metadata: this.#callMetadata });
+    const options = { deadlineMs: timeoutMs, metadata: this.#callMetadata, signal: this.#openCalls.signal };
+    return this.channels.to(server).unary(method, request, options);
   }
 }

@@ -1,0 +1,22 @@
+import { createServer } from 'node:http';
+import { startNode } from 'ottla';
+
+const node = await startNode({ dataDir: process.env['DATA_DIR'] ?? 'ottla-data' });
+void node.failed.then((error) => {
+  console.error('Ottla has failed:', error);
+  process.exit(1);
+});
+
+const client = await node.connect();
+const emails = await client.queue<{ to: string }>('emails');
+emails.work((job) => console.log(`sent to ${job.data.to}`));
+
+const server = createServer((_request, response) => {
+  emails.add({ to: 'ada@example.com' }).then(
+    (id) => response.end(`added job ${id}\n`),
+    () => response.writeHead(503).end(),
+  );
+});
+
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => server.close(() => void node.stop()));
+server.listen(3000, () => console.log(`console: http://127.0.0.1:${node.ports.http}/`));
