@@ -12,12 +12,13 @@ import { withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { type Measure, nothing } from '../report/result.ts';
-import type { Scenario } from '../scenarios/scenario.ts';
+import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
 
 const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
 const jobsPerBulk = 1_000;
 const concurrency = 100;
 const adders = 50;
+const fairKeyCount = 10_000;
 /** The speed of a shared machine changes within seconds. With short turns, such a change affects all servers of a round alike. */
 const turns = 5;
 /** After each timed job, so that its acceptance is stored and the worker is idle again. */
@@ -74,49 +75,97 @@ export const queuesScenario: Scenario = {
   name: 'queues',
   about: 'jobs per second and their wait beside BullMQ on Redis, with its defaults and with a sync for each write',
   peer: `BullMQ ${bullmqVersion}`,
-  run: async ({ options, progress }) => {
-    if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
-    const bullmq: BullMq = await loadBullMq();
-    const jobs = options.quick ? 1_000 : 30_000;
-    const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
-    const lateMs: number[] = [];
-    const singleAttemptRates: number[] = [];
-    await withNode(({ process: { ports } }) =>
-      withRedis([], (usual) =>
-        withRedis(['--appendonly', 'yes', '--appendfsync', 'always'], async (synced) => {
-          // The first round warms everything up.
-          for (let round = 0; round <= options.pairs; round += 1) {
-            progress(`round ${round} of ${options.pairs}`);
-            const queues = {
-              Ottla: ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`),
-              Redis: bullQueue(bullmq, usual),
-              'synced Redis': bullQueue(bullmq, synced),
-            };
-            const measured = await measure(queues, jobs);
-            if (round > 0) for (const server of servers) runs[server].push(measured[server]);
-          }
-          for (let round = 0; round < options.pairs; round += 1)
-            lateMs.push(await latenessMs(`127.0.0.1:${ports.grpc}`, `delayed-${round}`, options.quick ? 100 : 500));
-          for (let round = 0; round < options.pairs; round += 1)
-            singleAttemptRates.push(await singleAttemptRate(`127.0.0.1:${ports.grpc}`, `once-${round}`, jobs));
-        }),
-      ),
-    );
-    const measures = (Object.keys(figures) as Figure[]).flatMap((figure) => measuresOf(figure, runs));
-    measures.push({
-      name: 'delayed jobs on an idle node, p99 of lateness',
-      unit: 'ms',
-      value: spreadOf(lateMs),
-      wanted: '<= 100',
-    });
-    measures.push({
-      name: 'processed jobs with attempts: 1, Ottla',
-      unit: 'jobs/s',
-      value: spreadOf(singleAttemptRates),
-    });
-    return { ...nothing, measures };
+  run: async (context) => {
+    const cases = Object.entries({ bullmq: besideBullMq, fair: fairKeys });
+    const chosen = cases.filter(([label]) => label.includes(context.options.only));
+    if (chosen.length === 0) throw new Error(`--only must match one of ${cases.map(([label]) => label).join(', ')}`);
+    const measures: Measure[] = [];
+    const skipped: string[] = [];
+    for (const [label, run] of chosen) {
+      if (label === 'bullmq' && !hasProgram('redis-server')) skipped.push('there is no redis-server on the path');
+      else measures.push(...(await run(context)));
+    }
+    return { ...nothing, measures, skipped };
   },
 };
+
+async function besideBullMq({ options, progress }: BenchContext): Promise<Measure[]> {
+  const bullmq: BullMq = await loadBullMq();
+  const jobs = options.quick ? 1_000 : 30_000;
+  const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
+  const lateMs: number[] = [];
+  const singleAttemptRates: number[] = [];
+  await withNode(({ process: { ports } }) =>
+    withRedis([], (usual) =>
+      withRedis(['--appendonly', 'yes', '--appendfsync', 'always'], async (synced) => {
+        // The first round warms everything up.
+        for (let round = 0; round <= options.pairs; round += 1) {
+          progress(`round ${round} of ${options.pairs}`);
+          const queues = {
+            Ottla: ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`),
+            Redis: bullQueue(bullmq, usual),
+            'synced Redis': bullQueue(bullmq, synced),
+          };
+          const measured = await measure(queues, jobs);
+          if (round > 0) for (const server of servers) runs[server].push(measured[server]);
+        }
+        for (let round = 0; round < options.pairs; round += 1)
+          lateMs.push(await latenessMs(`127.0.0.1:${ports.grpc}`, `delayed-${round}`, options.quick ? 100 : 500));
+        for (let round = 0; round < options.pairs; round += 1)
+          singleAttemptRates.push(await singleAttemptRate(`127.0.0.1:${ports.grpc}`, `once-${round}`, jobs));
+      }),
+    ),
+  );
+  const measures = (Object.keys(figures) as Figure[]).flatMap((figure) => measuresOf(figure, runs));
+  measures.push({
+    name: 'delayed jobs on an idle node, p99 of lateness',
+    unit: 'ms',
+    value: spreadOf(lateMs),
+    wanted: '<= 100',
+  });
+  measures.push({
+    name: 'processed jobs with attempts: 1, Ottla',
+    unit: 'jobs/s',
+    value: spreadOf(singleAttemptRates),
+  });
+  return measures;
+}
+
+/** If each key has added its jobs at once, the turns of the keys are scattered over the log, and a delivery reads more of it. */
+async function fairKeys({ options, progress }: BenchContext): Promise<Measure[]> {
+  const jobsPerKey = options.quick ? 2 : 10;
+  const keyOf = {
+    'added in turns': (index: number) => index % fairKeyCount,
+    'added key by key': (index: number) => Math.floor(index / jobsPerKey),
+  };
+  const loads = Object.entries(keyOf).flatMap(([order, key]) =>
+    [false, true].map((fair) => ({ order, key, fair, rates: [] as number[] })),
+  );
+  await withNode(async ({ process: { ports } }) => {
+    const bootstrapServers = `127.0.0.1:${ports.grpc}`;
+    // The first round warms everything up.
+    for (let round = 0; round <= options.pairs; round += 1) {
+      progress(`fair, round ${round} of ${options.pairs}`);
+      for (const [place, { key, fair, rates }] of loads.entries()) {
+        await using queue = new Queue(`keys-${round}-${place}`, { bootstrapServers, fair, orderByKey: false });
+        const jobs = Array.from({ length: fairKeyCount * jobsPerKey }, (_, index) => ({
+          data,
+          key: `key-${key(index)}`,
+        }));
+        for (let from = 0; from < jobs.length; from += jobsPerBulk)
+          await queue.addMany(jobs.slice(from, from + jobsPerBulk));
+        const beganMs = performance.now();
+        await processJobs(queue, jobs.length);
+        if (round > 0) rates.push((1_000 * jobs.length) / (performance.now() - beganMs));
+      }
+    }
+  });
+  return loads.map(({ order, fair, rates }) => ({
+    name: `processed jobs of 10,000 keys, ${order}, ${fair ? 'with' : 'without'} fair`,
+    unit: 'jobs/s',
+    value: spreadOf(rates),
+  }));
+}
 
 function measuresOf(figure: Figure, runs: Runs): Measure[] {
   const { unit, toUsual, toSynced }: { unit: string; toUsual?: string; toSynced?: string } = figures[figure];
@@ -247,18 +296,21 @@ function ottlaQueue(bootstrapServers: string, name: string, options: QueueOption
   return {
     add: () => queue.add(data),
     addBulk: (count) => queue.addMany(Array.from({ length: count }, () => ({ data }))),
-    process: (count) =>
-      new Promise((resolve, reject) => {
-        let left = count;
-        const worker = queue.work(() => void (--left === 0 && worker.close().then(resolve)), {
-          concurrency,
-          onError: reject,
-        });
-      }),
+    process: (count) => processJobs(queue, count),
     connect: () => ottlaQueue(bootstrapServers, name),
     work: (handler) => queue.work(handler, { concurrency }),
     close: () => queue.close(),
   };
+}
+
+function processJobs(queue: Queue, count: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let left = count;
+    const worker = queue.work(() => void (--left === 0 && worker.close().then(resolve)), {
+      concurrency,
+      onError: reject,
+    });
+  });
 }
 
 function bullQueue({ Queue: BullQueue, Worker }: BullMq, port: number): Contender {

@@ -1,6 +1,7 @@
 /** Selects the records of a delivery. */
 import { assert } from '@ottla/base';
 import type { QueueParts } from './changes.ts';
+import { returnedRank } from './key-rotation.ts';
 import { deliveredCheckpointCharsMax, dyingRecordsMax, recordsPerStepMax } from './limits.ts';
 import { lockMsOf, newLock } from './locks.ts';
 import type { Level } from './ready-records.ts';
@@ -13,7 +14,7 @@ export function obstacleOf({ records, locks, intake }: QueueParts): WaitReason |
   const { rules } = records;
   if (rules.isPaused) return 'resume';
   if (records.causes.size >= dyingRecordsMax) return 'deadLetters';
-  if (locks.size >= rules.locksMax) return 'locks';
+  if (locks.size >= records.limiter.locksMax) return 'locks';
   // The records that workers hold from the last leader count for their keys.
   if (rules.keyConcurrency > 0 && !intake.knowsHeldKeys) return 'read';
   return records.limiter.rate.isReached ? 'rate' : undefined;
@@ -31,7 +32,8 @@ export function levelFor(parts: QueueParts, holder: Holder, mayBegin: boolean): 
 
 /**
  * All records have the same priority. A delivery is read in the order of the offsets and cut at a size, so older records
- * could otherwise push an urgent one out of it again and again.
+ * could otherwise push an urgent one out of it again and again. For the same reason, the records that a fair queue has
+ * got back are delivered without others.
  */
 export function acquire(
   parts: QueueParts,
@@ -57,12 +59,15 @@ export function acquire(
   const reserved = rules.storesWorkers && worker.id !== undefined ? newLock({ ...lock, isReserved: true }) : lock;
   const offsets: number[] = [];
   let checkpointChars = 0;
-  const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.rate.room);
+  const room = Math.min(recordsMax, limiter.locksMax - locks.size, limiter.rate.room);
+  let hasReturned = false;
   for (let sizeMax = room, skipped = 0; offsets.length < sizeMax && skipped < dyingRecordsMax; ) {
     limiter.unparkWindowless();
     const heap = lock.hasSuspects ? level.suspects : ready.lowest(level, mayBegin);
     const offset = ready.first(heap);
     if (offset === Infinity) break;
+    const isReturned = rules.isFair && heap.rank === returnedRank;
+    if (hasReturned && !isReturned) break;
     const deliveries = table.deliveries(offset) + 1;
     const deliveriesMax = records.deliveriesMax(offset);
     if (lock.hasSuspects)
@@ -78,10 +83,11 @@ export function acquire(
     locks.add(offset, records.needsBegin(offset) ? reserved : lock);
     checkpointChars += records.checkpoints.of(offset)?.length ?? 0;
     offsets.push(offset);
+    hasReturned = isReturned;
     limiter.acquired(offset);
   }
   assert(offsets.length <= recordsMax, 'a holder gets no more records than it has asked for');
-  assert(locks.size <= rules.locksMax, 'a delivery keeps the limit of locks');
+  assert(locks.size <= limiter.locksMax, 'a delivery keeps the limit of locks');
   return rangesOf(parts, offsets);
 }
 
@@ -98,6 +104,17 @@ export function parkLimited({ ready, limiter }: Records): boolean {
         limiter.unparkWindowless();
       }
   return left > 0;
+}
+
+/** Whether the queue has reached its limit of locks, or other records of their keys wait for these held ones. */
+export function holdsUp({ records, locks }: QueueParts, ranges: readonly AcquiredRange[]): boolean {
+  const { table, chains, limiter } = records;
+  if (locks.size >= limiter.locksMax) return true;
+  if (chains.size + table.parked === 0) return false;
+  for (const { startOffset, endOffset } of ranges)
+    for (let offset = startOffset; offset < endOffset; offset += 1)
+      if (chains.holdsUp(offset) || limiter.holdsUp(table.key(offset))) return true;
+  return false;
 }
 
 /** A holder has one group of suspects at a time. */

@@ -46,6 +46,13 @@ export class KeyChains {
     return false;
   }
 
+  /** Whether the next record of the key waits for nothing but the end of this one. */
+  holdsUp(offset: number): boolean {
+    const table = this.#table;
+    const next = (table.state(offset) & Flag.linked) === 0 ? -1 : table.link(offset);
+    return next >= 0 && table.phase(next) !== Phase.waiting;
+  }
+
   /**
    * The record is finished or dead. Returns the record that is the first of its key now, if any. A record that ends
    * while it is blocked, because retention has removed it, stays in the chain until its turn.

@@ -16,6 +16,13 @@ export interface LimitedRecords {
   unpark(offset: number): void;
 }
 
+/** The partition of a queue, which shares the limits of its topic with the others. */
+export interface PartitionOfTopic {
+  readonly index: number;
+  /** The current number of the topic's partitions. */
+  readonly count: () => number;
+}
+
 /** What a held record counts against. */
 interface Charge {
   readonly key: number;
@@ -24,7 +31,7 @@ interface Charge {
 }
 
 /**
- * The rate of the queue, and the rate and concurrency of each key. A record whose key is at a limit is parked when its turn
+ * The rate and concurrency of the queue, and those of each key. A record whose key is at a limit is parked when its turn
  * comes, so other keys pass it. Whenever a key with parked records is below its limits, one of its records is ready: each
  * change of the key unparks one, and the delivery of that one unparks the next.
  *
@@ -34,6 +41,7 @@ export class Limiter {
   readonly rate: QueueRate;
   readonly keyWindows: RateWindows;
   readonly #records: LimitedRecords;
+  readonly #partition: PartitionOfTopic;
   /** By offset, for held records. */
   readonly #charges = new Map<number, Charge>();
   /** The number of charges for each key that has some. */
@@ -45,14 +53,26 @@ export class Limiter {
   /** The last record that has left `#windowless`; -1 if one has entered since. No other one leaves while it is ready. */
   #unparkedOffset = -1;
 
-  constructor(records: LimitedRecords, partitionCount: () => number) {
+  constructor(records: LimitedRecords, partition: PartitionOfTopic) {
     this.#records = records;
-    this.rate = new QueueRate(records, partitionCount);
+    this.#partition = partition;
+    this.rate = new QueueRate(records, partition.count);
     this.keyWindows = new RateWindows(ListKind.keyWindows, records.rules.keyRate.windowMs);
   }
 
   get bytes(): number {
     return this.keyWindows.list.bytes + this.#parked.size * estimatedBytes.parkedKey + 32 * this.#records.table.parked;
+  }
+
+  /**
+   * The number of records that this partition may have locked. Its share of `activeMax` is fixed: 10 on three partitions is 4, 3
+   * and 3. So the limit needs no state but the locks, which a new leader loads, and a crash cannot leak a slot.
+   */
+  get locksMax(): number {
+    const { locksMax, activeMax } = this.#records.rules;
+    if (activeMax === 0) return locksMax;
+    const { index, count } = this.#partition;
+    return Math.min(locksMax, Math.ceil((activeMax - index) / count()));
   }
 
   /** Whether no further key can get a window. */
@@ -74,6 +94,11 @@ export class Limiter {
     const { keyRate, keyConcurrency } = this.#records.rules;
     if (keyRate.max > 0 && (this.keyWindows.of(key)?.count ?? 0) >= keyRate.max) return 'keyRate';
     return keyConcurrency > 0 && (this.#held.get(key) ?? 0) >= keyConcurrency ? 'keyConcurrency' : undefined;
+  }
+
+  /** Whether a parked record of the key waits for the end of a held one. */
+  holdsUp(key: number): boolean {
+    return this.#parked.has(key) && this.limitOf(key) === 'keyConcurrency';
   }
 
   /** Parks a ready record if its key is at a limit, and returns whether it has. */

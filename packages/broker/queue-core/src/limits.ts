@@ -59,6 +59,8 @@ export const estimatedBytes = {
   entry: 250,
   parkedKey: 500,
   stalls: 80,
+  readyKey: 130,
+  readyKeyHeap: 500,
 } as const;
 
 /**

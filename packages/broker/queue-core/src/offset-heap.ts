@@ -23,6 +23,11 @@ export class OffsetHeap {
     return Math.min(this.#startOffset < this.#endOffset ? this.#startOffset : Infinity, this.#others.firstRank);
   }
 
+  /** Heaps are merged by their offsets. */
+  get rank(): number {
+    return this.first;
+  }
+
   push(offset: number): void {
     if (this.#startOffset === this.#endOffset) {
       this.#startOffset = offset;
@@ -35,5 +40,10 @@ export class OffsetHeap {
   pop(): void {
     if (this.#startOffset < this.#endOffset && this.#startOffset <= this.#others.firstRank) this.#startOffset += 1;
     else this.#others.pop();
+  }
+
+  /** The same as `pop`, because offsets take no turns. */
+  drop(): void {
+    this.pop();
   }
 }

@@ -9,7 +9,7 @@
  * 5. After `acquire`, request `rate.wanted` permits from the queue of partition 0, and pass its response to `receivePermits`.
  */
 
-import { acquire, levelFor, obstacleOf, parkLimited, rangesOf } from './acquire.ts';
+import { acquire, holdsUp, levelFor, obstacleOf, parkLimited, rangesOf } from './acquire.ts';
 import { apply, holds, type QueueParts } from './changes.ts';
 import { Intake } from './intake.ts';
 import { Jobs } from './jobs.ts';
@@ -63,6 +63,8 @@ export interface QueueOptions {
   readonly memory: QueueMemory;
   /** From 0 to below 1, for the jitter. */
   readonly random: () => number;
+  /** The index of the partition. Default: 0. */
+  readonly partition?: number;
   /** The current number of the topic's partitions. Default: 1. */
   readonly partitionCount?: () => number;
   /** The current number of brokers. Default: 1. */
@@ -100,9 +102,9 @@ export class Queue {
   /** A queue without unfinished records. `restore` adds the stored ones. */
   constructor(
     nextOffset: number,
-    { rules, memory, random, partitionCount = () => 1, brokerCount = () => 1 }: QueueOptions,
+    { rules, memory, random, partition = 0, partitionCount = () => 1, brokerCount = () => 1 }: QueueOptions,
   ) {
-    this.#records = new Records(rules, random, partitionCount);
+    this.#records = new Records(rules, random, { index: partition, count: partitionCount });
     this.#records.unseen.below = nextOffset;
     this.rate = this.#records.limiter.rate;
     this.#intake = new Intake(this.#records, nextOffset);
@@ -171,7 +173,7 @@ export class Queue {
 
   /** The first record that could be delivered now; Infinity if there is none. */
   get firstReadyOffset(): number {
-    return this.#firstOffset(true);
+    return this.rules.isFair ? this.#records.ready.findOldest() : this.#firstOffset(true);
   }
 
   get counts(): QueueCounts {
@@ -189,10 +191,10 @@ export class Queue {
     return isShort && this.#records.table.count(isUnfinished) >= unfinishedRecordsMin;
   }
 
-  /** Whether the log is read to its end, to find urgent records and duplicates behind a backlog. */
+  /** Whether the log is read to its end, to find urgent records, duplicates and other keys behind a backlog. */
   get readsAhead(): boolean {
     const hasMemory = this.#memory.usedBytes < readAheadMemoryShare * this.#memory.bytesMax && !this.isStoreFull;
-    return this.rules.readsOptions && hasMemory;
+    return (this.rules.readsOptions || this.rules.isFair) && hasMemory;
   }
 
   /** Whether first deliveries are allowed. Each may end in a back-off, whose time needs memory in the store. */
@@ -236,6 +238,11 @@ export class Queue {
     return this.rules.readsOptions && !this.readsAhead ? 'queueMemory' : undefined;
   }
 
+  /** Whether no further record is ready, and others wait for the end of these held ones. */
+  waitsFor(ranges: readonly AcquiredRange[]): boolean {
+    return !this.mayDeliver && holdsUp(this.#parts, ranges);
+  }
+
   heldCount(holder: Holder): number {
     return this.#locks.countOf(holder);
   }
@@ -265,7 +272,7 @@ export class Queue {
     return levelFor(this.#parts, holder, this.mayBegin)?.priority ?? -Infinity;
   }
 
-  /** Locks up to `recordsMax` records of the highest priority for the holder, the lowest offsets first. */
+  /** Locks up to `recordsMax` records of the highest priority for the holder, the lowest offsets first, or by the turns of their keys. */
   acquire(holder: Holder, recordsMax: number, now: Moment, worker: WorkerProfile = unknownWorker): AcquiredRange[] {
     this.advance(now);
     return acquire(this.#parts, { holder, worker }, recordsMax, this.mayBegin);

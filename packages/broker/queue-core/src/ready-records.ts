@@ -1,13 +1,19 @@
+import { KeyRotation } from './key-rotation.ts';
 import { OffsetHeap } from './offset-heap.ts';
 import { Flag, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
 
-/** The ready records of one priority, each heap by offset. */
+/** Ready records in the order of their deliveries: by offset, or in a fair queue by the turns of their keys. */
+type ReadyHeap = OffsetHeap | KeyRotation;
+
+const isFree = (state: number): boolean => (state & (phaseMask | Flag.unread | Flag.blocked)) === Phase.available;
+
+/** The ready records of one priority. */
 export interface Level {
   readonly priority: number;
   /** Records that may have their first delivery. */
-  readonly fresh: OffsetHeap;
+  readonly fresh: ReadyHeap;
   /** The same for further deliveries. */
-  readonly retries: OffsetHeap;
+  readonly retries: ReadyHeap;
   /** The same for records that may crash their worker, and have few chances left. They are delivered apart from the others. */
   readonly suspects: OffsetHeap;
 }
@@ -17,9 +23,12 @@ export class ReadyRecords {
   /** The priorities that have occurred, the highest first. */
   readonly levels: Level[] = [];
   readonly #table: RecordTable;
+  readonly #isFair: () => boolean;
+  #turns = 0;
 
-  constructor(table: RecordTable) {
+  constructor(table: RecordTable, isFair: () => boolean) {
     this.#table = table;
+    this.#isFair = isFair;
   }
 
   /** With outdated entries, and without suspects. */
@@ -35,26 +44,34 @@ export class ReadyRecords {
   }
 
   isReady(offset: number): boolean {
-    const isFree = (this.#table.state(offset) & (phaseMask | Flag.unread | Flag.blocked)) === Phase.available;
-    return isFree && !this.#table.has(offset, Trait.parked);
+    return isFree(this.#table.state(offset)) && !this.#table.has(offset, Trait.parked);
   }
 
-  add(offset: number, isApart: boolean): void {
+  /** Searches the table for the lowest ready offset, which a rotation does not know. Infinity if there is none. */
+  findOldest(): number {
+    let offset = this.#table.first(0, isFree);
+    while (offset < Infinity && !this.isReady(offset)) offset = this.#table.first(offset + 1, isFree);
+    return offset;
+  }
+
+  /** With `keepsTurn`, the record does not wait for another turn of its key. */
+  add(offset: number, isApart: boolean, keepsTurn: boolean): void {
     const table = this.#table;
     const level = this.#levelOf(table.priority(offset));
     const deliveries = table.deliveries(offset);
-    (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset);
+    (isApart ? level.suspects : deliveries > 0 ? level.retries : level.fresh).push(offset, keepsTurn);
   }
 
   /** Drops the outdated entries at the top of a heap, and returns its first offset. */
-  first(heap: OffsetHeap): number {
-    while (heap.size > 0 && !this.isReady(heap.first)) heap.pop();
+  first(heap: ReadyHeap): number {
+    while (heap.size > 0 && !this.isReady(heap.first)) heap.drop();
     return heap.first;
   }
 
-  /** The heap with the lowest record that is no suspect. Without `mayBegin`, records get no first delivery. */
-  lowest({ fresh, retries }: Level, mayBegin: boolean): OffsetHeap {
-    return mayBegin && this.first(fresh) < this.first(retries) ? fresh : retries;
+  /** The heap with the next record that is no suspect. Without `mayBegin`, records get no first delivery. */
+  lowest({ fresh, retries }: Level, mayBegin: boolean): ReadyHeap {
+    if (!mayBegin || this.first(fresh) === Infinity) return retries;
+    return this.first(retries) === Infinity || fresh.rank < retries.rank ? fresh : retries;
   }
 
   /** Infinity if the level has no record. */
@@ -64,9 +81,13 @@ export class ReadyRecords {
 
   #levelOf(priority: number): Level {
     for (const level of this.levels) if (level.priority === priority) return level;
-    const level = { priority, fresh: new OffsetHeap(), retries: new OffsetHeap(), suspects: new OffsetHeap() };
+    const level = { priority, fresh: this.#newHeap(), retries: this.#newHeap(), suspects: new OffsetHeap() };
     this.levels.push(level);
     this.levels.sort((one, other) => other.priority - one.priority);
     return level;
+  }
+
+  #newHeap(): ReadyHeap {
+    return this.#isFair() ? new KeyRotation(this.#table, () => this.#turns++) : new OffsetHeap();
   }
 }

@@ -4,7 +4,7 @@ import { Checkpoints } from './checkpoints.ts';
 import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
-import { Limiter } from './limiter.ts';
+import { Limiter, type PartitionOfTopic } from './limiter.ts';
 import { deadRecordsMin, estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
 import { Moves } from './moves.ts';
 import { PairHeap } from './pair-heap.ts';
@@ -48,7 +48,7 @@ export interface Failure {
 export class Records {
   readonly table: RecordTable = new RecordTable();
   readonly chains: KeyChains = new KeyChains(this.table);
-  readonly ready: ReadyRecords = new ReadyRecords(this.table);
+  readonly ready: ReadyRecords = new ReadyRecords(this.table, () => this.rules.isFair);
   readonly ids: CustomIds = new CustomIds();
   readonly takenIds: TakenIds = new TakenIds();
   readonly moves: Moves = new Moves();
@@ -82,10 +82,10 @@ export class Records {
   /** Up to this size, `#waiting` keeps its outdated entries. */
   #waitingSizeMin = recordsPerStepMax;
 
-  constructor(rules: QueueRules, random: () => number, partitionCount: () => number) {
+  constructor(rules: QueueRules, random: () => number, partition: PartitionOfTopic) {
     this.rules = rules;
     this.#random = random;
-    this.limiter = new Limiter(this, partitionCount);
+    this.limiter = new Limiter(this, partition);
   }
 
   get bytes(): number {
@@ -141,11 +141,11 @@ export class Records {
     return this.rules.storesWorkers && (isLast || this.stalls.areCounted || (table.state(offset) & Flag.suspect) !== 0);
   }
 
-  /** One obstacle of the record is gone. It gets ready if it has no other one. */
-  offer(offset: number): void {
+  /** One obstacle of the record is gone. It gets ready if it has no other one. One that was put back keeps its turn. */
+  offer(offset: number, keepsTurn = false): void {
     if (!this.ready.isReady(offset)) return;
     if (this.ids.mustWait(offset)) this.table.setTrait(offset, Trait.parked, true);
-    else this.ready.add(offset, this.#runsApart(offset));
+    else this.ready.add(offset, this.#runsApart(offset), keepsTurn);
   }
 
   unpark(offset: number): void {

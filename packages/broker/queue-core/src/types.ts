@@ -41,8 +41,12 @@ export interface QueueRules {
   readonly deliveriesMax: number;
   /** The number of records that all workers together may hold. */
   readonly locksMax: number;
+  /** The same for all partitions of the topic together; 0 means no limit. */
+  readonly activeMax: number;
   readonly backoff: Backoff;
   readonly ordersByKey: boolean;
+  /** Whether the keys with ready records take turns, within each priority. */
+  readonly isFair: boolean;
   readonly readsDelays: boolean;
   /** Whether locks last their time when their connection or leader is lost. With order by key they always do. */
   readonly keepsLocks: boolean;

@@ -8,9 +8,9 @@ const verdicts: readonly Verdict[] = ['accept', 'retry', 'release', 'reject', 'r
 it('no assertion fails when the rules change under held and unread records', () => {
   const failures = new Map<string, number>();
   // With the first two seeds, a held record is still undecided when the options are read again.
-  for (const seed of [359, 1919, ...Array(60).keys()]) {
+  for (const seed of [359, 1919, ...Array(90).keys()]) {
     try {
-      run(randomOf(seed));
+      run(randomOf(seed), seed >= 60 && seed < 90);
     } catch (error) {
       if (!failures.has(String(error))) failures.set(String(error), seed);
     }
@@ -19,7 +19,7 @@ it('no assertion fails when the rules change under held and unread records', () 
   expect([...failures]).toEqual([]);
 });
 
-function rulesOf(draw: (below: number) => number): QueueRules {
+function rulesOf(draw: (below: number) => number, takesTurns: boolean): QueueRules {
   const readsOptions = draw(3) > 0;
   return {
     ...plainRules,
@@ -36,11 +36,12 @@ function rulesOf(draw: (below: number) => number): QueueRules {
     keyRate: { max: draw(3), windowMs: 100 },
     keyConcurrency: draw(3),
     resultsMs: 500 * draw(2),
+    ...(takesTurns && { isFair: draw(4) > 0, activeMax: draw(6) }),
   };
 }
 
-function run(draw: (below: number) => number): void {
-  const rig = new Rig(rulesOf(draw));
+function run(draw: (below: number) => number, takesTurns: boolean): void {
+  const rig = new Rig(rulesOf(draw, takesTurns));
   rig.readOffsets = 1 + draw(10);
   const log: (LoggedRecord | undefined)[] = [];
   const recent = (): number => Math.max(0, log.length - 1 - draw(12));
@@ -64,7 +65,7 @@ function run(draw: (below: number) => number): void {
     if (!rig.queue.needsRead(one)) rig.queue.acknowledge(1, [one], rig.now);
   };
   const load = (): void => {
-    rig.queue.configure(rulesOf(draw));
+    rig.queue.configure(rulesOf(draw, takesTurns));
     rig.failOver();
   };
   const rare = [

@@ -15,6 +15,8 @@ export const plainRules: QueueRules = {
   lockGraceMs: 0,
   deliveriesMax: 5,
   locksMax: 2_000,
+  activeMax: 0,
+  isFair: false,
   backoff: { type: 'fixed', firstMs: 0, maxMs: 0, jitter: 0 },
   ordersByKey: false,
   readsDelays: true,
@@ -60,6 +62,7 @@ export class Rig {
   isClockInDoubt = false;
   /** Whether compaction has removed the missing records of the log. Otherwise they are markers of transactions. */
   isCompacted = false;
+  partition = 0;
   partitionCount = 1;
   brokerCount = 1;
   readOffsets = 100;
@@ -144,6 +147,7 @@ export class Rig {
       rules,
       memory: this.memory,
       random: () => this.random(),
+      partition: this.partition,
       partitionCount: () => this.partitionCount,
       brokerCount: () => this.brokerCount,
     });

@@ -3,6 +3,7 @@ import { counted } from '@ottla/base';
 import {
   type ClientPlatform,
   detach,
+  durationOption,
   InvalidStateError,
   RejectJobError,
   SerializationError,
@@ -15,7 +16,8 @@ import { CheckpointSaves, unsavedError } from './checkpoint-saves.ts';
 import { type HeldJob, hasTooManyStalls } from './held-job.ts';
 import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
 import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
-import { abortedHandlerMsMax, jobValueCharsMax, timeoutMsMax } from './limits.ts';
+import { abortedHandlerMsMax, delayMsMax, jobValueCharsMax, timeoutMsMax } from './limits.ts';
+import type { WorkOptions } from './options.ts';
 import { isRejection, postponementMsOf, reasonOf, stackOf } from './thrown.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 
@@ -26,6 +28,7 @@ export interface AttemptHost {
   /** Infinity: none. */
   readonly timeoutMs: number;
   readonly handler: (job: HeldJob) => unknown;
+  readonly backoffStrategy: WorkOptions<unknown, unknown>['backoffStrategy'];
   /** Sends the outcome, unless the job has one. */
   finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void;
   /** By the newest response of a node. The group may have begun to keep results while the handler ran. */
@@ -35,7 +38,7 @@ export interface AttemptHost {
   /** Sends a progress or a checkpoint. */
   send(job: HeldJob, verdict: WorkVerdict, details: OutcomeDetails): void;
   reportStall(job: HeldJob): void;
-  report(error: unknown, job: HeldJob): void;
+  report(error: unknown, job: HeldJob | undefined): void;
 }
 
 const needsLevel = 'needs feature level 10; raise it with "ottla cluster upgrade --execute"';
@@ -115,7 +118,8 @@ function warnUnlessEnded({ platform, topic }: AttemptHost, job: HeldJob, handlin
   );
 }
 
-function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
+/** Reports the error, and sends the outcome that follows from it. */
+export function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
   const postponedMs = postponementMsOf(thrown);
   if (postponedMs !== undefined && job.lock.group.readsOptions) {
     reportExpiry(host, job, postponedMs);
@@ -128,13 +132,32 @@ function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
       : new InvalidStateError(`the attempt counts, because RetryLaterError ${needsLevel}`);
   host.report(error, job);
   const delayMs =
-    postponedMs ?? backoffMsOf(job.options, job.attempt, () => host.platform.randomness.uint32() / 2 ** 32);
+    postponedMs ??
+    backoffMsOf(job.options, job.attempt, () => host.platform.randomness.uint32() / 2 ** 32) ??
+    strategyMsOf(host, job, error);
   if (delayMs !== undefined && !isRejection(error) && !job.isLastAttempt) reportExpiry(host, job, delayMs);
   host.finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, {
     reason: reasonOf(error),
     stack: stackOf(error),
     delayMs,
   });
+}
+
+/** Undefined if the backoff of the queue applies. A faulty strategy must not keep the failure from being stored. */
+function strategyMsOf(host: AttemptHost, job: HeldJob, error: unknown): number | undefined {
+  const { backoffStrategy } = host;
+  if (backoffStrategy === undefined || job.isLastAttempt || isRejection(error)) return undefined;
+  try {
+    const delay = backoffStrategy(job.attempt, error, job);
+    if (delay === undefined) return undefined;
+    // A formula with jitter gives fractions, and an exponential one soon exceeds the longest delay.
+    const clamped = typeof delay === 'number' ? Math.max(0, Math.min(Math.ceil(delay), delayMsMax)) : delay;
+    return durationOption('its result', clamped, 0, delayMsMax);
+  } catch (cause) {
+    const message = `backoffStrategy has failed, so job ${job.id} waits for the backoff of its queue: ${reasonOf(cause)}`;
+    host.report(new InvalidStateError(message, { cause }), undefined);
+    return undefined;
+  }
 }
 
 /** The job still waits, so it runs if the operator follows the advice in time. */

@@ -11,10 +11,13 @@ interface Share {
 
 export class BatchRunner {
   readonly #handler: BatchHandler<unknown, unknown>;
+  /** Whether the handler returns the outcome of each job. */
+  readonly #isAllSettled: boolean;
   readonly #joiners = new Map<Job<unknown, unknown>, (share: Share) => void>();
 
-  constructor(handler: BatchHandler<unknown, unknown>) {
+  constructor(handler: BatchHandler<unknown, unknown>, isAllSettled: boolean) {
     this.#handler = handler;
+    this.#isAllSettled = isAllSettled;
   }
 
   /** The handler of the single attempts. */
@@ -63,9 +66,10 @@ export class BatchRunner {
         }),
       );
     try {
-      const returned = batch.length > 0 ? await this.#handler(batch) : undefined;
-      const rejection = rejectionIn(returned);
-      if (rejection !== undefined) throw rejection.reason;
+      const count = batch.length;
+      const returned = count > 0 ? await this.#handler(batch) : [];
+      if (this.#isAllSettled) settleEach(batch, count, returned);
+      else throwFirstRejection(returned);
       common = { result: undefined };
     } catch (error) {
       common = { error };
@@ -78,11 +82,25 @@ export class BatchRunner {
   }
 }
 
+/** `batch` is the handler's array, which it may have sorted. Throws unless all `count` jobs have an entry. */
+function settleEach(batch: readonly HeldJob[], count: number, returned: unknown): void {
+  const entries = (Array.isArray(returned) ? returned : []) as (PromiseSettledResult<unknown> | undefined)[];
+  const settled = entries.filter((entry) => entry?.status === 'fulfilled' || entry?.status === 'rejected');
+  if (settled.length !== count || entries.length !== count || batch.length !== count)
+    throw new InvalidStateError(
+      `with allSettled, the handler must return one outcome for each of its ${count} jobs, and leave them in their array; return Promise.allSettled(jobs.map(…))`,
+    );
+  for (const [index, { lock }] of batch.entries()) {
+    const entry = entries[index] as PromiseSettledResult<unknown>;
+    lock.ownOutcome ??= entry.status === 'rejected' ? { error: entry.reason } : { result: entry.value };
+  }
+}
+
 /**
- * A handler that returns `Promise.allSettled(…)` has not handled its failures. Their order need not be that of the jobs. Some libraries
- * reject with a string or a plain object.
+ * Without the `allSettled` option, a handler that returns `Promise.allSettled(…)` has not handled its failures. Their order need
+ * not be that of the jobs. Some libraries reject with a string or a plain object.
  */
-function rejectionIn(returned: unknown): PromiseRejectedResult | undefined {
+function throwFirstRejection(returned: unknown): void {
   const items = (Array.isArray(returned) ? returned : []) as (PromiseRejectedResult | { status: undefined } | null)[];
-  return items.find((item): item is PromiseRejectedResult => item?.status === 'rejected' && 'reason' in item);
+  for (const item of items) if (item?.status === 'rejected' && 'reason' in item) throw item.reason;
 }

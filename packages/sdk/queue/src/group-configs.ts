@@ -32,6 +32,7 @@ export function groupConfigsOf(
 }
 
 export const orderConfig = 'share.key.order.enable';
+export const maxActiveConfig = 'share.max.record.locks';
 export const deadLetterConfig = 'errors.deadletterqueue.topic.name';
 
 /** The configs that every queue needs. */
@@ -76,6 +77,8 @@ export function chosenConfigs(options: QueueOptions<Duration>): Record<string, s
     ...given('share.key.max.record.locks', keyConcurrency, (count) =>
       count === false ? 0 : integerOption('keyConcurrency', count, 1, activeJobsMax),
     ),
+    ...given(maxActiveConfig, options.maxActive, checkMaxActive),
+    ...given('share.key.fair.enable', options.fair, (flag) => flagOption('fair', flag)),
     ...given('share.results.window.ms', keepResults, (ms) =>
       ms === false ? 0 : msOf('keepResults', ms, 1_000, delayMsMax),
     ),
@@ -88,6 +91,11 @@ export function chosenConfigs(options: QueueOptions<Duration>): Record<string, s
       topic === false ? '' : textArgument('deadLetterTopic', topic),
     ),
   ]);
+}
+
+/** The value of the config, where 0 means no limit. */
+export function checkMaxActive(count: number | false): number {
+  return count === false ? 0 : integerOption('maxActive', count, 1, activeJobsMax);
 }
 
 function rateConfigs(prefix: string, name: string, limit: RateLimit | false | undefined): [string, string][] {

@@ -115,12 +115,14 @@ export interface JobLock extends LockTimes {
   /** The rules at the time of the delivery. */
   readonly group: Pick<
     WorkResponse,
-    'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers' | 'stallsMax'
+    'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers' | 'stallsMax' | 'limitsActive'
   >;
   /** Set if the job has stalled or has a checkpoint. */
   state?: WorkState | undefined;
   /** Set by the first `saveCheckpoint`. */
   saves?: CheckpointSaves;
+  /** At the time of the delivery, other jobs were waiting for the end of one of its jobs. */
+  readonly holdsUpOthers: boolean;
   /** The JSON of the last progress. Earlier ones are not sent any more. */
   progress?: string;
   /** The earlier attempts, if the node has sent them. */
@@ -174,11 +176,11 @@ export function jobsOf(
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
-  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax } = response;
-  const { partition, batches, ranges, failures, states, idOf } = delivery;
+  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, limitsActive } = response;
+  const { partition, batches, ranges, failures, states, idOf, holdsUpOthers = false } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
-  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax };
+  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, limitsActive };
   const jobs: HeldJob[] = [];
   let place = 0;
   let nextState = 0;
@@ -191,6 +193,7 @@ export function jobsOf(
       receivedMs,
       readyMs: receivedMs,
       group,
+      holdsUpOthers,
       lockMs,
       renewAtMs,
       untilMs,

@@ -29,6 +29,8 @@ export const confirmationMsMax = 1_000;
 export const unsettledJobsMax = 10_000;
 /** Milliseconds for which a batch waits for more jobs: by default, and at most in a worker that closes when its queue is empty. */
 export const batchWaitMs = 100;
+/** Milliseconds for which a batch waits if other jobs wait for its end. That is enough to add the jobs of other partitions that have just arrived. */
+export const blockingBatchWaitMs = 2;
 /** Milliseconds between two checks whether the queue of an idle worker is empty, and for which these may fail before `untilEmpty` rejects. */
 export const emptyCheckMs = { every: 100, failing: 30_000 } as const;
 /** Milliseconds before its time limit at which `untilEmpty` aborts the running handlers, to return their jobs. */

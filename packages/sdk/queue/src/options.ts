@@ -99,6 +99,16 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
    */
   readonly keyConcurrency?: number | false;
   /**
+   * How many jobs can run at once, across all workers. Each partition gets a fixed share, so it must be at least the number of
+   * partitions. `false` removes the limit. See also `Queue.setMaxActive`. Default: none.
+   */
+  readonly maxActive?: number | false | undefined;
+  /**
+   * Whether the keys with ready jobs take turns, so that one key's backlog does not delay the others. Also set `orderByKey: false`,
+   * unless jobs with the same key must run in order. Default: false.
+   */
+  readonly fair?: boolean | undefined;
+  /**
    * How long to keep completed and dead jobs, and how many.
    *
    * @example
@@ -179,6 +189,16 @@ export interface WorkOptions<Data = unknown, Key = string | null> {
   /** If an attempt takes longer than this, it fails and its signal is aborted. Default: no limit. */
   readonly timeout?: Duration;
   /**
+   * Returns the delay after a failed attempt, whose number starts at 1. With undefined, the queue's `backoff` applies. It is not
+   * called for a job that has its own `backoff`, or that will not be retried.
+   *
+   * @example
+   * queue.work((job) => console.log(job.data), { backoffStrategy: (attempt) => attempt ** 2 * 60_000 });
+   */
+  readonly backoffStrategy?:
+    | ((attempt: number, error: unknown, job: Job<Data, Key>) => Duration | undefined)
+    | undefined;
+  /**
    * Called with the error and the job for each failed attempt, and without a job for errors of the worker itself.
    * Default: logs a warning.
    */
@@ -225,6 +245,8 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     rateLimit: true,
     keyRateLimit: true,
     keyConcurrency: true,
+    maxActive: true,
+    fair: true,
     keep: true,
     keepResults: true,
   },
@@ -237,7 +259,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
 export const workOptionNames: KnownOptions<WorkOptions> = {
   event,
   of: 'work',
-  names: { concurrency: true, timeout: true, onError: true, onStalled: true },
+  names: { concurrency: true, timeout: true, backoffStrategy: true, onError: true, onStalled: true },
   outer: queueOptionNames,
 };
 

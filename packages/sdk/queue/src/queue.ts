@@ -36,6 +36,7 @@ import { checkNewJobs, warnIfNameComesFirst } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
+import { checkMaxActive } from './group-configs.ts';
 import type { BatchHandler, JobHandler } from './job.ts';
 import {
   type AnyTopic,
@@ -410,6 +411,17 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#guard.run('resume', options, async () => {
       await this.describe();
       return this.#admin.queues.resume(this.group);
+    });
+  }
+
+  /**
+   * Changes the `maxActive` option for all workers; `false` removes the limit. Running jobs finish if you lower it. A worker that
+   * starts later in another process stores its own `maxActive`, if it has that option.
+   */
+  setMaxActive(maxActive: number | false, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('setMaxActive', options, async () => {
+      const count = checkMaxActive(maxActive);
+      await this.#withJobs(() => this.#setUp.setMaxActive(count));
     });
   }
 

@@ -9,7 +9,7 @@ import {
   TimedOutError,
   within,
 } from '@ottla/client-core';
-import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './group-configs.ts';
+import { baseConfigs, deadLetterConfig, defaultConfigs, maxActiveConfig, orderConfig } from './group-configs.ts';
 import { setRetention } from './keep.ts';
 import { activeJobsMax } from './limits.ts';
 import { checkSharedGroup, inheritedRisks } from './shared-group.ts';
@@ -53,8 +53,13 @@ const isDenied = (error: unknown): boolean =>
 
 /** Creates the topic and the group of a queue if they are missing. If they are as they should be, it only reads. */
 export class SetUp {
-  readonly #parts: SetUpParts;
+  /** Replaced by `setMaxActive`, which changes `chosen`. */
+  #parts: SetUpParts;
   #hasWorker = false;
+  /** Whether a worker has stored the options. Storing them again would undo a later `setMaxActive` of another process. */
+  #hasStoredChosen = false;
+  /** Settles when the workers so far have stored the options, or have failed to. */
+  #workersSetUp: Promise<unknown> = Promise.resolve();
   /** The limit of active jobs in a partition, once a worker has read it. */
   #activeJobsMax = Infinity;
 
@@ -107,7 +112,8 @@ export class SetUp {
         if (!hasError(error, 'GROUP_ID_NOT_FOUND')) throw error;
         await this.#createQueue();
       }
-      if (Object.keys(chosen).length > 0) await (this.#hasWorker ? this.#configure({}, chosen) : this.#offerChosen());
+      if (Object.keys(chosen).length > 0 && !this.#hasStoredChosen)
+        await (this.#hasWorker ? this.#configure({}, chosen) : this.#offerChosen());
     });
   }
 
@@ -145,7 +151,7 @@ export class SetUp {
   forWorking(concurrency: number): Promise<string[]> {
     const { group, chosen } = this.#parts;
     this.#hasWorker = true;
-    return this.retry(async () => {
+    const settingUp = this.retry(async () => {
       await this.#ensureTopic();
       const defaults = defaultConfigs(group);
       try {
@@ -154,6 +160,7 @@ export class SetUp {
         await this.#checkOtherQueues(configs);
         this.#checkKeyOrder(configs);
         await this.#setRetentions(configs);
+        this.#hasStoredChosen = true;
         return Object.keys({ ...defaults, ...chosen });
       } catch (error) {
         if (!isDenied(error) || Object.keys(chosen).length > 0) throw error;
@@ -161,6 +168,35 @@ export class SetUp {
         return [...Object.keys(baseConfigs), orderConfig, deadLetterConfig];
       }
     });
+    this.#workersSetUp = Promise.allSettled([this.#workersSetUp, settingUp]).then(() => undefined);
+    return settingUp;
+  }
+
+  /** The queue must exist. 0 removes the limit. */
+  async setMaxActive(count: number): Promise<void> {
+    const { admin, group, chosen } = this.#parts;
+    const value = String(count);
+    await this.#workersSetUp;
+    await this.retry(async () => {
+      await this.#checkPartitionsFor(count);
+      await admin.alterConfigs({ type: 'group', name: group }, [{ name: maxActiveConfig, operation: 'set', value }]);
+    });
+    // The next worker of this object would otherwise restore the value of the option.
+    this.#parts = {
+      ...this.#parts,
+      chosen: Object.fromEntries(Object.entries(chosen).filter(([name]) => name !== maxActiveConfig)),
+    };
+  }
+
+  async #checkPartitionsFor(maxActive: number): Promise<void> {
+    if (maxActive === 0) return;
+    const { admin, topic } = this.#parts;
+    const [described] = await admin.describeTopics([topic], { sizes: false });
+    const partitions = described?.partitions.length ?? 0;
+    if (maxActive < partitions)
+      throw new InvalidOptionError(
+        `maxActive is ${maxActive}, but each of the ${partitions} partitions of queue ${topic} needs a share of it; raise it to at least ${partitions}, or use a queue with partitions: 1`,
+      );
   }
 
   /** A process that only adds stores the options for which the group has no value. It must not undo those of running workers. */
@@ -239,7 +275,9 @@ export class SetUp {
   }
 
   async #ensureTopic(): Promise<Keeping & { readonly isNew: boolean }> {
-    const { admin, topic, partitions } = this.#parts;
+    const { admin, topic, chosen } = this.#parts;
+    // With one partition, any job can use any slot of `maxActive`.
+    const { partitions = Number(chosen[maxActiveConfig]) > 0 ? 1 : undefined } = this.#parts;
     try {
       const described = await admin.describeConfigs({ type: 'topic', name: topic }).catch((error: unknown) => {
         if (!isDenied(error)) throw error;
@@ -324,6 +362,7 @@ export class SetUp {
     const wanted = { ...defaults, ...Object.fromEntries(own), ...chosen };
     const changed = Object.entries(wanted).filter(([name, value]) => own.get(name) !== value);
     await checkSharedGroup(this.#parts, described, new Map(changed.filter(([name]) => name in this.#parts.chosen)));
+    await this.#checkPartitionsFor(Number(new Map(changed).get(maxActiveConfig) ?? 0));
     const deadLetterTopic = changed.find(([name]) => name === deadLetterConfig)?.[1] ?? '';
     if (deadLetterTopic !== '') await this.#ensureDeadLetterTopic(deadLetterTopic);
     const lettersTopic = wanted[deadLetterConfig] ?? '';

@@ -42,6 +42,23 @@ export function workingMsOf(options: UntilEmptyOptions): number {
     : msOf('timeLimit', timeLimit, 2 * timeLimitMarginMs, timeoutMsMax) - timeLimitMarginMs;
 }
 
+/**
+ * The error for a handler that the time limit interrupts; undefined if its attempt does not count. A job that is longer than the limit
+ * must use up its attempts, or it would fill every invocation and keep later jobs from running. A job that has had less than half of the
+ * time since the worker's first handler may only have started too late.
+ */
+export function overrunOf(times: {
+  readonly firstStartMs: number;
+  readonly startMs: number;
+  readonly nowMs: number;
+}): TimedOutError | undefined {
+  const ranMs = times.nowMs - times.startMs;
+  if (2 * ranMs < times.nowMs - times.firstStartMs) return undefined;
+  return new TimedOutError(
+    `the timeLimit of untilEmpty has ended the attempt after ${Math.round(ranMs)} ms; raise the limit, or split the job`,
+  );
+}
+
 /** Rejects if the queue cannot be described for a long time, or if the time ends without any sign of the cluster. */
 export function whenToStop(worker: WatchedWorker, endMs: number): Promise<StopReason> {
   const { clock, timers } = worker.platform;

@@ -2,6 +2,7 @@
 import type { Logger } from '@ottla/base';
 import {
   durationOption,
+  flagOption,
   InvalidOptionError,
   integerOption,
   type KnownOptions,
@@ -19,8 +20,16 @@ import { type WorkOptions, workOptionNames } from './options.ts';
 export interface BatchOptions<Data = unknown, Key = string | null> extends WorkOptions<Data, Key> {
   /** The maximum number of jobs in a batch. */
   readonly size: number;
-  /** How long the first job waits for its batch to fill. Default: 100 ms. */
-  readonly maxWait?: Duration;
+  /** How long the first job waits for its batch to fill, unless the batch holds up other jobs. Default: 100 ms. */
+  readonly maxWait?: Duration | undefined;
+  /**
+   * Whether the handler returns `Promise.allSettled` with one promise for each job, in their order. Only the rejected jobs
+   * then fail, and the others complete with their values. Default: false, so one rejection fails the whole batch.
+   *
+   * @example
+   * queue.workInBatches((jobs) => Promise.allSettled(jobs.map((job) => fetch(String(job.data)))), { size: 10, allSettled: true });
+   */
+  readonly allSettled?: boolean | undefined;
 }
 
 export interface WorkSettings {
@@ -30,6 +39,7 @@ export interface WorkSettings {
   readonly handler: JobHandler<unknown, unknown>;
   readonly onError: WorkOptions<unknown, unknown>['onError'];
   readonly onStalled: WorkOptions<unknown, unknown>['onStalled'];
+  readonly backoffStrategy: WorkOptions<unknown, unknown>['backoffStrategy'];
   /** The jobs of one handler, and how long they wait for each other: 1 and 0 without `batches`. */
   readonly size: number;
   readonly waitMs: number;
@@ -39,7 +49,7 @@ export interface WorkSettings {
 const batchOptionNames: KnownOptions<BatchOptions> = {
   ...workOptionNames,
   of: 'workInBatches',
-  names: { ...workOptionNames.names, size: true, maxWait: true },
+  names: { ...workOptionNames.names, size: true, maxWait: true, allSettled: true },
 };
 
 export function workSettingsOf<Data, Key>(
@@ -60,9 +70,13 @@ export function batchSettingsOf<Data, Key>(
 ): WorkSettings {
   if (typeof handler !== 'function')
     throw new InvalidOptionError('workInBatches needs a function that takes an array of jobs');
-  const { size, maxWait = batchWaitMs } = objectArgument('options', options, 'an object, for example { size: 100 }');
+  const {
+    size,
+    maxWait = batchWaitMs,
+    allSettled = false,
+  } = objectArgument('options', options, 'an object, for example { size: 100 }');
   warnOfUnknownOptions(logger, options, batchOptionNames);
-  const batches = new BatchRunner(handler as BatchHandler<unknown, unknown>);
+  const batches = new BatchRunner(handler as BatchHandler<unknown, unknown>, flagOption('allSettled', allSettled));
   return {
     ...commonSettingsOf(options),
     handler: (job) => batches.join(job),
@@ -76,13 +90,20 @@ function commonSettingsOf<Data, Key>({
   concurrency = 1,
   timeout,
   onError,
+  backoffStrategy,
   onStalled,
-}: WorkOptions<Data, Key>): Pick<WorkSettings, 'concurrency' | 'timeoutMs' | 'onError' | 'onStalled'> {
+}: WorkOptions<Data, Key>): Pick<
+  WorkSettings,
+  'concurrency' | 'timeoutMs' | 'onError' | 'onStalled' | 'backoffStrategy'
+> {
   if (onError !== undefined && (onError as unknown) !== null && typeof onError !== 'function')
     throw new InvalidOptionError(`onError is ${shown(onError)}; it must be a function`);
   if (onStalled !== undefined && typeof onStalled !== 'function')
     throw new InvalidOptionError(`onStalled is ${shown(onStalled)}; it must be a function`);
+  if (backoffStrategy !== undefined && typeof backoffStrategy !== 'function')
+    throw new InvalidOptionError(`backoffStrategy is ${shown(backoffStrategy)}; it must be a function`);
   return {
+    backoffStrategy: backoffStrategy as WorkSettings['backoffStrategy'],
     concurrency: integerOption('concurrency', concurrency, 1),
     timeoutMs: timeLimitMsOf(timeout),
     onError: (onError ?? undefined) as WorkSettings['onError'],

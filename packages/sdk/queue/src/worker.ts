@@ -17,13 +17,14 @@ import {
   timeoutArgument,
 } from '@ottla/client-core';
 import { type WorkCancellation, WorkVerdict } from '@ottla/rpc';
-import { type AttemptHost, runAttempt, sendOwnOutcome } from './attempt.ts';
+import { type AttemptHost, fail, runAttempt, sendOwnOutcome } from './attempt.ts';
 import type { Duration } from './duration.ts';
 import type { HeldJob } from './held-job.ts';
 import type { AnyTopic } from './job-codec.ts';
 import { LeaderStreams } from './leader-streams.ts';
 import {
   batchWaitMs,
+  blockingBatchWaitMs,
   closeMs,
   leaderCheckMs,
   lockCheckMs,
@@ -36,7 +37,7 @@ import { LockWatch } from './lock-watch.ts';
 import { OverdueHandlers } from './overdue-handlers.ts';
 import { StartPacer } from './start-pacer.ts';
 import { tracedHandler } from './traced-handler.ts';
-import { type StopReason, type UntilEmptyOptions, whenToStop, workingMsOf } from './until-empty.ts';
+import { overrunOf, type StopReason, type UntilEmptyOptions, whenToStop, workingMsOf } from './until-empty.ts';
 import type { WorkSettings } from './work-settings.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 import { checkStallsAreCounted, type ReportParts, report, reportStall } from './worker-report.ts';
@@ -78,7 +79,8 @@ export class Worker {
   readonly #pacer: StartPacer;
   readonly #locks: LockWatch;
   readonly #name: string;
-  readonly #running = new Set<HeldJob>();
+  /** The jobs whose handler runs, each with the start of its run. */
+  readonly #running = new Map<HeldJob, number>();
   readonly #overdue: OverdueHandlers;
   /** Runs with a reserved job wait here until the node has confirmed its start, and then in `#permitted` for the pacer. */
   readonly #announced = new Set<Run>();
@@ -86,6 +88,10 @@ export class Worker {
   /** The runs that are announced, permitted or running. */
   #runCount = 0;
   readonly #ended = { runs: 0, longestMs: 0 };
+  /** When the first handler has started. */
+  #firstStartMs = Infinity;
+  /** Whether the worker closes because of the `timeLimit` of `untilEmpty`. */
+  #isOutOfTime = false;
   #batchWaitMs: number;
   #batchTimer: Timer | undefined;
   /** Jobs that no handler has begun; those from `#next` on, by priority. */
@@ -130,6 +136,7 @@ export class Worker {
       topic: parts.topic,
       timeoutMs: parts.timeoutMs,
       handler: tracedHandler(parts),
+      backoffStrategy: parts.backoffStrategy,
       finish: (job, verdict, details) => this.#finish(job, verdict, details),
       timedOut: (job, handling) => this.#overdue.add(job, handling),
       keepsResults: () => this.#streams?.keepsResults === true,
@@ -178,7 +185,7 @@ export class Worker {
 
   /**
    * Works until no job is ready or active, or until the time limit is near. Then it closes this worker, and resolves with the
-   * reason. Delayed jobs stay in the queue.
+   * reason. Delayed jobs stay in the queue. A handler that the limit interrupts fails its attempt if it has had at least half of the time.
    *
    * @example
    * await queue.work((job) => console.log(job.data)).untilEmpty({ timeLimit: '50s' });
@@ -191,7 +198,9 @@ export class Worker {
       // The last batch would otherwise wait for jobs that do not come.
       this.#batchWaitMs = Math.min(this.#batchWaitMs, batchWaitMs);
       const status = () => ({ ...this.#ended, isIdle: this.#heldCount === 0, isClosing: this.#closing !== undefined });
-      return await whenToStop({ platform, describe: this.#parts.describe, status }, endMs);
+      const reason = await whenToStop({ platform, describe: this.#parts.describe, status }, endMs);
+      this.#isOutOfTime = reason === 'timeLimit';
+      return reason;
     } finally {
       await this.close(endMs === Infinity ? undefined : Math.max(0, Math.floor(endMs - platform.clock.monotonicMs())));
     }
@@ -221,8 +230,12 @@ export class Worker {
     this.#putBack(Infinity);
     await this.#until(() => this.#running.size === 0 && !this.#overdue.jobs.some(isLocked), timeoutMs);
     for (const job of this.#overdue.jobs) this.#overdue.release(job);
-    for (const job of this.#running) this.#interrupt(job);
     const nowMs = clock.monotonicMs();
+    for (const [job, startMs] of this.#running)
+      this.#interrupt(
+        job,
+        this.#isOutOfTime ? overrunOf({ firstStartMs: this.#firstStartMs, startMs, nowMs }) : undefined,
+      );
     const endMs = nowMs + Math.min(closeMs.confirmations, Math.max(closeMs.grace, deadlineMs - nowMs));
     await this.#until(() => streams?.isIdle !== false, endMs - nowMs);
     streams?.end();
@@ -236,8 +249,13 @@ export class Worker {
     this.#parts.closed();
   }
 
-  #interrupt(job: HeldJob): void {
+  #interrupt(job: HeldJob, overrun: Error | undefined): void {
     sendOwnOutcome(this.#attempts, job);
+    if (overrun !== undefined && isLocked(job) && job.lock.isCancelled !== true) {
+      fail(this.#attempts, job, overrun);
+      job.abort(overrun);
+      return;
+    }
     if (hasOneAttempt(job) && isLocked(job) && job.lock.isCancelled !== true) {
       const error = new ClosedError(
         'the worker was closed during the only attempt of the job; give it more time to close, or the job more attempts',
@@ -311,7 +329,7 @@ export class Worker {
   /** The jobs whose handler runs, or is about to. */
   get #jobsInRuns(): HeldJob[] {
     const starting = [...this.#announced, ...this.#permitted].flatMap(({ jobs }) => jobs);
-    return [...this.#running, ...this.#overdue.jobs, ...starting];
+    return [...this.#running.keys(), ...this.#overdue.jobs, ...starting];
   }
 
   #take(jobs: readonly HeldJob[]): void {
@@ -380,11 +398,15 @@ export class Worker {
     return this.#closing !== undefined || this.#isPaused;
   }
 
-  /** If so, a timer ends the wait. */
+  /**
+   * If so, a timer ends the wait. A batch that holds up other jobs hardly waits: with five ordered keys, it could never have
+   * more than five jobs, and each key would run once in `maxWait`.
+   */
   #waitsForBatch(nowMs: number): boolean {
     if (this.#waiting.length - this.#next >= this.#parts.size) return false;
-    const firstMs = this.#waiting.slice(this.#next).reduce((ms, { lock }) => Math.min(ms, lock.receivedMs), nowMs);
-    const leftMs = firstMs + this.#batchWaitMs - nowMs;
+    const dueMsOf = ({ lock }: HeldJob): number =>
+      lock.receivedMs + Math.min(this.#batchWaitMs, lock.holdsUpOthers ? blockingBatchWaitMs : Infinity);
+    const leftMs = this.#waiting.slice(this.#next).reduce((ms, job) => Math.min(ms, dueMsOf(job)), Infinity) - nowMs;
     this.#batchTimer?.cancel();
     if (leftMs > 0) this.#batchTimer = this.#platform.timers.after(Math.ceil(leftMs), () => this.#startHandlers());
     return leftMs > 0;
@@ -442,8 +464,9 @@ export class Worker {
     const first = jobs[0] as HeldJob;
     for (const job of jobs) {
       job.lock.hasStarted = true;
-      this.#running.add(job);
+      this.#running.set(job, run.sinceMs);
     }
+    this.#firstStartMs = Math.min(this.#firstStartMs, run.sinceMs);
     await (batches === undefined ? runAttempt(this.#attempts, first) : batches.run(this.#attempts, jobs));
     for (const job of jobs) this.#running.delete(job);
     const tookMs = this.#platform.clock.monotonicMs() - run.sinceMs;
@@ -452,7 +475,9 @@ export class Worker {
     this.#handlerMs += (tookMs - this.#handlerMs) / 4;
     const soonBegun = (this.#concurrency * size * prefetchMs) / this.#handlerMs;
     // Unless the node reserves last attempts, a crash would end the jobs that have not begun.
-    const jobsMax = first.lock.group.knowsWorkers !== true && hasOneAttempt(first) ? 0 : prefetchedJobsMax;
+    const isRisky = first.lock.group.knowsWorkers !== true && hasOneAttempt(first);
+    // A prefetched job counts for `maxActive`, so it would keep another worker from running one.
+    const jobsMax = isRisky || first.lock.group.limitsActive === true ? 0 : prefetchedJobsMax;
     this.#prefetch = Math.floor(Math.min(this.#prefetch + 2 * jobs.length, jobsMax, soonBegun));
     this.#free();
     this.#startHandlers();

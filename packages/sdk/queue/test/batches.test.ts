@@ -1,7 +1,7 @@
 /** `workInBatches` and `untilEmpty`. */
 import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
-import { type BatchJob, type Job, RejectJobError } from '../src/index.ts';
+import { type BatchJob, type Job, type QueueOptions, RejectJobError } from '../src/index.ts';
 import {
   admin,
   advance,
@@ -90,6 +90,81 @@ test('each job of a batch has its own outcome, and an unreadable one fails alone
     { state: 'dead' },
   ]);
   expect(errors.at(-1)).toContain('fail has no effect on job 0-2');
+});
+
+test.each<QueueOptions>([{}, { partitions: 3 }, { keyConcurrency: 2 }, { orderByKey: false, maxActive: 5 }])(
+  'a batch does not wait for jobs that wait for it, with five keys and %o',
+  async (options) => {
+    await start();
+    const queue = queueOf(options);
+    await settle(queue.addMany(jobsOf(500).map((job, index) => ({ ...job, key: String(index % 5) }))));
+    const sizes: number[] = [];
+
+    queue.workInBatches((jobs) => sizes.push(jobs.length), { size: 100, maxWait: '1s' });
+    await advance(3_000);
+
+    expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(500);
+    expect(sizes.length).toBeLessThan(120);
+  },
+);
+
+test('a batch of keyed jobs waits if it holds up no job that is due', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(
+    queue.addMany([
+      { data: 'a', key: 'a' },
+      { data: 'tomorrow', key: 'a', delay: '1d' },
+    ]),
+  );
+  const seen: string[] = [];
+
+  queue.workInBatches((jobs) => seen.push(textOf(jobs)), { size: 100, maxWait: '2s' });
+  await advance(1_000);
+  await settle(queue.add('b', { key: 'b' }));
+  await advance(2_000);
+
+  expect(seen).toEqual(['a#1 b#1']);
+});
+
+test.each([
+  {
+    allSettled: true,
+    states: [
+      { state: 'completed', result: 'got 0' },
+      { state: 'dead', error: 'bad' },
+      { state: 'completed', result: 'got 2' },
+    ],
+  },
+  { allSettled: false, states: Array(3).fill({ state: 'dead', error: 'bad' }) },
+])('with allSettled: $allSettled, a rejection fails its own job or the whole batch', async ({ allSettled, states }) => {
+  await start();
+  const queue = queueOf({ attempts: 1, keepResults: '1h' });
+  await settle(queue.addMany(jobsOf(3)));
+  const send = ({ data }: Job<string>): Promise<string> =>
+    data === '1' ? Promise.reject(new Error('bad')) : Promise.resolve(`got ${data}`);
+
+  queue.workInBatches((jobs) => Promise.allSettled(jobs.reverse().map(send)), { size: 3, allSettled });
+  await advance(2_000);
+
+  expect(await settle(Promise.all(jobsOf(3).map(({ data }) => queue.getJob(`0-${data}`))))).toMatchObject(states);
+});
+
+test.each<[string, (jobs: Job<string>[]) => unknown]>([
+  ['nothing', () => undefined],
+  ['Promise.all', (jobs) => Promise.all(jobs.map(({ data }) => Promise.resolve(data)))],
+  ['too few outcomes', (jobs) => Promise.allSettled(jobs.slice(1).map(({ data }) => Promise.resolve(data)))],
+])('with allSettled, a handler that returns %s fails its batch', async (_, handler) => {
+  await start();
+  const queue = queueOf({ attempts: 1 });
+  await settle(queue.addMany(jobsOf(2)));
+
+  queue.workInBatches(handler, { size: 2, allSettled: true });
+  await advance(2_000);
+
+  expect((await settle(queue.listJobs('dead'))).jobs).toMatchObject(
+    Array(2).fill({ error: expect.stringContaining('one outcome for each of its 2 jobs') }),
+  );
 });
 
 test('concurrency and timeout apply to whole batches', async () => {
@@ -183,9 +258,49 @@ test.each([
     expect(nowMs() - beganMs).toBeGreaterThan(3_000);
     expect(nowMs() - beganMs).toBeLessThan(5_000);
     expect(signals.filter(({ aborted }) => aborted)).toHaveLength(aborts);
-    expect(await settle(queue.describe())).toMatchObject({ active: 0, ready: 1_000 - signals.length + aborts });
+    expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 0 });
+    await advance(1_000);
+    expect(await settle(queue.describe())).toMatchObject({ ready: 1_000 - signals.length + aborts });
   },
 );
+
+test('a job that is longer than the time limit uses up its attempts, and the jobs behind it run', async () => {
+  await start();
+  const queue = queueOf({ attempts: 2, backoff: { delay: 0 } });
+  await settle(queue.addMany([{ data: 'long' }, { data: 'short' }]));
+  const seen: string[] = [];
+  const errors: string[] = [];
+  const handler = (job: Job<string>): Promise<void> => {
+    seen.push(textOf([job]));
+    return sleep(job.data === 'long' ? 60_000 : 10);
+  };
+
+  for (let run = 0; run < 3; run += 1)
+    await settle(
+      queue.work(handler, { onError: (error) => errors.push(String(error)) }).untilEmpty({ timeLimit: '5s' }),
+    );
+
+  expect(seen).toEqual(['long#1', 'long#2', 'short#1']);
+  expect(errors).toEqual(Array(2).fill(expect.stringContaining('the timeLimit of untilEmpty has ended the attempt')));
+  expect(await settle(queue.getJob('0-0'))).toMatchObject({ state: 'dead' });
+});
+
+test('a job that has only started too late for the time limit keeps its attempt', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.addMany([...jobsOf(6), { data: 'late' }]));
+  const seen: string[] = [];
+  const handler = (job: Job<string>): Promise<void> => {
+    seen.push(textOf([job]));
+    return sleep(job.data === 'late' ? 3_000 : 400);
+  };
+
+  expect(await settle(queue.work(handler).untilEmpty({ timeLimit: '5s' }))).toBe('timeLimit');
+  await settle(queue.work(handler).untilEmpty({ timeLimit: '5s' }));
+
+  expect(seen.slice(6)).toEqual(['late#1', 'late#1']);
+  expect(await settle(queue.describe())).toMatchObject({ ready: 0, delayed: 0, active: 0, dead: 0 });
+});
 
 test('untilEmpty rejects wrong options, and a cluster that is down', async () => {
   await start();

@@ -214,6 +214,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       this.#write({ nodeMs: started.atMs, inquiries: this.#inquiries(false) });
       this.#take();
     }
+    const problem = services.queues.activeLimitProblem(started.groupId, started.topicId);
+    if (this.#isMember && problem !== undefined) this.#write({ problems: [problem] });
     const waitMs = isGood ? services.queues.rulesOf(started.groupId).heartbeatMs : workRetryMs;
     this.#heartbeat = platform.timers.after(waitMs, () => this.#run(this.#beat(started)));
   }
@@ -323,7 +325,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const bufferRefs = [...taken.bufferRefs];
     let failuresLeft = workFailuresMax;
     const deliveries = found.map((delivery) => {
-      const { partition, batches, ranges, leaderEpoch, states = [] } = delivery;
+      const { partition, batches, ranges, leaderEpoch, holdsUpOthers, states = [] } = delivery;
       const failures = session.failuresOf(delivery, failuresLeft);
       failuresLeft -= failures.length;
       const { bytes, bufferRef } = joined(
@@ -340,6 +342,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         states,
         ranges: workRangesOf(ranges),
         leaderEpoch,
+        holdsUpOthers,
       };
     });
     this.#parts.metrics.sent(taken.bytes);
@@ -363,7 +366,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
-    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers, stallsMax } =
+    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers, stallsMax, activeMax } =
       this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
     this.#keepsResults = resultsMs > 0;
     const isWritable = this.#stream.write(
@@ -373,6 +376,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         cancellations: [],
         inquiries: [],
         knowsWorkers: storesWorkers,
+        limitsActive: activeMax > 0 || undefined,
         attemptsMax: deliveriesMax,
         stallsMax: stallsMax < 0 ? undefined : stallsMax,
         readsOptions,

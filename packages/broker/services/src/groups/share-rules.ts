@@ -63,6 +63,7 @@ function resolve(
     lockMs: value(configs.lockMs),
     deliveriesMax: value(configs.deliveriesMax),
     locksMax: value(configs.locksMax),
+    activeMax: value(configs.activeMax),
     backoff: {
       type: value(configs.backoffType),
       firstMs: value(configs.backoffMs),
@@ -70,6 +71,7 @@ function resolve(
       jitter: value(configs.jitterPercent) / 100,
     },
     ordersByKey: value(configs.ordersByKey),
+    isFair: value(configs.isFair),
     readsDelays: value(configs.readsDelays),
     readsOptions: false,
     keepsFailures: false,

@@ -269,6 +269,7 @@ export class LedQueue implements ReadWaiter {
       memory: host.memory,
       random: () => host.randomness.uint32() / 2 ** 32,
       brokerCount: () => host.metadata.image().brokers.size,
+      partition: this.partition.index,
       partitionCount: () => host.metadata.image().topics.get(this.partition.topicId)?.partitions.length ?? 1,
     });
     for (let from = 0; from < pages.length && this.closedWith === undefined; from += queuePagesPerTurnMax) {

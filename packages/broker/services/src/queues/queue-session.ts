@@ -38,6 +38,8 @@ export interface Delivery extends SessionPartition, PartitionFailure {
   readonly ranges: readonly AcquiredRange[];
   readonly leaderEpoch?: number;
   readonly states?: readonly RecordState[] | undefined;
+  /** No further record is ready, and others wait for the end of these. */
+  readonly holdsUpOthers?: boolean | undefined;
 }
 
 /** Records that are locked for a worker that may not have them. */
@@ -345,6 +347,7 @@ export class QueueSession {
           ranges: found,
           leaderEpoch: queue.epoch,
           states: queue.core?.statesOf(found),
+          holdsUpOthers: queue.core?.waitsFor(found) || undefined,
         });
       else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });
     }

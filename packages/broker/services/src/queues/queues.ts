@@ -1,4 +1,4 @@
-import { ErrorCode, ThrottledLog, type TopicId } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome, ThrottledLog, type TopicId } from '@ottla/base';
 import { type MetadataDelta, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
@@ -87,6 +87,17 @@ export class Queues implements HostedCoordinator {
 
   rulesOf(groupId: string): ShareRules {
     return shareRulesOf(this.#host, groupId);
+  }
+
+  /** A config or added partitions can leave a partition without a share of `activeMax`. The limit holds, so its jobs wait. */
+  activeLimitProblem(groupId: string, topicId: TopicId): ProtocolOutcome | undefined {
+    const { activeMax } = this.rulesOf(groupId);
+    const partitions = this.#host.metadata.image().topics.get(topicId)?.partitions.length ?? 0;
+    if (activeMax === 0 || activeMax >= partitions) return undefined;
+    return outcome(
+      ErrorCode.INVALID_CONFIG,
+      `The jobs of some partitions cannot start, because maxActive (share.max.record.locks) is ${activeMax}, and each of the ${partitions} partitions needs a share. Raise it to at least ${partitions}.`,
+    );
   }
 
   /** The age at which the topic deletes an unfinished job; undefined if it does not. */

@@ -420,6 +420,8 @@ export interface WorkResponse {
   readonly knowsWorkers?: boolean | undefined;
   /** How often a record comes again with the same attempt after its lock has expired since BEGIN. Absent: that uses an attempt. */
   readonly stallsMax?: number | undefined;
+  /** The group has `share.max.record.locks`, so a worker should not ask for records that it cannot start at once. */
+  readonly limitsActive?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -430,6 +432,10 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.limitsActive !== undefined) {
+    writer.bool(message.limitsActive);
+    writer.tag(128);
+  }
   if (message.stallsMax !== undefined) {
     writer.int32(message.stallsMax);
     writer.tag(120);
@@ -524,6 +530,7 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   const inquiries: WorkInquiry[] = [];
   let knowsWorkers: boolean | undefined;
   let stallsMax: number | undefined;
+  let limitsActive: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -591,11 +598,14 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
       case 120:
         stallsMax = reader.int32();
         break;
+      case 128:
+        limitsActive = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers, stallsMax };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers, stallsMax, limitsActive };
 }
 
 /**
@@ -723,6 +733,8 @@ export interface WorkDelivery {
   readonly leaderEpoch?: number | undefined;
   /** Of all records that have stalled or have a checkpoint. Ascending. */
   readonly states: readonly WorkState[];
+  /** The partition has no further record for now, and others wait for the end of these. A worker should not wait to fill a batch. */
+  readonly holdsUpOthers?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkDelivery}. */
@@ -733,6 +745,10 @@ export const WorkDelivery: MessageCodec<WorkDelivery> = {
 };
 
 export function writeWorkDelivery(writer: ProtoWriter, message: WorkDelivery): void {
+  if (message.holdsUpOthers !== undefined) {
+    writer.bool(message.holdsUpOthers);
+    writer.tag(56);
+  }
   for (let index = message.states.length - 1; index >= 0; index -= 1) {
     const mark6 = writer.written;
     writeWorkState(writer, message.states[index] as WorkState);
@@ -778,6 +794,7 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
   const failures: WorkFailures[] = [];
   let leaderEpoch: number | undefined;
   const states: WorkState[] = [];
+  let holdsUpOthers: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -811,11 +828,14 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
         reader.leave(outer);
         break;
       }
+      case 56:
+        holdsUpOthers = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, batches, ranges, failures, leaderEpoch, states };
+  return { partition, batches, ranges, failures, leaderEpoch, states, holdsUpOthers };
 }
 
 /** What earlier deliveries of a record have left. */

@@ -129,8 +129,24 @@ const keepConfigs: Readonly<Record<'completedMax' | 'deadMax', NumberSetting>> =
   ),
 };
 
+/** The configs that need the capability `jobSharing`. */
+const sharingConfigs: { readonly activeMax: NumberSetting; readonly isFair: BooleanSetting } = {
+  activeMax: number(
+    'int',
+    'share.max.record.locks',
+    [0, 0, 100_000],
+    'The maximum number of records of a topic that the members of a share group can hold at once. 0 means no limit. Each partition gets a fixed share, so the value must be at least the number of partitions.',
+  ),
+  isFair: flag(
+    'share.key.fair.enable',
+    false,
+    'Whether the keys that have records ready for a share group take turns, within each partition and priority. If false, the oldest record is delivered first.',
+  ),
+};
+
 export const shareConfigs: typeof shareNodeConfigs &
   typeof keepConfigs &
+  typeof sharingConfigs &
   typeof jobConfigs &
   Readonly<Record<Numbers, NumberSetting> & Record<Flags, BooleanSetting>> & {
     readonly start: StringSetting;
@@ -141,6 +157,7 @@ export const shareConfigs: typeof shareNodeConfigs &
   ...shareNodeConfigs,
   ...jobConfigs,
   ...keepConfigs,
+  ...sharingConfigs,
   start: text(
     'share.auto.offset.reset',
     'latest',
@@ -260,6 +277,8 @@ export function shareConfigProblem(
     return levelProblem(image, 'jobKeeping');
   if (values.has(shareConfigs.stallsMax.name) && !hasCapability(image, 'jobStalls'))
     return levelProblem(image, 'jobStalls');
+  if (Object.values(sharingConfigs).some(({ name }) => values.has(name)) && !hasCapability(image, 'jobSharing'))
+    return levelProblem(image, 'jobSharing');
   const hasJobConfig = Object.values(jobConfigs).some(({ name }) => values.has(name));
   return levelProblem(image, hasJobConfig ? 'jobOptions' : 'shareGroups');
 }

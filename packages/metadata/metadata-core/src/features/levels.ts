@@ -77,6 +77,7 @@ const capabilities = {
   jobStalls: { level: 14, words: 'Stalls of jobs that count apart from their attempts' },
   jobKeeping: { level: 14, words: 'Limits for kept jobs and stored durations of attempts' },
   jobCheckpoints: { level: 14, words: 'Checkpoints of jobs' },
+  jobSharing: { level: 14, words: 'Fair queues and limits on the active jobs of a whole queue' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

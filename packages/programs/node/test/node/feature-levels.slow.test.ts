@@ -209,6 +209,22 @@ test('maxStalls and checkpoints are refused at level 13, and apply to a running 
   expect(job.checkpoint).toBe(2);
 });
 
+test('maxActive and fair are refused at level 13, and accepted after the upgrade', async () => {
+  const dataDir = join(root, 'level-13-sharing');
+  await restoreOld(dataDir, 13);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using plain = new Queue('plain', { bootstrapServers: node.grpcBootstrap });
+  await using fair = new Queue('fair', { bootstrapServers: node.grpcBootstrap, fair: true });
+
+  await expect(plain.setMaxActive(3)).rejects.toThrow('need level 14');
+  await expect(fair.counts()).rejects.toThrow('ottla cluster upgrade --execute');
+  await admin.raiseFeatureLevels();
+
+  await plain.setMaxActive(3);
+  expect(await fair.counts()).toMatchObject({ ready: 0 });
+});
+
 test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {
   const dataDir = join(root, 'level-11-jobs');
   await restoreOld(dataDir, 11);
