@@ -1,11 +1,11 @@
-export { Admission } from './admission.ts';
+export { Admission, type AdmissionOptions } from './admission.ts';
 export { Authorizer, type Ground, nodeCaller, type Requester } from './authorization/authorizer.ts';
 export { grpcRules, kafkaRules, type RequestRight, type RequestRules } from './authorization/request-rules.ts';
 export { authorizerSettingDeclarations, authorizerSettings } from './authorization/settings.ts';
 export { authorizedOperations } from './authorized-operations.ts';
 export { connectionsAllowed } from './connection-limits.ts';
 export { DiskSpace, defaultReserveBytes } from './disk-space.ts';
-export { ungrantedFrameBytesMax } from './limits.ts';
+export { diskSpaceCheckMs, responseReserveShare, ungrantedFrameBytesMax } from './limits.ts';
 export { MemoryBudget } from './memory-budget.ts';
 export { ClientQuotas } from './quotas/client-quotas.ts';
 export { RateWindow } from './quotas/rate-window.ts';

@@ -1,11 +1,17 @@
 /** The client against a whole broker, on a virtual network that splits the bytes at random places. */
 import { BufferPool, noTopicId, type TopicId } from '@ottla/base';
+import {
+  allMechanisms,
+  batchOf,
+  createUser,
+  listenWithSasl,
+  saslPort,
+  startTestNode,
+  verifyToken,
+} from '@ottla/broker/testing';
 import { ApiKey, type FetchRequestInput } from '@ottla/kafka-protocol';
 import { createSeededRandomness } from '@ottla/testing';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { batchOf } from '../../broker/test/support/batches.ts';
-import { allMechanisms, createUser, listenWithSasl, saslPort, verifyToken } from '../../broker/test/support/logins.ts';
-import { startTestNode } from '../../broker/test/support/test-node.ts';
 import { Connection } from '../src/connection.ts';
 import { SourceClient, type SourceConfig, type TokenProvider } from '../src/index.ts';
 import { securityOf, type VersionsMax, withVersions } from './support.ts';

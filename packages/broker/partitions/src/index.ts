@@ -28,6 +28,7 @@ export type {
   StoredRecords,
   WriteOutcome,
 } from './partition/partition-types.ts';
+export type { ReplicaReader } from './partition/replica-tracker.ts';
 export type { SchemaRule } from './partition/schema-rule.ts';
 export { type TopicTraffic, TrafficMetrics } from './partition/topic-traffic.ts';
 export { chooseMoment } from './points/choose-moment.ts';

@@ -1,7 +1,7 @@
 import { WorkerError } from '@ottla/base';
+import { ann, PlannedMetadata, root } from '@ottla/broker/testing';
 import { latestVersion, RegistryCode, type SchemaReference } from '@ottla/metadata-core';
 import { beforeEach, expect, test } from 'vitest';
-import { ann, PlannedMetadata, root } from '../../broker/test/support/planned-metadata.ts';
 import type { SchemaRequest } from '../src/candidate.ts';
 import { registrationAttemptsMax, registrationsWaitingMax } from '../src/limits.ts';
 import type { IdentifyJob, SchemaWorkers } from '../src/schema-workers.ts';

@@ -29,6 +29,7 @@ export { batchesOf } from './coordinators/record-batches.ts';
 export { replayBatches, replayLog } from './coordinators/replay-log.ts';
 export { DiskWatch, type DiskWatchOptions, type HungDisk } from './disk/disk-watch.ts';
 export { FetchService } from './fetch/fetch.ts';
+export { failedFetch, unreadAt } from './fetch/fetch-results.ts';
 export {
   boundsWithin,
   type FetchAnswer,
@@ -64,8 +65,9 @@ export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/reques
 export type * from './mirror-calls.ts';
 export { LazyMirroring, type Mirroring } from './mirroring.ts';
 export type { MirroringParts } from './mirroring-parts.ts';
+export { deletedEverywhere } from './offsets/delayed-deletion.ts';
 export { OffsetsService } from './offsets/offsets-service.ts';
-export type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
+export type { DeletedRecords, OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
 export { PeerCallServer } from './peers/peer-call-server.ts';
 export { PeerCalls } from './peers/peer-calls.ts';
 export { ProduceService } from './produce/produce-service.ts';

@@ -1,9 +1,9 @@
 import { ErrorCode, type ProtocolOutcome } from '@ottla/base';
+import { PlannedMetadata, root } from '@ottla/broker/testing';
 import { operationsPerTransactionMax, topicByName } from '@ottla/metadata-core';
 import type { Schedule } from '@ottla/rpc';
 import { beforeEach, expect, test } from 'vitest';
 import { createTopics, newTopic, node } from '../../../metadata/metadata-core/test/cluster-of-tests.ts';
-import { PlannedMetadata, root } from '../../broker/test/support/planned-metadata.ts';
 import { scheduleRecordBytesMax, schedulesMax, schedulesOfTopicShare } from '../src/limits.ts';
 import { SchedulesService } from '../src/schedules/schedules-service.ts';
 import { scheduleKeys, schedulePath } from '../src/schedules/stored-schedule.ts';

@@ -1,10 +1,11 @@
 /** The parts of an `Admission` for logins, in a cluster without users. */
+
+import type { AdmissionOptions } from '@ottla/admission';
 import { type Platform, silentLogger } from '@ottla/base';
 import { AuditLog, Authenticator, OpenCalls, Passwords } from '@ottla/login';
 import { emptyImage } from '@ottla/metadata-core';
 import { nodeHashing as hashing } from '@ottla/platform-node';
 import { createSeededRandomness } from '@ottla/testing';
-import type { AdmissionOptions } from '../../../admission/src/admission.ts';
 
 export function noLogins({
   clock,

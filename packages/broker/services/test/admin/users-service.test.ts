@@ -1,6 +1,6 @@
 import { ErrorCode } from '@ottla/base';
+import { PlannedMetadata, root } from '@ottla/broker/testing';
 import { expect, test } from 'vitest';
-import { PlannedMetadata, root } from '../../../broker/test/support/planned-metadata.ts';
 import { UsersService } from '../../src/admin/users-service.ts';
 import { passwordCharsMax } from '../../src/limits.ts';
 

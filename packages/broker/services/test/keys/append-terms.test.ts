@@ -1,7 +1,7 @@
 import { ErrorCode } from '@ottla/base';
+import { PlannedMetadata } from '@ottla/broker/testing';
 import type { Partition } from '@ottla/partitions';
 import { expect, test } from 'vitest';
-import { PlannedMetadata } from '../../../broker/test/support/planned-metadata.ts';
 import { type TermsContext, termsProblem } from '../../src/keys/append-terms.ts';
 import type { KeyAppend } from '../../src/keys/keys-types.ts';
 

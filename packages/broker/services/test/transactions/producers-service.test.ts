@@ -1,6 +1,6 @@
 import { type BrokerId, ErrorCode } from '@ottla/base';
+import { PlannedMetadata, root } from '@ottla/broker/testing';
 import { beforeEach, expect, test } from 'vitest';
-import { PlannedMetadata, root } from '../../../broker/test/support/planned-metadata.ts';
 import { producerIdWaitersMax } from '../../src/limits.ts';
 import { type ProducersContext, ProducersService } from '../../src/transactions/producers-service.ts';
 

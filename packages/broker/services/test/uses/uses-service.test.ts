@@ -1,8 +1,8 @@
 import { ErrorCode } from '@ottla/base';
+import { ann, PlannedMetadata, root } from '@ottla/broker/testing';
 import type { Caller } from '@ottla/login';
 import type { DeclareUsesRequest } from '@ottla/rpc';
 import { beforeEach, expect, test } from 'vitest';
-import { ann, PlannedMetadata, root } from '../../../broker/test/support/planned-metadata.ts';
 import { declaredUses } from '../../src/declared-uses.ts';
 import { declaredNameCharsMax, declaredUsesMax } from '../../src/limits.ts';
 import { UsesService } from '../../src/uses/uses-service.ts';

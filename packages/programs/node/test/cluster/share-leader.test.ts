@@ -1,10 +1,10 @@
 /** Kafka's requests of share groups while a partition moves. */
 import { Admin } from '@ottla/admin';
 import { ErrorCode } from '@ottla/base';
+import { TestClient } from '@ottla/broker/testing';
 import { ApiKey, type ShareFetchResponse } from '@ottla/kafka-protocol';
 import { nodeByteNetwork } from '@ottla/platform-node';
 import { expect, test } from 'vitest';
-import { TestClient } from '../../../../broker/broker/test/support/test-client.ts';
 import { startCluster } from '../../src/index.ts';
 
 test('a waiting fetch is answered with the next leader when its partition gets one (FAULT-208)', async () => {
