@@ -173,6 +173,5 @@ export function undoDelivery(
   if (isPostponed) table.setTrait(offset, Trait.ownTime, true);
   // Without a delivery, the record belongs to another pass of reads.
   if ((table.state(offset) & Flag.unread) !== 0) intake.markUnread(offset);
-  if (isPostponed) records.offerAfter(offset, delayMs);
-  else records.offer(offset, true);
+  records.offerAfter(offset, isPostponed ? delayMs : 0, !isPostponed);
 }

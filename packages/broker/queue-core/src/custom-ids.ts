@@ -10,6 +10,8 @@ export class CustomIds {
   readonly #offsets = new Map<string, readonly number[]>();
   /** The inverse of `#offsets`. */
   readonly #ids = new Map<number, string>();
+  /** The debounced records that were read behind another record with their id. A subset of `#ids`. */
+  readonly #debounced = new Set<number>();
   /**
    * Records that have ended while the log had unread records below `logEnd`. If record 5 ends while the read is at 1,000 and
    * the log ends at 9,000, then record 8,000 was added while 5 was unfinished.
@@ -42,6 +44,12 @@ export class CustomIds {
     return id !== undefined && this.offsetsOf(id)[0] !== offset;
   }
 
+  /** The newer debounced record that waits behind this one. */
+  replacementOf(offset: number): number | undefined {
+    const id = this.#debounced.size === 0 ? undefined : this.idOf(offset);
+    return id === undefined ? undefined : this.offsetsOf(id).find((one) => one > offset && this.#debounced.has(one));
+  }
+
   /** The finished record with this id that was unfinished when the record at `offset` was added. */
   endedAfter(id: string, offset: number): number | undefined {
     const ended = this.#ended.get(id);
@@ -55,8 +63,9 @@ export class CustomIds {
     this.#endedBytes = 0;
   }
 
-  add(offset: number, id: string): void {
+  add(offset: number, id: string, debounces: boolean): void {
     assert(!this.#ids.has(offset), 'the id of a record is added once');
+    if (debounces && this.#offsets.has(id)) this.#debounced.add(offset);
     this.#ids.set(offset, id);
     this.#offsets.set(id, this.offsetsOf(id).concat(offset));
     this.#bytes += bytesOf(id);
@@ -68,6 +77,7 @@ export class CustomIds {
     if (id === undefined) return undefined;
     const before = this.offsetsOf(id);
     this.#ids.delete(offset);
+    this.#debounced.delete(offset);
     this.#bytes -= bytesOf(id);
     if (before.length > 1)
       this.#offsets.set(

@@ -1,4 +1,5 @@
 /** Decides whether a new record is kept, if it has an id or is a copy. Each record is decided once, so a load or a redrive drops none. */
+import { replaceUntilDeadline } from './debounce.ts';
 import { Phase, Trait } from './record-table.ts';
 import type { Records } from './records.ts';
 import type { RecordOptions } from './types.ts';
@@ -12,23 +13,23 @@ export function dropIfDuplicate(
 ): boolean {
   const { customId, copyOf } = options;
   const { table, moves, unseen } = records;
-  if (copyOf === undefined) return dropIfIdIsTaken(records, offset, options);
+  if (copyOf === undefined) return dropIfIdIsTaken(records, offset, options, dueMs);
   if (moves.originalOf(offset) === copyOf && table.phase(copyOf) === Phase.finished) {
     records.takenIds.move(copyOf, offset);
     return false;
   }
   if (table.phase(copyOf) === Phase.finished && !moves.beganAt(copyOf) && unseen.has(copyOf)) {
-    if (dropIfIdIsTaken(records, offset, options)) return true;
+    if (dropIfIdIsTaken(records, offset, options, dueMs)) return true;
     moves.add(copyOf, offset, dueMs ?? 0);
     return false;
   }
   if (!moves.mayAdd(copyOf) || !isMovable(records, copyOf, customId, dueMs)) {
-    drop(records, offset, copyOf, customId);
+    records.dropDuplicate(offset, copyOf, customId);
     return true;
   }
   moves.add(copyOf, offset, table.hasOwnTime(copyOf) ? table.time(copyOf) : 0);
   records.takenIds.move(copyOf, offset);
-  drop(records, copyOf, offset, customId);
+  records.dropDuplicate(copyOf, offset, customId);
   return false;
 }
 
@@ -47,11 +48,11 @@ function isMovable(
   return phase === Phase.waiting || phase === Phase.available;
 }
 
-function dropIfIdIsTaken(records: Records, offset: number, options: RecordOptions): boolean {
+function dropIfIdIsTaken(records: Records, offset: number, options: RecordOptions, dueMs: number | undefined): boolean {
   const { customId } = options;
   if (customId === undefined) return false;
   const { table, ids, takenIds, now } = records;
-  const { keepsOneMore = false, debounces = false, periodMs, addedMs = now.wallMs } = options;
+  const { keepsOneMore = false, debounces = false, periodMs, maxWaitMs, addedMs = now.wallMs } = options;
   // A cancelled record that is still held stands for no other one. The new record only waits for its handler to stop.
   const unfinished = ids.offsetsOf(customId).filter((other) => !records.cancellations.has(other));
   const isHeld = (other: number | undefined): boolean => other !== undefined && table.phase(other) === Phase.held;
@@ -60,19 +61,15 @@ function dropIfIdIsTaken(records: Records, offset: number, options: RecordOption
   const ended = keepsOneMore ? undefined : ids.endedAfter(customId, offset);
   const original = takenIds.ownerOf(customId, offset, addedMs) ?? (replaces ? undefined : (unfinished.at(-1) ?? ended));
   if (original !== undefined) {
-    drop(records, offset, original, customId);
+    records.dropDuplicate(offset, original, customId);
     return true;
   }
   // Several records with one id are held if they were delivered before the group began to read options.
-  for (const other of unfinished)
-    if (!isHeld(other) && (debounces || table.has(other, Trait.keepsOneMore))) drop(records, other, offset, customId);
+  const replaced = unfinished.filter((other) => !isHeld(other) && (debounces || table.has(other, Trait.keepsOneMore)));
+  if (debounces && maxWaitMs !== undefined)
+    replaceUntilDeadline(records, { offset, customId, addedMs, dueMs, maxWaitMs }, replaced);
+  else for (const other of replaced) records.dropDuplicate(other, offset, customId);
   if (periodMs !== undefined)
     takenIds.take({ offset, customId, untilMs: addedMs + periodMs, expiresMs: Math.ceil(now.wallMs + periodMs) });
   return false;
-}
-
-function drop(records: Records, offset: number, duplicateOf: number, customId = ''): void {
-  records.totals.duplicate += 1;
-  records.addEvent(offset, { kind: 'duplicate', customId, duplicateOf });
-  records.finish(offset);
 }

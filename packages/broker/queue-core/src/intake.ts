@@ -1,3 +1,4 @@
+import { replaceFailed } from './debounce.ts';
 import { dropIfDuplicate } from './duplicates.ts';
 import { rereadOffsets } from './limits.ts';
 import { Flag, hasUnknownKey, Phase, Trait } from './record-table.ts';
@@ -162,7 +163,7 @@ export class Intake {
 
   /** False if the record has ended as a duplicate. */
   #applyOptions(offset: number, options: RecordOptions, dueMs: number | undefined): boolean {
-    const { priority = 0, deliveriesMax = 0, customId, keepsOneMore } = options;
+    const { priority = 0, deliveriesMax = 0, customId, keepsOneMore, debounces = false } = options;
     const records = this.#records;
     const { table } = records;
     const before = table.traits(offset);
@@ -175,7 +176,9 @@ export class Intake {
     // An undecided record has deliveries if the group has not read options for a while. A worker may hold it.
     const isNew = (before & Trait.undecided) !== 0 && table.deliveries(offset) === 0;
     if (isNew && dropIfDuplicate(records, offset, options, dueMs)) return false;
-    if (customId !== undefined) records.ids.add(offset, customId);
+    if (customId === undefined) return true;
+    if (debounces && !isNew) replaceFailed(records, offset, customId);
+    records.ids.add(offset, customId, debounces);
     return true;
   }
 }

@@ -77,6 +77,11 @@ export class Jobs {
     return ids.offsetsOf(customId).at(-1) ?? history.offsetOf(customId);
   }
 
+  /** Ends the period for which this id is taken. False if it has none. */
+  freeId(customId: string): boolean {
+    return this.#parts.records.takenIds.endPeriod(customId);
+  }
+
   failuresOf(offset: number): RecordFailures | undefined {
     return this.#parts.records.history.failures.of(offset);
   }
@@ -181,12 +186,8 @@ export class Jobs {
   /** Ends the delay or back-off of a record. It still waits for its key. */
   promote(offset: number): boolean {
     const { records } = this.#parts;
-    const { table } = records;
-    if (!this.isRead(offset) || table.phase(offset) !== Phase.waiting) return false;
-    table.setTrait(offset, Trait.ownTime, true);
-    table.setPhase(offset, Phase.available);
-    table.markDirty(pageOf(offset));
-    records.offer(offset);
+    if (!this.isRead(offset) || records.table.phase(offset) !== Phase.waiting) return false;
+    records.promote(offset);
     return true;
   }
 

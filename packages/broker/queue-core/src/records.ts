@@ -9,7 +9,7 @@ import { deadRecordsMin, estimatedBytes, reasonBytesMax, recordsPerStepMax } fro
 import { Moves } from './moves.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ReadyRecords } from './ready-records.ts';
-import { Flag, Phase, phaseMask, RecordTable, Trait } from './record-table.ts';
+import { Flag, Phase, pageOf, phaseMask, RecordTable, Trait } from './record-table.ts';
 import { Stalls } from './stalls.ts';
 import { TakenIds } from './taken-ids.ts';
 import type { Backoff, Cause, JobEvent, Moment, QueueRules, QueueTotals, WorkerProfile } from './types.ts';
@@ -160,11 +160,21 @@ export class Records {
     this.#waiting.push(untilMs, offset);
   }
 
-  /** The record must be available. */
-  offerAfter(offset: number, waitMs: number): void {
+  /** Ends the wait of a record before its time. */
+  promote(offset: number): void {
+    this.table.setTrait(offset, Trait.ownTime, true);
+    this.table.setPhase(offset, Phase.available);
+    this.table.markDirty(pageOf(offset));
+    this.offer(offset);
+  }
+
+  /** The record is back from a worker, and must be available. If a debounced record was added meanwhile, its data is outdated. */
+  offerAfter(offset: number, waitMs: number, keepsTurn = false): void {
     assert(this.table.phase(offset) === Phase.available, 'a back-off begins for an available record');
-    if (waitMs > 0) this.wait(offset, Math.ceil(this.now.wallMs + waitMs));
-    else this.offer(offset);
+    const replacement = this.ids.replacementOf(offset);
+    if (replacement !== undefined) this.dropDuplicate(offset, replacement, this.ids.idOf(offset));
+    else if (waitMs > 0) this.wait(offset, Math.ceil(this.now.wallMs + waitMs));
+    else this.offer(offset, keepsTurn);
   }
 
   /** Ends the waits and windows that are over, and forgets dead records that are too old. */
@@ -218,6 +228,13 @@ export class Records {
     this.checkpoints.delete(offset);
     this.endMoves(offset);
     this.#end(offset, Phase.finished);
+  }
+
+  /** Ends a record, because the one at `duplicateOf` runs in its place. */
+  dropDuplicate(offset: number, duplicateOf: number, customId = ''): void {
+    this.totals.duplicate += 1;
+    this.addEvent(offset, { kind: 'duplicate', customId, duplicateOf });
+    this.finish(offset);
   }
 
   /** The job must not run again, neither as an earlier record nor as another copy of a lost original. */

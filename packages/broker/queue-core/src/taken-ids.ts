@@ -19,6 +19,8 @@ interface TakenId {
 /**
  * The ids that stay taken for a period, also after their record has ended. They are stored, from feature level 13 on, because
  * the next leader reads no finished records, and retention may have deleted them.
+ *
+ * The deadline of a burst of debounced records is an entry too. Its `untilMs` is 0, so it makes no record a duplicate.
  */
 export class TakenIds {
   readonly list: StoredList<TakenId> = new StoredList<TakenId>(ListKind.takenIds, {
@@ -47,6 +49,23 @@ export class TakenIds {
 
   take(values: Omit<TakenId, 'sequence'>): void {
     this.#index(this.list.append(values));
+  }
+
+  /** The record at `offset` is the newest of its burst, and is due by `deadlineMs` at the latest. */
+  noteDeadline(offset: number, customId: string, deadlineMs: number): void {
+    this.take({ offset, customId, untilMs: 0, expiresMs: deadlineMs });
+  }
+
+  deadlineOf(offset: number): number | undefined {
+    const entry = this.#entryOf.get(offset);
+    return entry?.untilMs === 0 ? entry.expiresMs : undefined;
+  }
+
+  /** False if the id has no period. */
+  endPeriod(customId: string): boolean {
+    const hasPeriod = (this.#entryOf.get(customId)?.untilMs ?? 0) > 0;
+    if (hasPeriod) this.release(customId);
+    return hasPeriod;
   }
 
   move(fromOffset: number, offset: number): void {

@@ -223,6 +223,8 @@ export interface RecordOptions {
   readonly keepsOneMore?: boolean | undefined;
   /** The record replaces the unfinished ones with its id, and runs after a held one. */
   readonly debounces?: boolean | undefined;
+  /** With `debounces`: the record is due at most this long after the first record of its burst was added. */
+  readonly maxWaitMs?: number | undefined;
   /** The id stays taken for this long from `addedMs` on, also after the record has ended. */
   readonly periodMs?: number | undefined;
   /** The record is a copy of the one at this offset, and takes its place if that one still waits. Otherwise it is dropped. */

@@ -11,6 +11,8 @@
 import { isValidPosition, type TopicLife } from './topic-life.ts';
 
 const tagDigits = 12;
+/** A `customId` such as `2026-10` may start with this number or a higher one, because hardly any queue has such a partition. */
+const customIdNumberMin = 1_000;
 
 /** The parts of a job's id. */
 export interface JobPosition {
@@ -32,10 +34,16 @@ export function jobIdOf(life: TopicLife, partition: number, offset: number, isUn
   return `${partition}-${offset}@${addedIn.id.slice(-tagDigits)}`;
 }
 
-/** Undefined if the text has another form, as a `customId` has. */
+/** Undefined if the text has another form, as most `customId`s have. */
 export function parseJobId(id: string): JobPosition | undefined {
   const [, partition, offset, lifeTag] = /^(\d{1,9})-(\d{1,15})(?:@([0-9a-f]{12}))?$/.exec(id) ?? [];
   return offset === undefined ? undefined : { partition: Number(partition), offset: Number(offset), lifeTag };
+}
+
+/** Whether the text can be a `customId`. If it also names a partition that the topic has, it is the id of a job there. */
+export function mayBeCustomId(id: string): boolean {
+  const position = parseJobId(id);
+  return position === undefined || (position.lifeTag === undefined && position.partition >= customIdNumberMin);
 }
 
 /** Whether the present incarnation still has this job at its offset. Otherwise the job is gone, and the offset may hold another one. */

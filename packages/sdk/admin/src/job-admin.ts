@@ -1,5 +1,13 @@
 /** The jobs part of the admin client. Its calls go to the leaders of the topic. */
-import { isJobOf, type JobPosition, jobIdOf, parseJobId, type RpcMethod, type TopicLife } from '@ottla/base';
+import {
+  isJobOf,
+  type JobPosition,
+  jobIdOf,
+  mayBeCustomId,
+  parseJobId,
+  type RpcMethod,
+  type TopicLife,
+} from '@ottla/base';
 import {
   type AbortOptions,
   type CallGuard,
@@ -9,6 +17,7 @@ import {
   leaderlessError,
   objectArgument,
   RequestFailedError,
+  shown,
   type TopicView,
   textArgument,
   wordArgument,
@@ -152,6 +161,25 @@ export class JobAdmin {
   }
 
   /**
+   * Ends the `deduplicateFor` period of a `customId`. An unfinished job keeps the id until it finishes. Resolves with
+   * false if the id has no period.
+   */
+  freeId(customId: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('freeId', options, async () => {
+      if (!mayBeCustomId(textArgument('customId', customId)))
+        throw new InvalidOptionError(`${shown(customId)} is the id of a job; freeId takes its customId`);
+      return this.#change(customId, 'freeId').catch((cause: unknown) => {
+        if (kafkaErrorOf(cause) !== 'INVALID_REQUEST') throw cause;
+        throw new RequestFailedError(`id ${customId} was not freed, because a node is too old; upgrade it to 0.9.0`, {
+          cause,
+          kafkaError: 'UNSUPPORTED_VERSION',
+          outcome: 'definitelyFailed',
+        });
+      });
+    });
+  }
+
+  /**
    * Cancels the ready and blocked jobs that were added before this call, and also delayed ones if `delayed` is set. With `state`,
    * it removes the jobs in exactly those states. Resolves with the number of jobs.
    */
@@ -267,9 +295,15 @@ export class JobAdmin {
 
   /** Like `checkOptions`, but also resolves with whether the feature level supports `deduplicateFor` and `debounce`. */
   hasIdPeriods(options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('hasIdPeriods', options, async () => {
+    return this.#guard.run('hasIdPeriods', options, async () => (await this.optionSupport()).hasIdPeriods);
+  }
+
+  /** Like `hasIdPeriods`, but also resolves with whether the feature level supports `maxWait`. */
+  optionSupport(options?: AbortOptions): Promise<{ readonly hasIdPeriods: boolean; readonly hasMaxWait: boolean }> {
+    return this.#guard.run('optionSupport', options, async () => {
       const about = `use options of jobs on ${this.#topic}`;
-      return (await this.#context.connection.readAny(jobsService.checkJobOptions, {}, about)).hasIdPeriods === true;
+      const response = await this.#context.connection.readAny(jobsService.checkJobOptions, {}, about);
+      return { hasIdPeriods: response.hasIdPeriods === true, hasMaxWait: response.hasMaxWait === true };
     });
   }
 
@@ -311,7 +345,7 @@ export class JobAdmin {
   whyGone(id: string, options?: AbortOptions): Promise<string | undefined> {
     return this.#guard.run('whyGone', options, async () => {
       const position = parseJobId(id);
-      if (position === undefined) return undefined;
+      if (position === undefined || mayBeCustomId(id)) return undefined;
       const life = await this.life();
       if (isJobOf(life, position)) return undefined;
       return `job ${id} is gone: topic ${this.#topic} was restored from a point before it, or was created again. Add the job again if it must run`;
@@ -327,14 +361,14 @@ export class JobAdmin {
     return topic;
   }
 
-  async #change(id: string, change: 'cancel' | 'promote', active = false): Promise<boolean> {
+  async #change(id: string, change: 'cancel' | 'promote' | 'freeId', active = false): Promise<boolean> {
     const responses = await Promise.all(
       (await this.#namesOf(id)).map((name) =>
         this.#call(
           name.partition,
           jobsService.changeJob,
           (life) => ({ ...nameIn(life, name), change: JobChange[change], active: active || undefined }),
-          `${change} job ${id}`,
+          change === 'freeId' ? `free id ${id}` : `${change} job ${id}`,
         ),
       ),
     );
@@ -351,14 +385,12 @@ export class JobAdmin {
   /** A job with a `customId` is in the partition of its key, so all partitions are asked. */
   async #namesOf(id: string): Promise<JobName[]> {
     const position = parseJobId(textArgument('the id of a job', id));
-    if (position === undefined)
-      return Array.from({ length: await this.partitionCount() }, (_, partition) => ({
-        partition,
-        offset: 0,
-        customId: id,
-      }));
-    const isKnown = this.#context.metadata.view.topics.get(this.#topic)?.partitions[position.partition] !== undefined;
-    return isKnown || position.partition < (await this.partitionCount()) ? [position] : [];
+    const known = this.#context.metadata.view.topics.get(this.#topic)?.partitions ?? [];
+    if (position !== undefined && position.partition < known.length) return [position];
+    const count = await this.partitionCount();
+    if (position !== undefined && position.partition < count) return [position];
+    if (!mayBeCustomId(id)) return [];
+    return Array.from({ length: count }, (_, partition) => ({ partition, offset: 0, customId: id }));
   }
 
   #call<Request extends { readonly queue?: JobPartition | undefined }, Response>(

@@ -1,14 +1,12 @@
 /** The queues part of the admin client. */
-import { isJobOf, parseJobId } from '@ottla/base';
+import { isJobOf, mayBeCustomId, parseJobId } from '@ottla/base';
 import {
   type AbortOptions,
   type CallGuard,
   flagOption,
-  InvalidOptionError,
   OttlaClientError,
   objectArgument,
   RequestFailedError,
-  shown,
   textArgument,
 } from '@ottla/client-core';
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
@@ -198,17 +196,16 @@ export class QueueAdmin {
   }
 
   /**
-   * Delivers the dead records to this group again, or only the one with the given id, such as "0-42". Resolves with the
-   * number of records.
+   * Delivers the dead records to this group again, or only the one with the given id, such as "0-42", or `customId`.
+   * Resolves with the number of records.
    */
   redrive(group: string, topic: string, jobId?: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('redrive', options, async () => {
-      const one = jobId === undefined ? undefined : parseJobId(jobId);
-      if (jobId !== undefined && one === undefined)
-        throw new InvalidOptionError(
-          `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42. For a customId, look the job up and use its id`,
-        );
       const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
+      const isCustomId = jobId !== undefined && mayBeCustomId(textArgument('the id of the job', jobId));
+      const id = isCustomId ? (await this.jobs(group, topic).get(jobId, { record: false }))?.id : jobId;
+      if (isCustomId && id === undefined) return 0;
+      const one = id === undefined ? undefined : parseJobId(id);
       const life = one && (await this.jobs(group, topic).life());
       if (one !== undefined && life !== undefined && !isJobOf(life, one)) return 0;
       const job = { partition: one?.partition, offset: one?.offset, lifeId: life?.id };

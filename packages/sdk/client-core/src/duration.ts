@@ -69,3 +69,8 @@ export function jobMsOf(name: string, duration: Duration, least: number, most: n
     `${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds${most === delayMsMax ? ' (366 days)' : ''}, as a number or as text such as '15m'`,
   );
 }
+
+/** The delay of a job. A negative number counts as 0, because `dueMs - Date.now()` is negative once that time has passed. */
+export function delayMsOf(name: string, delay: Duration): number {
+  return jobMsOf(name, typeof delay === 'number' ? Math.max(0, delay) : delay, 0, delayMsMax);
+}

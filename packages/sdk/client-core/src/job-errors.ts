@@ -1,8 +1,7 @@
 /** The errors of queues. They are here so that `ottla` can export them without loading that package. */
 import { PortableError } from '@ottla/base';
-import { type Duration, jobMsOf } from './duration.ts';
+import { type Duration, delayMsOf } from './duration.ts';
 import { OttlaClientError } from './errors/client-error.ts';
-import { delayMsMax } from './limits.ts';
 
 /** Throw this from a handler if retrying would not help. The message is stored in the dead-letter record. */
 export class RejectJobError extends PortableError {
@@ -21,7 +20,7 @@ export class RetryLaterError extends PortableError {
 
   constructor(delay: Duration) {
     super('the handler asks to get the job again later');
-    this.delayMs = jobMsOf('the delay of a RetryLaterError', delay, 0, delayMsMax);
+    this.delayMs = delayMsOf('the delay of a RetryLaterError', delay);
   }
 }
 

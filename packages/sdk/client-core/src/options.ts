@@ -33,19 +33,19 @@ export interface ClientOptions<Time extends Duration = number> {
   /** Encrypts all connections. `true` trusts Node's default CAs. Default: plain text. */
   readonly tls?: boolean | TlsOptions | undefined;
   /** A name for the server's logs. Default: `ottla-client`. */
-  readonly clientId?: string;
+  readonly clientId?: string | undefined;
   /** The login: `{ username, password }`, or `{ token }` with a token or a function that returns one. Default: none. */
   readonly sasl?: SaslOptions | undefined;
   /** The timeout for each request. Default: 30 000. */
-  readonly requestTimeoutMs?: Time;
+  readonly requestTimeoutMs?: Time | undefined;
   /** The maximum age of the metadata about topics and leaders. Default: 300 000. */
-  readonly metadataMaxAgeMs?: Time;
+  readonly metadataMaxAgeMs?: Time | undefined;
   /** The delay before the first retry. Default: 100. */
-  readonly retryBackoffMs?: Time;
+  readonly retryBackoffMs?: Time | undefined;
   /** The maximum delay between retries. Default: 1 000. */
-  readonly retryBackoffMaxMs?: Time;
+  readonly retryBackoffMaxMs?: Time | undefined;
   /** Receives the client's log events. Default: warnings and errors are printed on standard error. */
-  readonly logger?: Logger;
+  readonly logger?: Logger | undefined;
   /**
    * The `@opentelemetry/api` module. If set, producers, consumers, queues and streams create spans, and propagate the
    * trace context in record headers. Default: no tracing.

@@ -70,6 +70,7 @@ const immediateWrites = [
   'cancel',
   'promote',
   'drain',
+  'freeId',
   'redrive',
   'removeDead',
   'unschedule',

@@ -22,19 +22,19 @@ export interface QueueModuleOptions<Time extends Duration = number> extends Omit
    */
   readonly client?: Client | undefined;
   /** Set to false in a process that only adds jobs, so that its processors start no workers. Default: true. */
-  readonly workers?: boolean;
+  readonly workers?: boolean | undefined;
   /**
    * How long a shutdown waits for active jobs. Then they go to other workers, without using up an attempt. Default:
    * 30 000.
    */
-  readonly closeTimeoutMs?: Time;
+  readonly closeTimeoutMs?: Time | undefined;
 }
 
 export interface RegisterQueueOptions<Time extends Duration = number> extends QueueOptions<Time> {
   /** The name for `@InjectQueue` and `@Processor`. */
   readonly name: string;
   /** The name of the topic, or a typed topic. Default: `name`. */
-  readonly topic?: string | QueueTopic<never, never, unknown, unknown>;
+  readonly topic?: string | QueueTopic<never, never, unknown, unknown> | undefined;
 }
 
 type AnyQueue = Queue<never, never, unknown, unknown>;

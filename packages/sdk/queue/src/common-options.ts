@@ -24,6 +24,9 @@ export function withCommonOptions<Data, Key>(
     const hasTime = timeNames.some((name) => merged[name] !== undefined);
     for (const [name, value] of common)
       if (merged[name] === undefined && !(hasTime && timeNames.includes(name))) merged[name] = value;
+    // A job with its own `delay` has no use for the limit of a common `debounce`.
+    if (merged.debounce === undefined && options.debounce !== undefined)
+      Object.assign(merged, { maxWait: job.maxWait });
     if (job.headers === undefined || options.headers === undefined) return merged;
     return { ...merged, headers: new Map([...headerEntries(options.headers), ...headerEntries(job.headers)]) };
   });

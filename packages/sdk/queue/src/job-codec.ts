@@ -12,6 +12,7 @@ import {
 } from '@ottla/client-core';
 import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
+import { type Priority, priorities } from './options.ts';
 import { reasonOf } from './thrown.ts';
 
 /** A topic with its serializers, as `defineTopic` returns it. */
@@ -23,6 +24,8 @@ export interface QueueTopic<Data, Key, Received, ReceivedKey> {
 
 /** A job with its state. */
 export interface JobInfo<Data = unknown, Key = string | null, Result = unknown> extends JobStatus {
+  /** The `priority` that was passed to `add`, or 'normal'. */
+  readonly priority: Priority;
   /** The handler's return value, if the queue keeps results. */
   readonly result: Result | undefined;
   /** The job's data. Undefined if the record is no longer in the topic, or cannot be deserialized. */
@@ -107,8 +110,10 @@ export function deserialize(topic: AnyTopic, part: 'key' | 'value', record: Cont
 
 export async function decodeJob(
   topic: AnyTopic,
-  { record, ...status }: JobDescription,
+  { record, ...described }: JobDescription,
 ): Promise<JobInfo<unknown, unknown>> {
+  // Another producer may have written an invalid header, which the queue ignores.
+  const status = { ...described, priority: priorities.find((one) => one === described.priority) ?? 'normal' };
   if (record === undefined) return { ...status, key: undefined, data: undefined };
   await loadSchemas(topic, record);
   try {

@@ -1,7 +1,7 @@
 /** The options of a job as the headers of its record. Nodes follow its time, priority, id and attempts; workers the others. */
-import { backoffMs, parseJobId } from '@ottla/base';
+import { backoffMs, mayBeCustomId } from '@ottla/base';
 import { durationOption, flagOption, InvalidOptionError, shown, textArgument, wordArgument } from '@ottla/client-core';
-import { msOf } from './duration.ts';
+import { type Duration, msOf } from './duration.ts';
 import { customIdBytesMax, delayMsMax, timeoutMsMax } from './limits.ts';
 import { type AddOptions, type Backoff, checkAttempts, checkBackoff, given, priorities } from './options.ts';
 
@@ -14,6 +14,7 @@ export const jobHeaders = {
   keepOneMore: 'ottla-keep-one-more',
   periodMs: 'ottla-deduplicate-ms',
   debounce: 'ottla-debounce',
+  maxWaitMs: 'ottla-max-wait-ms',
   copyOf: 'ottla-copy-of',
   priority: 'ottla-priority',
   attempts: 'ottla-attempts',
@@ -35,6 +36,7 @@ export function headersOf(options: AddOptions<unknown>, dueMs: number | undefine
   if (timeout !== undefined) texts.push([jobHeaders.timeoutMs, String(msOf('timeout', timeout, 1, timeoutMsMax))]);
   const duplicates = duplicatesHeaderOf(options);
   if (duplicates !== undefined) texts.push(duplicates);
+  if (options.maxWait !== undefined) texts.push([jobHeaders.maxWaitMs, String(maxWaitMsOf(options.maxWait, options))]);
   if (!needsJobOptions(options)) return texts;
   return [
     ...texts,
@@ -64,6 +66,7 @@ export const idHeaders: readonly string[] = [
   jobHeaders.keepOneMore,
   jobHeaders.periodMs,
   jobHeaders.debounce,
+  jobHeaders.maxWaitMs,
   jobHeaders.copyOf,
 ];
 
@@ -90,16 +93,28 @@ function duplicatesHeaderOf(options: AddOptions<unknown>): [string, string] | un
   return [jobHeaders.periodMs, String(durationOption('deduplicateFor', deduplicateFor, 1, delayMsMax))];
 }
 
+function maxWaitMsOf(maxWait: Duration, { debounce }: AddOptions<unknown>): number {
+  if (debounce === undefined) throw new InvalidOptionError('maxWait limits the wait of debounce; set both, or neither');
+  const maxWaitMs = durationOption('maxWait', maxWait, 1, delayMsMax);
+  if (maxWaitMs < durationOption('debounce', debounce, 0, delayMsMax))
+    throw new InvalidOptionError(`maxWait is ${shown(maxWait)}; it must be at least as long as debounce`);
+  return maxWaitMs;
+}
+
 function checkCustomId(id: string): string {
-  if (/^\d+-\d+$/.test(textArgument('customId', id)) || parseJobId(id) !== undefined)
-    throw new InvalidOptionError(
-      `customId is ${shown(id)}, which looks like a partition and an offset; put a word before it`,
-    );
+  if (!mayBeCustomId(textArgument('customId', id))) throw looksLikeJobId(id);
   if (Buffer.byteLength(id) > customIdBytesMax || /[\p{Cs}\ufffd]/u.test(id))
     throw new InvalidOptionError(
       `customId must be valid text of at most ${customIdBytesMax} bytes; use a hash of a longer one`,
     );
   return id;
+}
+
+/** A lookup could not tell such a `customId` from the id of another job. */
+export function looksLikeJobId(id: string): Error {
+  return new InvalidOptionError(
+    `customId is ${shown(id)}, which looks like a partition and an offset; put a word before it`,
+  );
 }
 
 function backoffText(backoff: Backoff): string {

@@ -1,4 +1,4 @@
-import { partitionOfKey, type Timer } from '@ottla/base';
+import { parseJobId, partitionOfKey, type Timer } from '@ottla/base';
 import {
   abortable,
   type ClientOptions,
@@ -18,7 +18,7 @@ import {
 import { Producer } from '@ottla/producer';
 import { samePartitionCheck } from './call-checks.ts';
 import { type AnyTopic, encodeJob, type JobRecord, keepJob } from './job-codec.ts';
-import { headersOf, needsJobOptions } from './job-headers.ts';
+import { headersOf, looksLikeJobId, needsJobOptions } from './job-headers.ts';
 import { partitionCountAgeMsMax, stalledAddMs } from './limits.ts';
 import { type AddManyOptions, dueMsOf, type NewJob } from './options.ts';
 import type { OptionSupport, SetUp } from './set-up.ts';
@@ -119,6 +119,7 @@ export class JobSender {
     this.#prepared ??= this.#prepare();
     const hasOptions = jobs.some(needsJobOptions);
     const needsIdPeriods = hasOptions && jobs.some((job) => (job.deduplicateFor ?? job.debounce) !== undefined);
+    const needsMaxWait = needsIdPeriods && jobs.some((job) => job.maxWait !== undefined);
     if (hasOptions) this.#prepared = this.#withPartitions(this.#prepared);
     const prepared = this.#prepared;
     this.#pending += 1;
@@ -130,8 +131,10 @@ export class JobSender {
       let placed = records ?? encode();
       if (hasOptions && support !== undefined) {
         if (support.status === 'rejected') throw support.reason;
-        const { partitions, hasIdPeriods } = support.value;
-        if (needsIdPeriods && !hasIdPeriods) throw noIdPeriods();
+        const { partitions, hasIdPeriods, hasMaxWait } = support.value;
+        if (needsMaxWait && !hasMaxWait) throw levelTooLow('maxWait needs feature level 14', '0.9.0');
+        if (needsIdPeriods && !hasIdPeriods)
+          throw levelTooLow('deduplicateFor and debounce need feature level 13', '0.8.0');
         placed = placed.map((record, index) => this.#placeById(record, checked[index]?.customId, partitions));
       }
       const writing = write(placed);
@@ -165,6 +168,7 @@ export class JobSender {
   /** Each partition finds its own duplicates, so jobs with one id must meet there. A key takes precedence, for the order of its jobs. */
   #placeById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
     if (customId === undefined) return record;
+    if ((parseJobId(customId)?.partition ?? Infinity) < partitions) throw looksLikeJobId(customId);
     const partition = partitionOfKey(record.key ?? Buffer.from(customId), partitions);
     this.#checkPartition(customId, partition, partitions);
     return record.key === null ? { ...record, partition } : record;
@@ -227,9 +231,9 @@ function nameOwnTimeout(error: unknown, timeoutMs: number): void {
     error.message = error.message.replace(`${option} (${timeoutMs} ms)`, `addTimeout (${timeoutMs} ms)`);
 }
 
-function noIdPeriods(): Error {
+function levelTooLow(need: string, version: string): Error {
   return new RequestFailedError(
-    'deduplicateFor and debounce need feature level 13, so the job is not stored; upgrade the nodes to 0.8.0, and run "ottla cluster upgrade --execute"',
+    `${need}, so the job is not stored; upgrade the nodes to ${version}, and run "ottla cluster upgrade --execute"`,
     { kafkaError: 'UNSUPPORTED_VERSION', outcome: 'definitelyFailed' },
   );
 }

@@ -64,8 +64,8 @@ export type JobHandler<Data = unknown, Key = string | null, Result = unknown> = 
 export interface BatchJob<Data = unknown, Key = string | null, Result = unknown> extends Job<Data, Key> {
   /** Fails only this job, as if its own handler had thrown the error. */
   readonly fail: (error: unknown) => void;
-  /** Completes this job with a result, even if the handler throws or times out afterwards. It does not undo `fail`. */
-  readonly complete: (result: Result) => void;
+  /** Completes this job, with a result if you pass one, even if the handler throws or times out afterwards. It does not undo `fail`. */
+  readonly complete: (result?: Result) => void;
 }
 
 /** Processes several jobs. Returning completes them, and throwing fails them, except those on which you called `fail` or `complete`. */

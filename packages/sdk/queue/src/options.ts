@@ -4,6 +4,7 @@ import {
   type AbortOptions,
   type ClientOptions,
   clientOptionNames,
+  delayMsOf,
   durationOption,
   type InDatabase,
   InvalidOptionError,
@@ -37,13 +38,13 @@ export interface RateLimit {
 /** The delay between a job's attempts. */
 export interface Backoff {
   /** 'exponential' doubles the delay after each attempt. Default: 'exponential'. */
-  readonly type?: 'fixed' | 'exponential';
+  readonly type?: 'fixed' | 'exponential' | undefined;
   /** The delay after the first attempt. Default: 1 s. */
-  readonly delay?: Duration;
+  readonly delay?: Duration | undefined;
   /** The maximum delay. Default: 1 h. */
-  readonly maxDelay?: Duration;
+  readonly maxDelay?: Duration | undefined;
   /** Each delay is randomly shortened by up to this fraction, from 0 to 1. Default: 0.2. */
-  readonly jitter?: number;
+  readonly jitter?: number | undefined;
 }
 
 /**
@@ -52,52 +53,52 @@ export interface Backoff {
  */
 export interface QueueOptions<Time extends Duration = number> extends ClientOptions<Time>, WriteLimits {
   /** The share group. Each group gets every job. Default: the name of the topic. */
-  readonly group?: string;
+  readonly group?: string | undefined;
   /**
    * The number of partitions, if the queue creates the topic. Any number of workers can share one partition. Default:
    * the cluster's default.
    */
-  readonly partitions?: number;
+  readonly partitions?: number | undefined;
   /** How long `add` and `schedule` keep retrying if the cluster does not respond. Default: 30 s. */
-  readonly addTimeout?: Duration;
+  readonly addTimeout?: Duration | undefined;
   /**
    * Whether job ids always include the topic's incarnation, as in "0-42@1a2b3c4d5e6f". If the topic is recreated, its
    * jobs then get different ids. Default: false.
    */
-  readonly uniqueIds?: boolean;
+  readonly uniqueIds?: boolean | undefined;
   /** The maximum number of attempts for a job, from 1 to 255. Default: 5. */
-  readonly attempts?: number;
+  readonly attempts?: number | undefined;
   /** The delay between attempts. Default: exponential, starting at 1 s. */
-  readonly backoff?: Backoff;
+  readonly backoff?: Backoff | undefined;
   /**
    * How long a job stays locked after its worker stops responding. Locks are renewed while handlers run, and a handler
    * may block the event loop for up to this long. Default: 30 s.
    */
-  readonly lockDuration?: Duration;
+  readonly lockDuration?: Duration | undefined;
   /**
    * How often a job runs again after its worker has crashed or lost its lock, from 0 to 255. Such a stall uses no attempt,
    * and one more fails the job permanently. With `false`, a stall uses an attempt. Default: false.
    */
   readonly maxStalls?: number | false | undefined;
   /** Whether a job with a key waits until the previous job with that key is completed or dead. Default: true. */
-  readonly orderByKey?: boolean;
+  readonly orderByKey?: boolean | undefined;
   /**
    * The topic for jobs that have failed permanently. With false, these jobs are counted and dropped. Default: "dlq."
    * followed by the group name.
    */
-  readonly deadLetterTopic?: string | false;
+  readonly deadLetterTopic?: string | false | undefined;
   /** A rate limit shared by all workers and partitions. `false` removes the limit. Default: none. */
-  readonly rateLimit?: RateLimit | false;
+  readonly rateLimit?: RateLimit | false | undefined;
   /**
    * A separate rate limit for each key. A key that has reached its limit does not hold up other keys. Also set
    * `orderByKey: false`, unless jobs with the same key must run in order.
    */
-  readonly keyRateLimit?: RateLimit | false;
+  readonly keyRateLimit?: RateLimit | false | undefined;
   /**
    * How many jobs with the same key can run at once. `false` removes the limit. A value above 1 turns `orderByKey`
    * off. Any other value turns it on, unless you also pass `orderByKey: false`.
    */
-  readonly keyConcurrency?: number | false;
+  readonly keyConcurrency?: number | false | undefined;
   /**
    * How many jobs can run at once, across all workers. Each partition gets a fixed share, so it must be at least the number of
    * partitions. `false` removes the limit. See also `Queue.setMaxActive`. Default: none.
@@ -116,7 +117,7 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
    */
   readonly keep?: KeepOptions | undefined;
   /** Like `keep.completed`, but it leaves the topic's retention as it is. Default: false. */
-  readonly keepResults?: Duration | false;
+  readonly keepResults?: Duration | false | undefined;
 }
 
 /** Job options that also apply to schedules. */
@@ -149,7 +150,7 @@ export interface AddOptions<Key = string> extends JobOptions {
   readonly keepOneMore?: boolean | undefined;
   /**
    * Keeps the `customId` taken for this long after the job was added, up to a year, even if the job finishes sooner.
-   * Cancelling the job frees the id.
+   * Cancelling the job frees the id, and so does `freeId`.
    *
    * @example
    * await queue.add('invoice paid', { customId: 'event-42', deduplicateFor: '3d' });
@@ -157,15 +158,20 @@ export interface AddOptions<Key = string> extends JobOptions {
   readonly deduplicateFor?: Duration | undefined;
   /**
    * Delays the job by this long, and replaces any waiting job with the same `customId`. So only the last job of a burst
-   * runs. If a job with that id is already running, the new job runs after it.
+   * runs. If a job with that id is already running, the new job runs after it, and in place of its retries.
    *
    * @example
    * await queue.add('reindex', { customId: 'draft-7', debounce: '5s' });
    */
   readonly debounce?: Duration | undefined;
+  /**
+   * With `debounce`: the job is due at most this long after the first job of its burst was added, even if jobs keep
+   * arriving. Default: no limit.
+   */
+  readonly maxWait?: Duration | undefined;
   /** Jobs with the same key run one at a time, in the order in which they were added. */
   readonly key?: Key | undefined;
-  /** How long to wait before the first attempt, up to a year. Later jobs with the same key wait too. */
+  /** How long to wait before the first attempt, up to a year. A negative number counts as 0. Later jobs with the same key wait too. */
   readonly delay?: Duration | undefined;
   /** Like `delay`, but as a point in time. */
   readonly at?: Date | number | undefined;
@@ -185,9 +191,9 @@ export interface NewJob<Data = unknown, Key = string> extends Omit<AddOptions<Ke
 
 export interface WorkOptions<Data = unknown, Key = string | null> {
   /** How many handlers run at once. Default: 1. */
-  readonly concurrency?: number;
+  readonly concurrency?: number | undefined;
   /** If an attempt takes longer than this, it fails and its signal is aborted. Default: no limit. */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /**
    * Returns the delay after a failed attempt, whose number starts at 1. With undefined, the queue's `backoff` applies. It is not
    * called for a job that has its own `backoff`, or that will not be retried.
@@ -202,7 +208,7 @@ export interface WorkOptions<Data = unknown, Key = string | null> {
    * Called with the error and the job for each failed attempt, and without a job for errors of the worker itself.
    * Default: logs a warning.
    */
-  readonly onError?: (error: unknown, job: Job<Data, Key> | undefined) => unknown;
+  readonly onError?: ((error: unknown, job: Job<Data, Key> | undefined) => unknown) | undefined;
   /**
    * Called when this worker gets a job that has just stalled, in a queue with `maxStalls`. If that was one stall too
    * many, `onError` is called next, and the handler is not. Default: logs a warning.
@@ -213,15 +219,15 @@ export interface WorkOptions<Data = unknown, Key = string | null> {
 /** When a schedule runs. Set either `cron` or `every`. */
 export interface ScheduleTimes<Key = string> extends JobOptions {
   /** A cron expression with five fields, or six if the first is for seconds. */
-  readonly cron?: string;
+  readonly cron?: string | undefined;
   /** The time zone for `cron`, such as 'Europe/Berlin'. Default: UTC. */
-  readonly timeZone?: string;
+  readonly timeZone?: string | undefined;
   /** The interval between runs, at least 1 s. */
-  readonly every?: Duration;
+  readonly every?: Duration | undefined;
   /** The key of the scheduled jobs. With a key, each run waits for the previous one. */
-  readonly key?: Key;
+  readonly key?: Key | undefined;
   /** Whether to skip a run while an earlier one is unfinished. Default: false. */
-  readonly skipIfUnfinished?: boolean;
+  readonly skipIfUnfinished?: boolean | undefined;
 }
 
 const event = 'queue.option.unknown';
@@ -286,6 +292,7 @@ export const commonJobNames: Readonly<Record<keyof CommonJobOptions, true>> = {
   keepOneMore: true,
   deduplicateFor: true,
   debounce: true,
+  maxWait: true,
   ...jobOptionNames,
 };
 
@@ -324,7 +331,7 @@ export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | u
       throw new InvalidOptionError('debounce is the delay of the job; leave out delay and at');
     return nowMs + durationOption('debounce', debounce, 0, delayMsMax);
   }
-  if (at === undefined) return delay === undefined ? undefined : nowMs + msOf('delay', delay, 0, delayMsMax);
+  if (at === undefined) return delay === undefined ? undefined : nowMs + delayMsOf('delay', delay);
   if (delay !== undefined) throw new InvalidOptionError('a job has either delay or at');
   const atMs = typeof at === 'string' ? Number.NaN : Math.ceil(Number(at));
   if (Number.isNaN(atMs))

@@ -1,8 +1,9 @@
 /** Jobs with the option `db`. `add` only writes them to the outbox, and the relay later does the steps that need the cluster. */
-import { parseJobId } from '@ottla/base';
+import { mayBeCustomId } from '@ottla/base';
 import {
   type AbortOptions,
   type ClientPlatform,
+  clientOptionNames,
   type Duration,
   errorOfLoad,
   hasDatabase,
@@ -15,11 +16,20 @@ import {
   resolveClientOptions,
   type SharedResources,
   textArgument,
+  writeLimitNames,
 } from '@ottla/client-core';
 import { type AnyTopic, encodeJob, keepJob } from './job-codec.ts';
 import { headersOf, jobHeaders } from './job-headers.ts';
 import type { JobSender } from './job-sender.ts';
-import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob, type QueueOptions } from './options.ts';
+import { delayMsMax } from './limits.ts';
+import {
+  type AddManyOptions,
+  type AddOptions,
+  dueMsOf,
+  type NewJob,
+  type QueueOptions,
+  queueOptionNames,
+} from './options.ts';
 import type { SetUp } from './set-up.ts';
 
 interface OutboxJobsParts {
@@ -32,19 +42,10 @@ interface OutboxJobsParts {
 }
 
 /** The options that the first `add` stores in the cluster. */
-const setUpOptions: readonly string[] = [
-  'group',
-  'partitions',
-  'attempts',
-  'backoff',
-  'lockDuration',
-  'orderByKey',
-  'deadLetterTopic',
-  'rateLimit',
-  'keyRateLimit',
-  'keyConcurrency',
-  'keepResults',
-];
+const setUpOptions: readonly string[] = Object.keys(queueOptionNames.names).filter(
+  (name) =>
+    !(name in clientOptionNames.names || name in writeLimitNames || name === 'addTimeout' || name === 'uniqueIds'),
+);
 
 export class OutboxJobs {
   readonly #parts: OutboxJobsParts;
@@ -117,7 +118,7 @@ export class OutboxJobs {
   /** The same for the job of any process. */
   async whenPublished(id: string, timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
     const outbox = this.#shared?.outbox;
-    if (outbox?.isOpen() === true && parseJobId(textArgument('id', id)) === undefined)
+    if (outbox?.isOpen() === true && mayBeCustomId(textArgument('id', id)))
       await outbox.published(this.#parts.topic.name, id, { timeoutMs, signal });
   }
 
@@ -137,7 +138,7 @@ export class OutboxJobs {
       const bytes = headers.findLast(([name]) => name === header)?.[1] ?? undefined;
       return bytes && Buffer.from(bytes).toString();
     };
-    const dueMs = Number(textOf(jobHeaders.dueMs));
+    const delayMs = Math.ceil(Number(textOf(jobHeaders.dueMs)) - this.#parts.platform.clock.wallMs());
     const hasOptions = [jobHeaders.priority, jobHeaders.attempts, jobHeaders.backoff].some(
       (header) => textOf(header) !== undefined,
     );
@@ -145,10 +146,11 @@ export class OutboxJobs {
       data: null,
       key,
       customId: textOf(jobHeaders.customId),
-      at: dueMs > this.#parts.platform.clock.wallMs() ? dueMs : undefined,
+      [textOf(jobHeaders.debounce) === undefined ? 'delay' : 'debounce']: delayMs > 0 ? delayMs : 0,
       // Any of these options makes the sender check that the cluster supports them.
       priority: hasOptions ? 'normal' : undefined,
-      deduplicateFor: (textOf(jobHeaders.periodMs) ?? textOf(jobHeaders.debounce)) === undefined ? undefined : 1,
+      deduplicateFor: textOf(jobHeaders.periodMs) === undefined ? undefined : 1,
+      maxWait: textOf(jobHeaders.maxWaitMs) === undefined ? undefined : delayMsMax,
     };
     return this.#parts.sender.send([job], {}, ([record]) => Promise.resolve(record?.partition));
   }

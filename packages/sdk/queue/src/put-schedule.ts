@@ -6,7 +6,7 @@ import type { JobRecord } from './job-codec.ts';
 import { headersOf } from './job-headers.ts';
 import type { JobSender } from './job-sender.ts';
 import type { ScheduleTimes } from './options.ts';
-import type { SetUp } from './set-up.ts';
+import { hasError, type SetUp } from './set-up.ts';
 
 interface ScheduleParts {
   readonly topic: string;
@@ -32,4 +32,14 @@ export function putSchedule(
     const content = { key: record?.key ?? undefined, value: record?.value ?? undefined, headers, skipIfUnfinished };
     return setUp.retry(() => admin.schedules.put({ topic, name, cron, timeZone, everyMs, ...content }));
   });
+}
+
+/** Resolves with whether the schedule existed. A queue that was never used has none. */
+export function deleteSchedule({ topic, admin, setUp }: Omit<ScheduleParts, 'sender'>, name: string): Promise<boolean> {
+  return setUp.retry(() =>
+    admin.schedules.delete(topic, name).catch((error: unknown) => {
+      if (hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return false;
+      throw error;
+    }),
+  );
 }

@@ -34,6 +34,7 @@ import type { Receipt, RecordMetadata } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
 import { checkNewJobs, warnIfNameComesFirst } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
+import { deleteQueue } from './delete-queue.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import { checkMaxActive } from './group-configs.ts';
@@ -63,7 +64,7 @@ import {
   type WorkOptions,
 } from './options.ts';
 import { OutboxJobs } from './outbox-jobs.ts';
-import { putSchedule } from './put-schedule.ts';
+import { deleteSchedule, putSchedule } from './put-schedule.ts';
 import { resolveQueueSettings } from './queue-settings.ts';
 import { type RequeuedJob, requeue } from './requeue.ts';
 import { SetUp } from './set-up.ts';
@@ -158,6 +159,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * const id = await queue.add({ to: 'ada@example.com' }, { name: 'welcome', delay: '5m' });
    */
   add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
+  /** For options that may have either `db` or `transaction`. */
+  add(data: Data, options?: AddOptions<Key> & AddManyOptions): Promise<string | undefined>;
   async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     if (arguments.length > 2)
@@ -318,6 +321,16 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /**
+   * Ends the `deduplicateFor` period of a `customId`, so that it can be added again. An unfinished job keeps the id until it
+   * finishes. Resolves with false if the id has no period.
+   */
+  freeId(customId: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('freeId', options, () =>
+      this.#withJob(customId, options, (jobs) => jobs.freeId(customId, options)),
+    );
+  }
+
+  /**
    * Cancels all ready and blocked jobs, and also delayed ones if `delayed` is set. With `state`, it removes the jobs in exactly those
    * states. Resolves with the number of jobs.
    */
@@ -336,10 +349,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * @example
    * const receipt = await queue.result(await queue.add({ order: 7 }), { timeout: '30s' });
    */
-  async result(
-    id: string,
-    options: { readonly timeout?: Duration; readonly signal?: AbortSignal } = {},
-  ): Promise<Result> {
+  async result(id: string, options: { readonly timeout?: Duration | undefined } & AbortOptions = {}): Promise<Result> {
     const { timeout, signal } = objectArgument('options', options, "an object, for example { timeout: '30s' }");
     rejectUnknownOptions(options, { of: 'result', names: { timeout: true, signal: true } });
     return this.#results.wait(id, timeLimitMsOf(timeout), signal) as Promise<Result>;
@@ -373,7 +383,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Deletes a schedule. Resolves with true if it existed. */
   unschedule(name: string, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('unschedule', options, () =>
-      this.#setUp.retry(() => this.#admin.schedules.delete(this.name, name), ['UNKNOWN_TOPIC_OR_PARTITION']),
+      deleteSchedule({ topic: this.name, admin: this.#admin, setUp: this.#setUp }, name),
     );
   }
 
@@ -397,21 +407,14 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#guard.run('removeDead', options, () => this.#withJobs((jobs) => jobs.removeDead(options)));
   }
 
-  /** Stops delivering jobs to the group until `resume`. Jobs that workers already hold still run. Rejects if the queue does not exist yet. */
+  /** Stops delivering jobs to the group until `resume`. Jobs that workers already hold still run. */
   pause(options?: AbortOptions): Promise<void> {
-    return this.#guard.run('pause', options, async () => {
-      // A misspelled name must not look like a success.
-      await this.describe();
-      return this.#admin.queues.pause(this.group);
-    });
+    return this.#guard.run('pause', options, () => this.#withJobs(() => this.#admin.queues.pause(this.group)));
   }
 
   /** Resumes a paused queue. */
   resume(options?: AbortOptions): Promise<void> {
-    return this.#guard.run('resume', options, async () => {
-      await this.describe();
-      return this.#admin.queues.resume(this.group);
-    });
+    return this.#guard.run('resume', options, () => this.#withJobs(() => this.#admin.queues.resume(this.group)));
   }
 
   /**
@@ -425,16 +428,18 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
-  /** Retries all dead jobs, or the one with this id, with a full set of attempts. Resolves with the number of jobs. */
+  /** Retries all dead jobs, or the one with this id or `customId`, with a full set of attempts. Resolves with the number of jobs. */
   redrive(jobId?: string, options?: AbortOptions): Promise<number> {
-    return this.#guard.run('redrive', options, () => this.#admin.queues.redrive(this.group, this.name, jobId));
+    return this.#guard.run('redrive', options, () =>
+      this.#withJobs(() => this.#admin.queues.redrive(this.group, this.name, jobId)),
+    );
   }
 
   /**
    * Moves the delayed jobs that keep expired records on disk to the end of the topic, so that retention can delete those
    * records. The jobs keep their data, options and due time, and get new ids. `validateOnly` only lists them.
    */
-  requeue(options: { readonly validateOnly?: boolean } & AbortOptions = {}): Promise<RequeuedJob[]> {
+  requeue(options: { readonly validateOnly?: boolean | undefined } & AbortOptions = {}): Promise<RequeuedJob[]> {
     return this.#guard.run(
       { method: 'requeue', names: { validateOnly: true }, readsSignal: true },
       options,
@@ -454,7 +459,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
           group: this.group,
           hasUniqueIds: this.#hasUniqueIds,
         };
-        return requeue(parts, flagOption('validateOnly', validateOnly), signal);
+        flagOption('validateOnly', validateOnly);
+        return this.#withJobs(() => requeue(parts, validateOnly, signal));
       },
     );
   }
@@ -472,12 +478,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         names: { signal: true },
         usage: 'it removes the whole queue, and cancel(id) one job',
       });
-      const other = (await this.#admin.queues.describe(this.group)).find(({ topic }) => topic !== this.name);
-      if (other !== undefined)
-        throw new InvalidOptionError(
-          `queue ${this.name} was not deleted, because it shares group ${this.group} with ${other.topic}; delete only its topic with "ottla topic delete ${this.name}"`,
-        );
-      const deletion = await this.#admin.queues.delete(this.group, options);
+      const parts = { admin: this.#admin, setUp: this.#setUp, topic: this.name, group: this.group };
+      const deletion = await deleteQueue(parts, options);
       await this.close();
       return deletion;
     });

@@ -33,6 +33,8 @@ export interface OptionSupport {
   readonly partitions: number;
   /** Whether the cluster follows `deduplicateFor` and `debounce`. */
   readonly hasIdPeriods: boolean;
+  /** Whether it follows `maxWait`. */
+  readonly hasMaxWait: boolean;
 }
 
 /** How a topic treats unfinished jobs. */
@@ -46,7 +48,7 @@ const keepConfig = 'retention.keep.unfinished';
 const endlessRetention = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const retentionConfigs = [keepConfig, 'retention.ms', 'retention.bytes'];
 
-const hasError = (error: unknown, ...names: readonly string[]): boolean =>
+export const hasError = (error: unknown, ...names: readonly string[]): boolean =>
   error instanceof OttlaClientError && names.includes(error.kafkaError ?? '');
 const isDenied = (error: unknown): boolean =>
   hasError(error, 'TOPIC_AUTHORIZATION_FAILED', 'GROUP_AUTHORIZATION_FAILED');
@@ -137,13 +139,13 @@ export class SetUp {
   forOptions(): Promise<OptionSupport> {
     const jobs = this.#parts.admin.queues.jobs(this.#parts.group, this.#parts.topic);
     return this.retry(async () => {
-      const hasIdPeriods = await jobs.hasIdPeriods();
+      const support = await jobs.optionSupport();
       const partitions = await jobs.partitionCount().catch(async (error: unknown) => {
         // The topic may have been deleted since the first job.
         await this.#ensureTopic();
         throw error;
       });
-      return { partitions, hasIdPeriods };
+      return { partitions, ...support };
     });
   }
 
@@ -396,7 +398,7 @@ export class SetUp {
   }
 
   /** Repeats a step during elections and restarts, and if another process creates the same topic at the same time. */
-  retry<Result>(step: () => Promise<Result>, finalErrors: readonly string[] = []): Promise<Result> {
+  retry<Result>(step: () => Promise<Result>): Promise<Result> {
     const { platform, topic, timeoutMs } = this.#parts;
     const { clock, timers, randomness } = platform;
     const untilMs = clock.monotonicMs() + timeoutMs;
@@ -407,7 +409,7 @@ export class SetUp {
       });
     };
     const shouldRetry = (error: unknown): boolean => {
-      if (!isRetriable(error) || hasError(error, ...finalErrors)) return false;
+      if (!isRetriable(error)) return false;
       this.checkOpen();
       reason = messageOf(error);
       return true;

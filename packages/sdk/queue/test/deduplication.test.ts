@@ -2,6 +2,7 @@
 import { queueRisks } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
+import { RejectJobError, RetryLaterError } from '../src/index.ts';
 import {
   admin,
   advance,
@@ -9,6 +10,7 @@ import {
   collect,
   connection,
   kept,
+  nowMs,
   queueOf,
   settle,
   sleep,
@@ -59,6 +61,69 @@ test('each debounced job restarts the delay, and one that comes during a run wai
   expect(seen).toEqual(['c#1', 'e#1']);
 });
 
+test.each([
+  ['fails', new Error('no')],
+  ['asks for a later attempt', new RetryLaterError('1m')],
+])('a debounced job replaces its running predecessor, which then %s', async (_, error) => {
+  await start();
+  const queue = queueOf({ keepResults: '1h' });
+  const seen = collect(queue, ({ data }) => (data === 'old' ? sleep(3_000).then(() => Promise.reject(error)) : data));
+  const old = await settle(queue.add('old', { customId: 'draft', debounce: '1s' }));
+  await advance(2_000);
+
+  await settle(queue.add('new', { customId: 'draft', debounce: '1s' }));
+  await advance(20_000);
+
+  expect(seen).toEqual(['old#1', 'new#1']);
+  expect(await settle(queue.result(old))).toBe('new');
+});
+
+test('with maxWait, a steady stream of debounced jobs runs in intervals, also after the leader has died', async () => {
+  await start(3);
+  const queue = queueOf({ partitions: 1 });
+  const seen = collect(queue);
+  const add = (data: string) => settle(queue.add(data, { customId: 'draft', debounce: '40s', maxWait: '1m' }));
+  await add('a');
+  const deadlineMs = (await settle(queue.getJob('draft')))!.addedAt!.getTime() + 60_000;
+  await advance(5_000);
+  await add('b');
+  await settle(queue.getJob('draft'));
+
+  const [topic] = await settle(admin.describeTopics(['jobs']));
+  await settle(cluster.kill(Number(topic?.partitions[0]?.leaderId) - 1));
+  await advance(20_000);
+  await add('c');
+  expect(await settle(queue.getJob('draft'))).toMatchObject({ data: 'c', until: new Date(deadlineMs) });
+  await advance(deadlineMs + 1_000 - nowMs());
+  expect(seen).toEqual(['c#1']);
+  await add('d');
+  await advance(30_000);
+
+  expect(seen).toEqual(['c#1']);
+});
+
+test('freeId ends the period of an id for good, and leaves it to an unfinished job', async () => {
+  await start(3);
+  const queue = queueOf({ partitions: 1, keepResults: '1h' });
+  const seen = collect(queue, ({ data }) => data === 'failed' && Promise.reject(new RejectJobError('no')));
+  const add = (data: string, customId: string, delay = 0) =>
+    settle(queue.addUnique(data, { customId, delay, deduplicateFor: '1d' }));
+  const free = (customId: string) => settle(queue.freeId(customId));
+  await add('failed', 'hook');
+  const { id: delayed } = await add('delayed', 'other', 3_600_000);
+  await advance(1_000);
+  await settle(queue.add('dropped', { customId: 'hook' }));
+
+  expect([await free('hook'), await free('hook'), await free('other')]).toEqual([true, false, true]);
+  const [topic] = await settle(admin.describeTopics(['jobs']));
+  await settle(cluster.kill(Number(topic?.partitions[0]?.leaderId) - 1));
+  await settle(queue.result((await add('again', 'hook')).id));
+
+  expect(await add('twin', 'other')).toMatchObject({ duplicateOf: delayed });
+  expect(seen).toEqual(['failed#1', 'again#1']);
+  await expect(free(delayed)).rejects.toThrow('freeId takes its customId');
+});
+
 test('the jobs of an aborted transaction take no id and replace no job', async () => {
   await start(1, { 'transaction.state.log.num.partitions': '1' });
   const queue = queueOf();
@@ -86,6 +151,8 @@ test('options that contradict each other are rejected, and doctor warns before i
   await expect(queue.add('', { customId: 'a', debounce: 1, delay: 1 })).rejects.toThrow('leave out delay');
   await expect(queue.add('', { customId: 'a', debounce: 1, deduplicateFor: 1 })).rejects.toThrow('leave one out');
   await expect(queue.add('', { customId: 'a', deduplicateFor: '367d' })).rejects.toThrow('deduplicateFor');
+  await expect(queue.add('', { customId: 'a', maxWait: '1s' })).rejects.toThrow('set both');
+  await expect(queue.add('', { customId: 'a', debounce: '2s', maxWait: '1s' })).rejects.toThrow('at least as long');
   // These most likely mean seconds.
   for (const time of [0.5, 1.5, '30']) {
     for (const option of ['debounce', 'deduplicateFor'])

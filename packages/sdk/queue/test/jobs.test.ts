@@ -261,7 +261,7 @@ test('invalid options are refused with advice', async () => {
   const queue = queueOf();
 
   await expect(queue.add('x', { priority: 1 as never })).rejects.toThrow('urgent');
-  await expect(queue.add('x', { customId: '2027-01' })).rejects.toThrow('put a word before it');
+  await expect(queue.add('x', { customId: '12-1' })).rejects.toThrow('put a word before it');
   await expect(queue.add('x', { jobId: 'a' } as never)).rejects.toThrow('use the option customId');
   await expect(queue.add('x', { keepOneMore: true })).rejects.toThrow('needs a customId');
   expect(() => queueOf({ rateLimit: { max: 1, duration: 1 } as never })).toThrow('its options are max, per');

@@ -1,7 +1,16 @@
 /** Each option that a queue accepts has its effect. */
 import { messageOf } from '@ottla/base';
+import type { Transaction } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
-import { type Job, type QueueOptions, RejectJobError } from '../src/index.ts';
+import {
+  type Backoff,
+  type Job,
+  type QueueOptions,
+  RejectJobError,
+  RetryLaterError,
+  type ScheduleTimes,
+  type WorkOptions,
+} from '../src/index.ts';
 import { admin, advance, collect, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
 
 afterEach(stop);
@@ -147,4 +156,85 @@ test('maxDelay also limits the first backoff', async () => {
   await advance(2_000);
 
   expect(seen).toEqual(['job#1', 'job#2']);
+});
+
+test.each(['2026-10', '1700000000000-1', 'order-7'])(
+  'the job with the customId %s can be found and redriven',
+  async (customId) => {
+    await start();
+    const queue = queueOf({ partitions: 2, attempts: 1, keepResults: '1h' });
+    const seen = collect(queue, ({ data }) => (seen.length <= 2 ? Promise.reject(new Error('no')) : data));
+    const id = await settle(queue.add('report', { customId }));
+    await settle(queue.add('other'));
+    await advance(2_000);
+
+    expect(await settle(queue.getJob(customId))).toMatchObject({ id, state: 'dead' });
+    expect([await settle(queue.redrive(customId)), await settle(queue.redrive('unknown'))]).toEqual([1, 0]);
+
+    expect(await settle(queue.result(customId))).toBe('report');
+    expect(await settle(queue.counts())).toMatchObject({ dead: 1 });
+  },
+);
+
+test('the name of a schedule may have colons', async () => {
+  await start();
+  const queue = queueOf();
+  const names: unknown[] = [];
+  collect(queue, ({ name }) => names.push(name));
+
+  await settle(queue.schedule('sync:tenant:7', { every: '5s', skipIfUnfinished: true }, 'run'));
+  await advance(7_000);
+
+  expect([names[0], await settle(queue.unschedule('sync:tenant:7'))]).toEqual(['sync:tenant:7', true]);
+});
+
+test('a negative delay counts as none', async () => {
+  await start();
+  const queue = queueOf();
+  const seen = collect(queue, () => seen.length === 1 && Promise.reject(new RetryLaterError(-1)));
+
+  await settle(queue.add('late', { delay: -5_000 }));
+  await advance(1_000);
+
+  expect(seen).toEqual(['late#1', 'late#1']);
+  await expect(queue.add('', { delay: Number.NaN })).rejects.toThrow('delay is');
+});
+
+test('a job with its own delay takes neither debounce nor maxWait from addMany', async () => {
+  await start();
+  const queue = queueOf();
+  const seen = collect(queue);
+
+  await settle(queue.addMany([{ data: 'own', delay: 0 }], { debounce: '1h', maxWait: '2h' }));
+  await advance(1_000);
+
+  expect(seen).toEqual(['own#1']);
+});
+
+test('options may be undefined, and the types take the values that a queue returns', async () => {
+  await start();
+  const unset = <Options>(...names: (keyof Options)[]) =>
+    Object.fromEntries(names.map((name) => [name, undefined])) as { [Name in keyof Options]?: undefined };
+  const queue = queueOf({
+    ...unset<Omit<QueueOptions, 'bootstrapServers' | 'platform'>>('group', 'attempts', 'rateLimit', 'clientId'),
+    backoff: unset<Backoff>('type', 'delay', 'maxDelay', 'jitter'),
+  });
+  const within: { db: object } | { transaction: Transaction | undefined } = JSON.parse('{}');
+  await settle(queue.add('first', { priority: 'low', customId: 'first' }));
+  const { priority } = (await settle(queue.getJob('first')))!;
+
+  await settle(queue.add('second', { priority, ...within }));
+  await settle(queue.add('third', within));
+  await settle(queue.schedule('daily', { ...unset<ScheduleTimes>('cron', 'timeZone', 'key'), every: '1d' }, ''));
+  const seen: string[] = [];
+  queue.workInBatches(
+    ([job]) => {
+      seen.push(job!.data);
+      job!.complete();
+    },
+    { ...unset<WorkOptions>('concurrency', 'timeout', 'onError'), size: 1 },
+  );
+  await advance(2_000);
+
+  expect([priority, seen.sort()]).toEqual(['low', ['first', 'second', 'third']]);
 });

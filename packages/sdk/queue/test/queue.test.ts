@@ -276,7 +276,7 @@ test('a delay beyond the retention of another topic is refused, until the topic 
   await expect(queue.add('x', { at: Math.floor(nowMs() / 1_000) + 60 })).rejects.toThrow('looks like seconds');
   await expect(queue.add(Promise.resolve('x') as never)).rejects.toThrow('await it first');
   await expect(queue.schedule('a', { cron: '@daily', tz: 'UTC' } as never, '')).rejects.toThrow('timeZone');
-  await expect(settle(queueOf({}, 'jbos').pause())).rejects.toThrow('there is no queue');
+  await expect(settle(queueOf({}, 'jbos').describe())).rejects.toThrow('there is no queue');
   expect(() => queueOf({ backoff: { delayMs: 5 } as never })).toThrow('no option "delayMs"');
   await setConfig('jobs', 'retention.keep.unfinished', 'true');
 

@@ -63,6 +63,10 @@ function optionOf(name: string, value: Uint8Array | null): RecordOptions | strin
       return textOf(value) === 'true' ? { keepsOneMore: true } : '"true"';
     case 'ottla-debounce':
       return textOf(value) === 'true' ? { debounces: true } : '"true"';
+    case 'ottla-max-wait-ms': {
+      const maxWaitMs = numberOf(value);
+      return maxWaitMs >= 1 && maxWaitMs <= delayMsMax ? { maxWaitMs } : `from 1 to ${delayMsMax}`;
+    }
     case 'ottla-deduplicate-ms': {
       const periodMs = numberOf(value);
       return periodMs >= 1 && periodMs <= delayMsMax ? { periodMs } : `from 1 to ${delayMsMax}`;

@@ -80,14 +80,17 @@ export class JobsService {
     const { metadata, admission } = this.#host;
     const problem = levelProblem(metadata.image(), 'jobOptions');
     if (problem !== undefined) return refusedWith(problem);
-    const hasIdPeriods = hasCapability(metadata.image(), 'jobIdPeriods');
+    const support = {
+      hasIdPeriods: hasCapability(metadata.image(), 'jobIdPeriods'),
+      hasMaxWait: hasCapability(metadata.image(), 'jobMaxWait'),
+    };
     if (topic === undefined || !admission.permits(caller, 'write', { kind: 'topic', name: topic }))
-      return { ok: true, reply: { hasIdPeriods } };
+      return { ok: true, reply: support };
     // The topic may have been created a moment ago, at another node.
     if (topicByName(metadata.image(), topic) === undefined) await metadata.caughtUp();
     if (topicByName(metadata.image(), topic) === undefined)
       return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${topic}.`);
-    return { ok: true, reply: { hasIdPeriods, retentionMs: jobRetentionMs(this.#host, topic) ?? -1 } };
+    return { ok: true, reply: { ...support, retentionMs: jobRetentionMs(this.#host, topic) ?? -1 } };
   }
 
   async get(caller: Caller, request: GetJobRequest): Promise<Submitted<GetJobResponse>> {
@@ -164,13 +167,14 @@ export class JobsService {
   }
 
   async change(caller: Caller, request: ChangeJobRequest): Promise<Submitted<ChangeJobResponse>> {
-    const action = (['cancel', 'promote'] as const).find((one) => JobChange[one] === request.change);
+    const action = (['cancel', 'promote', 'freeId'] as const).find((one) => JobChange[one] === request.change);
     if (action === undefined) return refused(ErrorCode.INVALID_REQUEST, 'The request names no change.');
     const call = await this.#open(caller, request.queue, 'change');
     if ('ok' in call) return call;
     const { queue } = call;
     const found = await this.#find(call, request);
     if (!found.ok) return found;
+    if (action === 'freeId') return this.#freeId(caller, queue, request.customId ?? '');
     const { offset = -1, waitsFor } = found.reply ?? {};
     // The SDK repeats the call after the second error. Inside the job's own transaction, that would wait for itself.
     if (waitsFor === 'transaction')
@@ -234,6 +238,14 @@ export class JobsService {
     // The right may have been revoked during the wait.
     const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName, 'look');
     return refusal ?? (page.nextSequence === sequence ? { ok: true, reply: page } : confirm(queue, page));
+  }
+
+  /** The jobs that were added before this call are read, so their fate does not depend on it. */
+  async #freeId(caller: Caller, queue: LedQueue, customId: string): Promise<Submitted<ChangeJobResponse>> {
+    if (queue.core === undefined) return loading;
+    if (!queue.core.jobs.freeId(customId)) return confirm(queue, { changed: false });
+    this.#audit(caller, 'queue.id.free', queue, {});
+    return confirm(queue, { changed: true }, unconfirmed);
   }
 
   async #resultsProblem(queue: LedQueue): Promise<Refused | undefined> {

@@ -184,8 +184,8 @@ function placeAfter(
 }
 
 function problemOf({ name, cron, timeZone, everyMs, key, value, options }: Schedule): string | undefined {
-  if (!/^\w[\w.-]{0,199}$/.test(name))
-    return 'The name of a schedule has 1 to 200 letters, digits, dots, hyphens and underscores.';
+  if (!/^\w[\w.:-]{0,199}$/.test(name))
+    return 'The name of a schedule has 1 to 200 letters, digits, dots, colons, hyphens and underscores.';
   if ((cron === '') === (everyMs === 0)) return 'A schedule needs either a cron expression or an interval.';
   if (cron === '' && (everyMs < scheduleIntervalMsMin || everyMs > 2 ** 40))
     return `The interval of a schedule is from ${scheduleIntervalMsMin} ms to 30 years.`;

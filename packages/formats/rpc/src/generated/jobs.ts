@@ -11,13 +11,15 @@ export const JobChange = {
   cancel: 1,
   /** Ends the wait of a delayed job. */
   promote: 2,
+  /** Ends the period of `ottla-deduplicate-ms` for `custom_id`. Nodes before 0.9.0 fail with INVALID_REQUEST. */
+  freeId: 3,
   /** A value that this version does not know. */
   unrecognized: -1,
 } as const;
 export type JobChange = (typeof JobChange)[keyof typeof JobChange];
 
 function knownJobChange(value: number): JobChange {
-  return value >= 0 && value <= 2 ? (value as JobChange) : JobChange.unrecognized;
+  return value >= 0 && value <= 3 ? (value as JobChange) : JobChange.unrecognized;
 }
 
 /** The message JobPartition. */
@@ -546,6 +548,8 @@ export interface CheckJobOptionsResponse {
   readonly retentionMs?: number | undefined;
   /** Whether the cluster follows the headers `ottla-deduplicate-ms` and `ottla-debounce`. */
   readonly hasIdPeriods?: boolean | undefined;
+  /** Whether it follows the header `ottla-max-wait-ms`. */
+  readonly hasMaxWait?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link CheckJobOptionsResponse}. */
@@ -555,6 +559,10 @@ export const CheckJobOptionsResponse: MessageCodec<CheckJobOptionsResponse> = {
 };
 
 export function writeCheckJobOptionsResponse(writer: ProtoWriter, message: CheckJobOptionsResponse): void {
+  if (message.hasMaxWait !== undefined) {
+    writer.bool(message.hasMaxWait);
+    writer.tag(24);
+  }
   if (message.hasIdPeriods !== undefined) {
     writer.bool(message.hasIdPeriods);
     writer.tag(16);
@@ -568,6 +576,7 @@ export function writeCheckJobOptionsResponse(writer: ProtoWriter, message: Check
 export function readCheckJobOptionsResponse(reader: ProtoReader): CheckJobOptionsResponse {
   let retentionMs: number | undefined;
   let hasIdPeriods: boolean | undefined;
+  let hasMaxWait: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -577,11 +586,14 @@ export function readCheckJobOptionsResponse(reader: ProtoReader): CheckJobOption
       case 16:
         hasIdPeriods = reader.bool();
         break;
+      case 24:
+        hasMaxWait = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { retentionMs, hasIdPeriods };
+  return { retentionMs, hasIdPeriods, hasMaxWait };
 }
 
 /** The message GetJobRequest. */

@@ -74,6 +74,7 @@ const capabilities = {
   replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },
   bucketObjections: { level: 13, words: 'Checks for a replaced cluster that still needs its bucket' },
   jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },
+  jobMaxWait: { level: 14, words: 'Debounced jobs with a longest wait' },
   jobStalls: { level: 14, words: 'Stalls of jobs that count apart from their attempts' },
   jobKeeping: { level: 14, words: 'Limits for kept jobs and stored durations of attempts' },
   jobCheckpoints: { level: 14, words: 'Checkpoints of jobs' },

@@ -1,7 +1,6 @@
 /** `ottla queue list, describe, pause, resume, redrive`. */
 
 import { type QueueCounts, type QueueDescription, type QueuePartition, queueRisks } from '@ottla/admin';
-import { parseJobId } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
@@ -40,7 +39,7 @@ export function addQueueCommands(program: Command): void {
   );
   command('redrive <group>', "retry a group's dead jobs, each with a full set of attempts")
     .option('--topic <name>', 'retry only the dead jobs in this topic')
-    .option('--job <partition-offset>', 'retry only this job, such as 0-42')
+    .option('--job <id>', 'retry only the job with this id, such as 0-42, or customId')
     .action(redrive);
   addSetCommand(queue);
   addJobCommands(queue);
@@ -123,10 +122,6 @@ async function redrive(
   group: string,
   flags: ClientFlags & { readonly topic?: string; readonly job?: string },
 ): Promise<void> {
-  if (flags.job !== undefined && parseJobId(flags.job) === undefined)
-    throw new UsageError(
-      `--job is a partition and an offset, such as 0-42; "ottla queue job ${group} ID" shows them for a customId`,
-    );
   const records = await withAdmin(flags, async (admin) => {
     const topics =
       flags.topic === undefined ? (await admin.queues.describe(group)).map(({ topic }) => topic) : [flags.topic];

@@ -27,7 +27,7 @@ test('a queue is listed, described, paused, redriven and deleted', async () => {
   expect((await run('queue', 'list')).out).toMatch(/^mails +mails +paused +0 +0 +0 +1 +1 +1 +0 +-$/m);
   expect((await run('queue', 'redrive', 'mails', '--job', '0-0')).out).toBe('gave 1 dead record back to mails\n');
   expect((await run('queue', 'redrive', 'mails', '--job', '0-0')).err).toContain('job 0-0 is not dead');
-  expect((await run('queue', 'redrive', 'mails', '--job', '1')).code).toBe(2);
+  expect((await run('queue', 'redrive', 'mails', '--job', 'order-1')).err).toContain('job order-1 is not dead');
   expect((await run('queue', 'resume', 'mails')).code).toBe(0);
   expect((await run('queue', 'describe', 'mails')).out).toContain(
     'group mails on topic mails: running, 0 workers, dead letters in dlq.mails',

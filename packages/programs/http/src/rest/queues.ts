@@ -101,7 +101,10 @@ const redrive: Operation = {
   path: '/queues/{queue}/redrive',
   rights: ['read group', 'read topic'],
   summary: 'Gives dead jobs to their group again, with all attempts.',
-  body: members({ topic: text(), 'job?': text('Only this job: partition and offset, such as `0-42`.') }),
+  body: members({
+    topic: text(),
+    'job?': text('Only this job: partition and offset, such as `0-42`, or its `customId`.'),
+  }),
   answer: members({ redriven: integer() }),
   run: async ({ c, param, input }) => ({
     redriven: await c.var.clients.admin.queues.redrive(param('queue'), input.topic, input.job),

@@ -142,7 +142,7 @@ test('options of jobs are refused at level 9, and apply to a running queue after
   expect((await queue.listJobs('delayed')).jobs).toMatchObject([{ data: 'a' }]);
 });
 
-test('deduplicateFor and debounce are refused at level 12, and apply to a running queue after the upgrade', async () => {
+test('deduplicateFor, debounce and maxWait are refused at level 12, and apply to a running queue after the upgrade', async () => {
   const dataDir = join(root, 'level-12-jobs');
   await restoreOld(dataDir, 12);
   await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
@@ -153,6 +153,7 @@ test('deduplicateFor and debounce are refused at level 12, and apply to a runnin
 
   await expect(debounce()).rejects.toThrow('ottla cluster upgrade --execute');
   await expect(queue.add('', { customId: 'other', deduplicateFor: '1h' })).rejects.toThrow('level 13');
+  await expect(queue.add('', { customId: 'other', debounce: '1h', maxWait: '2h' })).rejects.toThrow('level 14');
   await admin.raiseFeatureLevels();
   await debounce();
 

@@ -44,7 +44,7 @@ export class QueueHistory {
   check(limits: {
     readonly attemptsMax: number;
     readonly everyMs: number;
-    readonly orderByKey?: boolean;
+    readonly orderByKey?: boolean | undefined;
     /** No worker was killed, or cut off for as long as a lock lasts. Then each attempt needs a start (INV-QUEUE-2). */
     readonly workersLive?: boolean;
   }): Violation[] {

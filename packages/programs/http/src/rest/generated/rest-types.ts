@@ -1740,7 +1740,7 @@ export interface RestTypes {
   readonly redrive: {
     readonly input: {
       readonly topic: string;
-      /** Only this job: partition and offset, such as `0-42`. */
+      /** Only this job: partition and offset, such as `0-42`, or its `customId`. */
       readonly job?: string;
     };
     readonly answer: {
