@@ -1,4 +1,7 @@
-/** Asks the operating system about the addresses of this machine. */
+/**
+ * Asks the operating system about the addresses of this machine. For example, a node with `--join` and without `--host` must find the
+ * address at which its peers can reach it, although the machine has one on the LAN and one in a VPN.
+ */
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, isIP, SocketAddress } from 'node:net';
@@ -20,7 +23,7 @@ export async function ownHostTowards(peers: readonly string[]): Promise<string |
         socket.connect(port, host);
         await once(socket, 'connect');
         const { address } = socket.address();
-        return family === 'udp6' ? await lastingIpv6(address) : address;
+        return family === 'udp6' ? await permanentIpv6(address) : address;
       } catch {
         // The host has no address of this family, or there is no route to it.
       } finally {
@@ -37,7 +40,7 @@ const temporaryFlag = 0x01;
  * With privacy extensions (RFC 8981), the system prefers a temporary address, which it replaces every day. Returns the permanent address
  * of the same interface and /64 network. Only Linux tells them apart.
  */
-async function lastingIpv6(chosen: string): Promise<string> {
+async function permanentIpv6(chosen: string): Promise<string> {
   const table = await readFile('/proc/net/if_inet6', 'utf8').catch(() => '');
   const all = [...table.matchAll(/^(\w{32}) (\w+) \w+ \w+ (\w+)/gm)].map(([, hex = '', device = '', flags = '']) => ({
     address: new SocketAddress({ family: 'ipv6', address: hex.replace(/.{4}(?!$)/g, '$&:') }).address,
@@ -53,7 +56,7 @@ export function machineAddresses(): readonly string[] {
   return Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => address));
 }
 
-/** Whether one of these peer addresses accepts a connection from this local address. */
+/** Whether one of these peer addresses accepts a connection from this local address. A node checks that before it changes its address. */
 export async function reachesPeer(localAddress: string, peers: readonly string[]): Promise<boolean> {
   const attempts = peers
     .flatMap((address) => peerPlaceOf(address) ?? [])
@@ -68,7 +71,10 @@ export async function reachesPeer(localAddress: string, peers: readonly string[]
   );
 }
 
-/** The loopback address on which a listener for this host name would listen. Undefined for `localhost`, an IP address, or any other name. */
+/**
+ * The loopback address to which a host name resolves. Debian maps the machine's own name to 127.0.1.1, where no other machine can reach a
+ * listener. Undefined for `localhost`, for an IP address, and for a name that does not resolve to a loopback address.
+ */
 export async function loopbackBehind(host: string): Promise<string | undefined> {
   if (isIP(host) !== 0 || isLoopback(host)) return undefined;
   const { lookup } = await import('node:dns/promises');

@@ -1,4 +1,7 @@
-/** Adds end offsets and lags to the committed offsets of a group. The leader of each partition knows its own. */
+/**
+ * Adds end offsets and lags to the committed offsets of a group, by asking the leader of each partition. The lag starts at the next record
+ * that exists. If the group has committed 10, retention has deleted the records below 100, and the log ends at 120, the lag is 20.
+ */
 import { messageOf } from '@ottla/base';
 import { errorOfItem } from '@ottla/client-core';
 import { IsolationLevel, type ListOffsetsPartition, logService } from '@ottla/rpc';
@@ -23,7 +26,7 @@ export function addLags(context: AdminContext, offsets: readonly CommittedOffset
     ask: async (leader, requested) => {
       const request = {
         isolationLevel: IsolationLevel.readUncommitted,
-        partitions: requested.flatMap(questions),
+        partitions: requested.flatMap(offsetQueries),
         timeoutMs: 0,
       };
       const { partitions } = await context.connection.callAt(
@@ -66,8 +69,12 @@ function lagOf(
   return { endOffset, lag, lagMs: next.timestampMs < 0 ? -1 : Math.max(0, ageMs) };
 }
 
-/** The end of the partition, and the first record that is not consumed. */
-function questions({ topic, partition, offset }: TopicPartition & { readonly offset: number }): ListOffsetsPartition[] {
+/** The two lookups for a partition: its end offset, and the first record that the group has not consumed. */
+function offsetQueries({
+  topic,
+  partition,
+  offset,
+}: TopicPartition & { readonly offset: number }): ListOffsetsPartition[] {
   const place = { topic, partition, currentLeaderEpoch: -1 };
   return [
     { ...place, at: { kind: 'latest' } },

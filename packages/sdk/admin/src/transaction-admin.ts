@@ -1,4 +1,7 @@
-/** The transactions part of the admin client. */
+/**
+ * The transactions part of the admin client. An open transaction blocks `read_committed` consumers at its first offset. `listBlocking`
+ * finds it, and `abort` ends it through its coordinator. `abortHanging` is for a transaction that no coordinator knows (KIP-664).
+ */
 import { type RpcMethod, retry } from '@ottla/base';
 import {
   type AbortOptions,
@@ -37,7 +40,7 @@ export class TransactionAdmin {
     this.#context = context;
   }
 
-  /** The transactional ids of all coordinators, by name. */
+  /** The transactional ids of all coordinators, in sorted order. */
   list(options?: AbortOptions): Promise<TransactionListings<TransactionListing>> {
     return this.#guard.run('list', options, async () => {
       const about = 'list transactions';
@@ -56,7 +59,7 @@ export class TransactionAdmin {
   describe(transactionalId: string, options?: AbortOptions): Promise<TransactionDescription> {
     return this.#guard.run('describe', options, async () => {
       const about = 'describe transaction';
-      const { transaction } = await this.#ofCoordinator(
+      const { transaction } = await this.#callCoordinator(
         transactionsService.describeTransaction,
         transactionalId,
         about,
@@ -72,7 +75,7 @@ export class TransactionAdmin {
   abort(transactionalId: string, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('abort', options, async () => {
       const about = 'abort transaction';
-      return (await this.#ofCoordinator(transactionsService.abortTransaction, transactionalId, about)).aborted;
+      return (await this.#callCoordinator(transactionsService.abortTransaction, transactionalId, about)).aborted;
     });
   }
 
@@ -129,8 +132,8 @@ export class TransactionAdmin {
     });
   }
 
-  /** Asks any node, and follows it to the coordinator. A request is repeated only if it had no effect. */
-  #ofCoordinator<Response extends { readonly coordinator?: Node | undefined }>(
+  /** Asks any node. A response with `coordinator` is a redirect to that node. A request is repeated only if it had no effect. */
+  #callCoordinator<Response extends { readonly coordinator?: Node | undefined }>(
     method: RpcMethod<{ readonly transactionalId: string }, Response>,
     transactionalId: string,
     action: string,

@@ -1,8 +1,9 @@
 /**
  * Brings a standby from one recovery point of its primary to the next. A point is the primary's metadata at one moment, and the range of
- * offsets that each partition had then, called its cut. One call of `advance` is one round:
+ * offsets that each partition had then, called its cut. One broker of the standby, its coordinator, calls `advance` for each round:
  *
  * 1. The primary takes a point. `judgePoint` decides whether the standby follows it, or stops because the primary has lost data.
+ *    After a stop, an operator can order a *rewind*: the standby saves the records that the primary lacks in files, and follows again.
  * 2. The standby stores the point's serial number, by which it would notice a later revert of the primary. It creates the new topics and
  *    partitions, which belong to no point yet.
  * 3. The leaders of the standby copy their logs up to the cuts.
@@ -48,7 +49,7 @@ export class Following {
     this.#client = client;
   }
 
-  /** The partitions that start later here than on the primary. */
+  /** The ranges of offsets that the primary has, but that are below the log start offsets of the standby. */
   get lacking(): readonly SiteLack[] {
     return this.#lacking;
   }
@@ -92,6 +93,7 @@ export class Following {
       yield* changesBetween(from, image);
       yield* rangeChanges(site, cuts);
     }
+    // The point keeps `pairProof` for a primary on one host, which can then recognize this standby even after losing its data directory.
     const isOneNode = taken.isOneNode && hasCapability(context.metadata.image(), 'emptyPrimaries');
     await round.apply(changes(), {
       point: {
@@ -104,7 +106,7 @@ export class Following {
       },
     });
     this.#applied = { version: round.version, image };
-    // The primary sets it while it is closed for a switch.
+    // The primary sends `closedVersion` only after it has stopped accepting writes for a planned switch.
     if (closedVersion === undefined) return false;
     await this.#client.call(sitesService.replaceSite, { closedVersion });
     return true;
@@ -190,7 +192,10 @@ async function deleteTopicsEarly(round: Round, primary: MetadataImage): Promise<
   );
 }
 
-/** Creates the topics and partitions that are new in this point, and keeps the leader epochs here above those of the primary. */
+/**
+ * Creates the topics and partitions that are new in this point. It also keeps the standby's leader epochs above the primary's, so that
+ * batches written after a promotion have a higher epoch than all copied ones (INV-STANDBY-2).
+ */
 async function stageTopics(
   round: Round,
   { cuts, highestLeaderEpoch: leaderEpoch }: TakeSitePointResponse,

@@ -21,14 +21,15 @@ export function isPrimary({ phase }: { readonly phase: string }): boolean {
 export function phaseAfterReport(site: Site, other: SiteReport): 'replaced' | 'promoting' | undefined {
   assert(site.other.clusterId === other.clusterId, 'the report is from the paired site');
   if (isPrimary(site) && other.era > site.era) return 'replaced';
-  // A final point was taken after the primary had closed, so it has all writes.
+  // A final recovery point was taken after the primary had closed, so it has all writes.
   const isHandedOver = other.phase === 'replaced' && other.era === site.era && site.point?.isFinal === true;
   return site.phase === 'following' && isHandedOver ? 'promoting' : undefined;
 }
 
 /**
- * Why a standby stops if its primary was started from a snapshot that is older than its promotion; undefined otherwise. That site does not
- * know that it is the primary and offers no recovery point, so the message cannot advise a rewind.
+ * The reason why a standby stops if the other site has fallen back to an earlier era; undefined otherwise. Say west was promoted to era 4,
+ * and is then started from a disk snapshot of era 3. West does not know that it is the primary, and offers no recovery point. So the
+ * message cannot advise a rewind, which takes the standby back to such a point.
  */
 export function whyEraIsLost(site: Site, other: SiteReport): string | undefined {
   if (site.phase !== 'following' || other.era >= site.era) return undefined;
@@ -38,6 +39,9 @@ export function whyEraIsLost(site: Site, other: SiteReport): string | undefined 
 /**
  * Whether a replaced primary runs on an older copy of its data than the one that its successor had followed, such as a disk snapshot. Its
  * logs may then have other records than the successor's at the same offsets and leader epochs, also below the point of the promotion.
+ *
+ * `pointSerial` counts the recovery points that the site has taken, so a reverted disk has a lower one than the successor has seen.
+ * `generation` changes when the site is restored or recovered.
  */
 export function isOlderCopy(
   { pointSerial = 0, generation }: Site,

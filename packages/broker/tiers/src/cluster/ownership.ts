@@ -5,10 +5,11 @@
  * before each sweep, which deletes unused objects. So only the owner knows the newest claim. For example, a clone is started from
  * yesterday's disk snapshots. It finds claims above the last one in its metadata, and neither uploads nor deletes anything.
  *
- * A take-over makes another cluster the owner, such as a restored one, and starts a new era. If the former owner still runs, it finds the
- * claim of its successor and writes an objection. The take-over may have been a mistake, so the successor then deletes no data.
+ * A take-over makes another cluster the owner, such as a restored one. It has the same cluster id, but a new random owner id. The time from
+ * one take-over to the next is an *era*. If the former owner still runs, it finds the claim of its successor and writes an objection. The
+ * take-over may have been a mistake, so the successor then deletes no data.
  *
- * Claims also carry the damage that was found in the bucket, so that the leaders and the next coordinator learn of it.
+ * Claims also carry the damage that was found in the bucket, so that the leaders and the next broker that writes claims learn of it.
  */
 import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
 import { type BucketState, hasCapability, levelProblem, type MetadataImage } from '@ottla/metadata-core';
@@ -44,7 +45,7 @@ export class Ownership {
   #probeProblem: string | undefined;
   /** The newest claim of this cluster that this node has seen. */
   #ownClaim: Claim | undefined;
-  /** The claims at the last successful read. A replaced cluster so goes on rejecting writes during an outage of the bucket. */
+  /** The claims at the last successful read. With them, a replaced cluster keeps rejecting writes during an outage of the bucket. */
   #lastRead: Claims | undefined;
   /** The successor for which this process has written an objection. */
   #objectedOwner: string | undefined;
@@ -171,6 +172,7 @@ export class Ownership {
       );
     const before = image.bucket;
     const after = await stateAfterTakeOver(bucket, randomHex(randomness), before.version);
+    // The new owner keeps the recovery points in the bucket, except for those that its own restore has given up.
     const inherited = inheritedPoints(after.points, before);
     const points = hasCapability(image, 'topicRestores') ? await withDeletionsMarked(bucket, inherited) : inherited;
     await this.#commitAndWriteClaim(before, { ...after, points, restored: before.restored });
@@ -188,7 +190,7 @@ export class Ownership {
       await writeObjection(bucket, readable);
       this.#objectedOwner = readable.owner;
     } catch (error) {
-      // The next check tries again. As a failure of this one, it would hide the take-over from the doctor.
+      // The next check tries again. If this check failed, `ottla doctor` would report that failure instead of the take-over.
       if (!bucket.isClosed) problems.warn('objection', 'remote.objection.failed', { reason: messageOf(error) });
     }
   }

@@ -1,3 +1,7 @@
+/**
+ * The commands that change configs, with the checks of their shapes. Say a topic has `retention.ms` and `cleanup.policy`, and a command
+ * sets only `retention.ms`. `IncrementalAlterConfigs` keeps the cleanup policy, and `AlterConfigs` resets it to its default.
+ */
 import type { ProtocolOutcome } from '@ottla/base';
 import { flag, integer, list, map, object, oneOf, orNull, orUndefined, type TypeOf, text, variant } from '../checks.ts';
 
@@ -42,7 +46,7 @@ export const IncrementalAlterConfigs = variant('incrementalAlterConfigs', {
 });
 export type IncrementalAlterConfigs = TypeOf<typeof IncrementalAlterConfigs>;
 
-/** Replaces all values that are set on a resource (Kafka's older request). */
+/** Replaces all values that are set on a resource (Kafka's older request). The protocol allows a null value, but it is rejected. */
 export const AlterConfigs = variant('alterConfigs', {
   resources: list(object({ type: integer(), name: text(), configs: map(orNull(text())) })),
   validateOnly: flag(),

@@ -1,3 +1,7 @@
+/**
+ * The command of the key-value store that applications use for coordination. It is a transaction like etcd's `Txn`. For example, the
+ * holder of a lock puts a key on the condition that its fencing token still `holds`. If it has lost the lock, the put does not run.
+ */
 import type { ProtocolOutcome } from '@ottla/base';
 import {
   bytes,

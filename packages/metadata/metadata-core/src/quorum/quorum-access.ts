@@ -1,4 +1,7 @@
-/** The interface for operators to the Raft quorum of the metadata. Positions are inclusive indexes of log entries. */
+/**
+ * The interface for operators to the Raft quorum of the metadata. For example, an operator sees in `describe` that voter 2 is silent, and
+ * replaces it with `changeMembers`. Positions are inclusive indexes of log entries.
+ */
 import type { ProtocolOutcome } from '@ottla/base';
 import { flag, integer, list, object, type TypeOf, text, union, variant } from '../checks.ts';
 
@@ -82,13 +85,16 @@ export interface QuorumAccess {
   describe(): Promise<QuorumDescription | ProtocolOutcome>;
   /**
    * Changes the members and resolves when the change is complete. New members are probed before anything is written,
-   * and are removed again if they make no progress. A request for a member of the current change joins that change.
+   * and are removed again if they make no progress. A repeated request for a member of the running change continues that change.
    * After REQUEST_TIMED_OUT some steps may be complete; a repeated request continues from there.
    */
   changeMembers(change: MemberChange): Promise<ProtocolOutcome>;
   /** Transfers the leadership to a voter. Resolves when that node is the leader. */
   transferLeadership(to: number): Promise<ProtocolOutcome>;
-  /** The highest metadata level of each member that is no broker. 0 if its version does not report it, or if it does not respond. */
+  /**
+   * The highest feature level of the metadata that each controller-only member supports. Brokers report theirs when they register.
+   * The level is 0 if the member's version does not report it, or if the member does not respond.
+   */
   metadataLevels(): Promise<ReadonlyMap<number, number>>;
   /** Writes a snapshot of this node's metadata. `position` is the last entry that the newest snapshot contains. */
   takeSnapshot(): Promise<SnapshotTaken>;

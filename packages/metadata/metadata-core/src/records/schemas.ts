@@ -1,4 +1,10 @@
-/** The records of the schema registry. */
+/**
+ * The metadata records of the schema registry. Registering a new schema under `orders-value` writes `schemaStored`, which gives it an id,
+ * and `versionSet`, which makes that id the subject's next version. `state/registry.ts` explains the fields of a schema.
+ *
+ * `revision` counts the changes of the whole registry. A subject keeps the revision of its last change, so a registration is detected as
+ * stale if the subject has changed since its compatibility check.
+ */
 import * as check from '../checks.ts';
 import {
   converted,
@@ -39,14 +45,14 @@ export const registryKinds = {
     revision: number(2),
     version: number(3),
     id: number(4),
-    /** Whether it was deleted softly. Its id can still be read. */
+    /** Whether it was deleted softly. Its id can still be read. A snapshot stores deleted versions in this way. */
     deleted: flag(5),
   }),
 
   /** Deletes versions. A permanent deletion also removes the schemas that no version uses afterwards. */
   versionsDeleted: recordKind(42, { subject: text(1), revision: number(2), versions: numbers(3), permanent: flag(4) }),
 
-  /** Replaces the config and the mode of a subject or of the registry. */
+  /** Replaces the config and the mode of a subject, or of the registry if `subject` is empty. */
   subjectSettingsSet: recordKind(43, {
     subject: text(1),
     revision: number(2),
@@ -59,7 +65,7 @@ export const registryKinds = {
     }),
   }),
 
-  /** The counters, because the schema with the highest id may be deleted. Only in snapshots. */
+  /** Sets the counters, to skip ids or in a snapshot. If schema 7 was deleted permanently, the next id must still be 8. */
   registryReached: recordKind(44, { nextId: number(1), revision: number(2) }),
 };
 

@@ -1,4 +1,12 @@
-/** The records that create, delete and restore topics. */
+/**
+ * The metadata records that create, delete and restore topics. `state/topic.ts` explains the fields.
+ *
+ * Say an operator replaces `orders` by its state in a recovery point. `topicSealSet` first stops the writes to the old topic. The new topic
+ * reuses offsets, so `topicLifeSet` gives it a new incarnation (`TopicLife`). `topicRestoreSet` lists the partitions to fill, and each
+ * `topicRestoreAdvanced` takes one off the list. The progress is in the metadata, so a new leader continues the restore.
+ *
+ * The fields of a `struct` are stored among those of its parent, and share its tags. So `topicLife` starts at tag 2, after the topic id.
+ */
 import type { ContinuedLife, TopicId, TopicLife } from '@ottla/base';
 import * as check from '../checks.ts';
 import {
@@ -18,6 +26,7 @@ import {
 } from '../encoding/fields.ts';
 import type { ReplacedTopic, RestoreCounts, RestoreSource, TopicRestore, TopicSeal } from '../state/topic.ts';
 
+/** An earlier incarnation, and the offsets below which it has the same records as the present one. */
 const continuedLife = struct<ContinuedLife>({
   id: text(1),
   endOffsets: numbers(2),
@@ -29,8 +38,10 @@ const continuedLife = struct<ContinuedLife>({
 
 export const topicLife = struct<TopicLife>({ id: text(2), originId: text(3), continues: repeated(4, continuedLife) });
 
+/** A random id for this seal, and the broker that serves the restore. */
 export const topicSeal = struct<TopicSeal>({ id: text(2), brokerId: number(3) });
 
+/** The numbers of restored offsets, added transaction markers, and restored and skipped groups. */
 export const restoreCounts = struct<RestoreCounts>({
   offsets: number(1),
   markers: number(2),
@@ -38,6 +49,7 @@ export const restoreCounts = struct<RestoreCounts>({
   skippedGroups: number(4),
 });
 
+/** The start of a partition that cannot be restored, because its objects in the bucket are lost. */
 const skippedRange = struct<RestoreSource['skipped'][number]>({
   topic: text(1),
   partition: number(2),
@@ -56,7 +68,9 @@ export const restoreSource = struct<RestoreSource>({
 });
 
 const restoreFields = {
+  /** The partitions of `__consumer_offsets` whose groups still need their offsets. */
   coordinators: numbers(6),
+  /** The partitions of the topic that still need their records. */
   partitions: numbers(7),
   source: restoreSource,
   replaced: optional(nested(30, struct<ReplacedTopic>({ topicId: text(1), endOffsets: numbers(2) }))),
@@ -75,26 +89,26 @@ export const topicKinds = {
     replicationSource: optionalIndexIn(3, ['default', 'chosen']),
   }),
 
-  /** An operator has chosen the replication factor of a topic that had the default. */
+  /** An operator has chosen the replication factor of a topic that had the default. It then stops growing with the cluster. */
   replicationChosen: recordKind(124, { topicId: text<TopicId>(1) }),
 
   /** Deletes a topic with its partitions and configs. */
   topicDeleted: recordKind(6, {
     topicId: text<TopicId>(1),
-    /** Missing below the feature level of lives. */
+    /** Lets a later topic with this name know that it is a new incarnation. Missing at feature levels without incarnations. */
     name: optional(text(2)),
   }),
 
   /** Sets the incarnation (life) of a topic: which offsets it shares with the topics that it was restored or mirrored from. */
   topicLifeSet: recordKind(57, { topicId: text<TopicId>(1), life: topicLife }),
 
-  /** Seals a topic against writes, or opens it again. */
+  /** Seals a topic against writes while a restore is about to replace it, or opens it again. */
   topicSealSet: recordKind(58, { topicId: text<TopicId>(1), seal: orUndefined(topicSeal, (seal) => seal.id === '') }),
 
   /** Sets the `TopicRestore` of a topic that is filled from a recovery point. */
   topicRestoreSet: recordKind(55, { counts: restoreCounts, topicId: text<TopicId>(5), ...restoreFields }),
 
-  /** One step of a restore is finished. */
+  /** A leader has finished its step of a restore. Removes `partition` from the pending steps, and adds `counts` to the totals. */
   topicRestoreAdvanced: recordKind(56, {
     counts: restoreCounts,
     topicId: text<TopicId>(5),

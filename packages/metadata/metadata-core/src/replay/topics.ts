@@ -1,3 +1,7 @@
+/**
+ * Applies the records of `records/topics.ts` to the metadata image. Each node replays the same committed records, and cannot reject one.
+ * So a record that does not fit, such as a seal for a topic that does not exist, leaves the image as it is.
+ */
 import type { TopicId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import type { RecordOf } from '../record.ts';
@@ -7,7 +11,7 @@ import { withDeleted } from '../state/deleted-topics.ts';
 import type { TopicRestore } from '../state/topic.ts';
 import { foldTopicName } from '../state/topic-name.ts';
 
-/** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
+/** Adds a topic. Ignored if its id or name exists. The leader checks that before it writes the record. */
 export function replayTopicCreated(image: MetadataImage, record: RecordOf<'topicCreated'>): MetadataImage {
   const { topicId, name, replicationSource } = record;
   if (image.topics.has(topicId) || image.topicIds.has(name)) return image;
@@ -24,7 +28,10 @@ export function replayTopicCreated(image: MetadataImage, record: RecordOf<'topic
   };
 }
 
-/** Deletes a topic with its partitions and configs, and remembers its id. In a snapshot, the topic does not exist. */
+/**
+ * Deletes a topic with its partitions and configs. It remembers the id, so that a broker that was down learns that it may delete the
+ * topic's logs. A snapshot stores the remembered ids as such records too, so the topic may be missing from the image.
+ */
 export function replayTopicDeleted(image: MetadataImage, record: RecordOf<'topicDeleted'>): MetadataImage {
   const topic = image.topics.get(record.topicId);
   const deletedTopics = withDeleted(image.deletedTopics, record.topicId, record.name);
@@ -51,16 +58,18 @@ export function replayReplicationChosen(
   return { ...image, topics: image.topics.set(topicId, { ...topic, replicationSource: 'chosen' }) };
 }
 
+/** Sets the incarnation of a topic. */
 export function replayTopicLife(image: MetadataImage, { topicId, life }: RecordOf<'topicLifeSet'>): MetadataImage {
   const topic = image.topics.get(topicId);
   return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, life }) };
 }
 
+/** Sets or removes the seal, which stops the writes to a topic that a restore is about to replace. */
 export function replayTopicSeal(image: MetadataImage, { topicId, seal }: RecordOf<'topicSealSet'>): MetadataImage {
   const topic = image.topics.get(topicId);
   if (topic === undefined) return image;
-  const { seal: _, ...open } = topic;
-  return { ...image, topics: image.topics.set(topicId, seal === undefined ? open : { ...open, seal }) };
+  const { seal: _, ...unsealed } = topic;
+  return { ...image, topics: image.topics.set(topicId, seal === undefined ? unsealed : { ...unsealed, seal }) };
 }
 
 export function replayRestoreSet(image: MetadataImage, record: RecordOf<'topicRestoreSet'>): MetadataImage {
@@ -81,7 +90,7 @@ function withRestore(image: MetadataImage, topicId: TopicId, restore: TopicResto
 function advanced(before: TopicRestore, { list, partition, counts }: RecordOf<'topicRestoreAdvanced'>): TopicRestore {
   return {
     ...before,
-    [list]: before[list].filter((open) => open !== partition),
+    [list]: before[list].filter((pending) => pending !== partition),
     counts: {
       offsets: before.counts.offsets + counts.offsets,
       markers: before.counts.markers + counts.markers,

@@ -1,6 +1,7 @@
 /**
- * Assembles a node from a platform and its settings. It depends on ports only, so the simulator assembles the same node on a virtual
- * platform. The order of the phases protects records and access: see "A node's start" in docs/internals/architecture.md.
+ * Assembles a node from a platform and its settings. It does all I/O through `Platform`, so the simulator assembles the same node on a
+ * virtual one. The order of the phases protects records and access. For example, no log is opened before the metadata is checked, so
+ * outdated metadata cannot delete one. See "A node's start" in docs/internals/architecture.md.
  */
 import { type NetworkAddress, NetworkError, type Platform } from '@ottla/base';
 import { type Broker, brokerSettings, NodeClock } from '@ottla/broker';
@@ -31,10 +32,11 @@ export interface AssembledNode {
   readonly metadata: MetadataService;
   readonly peerChecks: PeerChecks;
   readonly logs: LogManager;
+  /** Serves the calls that the HTTP routes make on behalf of their users. */
   readonly behalf: BehalfServer;
-  /** The inter-broker listener. Undefined if the node is no broker. */
+  /** The address of the inter-broker Kafka listener. Undefined if the node is no broker. */
   readonly kafka: NetworkAddress | undefined;
-  /** The inter-broker listener. */
+  /** The address of the inter-broker gRPC listener. */
   readonly grpc: NetworkAddress;
   readonly peer: NetworkAddress;
   /** The reason why the node is no longer a member of its cluster, as part of a sentence; undefined if it is one. */
@@ -52,6 +54,7 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
         'invalidSettings',
         'TLS needs real connections, which a node with a virtual clock does not have',
       );
+    // `ottla doctor` repeats the log events that report a loss, such as a group's expired offsets.
     const losses = new RecentLosses(platform.clock);
     const logger = losses.watching(platform.logger);
     const watched = { ...platform, logger, clock: clockOf(platform, options) };
@@ -67,7 +70,10 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
   }
 }
 
-/** Records in memory belong to a test, which moves its clock on purpose. A node that is no broker lets nothing expire. */
+/**
+ * A broker gets a `NodeClock`, which pauses expiry when the wall clock jumps, so that retention does not delete records too early. A broker
+ * in memory does not pause, because it belongs to a test that moves the clock on purpose. Other nodes have nothing that expires.
+ */
 function clockOf(
   { clock, files }: Platform,
   { settings, isInMemory = files.isVolatile }: AssembleOptions,
@@ -86,20 +92,20 @@ async function assemble(start: Start): Promise<AssembledNode> {
   const serving = await serve(start, withBroker);
   await complete(start, serving);
 
-  const { identity, made, broker, logs, servers, kafka, grpc, peer } = serving;
-  const { isNew, joinedAt, initialVoters } = made.facts();
+  const { identity, made: nodeMetadata, broker, logs, servers, kafka, grpc, peer } = serving;
+  const { isNew, joinedAt, initialVoters } = nodeMetadata.facts();
   return {
     identity,
     hasCreatedCluster: isNew && joinedAt === undefined && initialVoters.length > 0,
     broker,
-    metadata: made.service,
-    peerChecks: made.peerChecks,
+    metadata: nodeMetadata.service,
+    peerChecks: nodeMetadata.peerChecks,
     logs,
     behalf: servers.behalf,
     kafka,
     grpc,
     peer,
-    removedBecause: () => removedReason(made),
+    removedBecause: () => removedReason(nodeMetadata),
     stop: () => start.undo.run(),
   };
 }

@@ -1,6 +1,8 @@
 /**
  * A cluster of real nodes for the scenarios that test the metadata. It adds what matters to Raft: clocks that drift, stores whose
  * syncs take time, messages that are late or lost, and logs so short that followers often need a snapshot.
+ *
+ * A *swarm* is the set of parameters that a run draws from its seed. A *plant* is a deliberate bug that the run's checks must find.
  */
 import { MetadataService, type MetadataServiceOptions, type ReplicatedLog } from '@ottla/metadata-service';
 import { createMemoryRpc } from '@ottla/rpc';
@@ -40,6 +42,7 @@ export class MetadataCluster extends Cluster {
     const { timers } = control.time;
     const { retainedEntries, snapshotChunkBytes } = swarm;
     const wires = new LossyRpc(createMemoryRpc({ timers }), timers);
+    // As in TCP, a stream that loses one message also loses all later ones.
     wires.leavesNothingOut = true;
     const delays = chance.stream('late');
     super({
@@ -82,7 +85,7 @@ export class MetadataCluster extends Cluster {
     return found?.member;
   }
 
-  /** The log below a service, with its planted bug. */
+  /** The replicated log that a service uses, wrapped in the planted bug if there is one. */
   logOf(service: MetadataService): ReplicatedLog | undefined {
     return this.#logs.get(service);
   }

@@ -1,6 +1,9 @@
 /**
  * A `VirtualMachine` as the simulator needs it. The seed decides how long a sync takes and what a power loss keeps. The
  * machine writes to the timeline, wraps its ports in the planted bug, and can have a wrong clock or a disk that hangs.
+ *
+ * For example, `powerLoss` keeps a random part of the unsynced writes, and the next `start` runs a real node's recovery on that disk.
+ * A `Life` stands for one process: its promises and timers wait while it is paused, and never continue after its end.
  */
 import { BufferPool, type LogFields, type PartitionIndex, type Platform, silentMetrics } from '@ottla/base';
 import { type AssembledNode, type AssembleOptions, assembleNode, resolveNodeSettings } from '@ottla/node';
@@ -104,7 +107,7 @@ export class Machine extends VirtualMachine<AssembledNode> {
     });
   }
 
-  /** Never rejects: a stop may fail after a disk fault, and the timeline has the reason. */
+  /** Resolves with false if the node was not up. Never rejects: a stop may fail after a disk fault, and the timeline has the reason. */
   override stop(): Promise<boolean> {
     return super.stop().catch(() => true);
   }
@@ -134,6 +137,7 @@ export class Machine extends VirtualMachine<AssembledNode> {
   #ports(devices: Devices, life: Life): ReturnType<ProcessPorts> {
     const { host, time, timeline, plant, onError, onInfo } = this.#options;
     const randomness = this.#options.randomness.stream(`process-${this.starts}`);
+    // With OTTLA_TEST_WINDOWS=1, the disk follows the file rules of Windows.
     const disk = testedFiles(devices.files, adaptedToWindows);
     const files = plant?.files?.(disk, randomness.stream('plant'), host) ?? disk;
     const stores = plant?.keyValueStores?.(devices.keyValueStores) ?? devices.keyValueStores;
@@ -170,7 +174,7 @@ export class Machine extends VirtualMachine<AssembledNode> {
       deletionRule: plant?.deletionRule,
       metadataPlanner: plant?.metadataPlanner,
       balancerPlanner: plant?.planner,
-      // Most reads of Kafka clients are then ranges of files, and some are copies.
+      // Simulated batches are small. With this threshold, most Kafka fetches take the `sendfile` path, and some are still copied.
       rangeBytesMin: 200,
       onFailure: life.call((error: Error) => {
         note(this.#options, `the node gave up: ${error.message}`);

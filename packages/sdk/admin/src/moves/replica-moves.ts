@@ -1,4 +1,7 @@
-/** `admin.moves`: complete procedures that move replicas between brokers. */
+/**
+ * `admin.moves`: complete procedures that move replicas between brokers. To decommission broker 3, for example, the client cordons it so
+ * that it gets no new replicas, reassigns its partitions, and waits until it has none.
+ */
 import {
   type AbortOptions,
   abortable,
@@ -55,8 +58,8 @@ export class ReplicaMoves {
   }
 
   /**
-   * Moves replicas, and resolves when the goal is reached. A decommission first cordons its node, and a rebalance ends
-   * with the election of the preferred leaders. Rejects before any change if the goal is impossible, and with a
+   * Moves replicas, and resolves when the aim is reached. A decommission first cordons its node, and a rebalance ends
+   * with the election of the preferred leaders. Rejects before any change if the aim is impossible, and with a
    * `MovesStalledError` if the remaining moves need nodes that stay out of service.
    */
   run(aim: MoveAim, options: MoveOptions = {}): Promise<MovesDone> {
@@ -89,7 +92,7 @@ export class ReplicaMoves {
         const added = nodeIdsArgument('added', replacement.added);
         const removed = nodeIdsArgument('nodes', replacement.removed);
         const held = await abortable(options.signal, () => this.replicasOn(removed));
-        if (held.length > 0) await this.#untilExchanged({ added, removed }, options);
+        if (held.length > 0) await this.#untilBrokersReplaced({ added, removed }, options);
         const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
         await runMoves(this.#context, aims, options);
         return held;
@@ -97,7 +100,7 @@ export class ReplicaMoves {
     );
   }
 
-  /** The nodes on the host of this node, in the order of their ids: itself, the first one, and all registered brokers. */
+  /** A host can run several nodes. Returns the sorted ids of those on this node's host: its first node, and its other registered brokers. */
   nodesOnHostOf(nodeId: number, options?: AbortOptions): Promise<readonly number[]> {
     return this.#guard.run('nodesOnHostOf', options, async () => {
       integerArgument('nodeId', nodeId, 0);
@@ -160,6 +163,7 @@ export class ReplicaMoves {
       const throttle = new MoveThrottle(this.#context);
       try {
         const wasSet = await throttle.isSet();
+        // An empty claim recomputes the throttle from the claims of other calls, and removes it if none needs it.
         await throttle.claim([]);
         return { cancelled, throttleEnded: wasSet && !(await throttle.isSet()) };
       } finally {
@@ -196,10 +200,10 @@ export class ReplicaMoves {
   }
 
   /**
-   * New members become brokers a moment after the change. One that has only the metadata never does, so the wait is
+   * New members become brokers a moment after the change. A controller-only node never does, so the wait is
    * limited. Removed brokers are fenced a moment after it, and until then replicas could be copied to them.
    */
-  #untilExchanged({ added, removed }: Replacement, { signal, onEvent }: MoveOptions): Promise<void> {
+  #untilBrokersReplaced({ added, removed }: Replacement, { signal, onEvent }: MoveOptions): Promise<void> {
     const { platform } = this.#context.connection;
     const endMs = platform.clock.monotonicMs() + replacementMsMax;
     const step = async (): Promise<boolean> => {

@@ -11,7 +11,9 @@
  * Only a client with several addresses states the first two. It cannot know whether they belong to one site or to two, so the first refusal
  * starts a *comparison*: the client asks each address which cluster it belongs to. With `east1,west1` it finds two clusters, and keeps
  * asking for the primary. With `west1,west2` it finds one, and stops asking, because its user means the standby itself, as in a drill.
+ * A *drill* opens the standby to clients as a test, and discards their changes at its end.
  *
+ * The *identity* is an opaque text from the cluster. Unlike the cluster id, it differs if a cluster is bootstrapped again with the same id.
  * After a refusal of the identity, `clusterChange: 'warn'` forgets the identity, so the next attempt passes. With `'refuse'`, the client
  * uses the remaining nodes of its cluster, and continues when the volume is back.
  */
@@ -58,7 +60,7 @@ interface ClusterCheckDeps {
   readonly channels: Record<'to' | 'unchecked', (address: ServerAddress) => RpcChannel>;
   /**
    * Whether to use a standby while the other addresses are silent, as an operator must for a failover. Those addresses may be the
-   * primary's, so a client with records must not.
+   * primary's, so only the admin client does this, and never a producer or a consumer.
    */
   readonly usesOnlyReachableSite: boolean;
 }
@@ -95,7 +97,8 @@ export class ClusterCheck {
     this.expected = settings.shared?.expectedCluster ?? new ExpectedCluster(settings.bootstrapServers, platform.logger);
     this.#asksForPrimaryFromMs = settings.bootstrapServers.length > 1 ? -Infinity : Infinity;
     // A queue or stream application without `client` creates producers later, which must not begin with the other cluster. So refusing
-    // connections share the identity across the process. The clock keeps virtual clusters apart, whose addresses are all the same.
+    // connections share the identity across the process. Their key is the clock object, because virtual clusters all have the same
+    // addresses, but each has its own clock.
     this.#identity = shareIdentity(this.#refusesChange ? platform.clock : this.expected, settings.bootstrapServers);
   }
 
@@ -151,7 +154,10 @@ export class ClusterCheck {
 
   // The site
 
-  /** A client that uses a standby only because the other addresses are silent must still not change a drill. */
+  /**
+   * The metadata key that says which sites may serve this call. An admin client may use a standby because the other addresses are silent.
+   * Its changes then carry `noDrillKey`, so that a standby in a drill rejects them instead of discarding them later.
+   */
   #siteKeyFor(path: string): string | undefined {
     if (this.#asksForPrimaryFromMs === Infinity) return undefined;
     if (this.asksForPrimary) return primaryOnlyKey;
@@ -165,6 +171,7 @@ export class ClusterCheck {
 
   #refusedByStandby(refusal: RpcError, address: ServerAddress): RpcError {
     if (this.#primaryAddresses.has(addressText(address))) {
+      // The former primary has become the standby. During such a switch, the connection logs at the level `info` instead of `warn`.
       this.#primaryAddresses.clear();
       this.expected.sawSwitch(this.#deps.platform.clock.monotonicMs());
     }
@@ -257,7 +264,7 @@ export class ClusterCheck {
     return this.#deps.settings.clusterChange === 'refuse';
   }
 
-  /** A response counts only if its node has accepted the current identity. That changes with an upgrade, or a switch to the standby. */
+  /** Adopts a response's identity if the call has stated the current one. The two differ after an upgrade, or a switch to the standby. */
   #learnIdentity({ identity }: DescribeClusterResponse, sent: string | undefined, address: ServerAddress): void {
     if (sent !== this.#identity.value) return;
     this.#identity.value = identity || (sent ?? '');

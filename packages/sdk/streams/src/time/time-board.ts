@@ -5,6 +5,13 @@
  * and 10:01. The end of a partition of that topic is read after the commits, and is 500. So every result of those commits is below
  * offset 500, and the partition's reader may adopt 10:01 when it gets there.
  *
+ * Each instance computes this for its own tasks. The update for a partition also answers three other questions:
+ *
+ * - Idleness: has the partition been without records for `partitionIdleMs`? An idle partition holds no watermark back.
+ * - Alignment: how far has its slowest *peer* come? Peers are the partitions whose records meet in one operator, such as the inputs of a
+ *   join. A partition that is far ahead of them waits, so that its open windows do not grow without a bound.
+ * - Back pressure: must it wait, because the readers of a repartition topic downstream are too far behind?
+ *
  * Nothing here is stored, and an aborted transaction changes nothing.
  */
 import type { Node, Source } from '../graph/graph.ts';
@@ -13,18 +20,19 @@ import { type Clock, slowestOf, type TimeUpdate } from './clocks.ts';
 import type { TimePlan } from './time-plan.ts';
 import { decodeWatermarks, noOutput, type Watermarks } from './watermarks.ts';
 
-/** A partition as the cluster has it. */
+/** The committed offset and the end offset of a partition. */
 export interface PartitionProgress {
   /** The committed offset; 0 or less without one. */
   readonly offset: number;
+  /** The metadata of the committed offset, which holds the encoded `Watermarks`. */
   readonly metadata: string;
   readonly endOffset: number;
 }
 
-/** For each tracked source, by partition. */
+/** The progress of each source in `TimePlan.tracked`, by partition. */
 export type Snapshot = ReadonlyMap<Source, readonly PartitionProgress[]>;
 
-/** A partition with its committed watermarks. It is idle if its task has nothing left to do. */
+/** A partition with its committed watermarks. `isIdle` is the present state, and `wasIdle` the state at the commit. */
 interface PartitionTime extends Watermarks, Clock {
   readonly lag: number;
   readonly endOffset: number;
@@ -36,20 +44,20 @@ interface SourceTime {
   readonly upstream?: Clock & { readonly reachedMs: number };
 }
 
-/** Since when a partition of an input topic has had this end. */
-interface Quiet {
+/** The idle timer of a partition of an input topic. It runs from `sinceMs`, and restarts when the end offset changes. */
+interface IdleTimer {
   readonly endOffset: number;
   readonly sinceMs: number;
-  /** Whether the end of a pause has moved `sinceMs`. */
+  /** Whether records in other partitions have restarted the timer since this partition's last record. */
   readonly isExtended: boolean;
 }
 
 export class TimeBoard {
   readonly #times: TimePlan;
   readonly #idleMs: number;
-  #quiet = new Map<Source, readonly Quiet[]>();
-  /** For repartition topics: earlier ends of their partitions. They are renewed when all readers have passed them. */
-  readonly #goals = new Map<Source, readonly number[]>();
+  #idleTimers = new Map<Source, readonly IdleTimer[]>();
+  /** For repartition topics: earlier end offsets, which the readers must reach. They are renewed when all readers have reached them. */
+  readonly #targetOffsets = new Map<Source, readonly number[]>();
   readonly #lagMax: number;
 
   constructor(times: TimePlan, partitionIdleMs: number, lagMax: number = repartitionLagMax) {
@@ -90,7 +98,7 @@ export class TimeBoard {
     };
   }
 
-  /** Whether event time has gone as far as it can without further records, and all tasks have committed that. */
+  /** Whether event time has gone as far as it can without further records, and all tasks have committed that. See `Progress.settled`. */
   isSettled(snapshot: Snapshot, nowMs: number): boolean {
     const sources = this.#sourceTimes(snapshot, nowMs);
     return [...sources].every(([source, { partitions, upstream }]) => {
@@ -108,8 +116,8 @@ export class TimeBoard {
   #sourceTimes(snapshot: Snapshot, nowMs: number): Map<Source, SourceTime> {
     const sources = new Map<Source, SourceTime>();
     const inputs = [...snapshot.keys()].filter(({ topic }) => !topic.isInternal);
-    this.#quiet = new Map(inputs.map((source) => [source, this.#quietOf(source, snapshot, nowMs)]));
-    // The operators have no cycle, even if stages have one, as in a join by a foreign key.
+    this.#idleTimers = new Map(inputs.map((source) => [source, this.#idleTimersOf(source, snapshot, nowMs)]));
+    // This recursion follows the operators upstream. It ends because they have no cycle, even if the stages have one (a foreign-key join).
     const timeOf = (source: Source): SourceTime => {
       const all = snapshot.get(source) ?? [];
       const time =
@@ -123,34 +131,35 @@ export class TimeBoard {
   }
 
   /**
-   * When a quiet topic gets records, its other partitions probably get some too, so each has the full time again. The same holds for
-   * the inputs of a join after an outage of them all.
+   * Returns the idle timers of an input's partitions. Say a topic has been silent for a minute, and partition 0 gets a record. Partition 1
+   * probably gets one soon, which would be late if partition 1 still counted as idle. So the timers of all partitions restart. The same
+   * holds for the inputs of a join after all of them were silent.
    */
-  #quietOf(source: Source, snapshot: Snapshot, nowMs: number): Quiet[] {
-    const knownOf = (input: Source): readonly Quiet[] => this.#quiet.get(input) ?? [];
+  #idleTimersOf(source: Source, snapshot: Snapshot, nowMs: number): IdleTimer[] {
+    const knownOf = (input: Source): readonly IdleTimer[] => this.#idleTimers.get(input) ?? [];
     const hasMoved = (input: Source): boolean =>
       (snapshot.get(input) ?? []).some(
         ({ endOffset }, partition) => knownOf(input)[partition]?.endOffset !== endOffset,
       );
-    const pauseOf = (inputs: readonly Source[]): number =>
+    const silenceMsOf = (inputs: readonly Source[]): number =>
       inputs.flatMap(knownOf).reduce((leastMs, { sinceMs }) => Math.min(leastMs, nowMs - sinceMs), Infinity);
     const peers = this.#times.peersOf(source).map((peer) => peer.source);
-    const outageMs = peers.some((peer) => peer !== source && hasMoved(peer)) ? pauseOf(peers) : 0;
-    const hasWoken = Math.max(outageMs, hasMoved(source) ? pauseOf([source]) : 0) >= this.#idleMs;
+    const outageMs = peers.some((peer) => peer !== source && hasMoved(peer)) ? silenceMsOf(peers) : 0;
+    const hasWoken = Math.max(outageMs, hasMoved(source) ? silenceMsOf([source]) : 0) >= this.#idleMs;
     return (snapshot.get(source) ?? []).map(({ endOffset }, partition) => {
       const known = knownOf(source)[partition];
       if (known?.endOffset !== endOffset) return { endOffset, sinceMs: nowMs, isExtended: false };
-      // After an outage of 4 s, a partition would have only 1 s of its 5 s left. It gets more only once, or an input with a record
-      // every 4 s would wait for a silent one for ever.
-      const needsMore = outageMs >= this.#idleMs / 2 && !known.isExtended && nowMs - known.sinceMs < this.#idleMs;
-      return hasWoken || needsMore ? { endOffset, sinceMs: nowMs, isExtended: true } : known;
+      // With an idle time of 5 s, a partition has only 1 s left after an outage of 4 s, so its timer restarts. That happens only once.
+      // Otherwise, an input with a record every 4 s would wait for a silent input for ever.
+      const needsExtension = outageMs >= this.#idleMs / 2 && !known.isExtended && nowMs - known.sinceMs < this.#idleMs;
+      return hasWoken || needsExtension ? { endOffset, sinceMs: nowMs, isExtended: true } : known;
     });
   }
 
   /** A partition is idle if it is processed to its end, and has had no record for a while. A backlog is never idleness. */
   #inputTime(source: Source, all: readonly PartitionProgress[], nowMs: number): SourceTime {
-    const quiet = this.#quiet.get(source) ?? [];
-    const isQuiet = (partition: number): boolean => nowMs - (quiet[partition]?.sinceMs ?? nowMs) >= this.#idleMs;
+    const timers = this.#idleTimers.get(source) ?? [];
+    const isQuiet = (partition: number): boolean => nowMs - (timers[partition]?.sinceMs ?? nowMs) >= this.#idleMs;
     return { partitions: all.map((one, partition) => decodePartition(one, () => isQuiet(partition))) };
   }
 
@@ -175,6 +184,8 @@ export class TimeBoard {
       }).flat();
     });
     const { timeMs, isIdle } = slowestOf(writers);
+    // Say the writers' watermark is 10:05, but a filter has dropped all records after 10:02. Operators that follow the times of records
+    // then advance only to 10:02.
     const reachedMs = Math.min(timeMs, Math.max(-1, ...writers.map(({ writtenMs }) => writtenMs)));
     const isCurrent = (watermarks: Watermarks): boolean =>
       isIdle && watermarks.timeMs === timeMs && watermarks.reachedMs === reachedMs;
@@ -182,22 +193,27 @@ export class TimeBoard {
   }
 
   /**
-   * The partitions of a repartition topic for which its writers must wait. A reader that restarts learns the time only at the end of its
-   * backlog, so the backlog must be bounded. A reader that stands still holds the time back, also with few records, so the records that
-   * the other readers get meanwhile must be bounded too.
+   * Returns, for each partition of a repartition topic, whether the topic's writers must wait for its reader. There are two cases:
+   *
+   * - The reader's lag is above `lagMax`. A watermark takes effect only at the end offset that was read with it. So a restarted reader
+   *   gets none until it has processed its whole backlog.
+   * - The reader has not reached its offset in `#targetOffsets`, while some partition has grown by more than `lagMax`. A stuck reader
+   *   holds the watermark back even if its own lag is small, and the other readers keep getting records meanwhile.
    */
   #awaited(source: Source, partitions: readonly PartitionTime[]): boolean[] {
     const isBefore = (ends: readonly number[], partition: number): boolean => {
       const { endOffset, lag } = partitions[partition] as PartitionTime;
       return endOffset - lag < (ends[partition] ?? 0);
     };
-    const known = this.#goals.get(source) ?? [];
-    const goals = partitions.some((_, partition) => isBefore(known, partition))
+    const known = this.#targetOffsets.get(source) ?? [];
+    const targets = partitions.some((_, partition) => isBefore(known, partition))
       ? known
       : partitions.map(({ endOffset }) => endOffset);
-    this.#goals.set(source, goals);
-    const hasGrown = partitions.some(({ endOffset }, partition) => endOffset - (goals[partition] ?? 0) > this.#lagMax);
-    return partitions.map(({ lag }, partition) => lag > this.#lagMax || (hasGrown && isBefore(goals, partition)));
+    this.#targetOffsets.set(source, targets);
+    const hasGrown = partitions.some(
+      ({ endOffset }, partition) => endOffset - (targets[partition] ?? 0) > this.#lagMax,
+    );
+    return partitions.map(({ lag }, partition) => lag > this.#lagMax || (hasGrown && isBefore(targets, partition)));
   }
 }
 
