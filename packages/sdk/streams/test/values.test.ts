@@ -43,6 +43,16 @@ test('each generated value comes back exactly', () => {
   );
 });
 
+test('plain data is stored and sent as the UTF-8 of its JSON', () => {
+  const value = { b: ['é"\n\ud800', 1e21, -1.5, null], a: { 2: true, 1: {} } };
+  const json = Buffer.from(String.raw`{"b":["é\"\n\ud800",1e+21,-1.5,null],"a":{"1":{},"2":true}}`);
+
+  for (const codec of [anyValue, plainOutput, codecOf(serdes.json, 'orders', 'value')]) {
+    expect(Buffer.from(codec.pack(value), 'latin1')).toEqual(json);
+    expect(Buffer.from(codec.encode(value) ?? [])).toEqual(json);
+  }
+});
+
 test('a cycle and the properties of an array come back', () => {
   const cycle: unknown[] = [];
   cycle.push({ cycle }, { cycle });
