@@ -115,7 +115,7 @@ export interface JobLock extends LockTimes {
   /** The rules at the time of the delivery. */
   readonly group: Pick<
     WorkResponse,
-    'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers' | 'stallsMax' | 'limitsActive'
+    'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers' | 'stallsMax' | 'prefetchMax'
   >;
   /** Set if the job has stalled or has a checkpoint. */
   state?: WorkState | undefined;
@@ -176,11 +176,11 @@ export function jobsOf(
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
-  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, limitsActive } = response;
+  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, prefetchMax } = response;
   const { partition, batches, ranges, failures, states, idOf, holdsUpOthers = false } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
-  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, limitsActive };
+  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, prefetchMax };
   const jobs: HeldJob[] = [];
   let place = 0;
   let nextState = 0;

@@ -185,7 +185,8 @@ export class Worker {
 
   /**
    * Works until no job is ready or active, or until the time limit is near. Then it closes this worker, and resolves with the
-   * reason. Delayed jobs stay in the queue. A handler that the limit interrupts fails its attempt if it has had at least half of the time.
+   * reason. Delayed jobs stay in the queue. A handler that the limit interrupts fails its attempt if it has had at least half of the time,
+   * and has saved no new checkpoint.
    *
    * @example
    * await queue.work((job) => console.log(job.data)).untilEmpty({ timeLimit: '50s' });
@@ -474,10 +475,9 @@ export class Worker {
     this.#ended.longestMs = Math.max(this.#ended.longestMs, tookMs);
     this.#handlerMs += (tookMs - this.#handlerMs) / 4;
     const soonBegun = (this.#concurrency * size * prefetchMs) / this.#handlerMs;
+    const { knowsWorkers, prefetchMax = prefetchedJobsMax } = first.lock.group;
     // Unless the node reserves last attempts, a crash would end the jobs that have not begun.
-    const isRisky = first.lock.group.knowsWorkers !== true && hasOneAttempt(first);
-    // A prefetched job counts for `maxActive`, so it would keep another worker from running one.
-    const jobsMax = isRisky || first.lock.group.limitsActive === true ? 0 : prefetchedJobsMax;
+    const jobsMax = knowsWorkers !== true && hasOneAttempt(first) ? 0 : prefetchMax;
     this.#prefetch = Math.floor(Math.min(this.#prefetch + 2 * jobs.length, jobsMax, soonBegun));
     this.#free();
     this.#startHandlers();

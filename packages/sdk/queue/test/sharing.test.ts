@@ -67,8 +67,10 @@ test('workers with fast handlers do not hoard the slots of maxActive', async () 
   const queue = queueOf({ maxActive: 4 });
   await settle(queue.addMany(jobsOf(1_000)));
   const { handler, takePeak } = gauge(15);
-  const seen = [0, 1, 2, 3].map(() => collect(queue, handler));
-  await advance(1_000);
+  const first = collect(queue, handler);
+  await advance(500);
+  const seen = [first, ...[1, 2, 3].map(() => collect(queue, handler))];
+  await advance(500);
   takePeak();
   for (const jobs of seen) jobs.length = 0;
 
@@ -122,28 +124,30 @@ test('a maxActive below the number of partitions is rejected, or reported if par
   expect(seen).toHaveLength(20);
 });
 
-test.each<{ workers: number; concurrency: number; options: QueueOptions }>([
+test.each<{ workers: number; concurrency: number; handlerMs?: number; options: QueueOptions }>([
   { workers: 1, concurrency: 10, options: { orderByKey: false } },
   { workers: 4, concurrency: 5, options: {} },
+  { workers: 3, concurrency: 10, handlerMs: 1, options: {} },
+  { workers: 3, concurrency: 10, handlerMs: 1, options: { orderByKey: false } },
   { workers: 4, concurrency: 5, options: { orderByKey: false, partitions: 3 } },
   { workers: 4, concurrency: 5, options: { keyConcurrency: 2, maxActive: 12 } },
 ])(
   'behind 250 tenants with 20 jobs each, a new one starts within two rounds, with $workers workers and $options',
-  async ({ workers, concurrency, options }) => {
+  async ({ workers, concurrency, handlerMs = 10, options }) => {
     await start();
     const queue = queueOf({ ...options, fair: true });
     await settle(queue.addMany(jobsOf(5_000).map((job, index) => ({ ...job, key: `t${Math.floor(index / 20)}` }))));
     const started: (string | null)[] = [];
     const handler = ({ key }: Job<string>): Promise<void> => {
       started.push(key);
-      return sleep(10);
+      return sleep(handlerMs);
     };
     for (let worker = 0; worker < workers; worker += 1) queue.work(handler, { concurrency });
-    while (started.length < 300) await advance(10);
+    while (started.length < 1_000) await advance(handlerMs);
 
     await settle(queue.add('first', { key: 'new' }));
     const addedAt = started.length;
-    while (!started.includes('new')) await advance(10);
+    while (!started.includes('new')) await advance(handlerMs);
 
     expect(started.indexOf('new') - addedAt).toBeLessThan(2 * 250);
   },

@@ -35,7 +35,15 @@ import {
   type Verdict,
 } from '@ottla/services';
 import { giveUpCall } from '../guarded.ts';
-import { workerIdMax, workFailuresMax, workInquiryMs, workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
+import {
+  fairPrefetchMax,
+  workerIdMax,
+  workFailuresMax,
+  workInquiryMs,
+  workOutcomesMax,
+  workProblemMs,
+  workRetryMs,
+} from '../limits.ts';
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf } from '../proto-values.ts';
 import { costOfFetched, costOfRequest, fetchableBytes } from '../quota-costs.ts';
@@ -366,8 +374,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
-    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers, stallsMax, activeMax } =
-      this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
+    const rules = this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
+    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers, stallsMax } = rules;
     this.#keepsResults = resultsMs > 0;
     const isWritable = this.#stream.write(
       {
@@ -376,7 +384,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         cancellations: [],
         inquiries: [],
         knowsWorkers: storesWorkers,
-        limitsActive: activeMax > 0 || undefined,
+        prefetchMax: prefetchMaxOf(rules),
         attemptsMax: deliveriesMax,
         stallsMax: stallsMax < 0 ? undefined : stallsMax,
         readsOptions,
@@ -420,6 +428,19 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       giveUpCall(this.#parts.platform.logger, { path: queuesService.work.path, stream: this.#stream }, thrown);
     });
   }
+}
+
+/**
+ * A prefetched record counts for `activeMax`, so it would keep another worker from running one. In a fair queue, three workers with
+ * fast handlers would hold six rounds of 250 keys; with order by key, they hold one round at most.
+ */
+function prefetchMaxOf(rules: {
+  readonly activeMax: number;
+  readonly isFair: boolean;
+  readonly ordersByKey: boolean;
+}): number | undefined {
+  if (rules.activeMax > 0) return 0;
+  return rules.isFair && !rules.ordersByKey ? fairPrefetchMax : undefined;
 }
 
 function workRangesOf(ranges: Taken['deliveries'][number]['ranges']): WorkRange[] {

@@ -420,8 +420,8 @@ export interface WorkResponse {
   readonly knowsWorkers?: boolean | undefined;
   /** How often a record comes again with the same attempt after its lock has expired since BEGIN. Absent: that uses an attempt. */
   readonly stallsMax?: number | undefined;
-  /** The group has `share.max.record.locks`, so a worker should not ask for records that it cannot start at once. */
-  readonly limitsActive?: boolean | undefined;
+  /** The most records that a worker should hold beyond those that it can start at once. Absent: the worker decides. */
+  readonly prefetchMax?: number | undefined;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -432,8 +432,8 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
-  if (message.limitsActive !== undefined) {
-    writer.bool(message.limitsActive);
+  if (message.prefetchMax !== undefined) {
+    writer.int32(message.prefetchMax);
     writer.tag(128);
   }
   if (message.stallsMax !== undefined) {
@@ -530,7 +530,7 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   const inquiries: WorkInquiry[] = [];
   let knowsWorkers: boolean | undefined;
   let stallsMax: number | undefined;
-  let limitsActive: boolean | undefined;
+  let prefetchMax: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -599,13 +599,13 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
         stallsMax = reader.int32();
         break;
       case 128:
-        limitsActive = reader.bool();
+        prefetchMax = reader.int32();
         break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers, stallsMax, limitsActive };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers, stallsMax, prefetchMax };
 }
 
 /**
