@@ -14,7 +14,7 @@ import {
 } from '@ottla/rpc';
 import { aclsPerListMax } from './limits.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf, itemError } from './proto-values.ts';
+import { failureOf, itemError, replyOf } from './proto-values.ts';
 import { unary } from './unary-call.ts';
 
 export function aclRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
@@ -42,8 +42,8 @@ async function listAcls(
   caller: Caller,
   { filter, page }: ListAclsRequest,
 ): Promise<ListAclsResponse> {
-  const found = await services.acls.list(caller, { ...filterOf(filter), from: page, limit: aclsPerListMax + 1 });
-  if ('code' in found) throw failureOf(found.code, found.message);
+  const query = { ...filterOf(filter), from: page, limit: aclsPerListMax + 1 };
+  const found = await replyOf(services.acls.list(caller, query));
   const next = found[aclsPerListMax];
   return { acls: found.slice(0, aclsPerListMax), nextPage: next === undefined ? '' : aclKey(next) };
 }
@@ -63,14 +63,13 @@ async function checkAccess(
     );
   const { groups } = request;
   const resource = { kind, name: request.resourceName };
-  const found = await services.acls.check(caller, {
+  const checking = services.acls.check(caller, {
     principal: type === 'User' ? { kind: 'user', name, groups } : { kind: 'user', name: '', groups: [name, ...groups] },
     host: request.host,
     operation,
     resource,
   });
-  if ('code' in found) throw failureOf(found.code, found.message);
-  const { isAllowed: allowed, ground } = found;
+  const { isAllowed: allowed, ground } = await replyOf(checking);
   if (typeof ground !== 'string') return { allowed, reason: AccessReason.acl, acl: ground };
   return { allowed, reason: AccessReason[ground === 'noMetadata' ? 'noMatch' : ground] };
 }

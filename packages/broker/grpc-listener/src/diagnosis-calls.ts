@@ -3,11 +3,10 @@
 import type { Caller } from '@ottla/login';
 import type { DescribeHistoryRequest, DescribeHistoryResponse, ExamineNodeResponse } from '@ottla/rpc';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf } from './proto-values.ts';
+import { replyOf } from './proto-values.ts';
 
 export async function examineNode(parts: GrpcListenerParts, caller: Caller): Promise<ExamineNodeResponse> {
-  const found = await parts.services.diagnosis.examine(caller);
-  if ('code' in found) throw failureOf(found.code, found.message);
+  const found = await replyOf(parts.services.diagnosis.examine(caller));
   const { openFilesMax = 0, kafka, disk, ...rest } = found;
   const { syncMs, ...volume } = disk;
   return {
@@ -18,12 +17,10 @@ export async function examineNode(parts: GrpcListenerParts, caller: Caller): Pro
   };
 }
 
-export async function describeHistory(
+export function describeHistory(
   parts: GrpcListenerParts,
   caller: Caller,
   request: DescribeHistoryRequest,
 ): Promise<DescribeHistoryResponse> {
-  const found = parts.services.history.describe(caller, request);
-  if ('code' in found) throw failureOf(found.code, found.message);
-  return found;
+  return replyOf(parts.services.history.describe(caller, request));
 }

@@ -24,7 +24,7 @@ import { type OffsetResult, resultOf } from '@ottla/services';
 import { mustRunCoordinators } from './groups/coordinator-node.ts';
 import { lacking, type Rights } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf, itemError, topicReference } from './proto-values.ts';
+import { failureOf, itemError, replyOf, topicReference } from './proto-values.ts';
 
 export async function findCoordinators(
   { services, metadata }: GrpcListenerParts,
@@ -47,9 +47,8 @@ export async function listGroups(
   _request: ListGroupsRequest,
 ): Promise<ListGroupsResponse> {
   mustRunCoordinators(metadata);
-  const result = await resultOf<readonly ListedGroup[]>((answer) => services.groups.list(caller, answer));
-  if (!result.ok) throw failureOf(result.error);
-  return { groups: result.reply.map(({ groupId, state, protocolType }) => ({ groupId, state, protocolType })) };
+  const listed = await replyOf(resultOf<readonly ListedGroup[]>((answer) => services.groups.list(caller, answer)));
+  return { groups: listed.map(({ groupId, state, protocolType }) => ({ groupId, state, protocolType })) };
 }
 
 export async function describeGroups(
@@ -70,15 +69,15 @@ async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: st
   const classic = await resultOf<GroupReplies['describe']>((answer) =>
     services.groups.ask(caller, 'describe', { groupId }, answer),
   );
-  if (!classic.ok) return undescribed(classic.error);
+  if (!classic.ok) return undescribed(classic.outcome.code);
   const assigned = await resultOf<GroupReplies['describeConsumers']>((answer) =>
     services.groups.describeConsumers(caller, groupId, answer),
   );
-  if (!assigned.ok) return undescribed(assigned.error);
+  if (!assigned.ok) return undescribed(assigned.outcome.code);
   const offsets = await resultOf<readonly OffsetResult[]>((answer) =>
     services.groupOffsets.fetch(caller, { groupId, partitions: 'all' }, answer),
   );
-  if (!offsets.ok) return undescribed(offsets.error);
+  if (!offsets.ok) return undescribed(offsets.outcome.code);
   const group =
     classic.reply === undefined ? assigned.reply && assignedGroup(assigned.reply) : classicGroup(classic.reply);
   if (group === undefined) {
@@ -181,7 +180,9 @@ export async function deleteGroups(
       const result = await resultOf<ErrorCode>((answer) => parts.services.groups.delete(caller, groupId, answer));
       return {
         groupId,
-        error: groupError(parts, caller, result.ok ? result.reply : result.error, { group: ['delete', groupId] }),
+        error: groupError(parts, caller, result.ok ? result.reply : result.outcome.code, {
+          group: ['delete', groupId],
+        }),
       };
     }),
   );
@@ -208,7 +209,7 @@ export async function setGroupOffsets(
   // A group with members refuses a commit without membership like that of an unknown member.
   const codes = result.ok
     ? result.reply.map((code) => (code === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : code))
-    : offsets.map(() => result.error);
+    : offsets.map(() => result.outcome.code);
   return { offsets: resultsOf(parts, caller, { places: offsets, codes, group: ['read', groupId] }) };
 }
 
@@ -221,7 +222,7 @@ export async function deleteGroupOffsets(
   const result = await resultOf<readonly ErrorCode[]>((answer) =>
     parts.services.groupOffsets.delete(caller, { groupId, partitions: items }, answer),
   );
-  const codes = result.ok ? result.reply : partitions.map(() => result.error);
+  const codes = result.ok ? result.reply : partitions.map(() => result.outcome.code);
   return { partitions: resultsOf(parts, caller, { places: partitions, codes, group: ['delete', groupId] }) };
 }
 

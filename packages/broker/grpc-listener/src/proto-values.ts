@@ -75,8 +75,8 @@ export function leaderOf(leader: CurrentLeader | undefined): PartitionLeader | u
 }
 
 /** The reply of a service. Throws its refusal. */
-export async function replyOf<Reply>(submitting: Promise<Submitted<Reply>>): Promise<Reply> {
-  const result = await submitting;
+export async function replyOf<Reply>(pending: Submitted<Reply> | Promise<Submitted<Reply>>): Promise<Reply> {
+  const result = await pending;
   if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
   return result.reply;
 }

@@ -21,17 +21,15 @@ import {
   QuorumRole as WireRole,
 } from '@ottla/rpc';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf, itemError } from './proto-values.ts';
+import { failureOf, itemError, replyOf } from './proto-values.ts';
 
 export async function describeQuorum(parts: GrpcListenerParts, caller: Caller): Promise<DescribeQuorumResponse> {
-  const health = await parts.services.quorum.describe(caller);
-  if ('code' in health) throw failureOf(health.code, health.message);
+  const health = await replyOf(parts.services.quorum.describe(caller));
   const { requested, quorum, brokers } = health;
-  const isKnown = !('code' in quorum);
   return {
     asked: nodeOf(requested),
-    quorum: isKnown ? viewOf(quorum) : undefined,
-    error: isKnown ? undefined : itemError(quorum.code, quorum.message),
+    quorum: quorum.ok ? viewOf(quorum.reply) : undefined,
+    error: quorum.ok ? undefined : itemError(quorum.outcome.code, quorum.outcome.message),
     brokers: brokers.map(healthOf),
   };
 }
@@ -74,8 +72,7 @@ export async function raiseFeatureLevels(
   caller: Caller,
   request: RaiseFeatureLevelsRequest,
 ): Promise<RaiseFeatureLevelsResponse> {
-  const levels = await parts.services.quorum.raiseFeatureLevels(caller, request);
-  if ('code' in levels) throw failureOf(levels.code, levels.message);
+  const levels = await replyOf(parts.services.quorum.raiseFeatureLevels(caller, request));
   return { features: levels.map(({ olderNodes, ...level }) => ({ ...level, olderBrokerIds: olderNodes })) };
 }
 

@@ -10,13 +10,12 @@ import type {
   QuotaName,
 } from '@ottla/rpc';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf, itemError } from './proto-values.ts';
+import { itemError, replyOf } from './proto-values.ts';
 
 export async function describeQuotas(parts: GrpcListenerParts, caller: Caller): Promise<DescribeQuotasResponse> {
-  const found = parts.services.quotas.describe(caller, [], false);
-  if ('code' in found) throw failureOf(found.code, found.message);
+  const found = await replyOf(parts.services.quotas.describe(caller, [], false));
   return {
-    quotas: found.quotas.map(({ entity, limits }) => ({
+    quotas: found.map(({ entity, limits }) => ({
       entity: { user: wireName(entity.user), clientId: wireName(entity.clientId) },
       limits: [...limits].map(([name, value]) => ({ name, value })),
     })),

@@ -1,5 +1,5 @@
 /** The calls of the `Replicas` service. */
-import { type BrokerId, ErrorCode, type ProtocolOutcome } from '@ottla/base';
+import { type BrokerId, ErrorCode } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import type { MoveAim, PartitionName as PlainName } from '@ottla/metadata-core';
 import {
@@ -17,7 +17,7 @@ import {
 } from '@ottla/rpc';
 import type { PartitionResults } from '@ottla/services';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf, itemError } from './proto-values.ts';
+import { failureOf, itemError, replyOf } from './proto-values.ts';
 
 export async function electLeaders(
   parts: GrpcListenerParts,
@@ -28,11 +28,11 @@ export async function electLeaders(
     throw failureOf(ErrorCode.INVALID_REQUEST, 'the request has no type of election; set PREFERRED or UNCLEAN');
   if (allPartitions && partitions.length > 0)
     throw failureOf(ErrorCode.INVALID_REQUEST, 'the request is for all partitions and for some; choose one of them');
-  const elected = await parts.services.replicas.electLeaders(caller, {
+  const electing = parts.services.replicas.electLeaders(caller, {
     election: type === ElectionType.preferred ? 'preferred' : 'unclean',
     partitions: allPartitions ? undefined : partitions.map((partition) => nameOf(partition)),
   });
-  return { partitions: resultsOf(elected) };
+  return { partitions: resultsOf(await replyOf(electing)) };
 }
 
 export async function proposeMoves(
@@ -76,7 +76,9 @@ export async function reassignPartitions(
     replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
   }));
   const placement = (request.proposed ?? replicas.hasProposed(partitions)) ? undefined : 'manual';
-  const results = await replicas.reassign(caller, { partitions, allowReplicationFactorChange: true, placement });
+  const results = await replyOf(
+    replicas.reassign(caller, { partitions, allowReplicationFactorChange: true, placement }),
+  );
   return { partitions: resultsOf(results) };
 }
 
@@ -85,8 +87,7 @@ export async function listReassignments(
   caller: Caller,
   _: ListReassignmentsRequest,
 ): Promise<ListReassignmentsResponse> {
-  const found = parts.services.replicas.reassignments(caller);
-  if ('code' in found) throw failureOf(found.code, found.message);
+  const found = await replyOf(parts.services.replicas.reassignments(caller));
   return {
     partitions: found.map(({ topic, partition, state }) => ({
       partition: { topic, partition },
@@ -103,8 +104,7 @@ function nameOf(name: PartitionName | undefined): PlainName {
   return { topic: name.topic, partition: name.partition };
 }
 
-function resultsOf(results: PartitionResults | ProtocolOutcome): PartitionResult[] {
-  if ('code' in results) throw failureOf(results.code, results.message);
+function resultsOf(results: PartitionResults): PartitionResult[] {
   return results.map(({ topic, partition, outcome }) => ({
     partition: { topic, partition },
     error: itemError(outcome.code, outcome.message),

@@ -45,12 +45,12 @@ class SnapshotStream implements RpcStreamHandler<SaveSnapshotRequest> {
     this.#parts.metrics.api('SaveSnapshot').requests.add(1);
     void this.#parts.services.quorum.readAll(this.#caller).then((read) => {
       this.#resume(() => {
-        if ('code' in read) {
+        if (!read.ok) {
           this.failed();
-          this.#stream.abort(failureOf(read.code, read.message));
+          this.#stream.abort(failureOf(read.outcome.code, read.outcome.message));
           return;
         }
-        const { image, position } = read;
+        const { image, position } = read.reply;
         this.#telling = { clusterId: image.cluster.clusterId, position, records: snapshotRecords(image) };
         this.#notify();
       });

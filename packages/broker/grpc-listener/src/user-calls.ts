@@ -3,15 +3,14 @@ import type { RpcRegistration } from '@ottla/base';
 import { ScramMechanism } from '@ottla/metadata-core';
 import { usersService } from '@ottla/rpc';
 import type { GrpcListenerParts } from './listener-parts.ts';
-import { failureOf, itemError } from './proto-values.ts';
+import { itemError, replyOf } from './proto-values.ts';
 import { unary } from './unary-call.ts';
 
 export function userRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
   const { users } = parts.services;
   return [
     unary(parts, usersService.listUsers, async (_, caller) => {
-      const found = await users.list(caller);
-      if ('code' in found) throw failureOf(found.code, found.message);
+      const found = await replyOf(users.list(caller));
       return {
         users: [...found].map(([name, credentials]) => ({ name, mechanisms: credentials.map(nameOf) })),
         unpaired: [...found.keys()].filter((name) => users.isUnpaired(name)),

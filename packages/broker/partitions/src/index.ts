@@ -43,6 +43,7 @@ export {
   type Acks,
   type Cancel,
   type CurrentLeader,
+  failure,
   type IsolationLevel,
   nothingToCancel,
   type Submitted,

@@ -1,5 +1,5 @@
 /** Words that several services share. */
-import { ErrorCode, type LeaderEpoch, type ProtocolOutcome, type TopicId } from '@ottla/base';
+import { ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome, type TopicId } from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
 
 /**
@@ -41,6 +41,14 @@ export function unknownTopic(topic: TopicReference): ErrorCode {
   return topic.topicId === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID;
 }
 
-/** The reply to a command, or the error that applies to all its items. */
+/**
+ * The result of a request to a service: its reply, or the error of the whole request. Errors of single items, such as one unknown topic
+ * among several, are part of the reply.
+ */
 export type Submitted<Reply> =
   { readonly ok: true; readonly reply: Reply } | { readonly ok: false; readonly outcome: ProtocolOutcome };
+
+/** The result of a request that failed as a whole. If `reason` is a code, `detail` replaces its standard sentence. */
+export function failure(reason: ErrorCode | ProtocolOutcome, detail?: string): Submitted<never> {
+  return { ok: false, outcome: typeof reason === 'number' ? outcome(reason, detail) : reason };
+}

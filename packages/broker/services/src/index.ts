@@ -42,7 +42,6 @@ export { groupSettingDeclarations, groupSettings, offsetsTopicSettings } from '.
 export { GroupsService, offsetsTopicName } from './groups/groups-service.ts';
 export {
   type CommitItem,
-  type GroupResult,
   type OffsetItem,
   type OffsetResult,
   resultOf,

@@ -3,9 +3,9 @@
 import type { BrokerId, Clock } from '@ottla/base';
 import type { GroupReplies } from '@ottla/coordinators';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
-import type { Partition, PartitionTiers, PointHolds } from '@ottla/partitions';
+import type { Partition, PartitionTiers, PointHolds, Submitted } from '@ottla/partitions';
 import type { StorageAdministration } from './admin/storage-service.ts';
-import type { GroupRequest, GroupResult } from './groups/groups-types.ts';
+import type { GroupRequest } from './groups/groups-types.ts';
 import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { PeerCalls } from './peers/peer-calls.ts';
 
@@ -21,7 +21,7 @@ export interface RemoteStorageParts {
   /** To the coordinator of the group, which must be on this node. */
   readonly restorePositions: (
     request: GroupRequest<'restorePositions'>,
-  ) => Promise<GroupResult<GroupReplies['restorePositions']>>;
+  ) => Promise<Submitted<GroupReplies['restorePositions']>>;
 }
 
 export interface RemoteStorage extends StorageAdministration {

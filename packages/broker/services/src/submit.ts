@@ -1,6 +1,6 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MetadataAccess, MetadataCommand, ReplyTo } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 
 /** Submits a command to the metadata service. An error of the whole command becomes the error of each item. */
 export async function submit<Command extends MetadataCommand>(
@@ -9,7 +9,7 @@ export async function submit<Command extends MetadataCommand>(
 ): Promise<Submitted<ReplyTo<Command>>> {
   const result = await metadata.submit(command);
   if (result.kind === 'committed') return { ok: true, reply: result.reply };
-  return { ok: false, outcome: specific(result.outcome) };
+  return failure(specific(result.outcome));
 }
 
 /**

@@ -4,7 +4,6 @@ import {
   messageOf,
   type ObjectStore,
   ObjectStoreError,
-  outcome,
   type Repeater,
   repeat,
   ThrottledLog,
@@ -18,7 +17,7 @@ import {
   storageConfigs,
   whyNoBackupPoints,
 } from '@ottla/metadata-core';
-import type { Partition, PartitionTiers, Submitted } from '@ottla/partitions';
+import { failure, type Partition, type PartitionTiers, type Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import {
   type DescribeStorageResponse,
@@ -190,10 +189,7 @@ export class NodeStorage implements RemoteStorage {
     const id = coordinatorOf(metadata.image());
     const response = id === undefined ? undefined : await peers.call(id, peerBackupService.scheduleBackupPoint, {});
     if (response !== undefined) return { ok: true, reply: response.afterId };
-    return {
-      ok: false,
-      outcome: outcome(ErrorCode.REQUEST_TIMED_OUT, 'The node that takes backup points does not answer.'),
-    };
+    return failure(ErrorCode.REQUEST_TIMED_OUT, 'The node that takes backup points does not answer.');
   }
 
   takeOver(): Promise<Submitted<boolean>> {
@@ -308,5 +304,5 @@ function submitted<Reply>(work: Promise<Reply>): Promise<Submitted<Reply>> {
 }
 
 function refusal(sentence: string): Submitted<never> {
-  return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, sentence) };
+  return failure(ErrorCode.INVALID_REQUEST, sentence);
 }

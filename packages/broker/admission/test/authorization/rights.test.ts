@@ -250,7 +250,7 @@ test('watches and pages omit denied keys, and a write does not reveal the previo
 
   expect(new Set(textOf(watch.events).match(/\/app\/\w/g))).toEqual(new Set(['/app/b']));
   expect(await rig.node.settle(rig.node.broker.services.coordination.keys(reader, query))).toMatchObject({
-    value: { keys: [{ path: '/app/b' }], more: false },
+    reply: { value: { keys: [{ path: '/app/b' }], more: false } },
   });
   expect(await put(alice, '/app/a')).toMatchObject({
     reply: { results: [{ previous: { version: 1, value: { length: 0 } } }] },

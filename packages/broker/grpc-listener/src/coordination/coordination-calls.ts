@@ -122,7 +122,7 @@ function answered<Value>(
   found: Found<Value>,
   answer: (value: Value, revision: number) => Answer,
 ): Answer | ProtocolOutcome {
-  return 'code' in found ? found : answer(found.value, found.image.coordination.revision);
+  return found.ok ? answer(found.reply.value, found.reply.image.coordination.revision) : found.outcome;
 }
 
 function gotten(key: KeyState | undefined, revision: number): Answer {

@@ -22,7 +22,7 @@ import type {
 import type { BrokerServices } from '@ottla/services';
 import { candidatesListedMax, electionsPerListMax, listBytesMax, sessionsPerListMax } from '../limits.ts';
 import type { Age } from '../listener-parts.ts';
-import { failureOf } from '../proto-values.ts';
+import { replyOf } from '../proto-values.ts';
 import { wireCandidate } from './coordination-to-proto.ts';
 
 /** The sources of the lists. */
@@ -39,8 +39,7 @@ export async function listSessions(
   { after, limit, stale }: ListSessionsRequest,
 ): Promise<SessionList> {
   const most = atMost(limit, sessionsPerListMax);
-  const read = await parts.services.coordination.sessions(caller, { after, limit: most + 1, stale });
-  if ('code' in read) throw failureOf(read.code, read.message);
+  const read = await replyOf(parts.services.coordination.sessions(caller, { after, limit: most + 1, stale }));
   const { image, value: found } = read;
   const listed = found.slice(0, most);
   const details = await detailsOf(parts, { image, stale, sessions: listed });
@@ -59,8 +58,7 @@ export async function listElections(
   const { locks, prefix, after, limit, candidates, stale } = request;
   const candidatesMax = atMost(Math.max(1, candidates), candidatesListedMax);
   const query = { purpose: locks ? 'lock' : 'election', prefix, after, candidatesMax, stale } as const;
-  const read = await parts.services.coordination.elections(caller, query);
-  if ('code' in read) throw failureOf(read.code, read.message);
+  const read = await replyOf(parts.services.coordination.elections(caller, query));
   const { image } = read;
   const listed: ElectionSummary[] = [];
   let bytes = 0;

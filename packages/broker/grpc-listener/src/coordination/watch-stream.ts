@@ -78,10 +78,10 @@ class WatchStream implements RpcStreamHandler<WatchRequest> {
     const after = request.afterRevision as Revision;
     const { coordination } = this.#parts.services;
     const filter = filterOf(request);
-    const watch = coordination.watch(this.#caller, filter, after, () => this.#later());
-    if (watch !== undefined && 'code' in watch) throw failureOf(watch.code, watch.message);
+    const result = coordination.watch(this.#caller, filter, after, () => this.#later());
+    if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
     this.#caller.openCall?.keepWhile('watch', () => coordination.watchRefusal(this.#caller, filter));
-    if (watch !== undefined) return watch;
+    if (result.reply !== undefined) return result.reply;
     throw new RpcError(
       'resourceExhausted',
       'this node serves as many watches as it can; open the watch on another one',

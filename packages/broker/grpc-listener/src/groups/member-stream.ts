@@ -17,8 +17,8 @@ import {
 import type { ConsumerHeartbeatReply } from '@ottla/coordinators';
 import type { ConsumerGroupHeartbeatRequest } from '@ottla/kafka-protocol';
 import type { Caller } from '@ottla/login';
+import type { Submitted } from '@ottla/partitions';
 import { type JoinRequest, type JoinResponse, type MemberTopic, membershipService } from '@ottla/rpc';
-import type { GroupResult } from '@ottla/services';
 import { resumeCall } from '../guarded.ts';
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
 import { itemError } from '../proto-values.ts';
@@ -144,7 +144,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     if (this.#request === undefined) this.#finish();
   }
 
-  #ask(request: ConsumerGroupHeartbeatRequest, answer: (result: GroupResult<ConsumerHeartbeatReply>) => void): void {
+  #ask(request: ConsumerGroupHeartbeatRequest, answer: (result: Submitted<ConsumerHeartbeatReply>) => void): void {
     const { clientId = '', host } = this.#caller;
     const heartbeat = { request, clientId, clientHost: host };
     const call = { path: membershipService.join.path, stream: this.#stream, failed: () => this.#finish() };
@@ -153,9 +153,9 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     );
   }
 
-  #answered(request: JoinRequest, epoch: number, result: GroupResult<ConsumerHeartbeatReply>): void {
+  #answered(request: JoinRequest, epoch: number, result: Submitted<ConsumerHeartbeatReply>): void {
     if (!result.ok) {
-      void this.#refused(request, result.error);
+      void this.#refused(request, result.outcome.code);
       return;
     }
     const { errorCode, errorMessage, memberEpoch, heartbeatIntervalMs } = result.reply;
@@ -221,8 +221,8 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     this.#isAsking = true;
     const found = await coordinatorOf(this.#parts, this.#caller, request.groupId);
     if (this.#isOver) return;
-    if ('error' in found) this.#end(request, { error: itemError(found.error, found.message) });
-    else this.#end(request, { coordinator: found.node });
+    if (found.ok) this.#end(request, { coordinator: found.reply });
+    else this.#end(request, { error: itemError(found.outcome.code, found.outcome.message) });
   }
 
   #end({ correlationId }: JoinRequest, why: Pick<JoinResponse, 'error' | 'coordinator'>): void {

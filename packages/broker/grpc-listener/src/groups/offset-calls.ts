@@ -7,10 +7,10 @@ import type {
   FetchOffsetsRequest,
   FetchOffsetsResponse,
 } from '@ottla/rpc';
-import type { GroupResult } from '@ottla/services';
+import { type OffsetResult, resultOf } from '@ottla/services';
 import { lacking, type Rights } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
-import { failureOf, itemError, topicReference } from '../proto-values.ts';
+import { failureOf, itemError, replyOf, topicReference } from '../proto-values.ts';
 import { coordinatorOf } from './coordinator-node.ts';
 
 export async function commitOffsets(
@@ -26,10 +26,11 @@ export async function commitOffsets(
     generation: memberEpoch,
     retentionMs: -1,
   };
-  const result = await new Promise<GroupResult<readonly ErrorCode[]>>((resolve) => {
-    parts.services.groupOffsets.commit(caller, commit, resolve);
-  });
-  if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['read', groupId], result.error), offsets: [] };
+  const result = await resultOf<readonly ErrorCode[]>((answer) =>
+    parts.services.groupOffsets.commit(caller, commit, answer),
+  );
+  if (!result.ok)
+    return { coordinator: await elsewhere(parts, caller, ['read', groupId], result.outcome.code), offsets: [] };
   return {
     offsets: request.offsets.map(({ topic, partition }, index) => {
       const code = result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
@@ -44,12 +45,11 @@ export async function fetchOffsets(
   { groupId, partitions, requireStable }: FetchOffsetsRequest,
 ): Promise<FetchOffsetsResponse> {
   const requested = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
-  type Fetched = Parameters<Parameters<typeof parts.services.groupOffsets.fetch>[2]>[0];
-  const result = await new Promise<Fetched>((resolve) => {
-    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, resolve);
-  });
+  const result = await resultOf<readonly OffsetResult[]>((answer) =>
+    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, answer),
+  );
   if (!result.ok)
-    return { coordinator: await elsewhere(parts, caller, ['describe', groupId], result.error), offsets: [] };
+    return { coordinator: await elsewhere(parts, caller, ['describe', groupId], result.outcome.code), offsets: [] };
   return {
     offsets: result.reply.map(({ offset, leaderEpoch, metadata, error: code }, index) => {
       const { topic = '', partition = -1 } = partitions[index] ?? {};
@@ -67,7 +67,5 @@ async function elsewhere(
   error: ErrorCode,
 ) {
   if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(...lacking(parts, caller, error, { group }));
-  const found = await coordinatorOf(parts, caller, group[1]);
-  if ('error' in found) throw failureOf(found.error, found.message);
-  return found.node;
+  return replyOf(coordinatorOf(parts, caller, group[1]));
 }

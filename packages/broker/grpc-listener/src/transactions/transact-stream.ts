@@ -90,7 +90,7 @@ async function commitOffsets(
   );
   const { parts, caller } = call;
   if (!result.ok) {
-    const [code, message] = lacking(parts, caller, result.error, {
+    const [code, message] = lacking(parts, caller, result.outcome.code, {
       transactionalId: ['write', transactionalId],
       group: ['read', groupId],
     });
@@ -113,7 +113,6 @@ async function refusal(
   const refused = { ...nothing, error: itemError(code, message) };
   if (code !== ErrorCode.NOT_COORDINATOR) return refused;
   const found = await coordinatorOf(parts, caller, id, of);
-  return 'error' in found
-    ? { ...nothing, error: itemError(found.error, found.message) }
-    : { ...refused, coordinator: found.node };
+  if (found.ok) return { ...refused, coordinator: found.reply };
+  return { ...nothing, error: itemError(found.outcome.code, found.outcome.message) };
 }

@@ -16,7 +16,7 @@ import {
 import { coordinatorOf, mustRunCoordinators } from '../groups/coordinator-node.ts';
 import { lacking, type Rights } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
-import { failureOf } from '../proto-values.ts';
+import { failureOf, replyOf } from '../proto-values.ts';
 import { unary } from '../unary-call.ts';
 import { transactStream } from './transact-stream.ts';
 
@@ -44,10 +44,9 @@ async function listTransactions(
   { states }: ListTransactionsRequest,
 ): Promise<ListTransactionsResponse> {
   mustRunCoordinators(metadata);
-  const result = services.transactionAdmin.list(caller);
-  if (!result.ok) throw failureOf(result.error);
+  const transactions = await replyOf(services.transactionAdmin.list(caller));
   const wanted = new Set(states);
-  const listed = result.reply.filter(({ state }) => wanted.size === 0 || wanted.has(state));
+  const listed = transactions.filter(({ state }) => wanted.size === 0 || wanted.has(state));
   return { transactions: listed.map(summary) };
 }
 
@@ -58,7 +57,8 @@ async function describeTransaction(
 ): Promise<DescribeTransactionResponse> {
   mustRunCoordinators(parts.metadata);
   const result = await parts.services.transactionAdmin.describe(caller, transactionalId);
-  if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['describe', transactionalId], result.error) };
+  if (!result.ok)
+    return { coordinator: await elsewhere(parts, caller, ['describe', transactionalId], result.outcome.code) };
   const topics = [...result.reply.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] }));
   return { transaction: { ...summary(result.reply), topics } };
 }
@@ -87,7 +87,5 @@ async function elsewhere(
   error: ErrorCode,
 ): Promise<Node> {
   if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(...lacking(parts, caller, error, { transactionalId }));
-  const found = await coordinatorOf(parts, caller, transactionalId[1], 'transactions');
-  if ('error' in found) throw failureOf(found.error, found.message);
-  return found.node;
+  return replyOf(coordinatorOf(parts, caller, transactionalId[1], 'transactions'));
 }

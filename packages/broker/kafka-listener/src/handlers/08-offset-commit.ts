@@ -16,7 +16,8 @@ export const offsetCommitHandler: ApiHandler = defineHandler(offsetCommitApi, {
     const commit = { groupId, memberId, instanceId, generation, retentionMs: request.retentionTimeMs, offsets };
     const cancel = call.listener.services.groupOffsets.commit(call.caller, commit, (result) =>
       call.resume(() => {
-        const codeAt = (place: number): number => (result.ok ? (result.reply[place] ?? ErrorCode.NONE) : result.error);
+        const codeAt = (place: number): number =>
+          result.ok ? (result.reply[place] ?? ErrorCode.NONE) : result.outcome.code;
         answer(responseOf(request, (place) => inVersion(call.version, codeAt(place))));
       }),
     );

@@ -4,8 +4,8 @@
  */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import { type OffsetFetchResponseInput, offsetFetchApi } from '@ottla/kafka-protocol';
-import { topicNamed, topicWithId } from '@ottla/partitions';
-import type { GroupResult, OffsetItem, OffsetResult } from '@ottla/services';
+import { type Submitted, topicNamed, topicWithId } from '@ottla/partitions';
+import type { OffsetItem, OffsetResult } from '@ottla/services';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const offsetFetchHandler: ApiHandler = defineHandler(offsetFetchApi, {
@@ -44,7 +44,7 @@ interface AskedGroup {
 
 interface FetchedGroup {
   readonly group: AskedGroup;
-  readonly result: GroupResult<readonly OffsetResult[]>;
+  readonly result: Submitted<readonly OffsetResult[]>;
 }
 
 function requestOf(call: KafkaCall, { groupId, topics, memberId = null, memberEpoch = -1 }: AskedGroup) {
@@ -62,7 +62,7 @@ function manyGroups(call: KafkaCall, groups: readonly FetchedGroup[]): OffsetFet
     groups: groups.map(({ group: { groupId, topics }, result }) => ({
       groupId,
       topics: result.ok ? topicsOf(topics === null ? nameable(call, result.reply) : result.reply) : [],
-      errorCode: result.ok ? ErrorCode.NONE : result.error,
+      errorCode: result.ok ? ErrorCode.NONE : result.outcome.code,
     })),
   };
 }
@@ -77,7 +77,7 @@ function oneGroup(call: KafkaCall, fetched: FetchedGroup | undefined): OffsetFet
   if (fetched === undefined) return { topics: [] };
   const { group, result } = fetched;
   if (result.ok) return { topics: topicsOf(result.reply) };
-  const { error: errorCode } = result;
+  const errorCode = result.outcome.code;
   if (call.version >= 2) return { topics: [], errorCode };
   const topics = (group.topics ?? []).map(({ name, partitionIndexes }) => ({
     name,

@@ -19,7 +19,7 @@ export const joinGroupHandler: ApiHandler = defineHandler(joinGroupApi, {
       maySkipAssignment: version >= 9,
     };
     const cancel = call.listener.services.groups.ask(caller, 'join', join, (result) =>
-      call.resume(() => answer(inVersion(version, result.ok ? result.reply : refused(request, result.error)))),
+      call.resume(() => answer(inVersion(version, result.ok ? result.reply : refused(request, result.outcome.code)))),
     );
     call.whenGone(cancel);
     call.whenEnded(() => {

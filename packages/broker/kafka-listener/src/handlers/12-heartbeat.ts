@@ -7,7 +7,7 @@ export const heartbeatHandler: ApiHandler = defineHandler(heartbeatApi, {
   versions: [0, 4],
   handle(call, request, answer) {
     call.listener.services.groups.ask(call.caller, 'heartbeat', { request }, (result) =>
-      call.resume(() => answer({ errorCode: result.ok ? result.reply : whileLoading(result.error) })),
+      call.resume(() => answer({ errorCode: result.ok ? result.reply : whileLoading(result.outcome.code) })),
     );
   },
 });

@@ -11,7 +11,7 @@ export const leaveGroupHandler: ApiHandler = defineHandler(leaveGroupApi, {
     const members = isSingle ? [{ memberId, groupInstanceId: null, reason: null }] : request.members;
     call.listener.services.groups.ask(call.caller, 'leave', { groupId, members }, (result) =>
       call.resume(() => {
-        if (!result.ok) answer({ errorCode: result.error });
+        if (!result.ok) answer({ errorCode: result.outcome.code });
         else if (isSingle) answer({ errorCode: result.reply[0]?.errorCode ?? ErrorCode.NONE });
         else answer({ errorCode: ErrorCode.NONE, members: result.reply });
       }),

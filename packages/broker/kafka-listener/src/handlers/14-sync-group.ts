@@ -8,7 +8,7 @@ export const syncGroupHandler: ApiHandler = defineHandler(syncGroupApi, {
   waits: true,
   handle(call, request, answer) {
     const cancel = call.listener.services.groups.ask(call.caller, 'sync', { request }, (result) =>
-      call.resume(() => answer(result.ok ? result.reply : refused(result.error))),
+      call.resume(() => answer(result.ok ? result.reply : refused(result.outcome.code))),
     );
     call.whenGone(cancel);
     call.whenEnded(() => {

@@ -17,7 +17,9 @@ export const describeGroupsHandler: ApiHandler = defineHandler(describeGroupsApi
     // The coordinator answers immediately.
     for (const groupId of request.groups)
       call.listener.services.groups.ask(call.caller, 'describe', { groupId }, (result) => {
-        const described = result.ok ? (result.reply ?? missing(call, groupId)) : failed(call, groupId, result.error);
+        const described = result.ok
+          ? (result.reply ?? missing(call, groupId))
+          : failed(call, groupId, result.outcome.code);
         groups.push({ ...described, ...operationsOf(call, request, described) });
       });
     answer({ groups });

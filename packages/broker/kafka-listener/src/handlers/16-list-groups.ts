@@ -17,7 +17,7 @@ export const listGroupsHandler: ApiHandler = defineHandler(listGroupsApi, {
           groupState: state,
           groupType: type,
         }));
-      answer({ errorCode: result.ok ? ErrorCode.NONE : result.error, groups });
+      answer({ errorCode: result.ok ? ErrorCode.NONE : result.outcome.code, groups });
     });
   },
 });

@@ -28,7 +28,7 @@ async function respond(call: KafkaCall, request: TxnOffsetCommitRequest): Promis
     { transactionalId, producerId, producerEpoch, verifyOnly: call.version < 5 },
     { groupId, memberId, instanceId: request.groupInstanceId, generation: request.generationId, offsets },
   );
-  const codes = (result.ok ? result.reply : offsets.map(() => result.error)).values();
+  const codes = (result.ok ? result.reply : offsets.map(() => result.outcome.code)).values();
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({

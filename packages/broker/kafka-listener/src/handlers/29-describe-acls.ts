@@ -1,5 +1,6 @@
 /** DescribeAcls (29), versions 1 to 3: the ACLs that match a filter, by resource pattern. */
 import { type DescribeAclsRequest, type DescribeAclsResponseInput, describeAclsApi } from '@ottla/kafka-protocol';
+import { failure } from '@ottla/partitions';
 import { filterOf, securityDisabled } from './acl-filters.ts';
 import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
 
@@ -10,12 +11,25 @@ async function respond(
   request: DescribeAclsRequest,
 ): Promise<DescribeAclsResponseInput> {
   const { acls } = listener.services;
-  const found = acls.isEnforced ? await acls.list(caller, filterOf(request)) : securityDisabled;
-  if ('code' in found)
-    return { throttleTimeMs: 0, errorCode: found.code, errorMessage: messageOrNull(found), resources: [] };
+  const found = acls.isEnforced ? await acls.list(caller, filterOf(request)) : failure(securityDisabled);
+  if (!found.ok)
+    return {
+      throttleTimeMs: 0,
+      errorCode: found.outcome.code,
+      errorMessage: messageOrNull(found.outcome),
+      resources: [],
+    };
   const resources: (Omit<Pattern, 'acls'> & { acls: Pattern['acls'][number][] })[] = [];
   // The ACLs of one pattern are adjacent.
-  for (const { resourceType, resourceName, pattern: patternType, principal, host, operation, permission } of found) {
+  for (const {
+    resourceType,
+    resourceName,
+    pattern: patternType,
+    principal,
+    host,
+    operation,
+    permission,
+  } of found.reply) {
     const acl = { principal, host, operation, permissionType: permission };
     const last = resources.at(-1);
     if (last?.resourceName === resourceName && last.resourceType === resourceType && last.patternType === patternType)

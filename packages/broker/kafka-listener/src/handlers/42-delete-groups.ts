@@ -14,7 +14,7 @@ export const deleteGroupsHandler: ApiHandler = defineHandler(deleteGroupsApi, {
 function deleteOne(call: KafkaCall, groupId: string): Promise<DeleteGroupsResponse['results'][number]> {
   return new Promise((resolve) => {
     call.listener.services.groups.delete(call.caller, groupId, (result) =>
-      resolve({ groupId, errorCode: result.ok ? result.reply : result.error }),
+      resolve({ groupId, errorCode: result.ok ? result.reply : result.outcome.code }),
     );
   });
 }

@@ -27,12 +27,12 @@ async function elect(call: KafkaCall, request: ElectLeadersRequest): Promise<Ele
     all.map((partition) => ({ topic, partition })),
   );
   const elected = await call.listener.services.replicas.electLeaders(call.caller, { election, partitions });
-  if ('code' in elected) {
+  if (!elected.ok) {
     // Version 0 has no error of the whole response.
-    const refused = (partitions ?? []).map((partition) => ({ ...partition, outcome: elected }));
-    return responseOf(call.version, elected.code, refused);
+    const refused = (partitions ?? []).map((partition) => ({ ...partition, outcome: elected.outcome }));
+    return responseOf(call.version, elected.outcome.code, refused);
   }
-  return responseOf(call.version, ErrorCode.NONE, elected);
+  return responseOf(call.version, ErrorCode.NONE, elected.reply);
 }
 
 function responseOf(version: number, errorCode: ErrorCode, results: PartitionResults): ElectLeadersResponseInput {

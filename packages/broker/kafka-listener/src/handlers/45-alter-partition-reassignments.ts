@@ -31,9 +31,9 @@ async function reassign(
   const request = { partitions, allowReplicationFactorChange, placement: 'manual' } as const;
   const results = await call.listener.services.replicas.reassign(call.caller, request);
   const base = { throttleTimeMs: 0, allowReplicationFactorChange };
-  if ('code' in results)
-    return { ...base, errorCode: results.code, errorMessage: messageOrNull(results), responses: [] };
-  const responses = byTopic(results).map(([name, ofTopic]) => ({
+  if (!results.ok)
+    return { ...base, errorCode: results.outcome.code, errorMessage: messageOrNull(results.outcome), responses: [] };
+  const responses = byTopic(results.reply).map(([name, ofTopic]) => ({
     name,
     partitions: ofTopic.map(({ partition: partitionIndex, outcome }) => ({
       partitionIndex,

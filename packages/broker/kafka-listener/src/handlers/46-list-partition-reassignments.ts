@@ -16,9 +16,10 @@ export const listPartitionReassignmentsHandler: ApiHandler = defineHandler(listP
 function list(call: KafkaCall, request: ListPartitionReassignmentsRequest): ListPartitionReassignmentsResponse {
   const found = call.listener.services.replicas.reassignments(call.caller);
   const base = { throttleTimeMs: 0 };
-  if ('code' in found) return { ...base, errorCode: found.code, errorMessage: messageOrNull(found), topics: [] };
+  if (!found.ok)
+    return { ...base, errorCode: found.outcome.code, errorMessage: messageOrNull(found.outcome), topics: [] };
   const wanted = request.topics === null ? undefined : new Map(request.topics.map((topic) => [topic.name, topic]));
-  const listed = found.filter(
+  const listed = found.reply.filter(
     ({ topic, partition }) => wanted === undefined || wanted.get(topic)?.partitionIndexes.includes(partition) === true,
   );
   const topics = byTopic(listed).map(([name, partitions]) => ({

@@ -16,7 +16,7 @@ export const offsetDeleteHandler: ApiHandler = defineHandler(offsetDeleteApi, {
     const cancel = call.listener.services.groupOffsets.delete(call.caller, deletion, (result) =>
       call.resume(() => {
         if (result.ok) answer(responseOf(request, result.reply));
-        else answer({ throttleTimeMs: 0, errorCode: result.error, topics: [] });
+        else answer({ throttleTimeMs: 0, errorCode: result.outcome.code, topics: [] });
       }),
     );
     call.whenGone(cancel);

@@ -14,10 +14,10 @@ export const describeClientQuotasHandler: ApiHandler = defineHandler(describeCli
     const conditions = conditionsOf(request);
     const all = 'code' in conditions ? [] : conditions.all;
     const found = call.listener.services.quotas.describe(call.caller, all, request.strict);
-    if ('code' in found) answer(refused(found));
+    if (!found.ok) answer(refused(found.outcome));
     else if ('code' in conditions) answer(refused(conditions));
     else {
-      const entries = conditions.ofAddresses ? [] : found.quotas.map(entryOf);
+      const entries = conditions.ofAddresses ? [] : found.reply.map(entryOf);
       answer({ throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries });
     }
   },

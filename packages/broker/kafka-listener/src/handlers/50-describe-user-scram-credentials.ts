@@ -15,15 +15,15 @@ const twice = outcome(ErrorCode.DUPLICATE_RESOURCE, 'The request names this user
 /** Without names, all users are described. */
 async function describe(call: KafkaCall, names: readonly string[]): Promise<DescribeUserScramCredentialsResponse> {
   const found = await call.listener.services.users.list(call.caller);
-  if ('code' in found) {
-    const error = { errorCode: found.code, errorMessage: found.message };
+  if (!found.ok) {
+    const error = { errorCode: found.outcome.code, errorMessage: found.outcome.message };
     return { throttleTimeMs: 0, ...error, results: names.map((user) => ({ user, ...error, credentialInfos: [] })) };
   }
   const isRepeated = new Map<string, boolean>();
-  for (const user of names.length === 0 ? found.keys() : names) isRepeated.set(user, isRepeated.has(user));
+  for (const user of names.length === 0 ? found.reply.keys() : names) isRepeated.set(user, isRepeated.has(user));
   const results = [...isRepeated].map(([user, repeated]) => {
-    const result = repeated ? twice : found.has(user) ? success : unknownUser(user);
-    const credentialInfos = repeated ? [] : (found.get(user) ?? []);
+    const result = repeated ? twice : found.reply.has(user) ? success : unknownUser(user);
+    const credentialInfos = repeated ? [] : (found.reply.get(user) ?? []);
     return { user, errorCode: result.code, errorMessage: messageOrNull(result), credentialInfos };
   });
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, results };

@@ -12,7 +12,7 @@ export const describeQuorumHandler: ApiHandler = defineHandler(describeQuorumApi
   versions: [0, 2],
   async respond(call, request) {
     const health = await call.listener.services.quorum.describe(call.caller);
-    return 'code' in health ? refusal(call, health) : responseOf(call, request, health);
+    return health.ok ? responseOf(call, request, health.reply) : refusal(call, health.outcome);
   },
 });
 
@@ -40,15 +40,15 @@ function responseOf(
   request: DescribeQuorumRequest,
   { quorum }: ClusterHealth,
 ): DescribeQuorumResponseInput {
-  if ('code' in quorum) return refusal(call, quorum);
+  if (!quorum.ok) return refusal(call, quorum.outcome);
   const isKnown = asksForMetadata(request);
   const topics = request.topics.map(({ topicName, partitions }) => ({
     topicName,
     partitions: partitions.map(({ partitionIndex }) =>
-      isKnown ? described(call, quorum) : unknown(call.version, partitionIndex),
+      isKnown ? described(call, quorum.reply) : unknown(call.version, partitionIndex),
     ),
   }));
-  const nodes = call.version >= 2 ? { nodes: isKnown ? quorum.members.flatMap(nodeOf) : [] } : {};
+  const nodes = call.version >= 2 ? { nodes: isKnown ? quorum.reply.members.flatMap(nodeOf) : [] } : {};
   return { errorCode: ErrorCode.NONE, topics, ...nodes };
 }
 

@@ -24,7 +24,7 @@ async function describe(call: KafkaCall, transactionalId: string) {
   const result = await call.listener.services.transactionAdmin.describe(call.caller, transactionalId);
   const found = result.ok ? result.reply : undefined;
   return {
-    errorCode: result.ok ? ErrorCode.NONE : result.error,
+    errorCode: result.ok ? ErrorCode.NONE : result.outcome.code,
     transactionalId,
     transactionState: found?.state ?? '',
     transactionTimeoutMs: found?.timeoutMs ?? 0,

@@ -15,7 +15,7 @@ export const listTransactionsHandler: ApiHandler = defineHandler(listTransaction
     const result = call.listener.services.transactionAdmin.list(call.caller);
     const listed = result.ok ? filtered(call, request, result.reply) : undefined;
     if (listed === undefined) {
-      answer({ ...refusal, errorCode: result.ok ? ErrorCode.INVALID_REGULAR_EXPRESSION : result.error });
+      answer({ ...refusal, errorCode: result.ok ? ErrorCode.INVALID_REGULAR_EXPRESSION : result.outcome.code });
       return;
     }
     answer({

@@ -16,7 +16,7 @@ export const consumerGroupHeartbeatHandler: ApiHandler = defineHandler(consumerG
     const { clientId, host } = call.caller;
     const input = { request, clientId: clientId ?? '', clientHost: `/${host}` };
     const cancel = call.listener.services.groups.heartbeat(call.caller, input, (result) =>
-      call.resume(() => answer(result.ok ? result.reply : refused(asInKafka(result.error)))),
+      call.resume(() => answer(result.ok ? result.reply : refused(asInKafka(result.outcome.code)))),
     );
     call.whenGone(cancel);
   },

@@ -11,7 +11,7 @@ export const consumerGroupDescribeHandler: ApiHandler = defineHandler(consumerGr
     // The coordinator answers immediately.
     for (const groupId of groupIds)
       groups.describeConsumers(call.caller, groupId, (result) => {
-        if (!result.ok) described.push(failed(groupId, result.error));
+        if (!result.ok) described.push(failed(groupId, result.outcome.code));
         else if (result.reply === undefined) described.push(failed(groupId, ErrorCode.GROUP_ID_NOT_FOUND));
         else if (!includeAuthorizedOperations) described.push(result.reply);
         else

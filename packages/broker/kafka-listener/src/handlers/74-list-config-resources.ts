@@ -22,7 +22,7 @@ const knownTypes: ReadonlySet<number> = new Set([...Object.values(ConfigResource
 
 function list(call: KafkaCall, request: ListConfigResourcesRequest): ListConfigResourcesResponseInput {
   const found = call.listener.services.configs.resources(call.caller);
-  if ('code' in found) return { throttleTimeMs: 0, errorCode: found.code, configResources: [] };
+  if (!found.ok) return { throttleTimeMs: 0, errorCode: found.outcome.code, configResources: [] };
   if (call.version === 0) return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, configResources: [] };
   const { resourceTypes } = request;
   if (resourceTypes.some((type) => !knownTypes.has(type)))
@@ -31,7 +31,7 @@ function list(call: KafkaCall, request: ListConfigResourcesRequest): ListConfigR
   return {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
-    configResources: found
+    configResources: found.reply
       .filter(({ type }) => wanted.has(type))
       .map(({ type, name }) => ({ resourceType: type, resourceName: name })),
   };

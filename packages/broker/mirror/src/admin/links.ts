@@ -1,7 +1,7 @@
-import { ErrorCode, outcome, randomUuid, succeeded } from '@ottla/base';
+import { ErrorCode, randomUuid, succeeded } from '@ottla/base';
 import { SourceError } from '@ottla/kafka-source';
 import { isMirror, linkCoordinator, topicsOfLink, unknownLink } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import { RegistryError } from '@ottla/registry';
 import * as rpc from '@ottla/rpc';
 import type { MirrorAdministration, MirrorAudit, MirrorCalls, ProposedConfigs } from '@ottla/services';
@@ -89,16 +89,12 @@ export class Links implements MirrorAdministration {
       if (kind !== 'check' && kind !== 'verify' && linkCoordinator(metadata.image()) !== nodeId) throw notCoordinator();
       return { ok: true, reply: await this.#handlers[kind](request, audit) };
     } catch (error) {
-      if (error instanceof MirrorError) return { ok: false, outcome: outcome(error.errorCode, error.message) };
-      if (error instanceof RegistryError)
-        return { ok: false, outcome: outcome(ErrorCode.POLICY_VIOLATION, error.message) };
+      if (error instanceof MirrorError) return failure(error.errorCode, error.message);
+      if (error instanceof RegistryError) return failure(ErrorCode.POLICY_VIOLATION, error.message);
       if (!(error instanceof SourceError)) throw error;
       // A long comparison must outlast the restart of a source's broker. A wrong address must fail at once.
       const mayPass = kind === 'verify' && ['unreachable', 'timedOut', 'closed'].includes(error.code);
-      return {
-        ok: false,
-        outcome: outcome(mayPass ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.INVALID_CONFIG, error.message),
-      };
+      return failure(mayPass ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.INVALID_CONFIG, error.message);
     }
   }
 

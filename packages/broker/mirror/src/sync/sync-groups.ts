@@ -156,7 +156,7 @@ export async function storeOffsets(
   return new Promise((resolve) => {
     services.groups.ask(nodeCaller, 'mirrorOffsets', { groupId: request.groupId, offsets }, (result) => {
       if (result.ok) resolve({ errorCode: result.reply.error, ownedTopics: result.reply.ownedTopics });
-      else resolve({ errorCode: result.error, ownedTopics: [] });
+      else resolve({ errorCode: result.outcome.code, ownedTopics: [] });
     });
   });
 }

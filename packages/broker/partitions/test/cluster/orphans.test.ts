@@ -57,7 +57,7 @@ test('the log of a replica that was removed while the broker was stopped is dele
     { event: 'log.former_replica.kept', fields: { topicId, partition: 1 } },
   ]);
   const examined = await node.settle(node.broker.services.diagnosis.examine(testCaller));
-  const findings = 'findings' in examined ? examined.findings : [];
+  const findings = examined.ok ? examined.reply.findings : [];
   expect(findings.find(({ check }) => check === 'orphaned logs')?.remedy).toContain(`${topicId}/1.`);
   await node.stop();
 });

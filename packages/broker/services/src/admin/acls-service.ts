@@ -14,6 +14,7 @@ import {
   type MetadataAccess,
   type NamedAcl,
 } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
@@ -46,8 +47,10 @@ export class AclsService {
   }
 
   /** The ACLs that match, in the order of their keys. Without a metadata leader, those that this node knows. */
-  async list(caller: Caller, query: AclQuery): Promise<readonly Acl[] | ProtocolOutcome> {
-    return (await this.#readRefusal(caller)) ?? findAcls(this.#context.metadata.image(), query);
+  async list(caller: Caller, query: AclQuery): Promise<Submitted<readonly Acl[]>> {
+    const refusal = await this.#readRefusal(caller);
+    if (refusal !== undefined) return failure(refusal);
+    return { ok: true, reply: findAcls(this.#context.metadata.image(), query) };
   }
 
   /** The outcomes have the order of the request. */
@@ -78,12 +81,12 @@ export class AclsService {
   async check(
     caller: Caller,
     question: Requester & { readonly operation: Operation; readonly resource: Resource },
-  ): Promise<{ readonly isAllowed: boolean; readonly ground: Ground } | ProtocolOutcome> {
+  ): Promise<Submitted<{ readonly isAllowed: boolean; readonly ground: Ground }>> {
     const { authorizer } = this.#context.admission;
     const refusal = await this.#readRefusal(caller);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     const ground = authorizer.groundOf(question, question.operation, question.resource);
-    return { isAllowed: authorizer.allows(ground), ground };
+    return { ok: true, reply: { isAllowed: authorizer.allows(ground), ground } };
   }
 
   /** Also waits for the changes that were made through other nodes. */

@@ -1,7 +1,8 @@
 import type { Admission } from '@ottla/admission';
-import { ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
+import { ErrorCode, succeeded, success } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import { type BalancerStatus, type MetadataAccess, topicByName } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
@@ -19,25 +20,26 @@ export class BalancerService {
     this.#context = context;
   }
 
-  async describe(caller: Caller): Promise<BalancerStatus | ProtocolOutcome> {
+  async describe(caller: Caller): Promise<Submitted<BalancerStatus>> {
     const { admission, metadata } = this.#context;
-    return admission.refusal(caller, 'describe', clusterResource) ?? (await metadata.balancer.status());
+    const status = admission.refusal(caller, 'describe', clusterResource) ?? (await metadata.balancer.status());
+    return 'code' in status ? failure(status) : { ok: true, reply: status };
   }
 
   /** Returns the number of partitions that were placed by hand. Moves that are running continue. */
-  async adopt(caller: Caller, name: string): Promise<number | ProtocolOutcome> {
+  async adopt(caller: Caller, name: string): Promise<Submitted<number>> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'alter', clusterResource);
-    if (refusal !== undefined) return refusal;
-    if (!(await metadata.caughtUp())) return outcome(ErrorCode.NOT_CONTROLLER);
+    if (refusal !== undefined) return failure(refusal);
+    if (!(await metadata.caughtUp())) return failure(ErrorCode.NOT_CONTROLLER);
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined)
-      return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name.slice(0, 249)}.`);
+      return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name.slice(0, 249)}.`);
     const manual = [...topic.partitions.entries()].filter(
       ([, { placedByHand, reassignment }]) => placedByHand === true || reassignment?.origin === 'hand',
     );
     if (manual.some(([, { reassignment }]) => reassignment !== undefined))
-      return outcome(
+      return failure(
         ErrorCode.REASSIGNMENT_IN_PROGRESS,
         `Replicas of ${name} are being moved. Nothing was changed; try again when "ottla cluster moves" shows none.`,
       );
@@ -46,9 +48,9 @@ export class BalancerService {
     });
     const command = { partitions, allowReplicationFactorChange: false, placement: 'automatic' } as const;
     const result = await submit(metadata, { kind: 'reassignPartitions', ...command });
-    if (!result.ok) return result.outcome;
+    if (!result.ok) return result;
     const ended = result.reply.partitions.find((one) => !succeeded(one.outcome))?.outcome ?? success;
     audited(this.#context, caller, { action: 'balancer.adopt', outcome: ended, fields: { topic: name } });
-    return succeeded(ended) ? partitions.length : ended;
+    return succeeded(ended) ? { ok: true, reply: partitions.length } : failure(ended);
   }
 }

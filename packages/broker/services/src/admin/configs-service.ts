@@ -1,5 +1,5 @@
 import type { Admission } from '@ottla/admission';
-import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { type BrokerId, ErrorCode, type ProtocolOutcome, success } from '@ottla/base';
 import { type Caller, clusterResource, type Operation, type Resource } from '@ottla/login';
 import {
   allBrokers,
@@ -21,6 +21,7 @@ import {
   topicConfigDeclarations,
   topicNameProblem,
 } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 import { type MirroredConfigsContext, withMirrorRefusals } from './mirrored-configs.ts';
@@ -72,10 +73,10 @@ export class ConfigsService {
   ): DescribedResource[] {
     return requested.map(({ type, name, names }) => {
       const found = this.#find(caller, { type, name }, known);
-      if ('code' in found) return { type, name, outcome: found, configs: [] };
-      if (names === undefined || names.length === 0) return { type, name, outcome: success, configs: found };
+      if (!found.ok) return { type, name, outcome: found.outcome, configs: [] };
+      if (names === undefined || names.length === 0) return { type, name, outcome: success, configs: found.reply };
       const wanted = new Set(names);
-      return { type, name, outcome: success, configs: found.filter((config) => wanted.has(config.name)) };
+      return { type, name, outcome: success, configs: found.reply.filter((config) => wanted.has(config.name)) };
     });
   }
 
@@ -100,19 +101,18 @@ export class ConfigsService {
     return this.#effectiveTopicConfigs(own);
   }
 
-  /**
-   * All resources with configs: the brokers, the topics, then the groups that have any. Returns only an outcome if the caller is not authorized.
-   */
-  resources(caller: Caller): readonly NamedResource[] | ProtocolOutcome {
+  /** All resources with configs: the brokers, the topics, then the groups that have any. */
+  resources(caller: Caller): Submitted<readonly NamedResource[]> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'describeConfigs', clusterResource);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     const { brokers, topics, configs } = metadata.image();
-    return [
+    const reply = [
       ...[...brokers.values()].map(({ id }) => ({ type: ConfigResourceType.broker, name: String(id) })),
       ...[...topics.values()].map(({ name }) => ({ type: ConfigResourceType.topic, name })),
       ...[...configs.keys()].map(resourceOfKey).filter(({ type }) => type === ConfigResourceType.group),
     ];
+    return { ok: true, reply };
   }
 
   /** Changes single configs. */
@@ -136,7 +136,7 @@ export class ConfigsService {
       resources: allowed,
       validateOnly,
     });
-    const altered = merged(request.resources, refusals, result.ok ? result.reply.resources : result.outcome);
+    const altered = merged(request.resources, refusals, result);
     const names = request.resources.map(({ changes }) => changes.map(({ name }) => name));
     if (!validateOnly) this.#audit(caller, 'config.alter', altered, names);
     return altered;
@@ -157,7 +157,7 @@ export class ConfigsService {
     const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
     const { validateOnly } = request;
     const result = await submit(this.#context.metadata, { kind: 'alterConfigs', resources: allowed, validateOnly });
-    const altered = merged(request.resources, refusals, result.ok ? result.reply.resources : result.outcome);
+    const altered = merged(request.resources, refusals, result);
     const names = request.resources.map(({ configs }) => [...configs.keys()]);
     if (!validateOnly) this.#audit(caller, 'config.replace', altered, names);
     return altered;
@@ -179,31 +179,31 @@ export class ConfigsService {
     caller: Caller,
     { type, name }: NamedResource,
     known: KnownDescriptions,
-  ): readonly ConfigDescription[] | ProtocolOutcome {
+  ): Submitted<readonly ConfigDescription[]> {
     const refusal = this.#refusal(caller, 'describeConfigs', { type, name });
-    if (refusal !== undefined) return refusal;
-    if (type === ConfigResourceType.group) return groupNameProblem(name) ?? this.#groupConfigs(name);
-    if (type === ConfigResourceType.topic) return this.#topicConfigs(name, known);
-    if (type === ConfigResourceType.broker) {
-      const configs = this.#brokerConfigs(caller, name);
-      return 'code' in configs ? configs : sorted(configs);
+    if (refusal !== undefined) return failure(refusal);
+    if (type === ConfigResourceType.group) {
+      const problem = groupNameProblem(name);
+      return problem === undefined ? { ok: true, reply: this.#groupConfigs(name) } : failure(problem);
     }
-    return outcome(
+    if (type === ConfigResourceType.topic) return this.#topicConfigs(name, known);
+    if (type === ConfigResourceType.broker) return this.#brokerConfigs(caller, name);
+    return failure(
       ErrorCode.INVALID_REQUEST,
       `Resources of type ${type} have no configs; name a topic (2), a broker (4) or a group (32).`,
     );
   }
 
-  #topicConfigs(name: string, known: KnownDescriptions): readonly ConfigDescription[] | ProtocolOutcome {
+  #topicConfigs(name: string, known: KnownDescriptions): Submitted<readonly ConfigDescription[]> {
     const image = this.#context.metadata.image();
     const problem = topicNameProblem(name);
-    if (problem !== undefined) return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
-    if (topicByName(image, name) === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (problem !== undefined) return failure(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
+    if (topicByName(image, name) === undefined) return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const own = configOf(image, { type: ConfigResourceType.topic, name });
     const key = JSON.stringify([...own]);
     const description = known.get(key) ?? this.#effectiveTopicConfigs(own);
     known.set(key, description);
-    return description;
+    return { ok: true, reply: description };
   }
 
   /** Users of Kafka's AlterConfigs write back all that they have read, so a config is left out until the cluster accepts it. */
@@ -223,16 +223,16 @@ export class ConfigsService {
     );
   }
 
-  #brokerConfigs(caller: Caller, name: string): ConfigDescription[] | ProtocolOutcome {
+  #brokerConfigs(caller: Caller, name: string): Submitted<readonly ConfigDescription[]> {
     const image = this.#context.metadata.image();
-    if (name === '') return this.#defaultsOfAllBrokers();
+    if (name === '') return { ok: true, reply: sorted(this.#defaultsOfAllBrokers()) };
     if (name !== String(this.#context.nodeId))
-      return outcome(
+      return failure(
         ErrorCode.INVALID_REQUEST,
         `Node ${this.#context.nodeId} does not have the configs of broker "${name.slice(0, 20)}"; send the request to that broker.`,
       );
     const dynamic = [...effectiveBrokerConfig(image, this.#context.defaults).values()].map(describeEffective);
-    return [...dynamic, ...staticConfigs(this.#context, caller)];
+    return { ok: true, reply: sorted([...dynamic, ...staticConfigs(this.#context, caller)]) };
   }
 
   /** Only the configs that are set for all brokers, as in Kafka. */
@@ -291,9 +291,9 @@ function describeEffective(config: EffectiveConfig): ConfigDescription {
 function merged(
   requested: readonly NamedResource[],
   refusals: readonly (ProtocolOutcome | undefined)[],
-  replies: readonly AlteredResource[] | ProtocolOutcome,
+  result: Submitted<{ readonly resources: readonly AlteredResource[] }>,
 ): AlteredResource[] {
-  const inOrder = 'code' in replies ? undefined : replies.values();
-  const next = (): ProtocolOutcome => ('code' in replies ? replies : (inOrder?.next().value?.outcome ?? success));
+  const inOrder = result.ok ? result.reply.resources.values() : undefined;
+  const next = (): ProtocolOutcome => (result.ok ? (inOrder?.next().value?.outcome ?? success) : result.outcome);
   return requested.map(({ type, name }, slot) => ({ type, name, outcome: refusals[slot] ?? next() }));
 }

@@ -1,5 +1,5 @@
 import type { Admission, DiskSpace } from '@ottla/admission';
-import { type Clock, type NetworkAddress, type ProtocolOutcome, type Timers } from '@ottla/base';
+import type { Clock, NetworkAddress, Timers } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
 import { type MetadataAccess, whyKafkaIsClosed } from '@ottla/metadata-core';
@@ -8,10 +8,12 @@ import {
   countWithoutLeader,
   type DamagedReplica,
   damagedReplicas,
+  failure,
   type LedPartitions,
   type PartitionTable,
   type ReplicaRepairs,
   type SetAsideRecords,
+  type Submitted,
 } from '@ottla/partitions';
 import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
@@ -100,11 +102,10 @@ export class DiagnosisService {
     this.#context = context;
   }
 
-  /** Returns only an outcome if the caller is not authorized. */
-  async examine(caller: Caller): Promise<NodeExamination | ProtocolOutcome> {
+  async examine(caller: Caller): Promise<Submitted<NodeExamination>> {
     const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     const [disk, peers = [], ofMetadata = []] = await Promise.all([
       this.#diskInTime(),
       this.#context.probePeers?.(),
@@ -118,7 +119,7 @@ export class DiagnosisService {
     const kafka = isKafkaClosed || self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
     const partitions = this.#partitionHealth();
     const { readPath, logManager, logDirectory } = this.#context;
-    return {
+    const reply: NodeExamination = {
       nodeId,
       version,
       timeMs: clock.wallMs(),
@@ -145,6 +146,7 @@ export class DiagnosisService {
       peers,
       ...this.#damage(caller),
     };
+    return { ok: true, reply };
   }
 
   /** A topic has its id instead of its name if the caller may not describe it. */

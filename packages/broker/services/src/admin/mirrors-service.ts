@@ -1,8 +1,8 @@
 import type { Admission } from '@ottla/admission';
-import { ErrorCode, messageOf, outcome } from '@ottla/base';
+import { ErrorCode, messageOf } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import { linkCoordinator, type MetadataAccess } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import type { ListMirrorsResponse } from '@ottla/rpc';
 import type { MirrorCalls } from '../mirror-calls.ts';
 import type { Mirroring } from '../mirroring.ts';
@@ -25,7 +25,7 @@ export class MirrorsService {
   async list(caller: Caller): Promise<Submitted<ListMirrorsResponse>> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
-    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    if (refusal !== undefined) return failure(refusal);
     const image = metadata.image();
     return { ok: true, reply: { names: [...image.links.keys()].sort(), coordinatorId: linkCoordinator(image) ?? -1 } };
   }
@@ -38,12 +38,12 @@ export class MirrorsService {
   ): Promise<Submitted<MirrorCalls[Kind]['response']>> {
     const { admission, mirroring } = this.#context;
     const refusal = admission.refusal(caller, kind === 'describe' ? 'describe' : 'alter', clusterResource);
-    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    if (refusal !== undefined) return failure(refusal);
     try {
       const { admin } = await mirroring();
       return await admin.call(kind, request, (fields) => admission.audit.changed(caller, `mirror.${kind}`, fields));
     } catch (error) {
-      return { ok: false, outcome: outcome(ErrorCode.UNKNOWN_SERVER_ERROR, messageOf(error)) };
+      return failure(ErrorCode.UNKNOWN_SERVER_ERROR, messageOf(error));
     }
   }
 }

@@ -14,6 +14,7 @@ import {
   reachableLevels,
   type SnapshotTaken,
 } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
@@ -27,7 +28,7 @@ export interface QuorumContext {
 export interface ClusterHealth {
   readonly requested: LocalQuorum;
   /** The quorum as its leader describes it, or the error if no leader could be reached. */
-  readonly quorum: QuorumDescription | ProtocolOutcome;
+  readonly quorum: Submitted<QuorumDescription>;
   /** Sorted by id. */
   readonly brokers: readonly BrokerRegistration[];
 }
@@ -40,14 +41,14 @@ export class QuorumService {
     this.#context = context;
   }
 
-  /** Returns only an outcome if the caller is not authorized. */
-  async describe(caller: Caller): Promise<ClusterHealth | ProtocolOutcome> {
+  async describe(caller: Caller): Promise<Submitted<ClusterHealth>> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     const described = await metadata.quorum.describe();
+    const quorum: ClusterHealth['quorum'] = 'code' in described ? failure(described) : { ok: true, reply: described };
     const brokers = [...metadata.image().brokers.values()].sort((a, b) => a.id - b.id);
-    return { requested: metadata.quorum.local(), quorum: described, brokers };
+    return { ok: true, reply: { requested: metadata.quorum.local(), quorum, brokers } };
   }
 
   async changeMembers(caller: Caller, change: MemberChange): Promise<ProtocolOutcome> {
@@ -77,17 +78,15 @@ export class QuorumService {
    * All metadata that was acknowledged before the call, including coordination keys and credentials. The caller must be
    * authorized to alter the cluster.
    */
-  async readAll(
-    caller: Caller,
-  ): Promise<{ readonly image: MetadataImage; readonly position: number } | ProtocolOutcome> {
+  async readAll(caller: Caller): Promise<Submitted<{ readonly image: MetadataImage; readonly position: number }>> {
     const { metadata } = this.#context;
     const refusal = this.#refusal(caller);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     if (await metadata.caughtUp()) {
       this.#context.admission.audit.changed(caller, 'snapshot.save');
-      return { image: metadata.image(), position: metadata.position() - 1 };
+      return { ok: true, reply: { image: metadata.image(), position: metadata.position() - 1 } };
     }
-    return outcome(
+    return failure(
       ErrorCode.NOT_CONTROLLER,
       'No metadata leader confirmed that this node has the latest metadata, so nothing was saved; try again, or use another node.',
     );
@@ -125,12 +124,12 @@ export class QuorumService {
   async raiseFeatureLevels(
     caller: Caller,
     { validateOnly }: { readonly validateOnly: boolean },
-  ): Promise<readonly ReachableLevel[] | ProtocolOutcome> {
+  ): Promise<Submitted<readonly ReachableLevel[]>> {
     const { metadata } = this.#context;
     const refusal = this.#refusal(caller);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     if (!(await metadata.caughtUp()))
-      return outcome(
+      return failure(
         ErrorCode.NOT_CONTROLLER,
         'No metadata leader confirmed the feature levels. Nothing was changed; try again, or use another node.',
       );
@@ -138,16 +137,17 @@ export class QuorumService {
     const updates = levels
       .filter(({ level, highest }) => highest > level)
       .map(({ name, highest }) => ({ name, level: highest }));
-    if (validateOnly || updates.length === 0) return levels;
+    if (validateOnly || updates.length === 0) return { ok: true, reply: levels };
     const result = await submit(metadata, { kind: 'updateFeatures', updates, validateOnly });
-    if (!result.ok) return result.outcome;
+    if (!result.ok) return result;
     for (const [slot, update] of result.reply.updates.entries())
       audited(this.#context, caller, {
         action: 'feature.raise',
         outcome: update.outcome,
         fields: { ...updates[slot] },
       });
-    return result.reply.updates.find((update) => !succeeded(update.outcome))?.outcome ?? levels;
+    const rejected = result.reply.updates.find((update) => !succeeded(update.outcome));
+    return rejected === undefined ? { ok: true, reply: levels } : failure(rejected.outcome);
   }
 
   #refusal(caller: Caller): ProtocolOutcome | undefined {

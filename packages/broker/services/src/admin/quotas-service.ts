@@ -8,6 +8,7 @@ import {
   type MetadataAccess,
   type QuotaCondition,
 } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
@@ -26,15 +27,11 @@ export class QuotasService {
   }
 
   /** The quotas that match all conditions. With `strict`, quotas with other entity types are excluded. */
-  describe(
-    caller: Caller,
-    conditions: readonly QuotaCondition[],
-    strict: boolean,
-  ): { readonly quotas: readonly ClientQuota[] } | ProtocolOutcome {
+  describe(caller: Caller, conditions: readonly QuotaCondition[], strict: boolean): Submitted<readonly ClientQuota[]> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'describeConfigs', clusterResource);
-    if (refusal !== undefined) return refusal;
-    return { quotas: findQuotas(metadata.image(), conditions, strict) };
+    if (refusal !== undefined) return failure(refusal);
+    return { ok: true, reply: findQuotas(metadata.image(), conditions, strict) };
   }
 
   /** Sets and removes quotas. The outcomes have the order of the request. */

@@ -11,6 +11,7 @@ import {
   type ReassignPartitions,
   reassignmentsIn,
 } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 import { completedElections } from './preferred-elections.ts';
@@ -38,28 +39,29 @@ export class ReplicasService {
   }
 
   /** Undefined partitions: all. Those that need no election are then omitted. */
-  async electLeaders(caller: Caller, request: Omit<ElectLeaders, 'kind'>): Promise<PartitionResults | ProtocolOutcome> {
+  async electLeaders(caller: Caller, request: Omit<ElectLeaders, 'kind'>): Promise<Submitted<PartitionResults>> {
     const refusal = this.#refusal(caller, 'alter');
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     const result = await submit(this.#context.metadata, { kind: 'electLeaders', ...request });
-    if (!result.ok) return result.outcome;
+    if (!result.ok) return result;
     const accepted = this.#audited(caller, `leader.elect.${request.election}`, result.reply.partitions);
-    return request.election === 'preferred' ? completedElections(this.#context, accepted) : accepted;
+    const reply = request.election === 'preferred' ? await completedElections(this.#context, accepted) : accepted;
+    return { ok: true, reply };
   }
 
-  async reassign(
-    caller: Caller,
-    request: Omit<ReassignPartitions, 'kind'>,
-  ): Promise<PartitionResults | ProtocolOutcome> {
+  async reassign(caller: Caller, request: Omit<ReassignPartitions, 'kind'>): Promise<Submitted<PartitionResults>> {
     const refusal = this.#refusal(caller, 'alter');
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     const result = await submit(this.#context.metadata, { kind: 'reassignPartitions', ...request });
-    return result.ok ? this.#audited(caller, 'partition.reassign', result.reply.partitions) : result.outcome;
+    if (!result.ok) return result;
+    return { ok: true, reply: this.#audited(caller, 'partition.reassign', result.reply.partitions) };
   }
 
   /** The partitions whose replicas are being moved. */
-  reassignments(caller: Caller): ReturnType<typeof reassignmentsIn> | ProtocolOutcome {
-    return this.#refusal(caller, 'describe') ?? reassignmentsIn(this.#context.metadata.image());
+  reassignments(caller: Caller): Submitted<ReturnType<typeof reassignmentsIn>> {
+    const refusal = this.#refusal(caller, 'describe');
+    if (refusal !== undefined) return failure(refusal);
+    return { ok: true, reply: reassignmentsIn(this.#context.metadata.image()) };
   }
 
   proposeMoves(caller: Caller, aim: MoveAim): ProposedMoves {

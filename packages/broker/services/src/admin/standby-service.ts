@@ -5,7 +5,6 @@ import {
   type Clock,
   ErrorCode,
   messageOf,
-  outcome,
   type RpcCallInfo,
   RpcError,
   type RpcStream,
@@ -19,7 +18,7 @@ import {
   topicConfigDeclarations,
   topicConfigValue,
 } from '@ottla/metadata-core';
-import type { PartitionTable, PointHolds, Submitted } from '@ottla/partitions';
+import { failure, type PartitionTable, type PointHolds, type Submitted } from '@ottla/partitions';
 import { type ChangeSiteRequest, type DescribeStandbyResponse, type PairSiteRequest, sitesService } from '@ottla/rpc';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
@@ -160,15 +159,12 @@ export class StandbyService {
     work: () => Promise<Reply>,
   ): Promise<Submitted<Reply>> {
     const refusal = this.#context.admission.refusal(caller, operation, clusterResource);
-    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    if (refusal !== undefined) return failure(refusal);
     try {
       return { ok: true, reply: await work() };
     } catch (error) {
       const isPassing = error instanceof RpcError && error.code === 'unavailable';
-      return {
-        ok: false,
-        outcome: outcome(isPassing ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.POLICY_VIOLATION, messageOf(error)),
-      };
+      return failure(isPassing ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.POLICY_VIOLATION, messageOf(error));
     }
   }
 

@@ -1,7 +1,7 @@
 import type { Admission } from '@ottla/admission';
-import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { ErrorCode, type ProtocolOutcome, success } from '@ottla/base';
 import { type AuditFields, type Caller, clusterResource } from '@ottla/login';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import type { DescribeStorageResponse, RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import { audited } from './audited.ts';
 
@@ -85,7 +85,7 @@ export class StorageService {
       admission.refusal(caller, 'read', { kind: 'topic', name: topic }) ??
       ofNewTopic('create') ??
       (replace ? ofNewTopic('delete') : undefined);
-    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    if (refusal !== undefined) return failure(refusal);
     const fields = { topic: name, source: topic, point, replace, groups, skipLost };
     return this.#change(caller, 'topic.restore', (storage) => storage.restoreTopic({ ...request, name }), {
       fields,
@@ -104,7 +104,7 @@ export class StorageService {
     const storage = this.#context.storage();
     if (storage === undefined) {
       const sentence = 'This node has no bucket; start every broker with remote.storage.url.';
-      return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, sentence) };
+      return failure(ErrorCode.INVALID_REQUEST, sentence);
     }
     const result = await change(storage);
     if (result.ok && isPending?.(result.reply) === true) return result;
@@ -115,6 +115,6 @@ export class StorageService {
   #denial(caller: Caller, operation: 'describe' | 'alter'): Submitted<never> | undefined {
     const { admission } = this.#context;
     if (admission.authorize(caller, operation, clusterResource)) return undefined;
-    return { ok: false, outcome: admission.authorizer.denial(caller, operation, clusterResource) };
+    return failure(admission.authorizer.denial(caller, operation, clusterResource));
   }
 }

@@ -13,6 +13,7 @@ import {
   unknownUser,
   whySiteIsClosed,
 } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { passwordCharsMax } from '../limits.ts';
 import { submit } from '../submit.ts';
 
@@ -44,14 +45,15 @@ export class UsersService {
     this.#passwords = context.admission.authenticator.passwords;
   }
 
-  async list(caller: Caller): Promise<UserCredentials | ProtocolOutcome> {
+  async list(caller: Caller): Promise<Submitted<UserCredentials>> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return failure(refusal);
     await this.#passwords.catchUp();
     const names = new Set([...metadata.image().credentials.values()].map(({ user }) => user));
     const visible = ({ mechanism, iterations }: ScramCredential) => ({ mechanism, iterations });
-    return new Map([...names].sort().map((user) => [user, this.#credentialsOf(user).map(visible)]));
+    const reply = new Map([...names].sort().map((user) => [user, this.#credentialsOf(user).map(visible)]));
+    return { ok: true, reply };
   }
 
   /** Whether the user has two credentials that open ports and are not known to come from one password. */

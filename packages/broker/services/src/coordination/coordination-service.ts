@@ -24,7 +24,7 @@ import {
   type Watch,
   type WatchFilter,
 } from '@ottla/metadata-core';
-import { isBrokerOwner, type Submitted } from '@ottla/partitions';
+import { failure, isBrokerOwner, type Submitted } from '@ottla/partitions';
 import { usesPrefix } from '../declared-uses.ts';
 import { requestIdUserCharsMax } from '../limits.ts';
 import { schedulesPrefix } from '../schedules/stored-schedule.ts';
@@ -50,7 +50,7 @@ interface Read {
 }
 
 /** The result of a read, with the image that it is from. */
-export type Found<Value> = { readonly image: MetadataImage; readonly value: Value } | ProtocolOutcome;
+export type Found<Value> = Submitted<{ readonly image: MetadataImage; readonly value: Value }>;
 
 /** Keys, elections, locks and sessions. A session belongs to the user who opened it. */
 export class CoordinationService {
@@ -73,12 +73,12 @@ export class CoordinationService {
     if (isEnforced && refusal === undefined && this.#lacksSession(sessionsOf(command)))
       refusal = await this.#afterCatchingUp(sessionsOf(command), () => this.#commandRefusal(caller, command));
     refusal ??= this.#brokersRefusal(command);
-    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    if (refusal !== undefined) return failure(refusal);
     const foreign = command.kind === 'endSessions' ? this.#foreign(caller, command.sessionIds) : [];
     const { kind, name: user } = caller.principal;
     const owned = command.kind === 'openSession' && kind !== 'anonymous' ? { ...command, user } : command;
     const result = await this.#metadata.submit(owned, requestId === '' ? {} : { requestId: scoped(caller, requestId) });
-    if (result.kind !== 'committed') return { ok: false, outcome: result.outcome };
+    if (result.kind !== 'committed') return failure(result.outcome);
     for (const session of foreign) this.#admission.audit.changed(caller, 'session.close', { session });
     if (!isEnforced || !('results' in result.reply)) return { ok: true, reply: result.reply };
     return { ok: true, reply: { ...result.reply, results: this.#readable(caller, result.reply) } };
@@ -149,10 +149,12 @@ export class CoordinationService {
   }
 
   /** A watch that omits the keys that the caller may not read. Undefined if there are too many watches. */
-  watch(caller: Caller, filter: WatchFilter, after: Revision, ready: () => void): Watch | ProtocolOutcome | undefined {
-    const watch = this.watchRefusal(caller, filter) ?? this.#metadata.watch(filter, after, ready);
-    if (watch === undefined || 'code' in watch || !this.#admission.authorizer.isEnforced) return watch;
-    return {
+  watch(caller: Caller, filter: WatchFilter, after: Revision, ready: () => void): Submitted<Watch | undefined> {
+    const refusal = this.watchRefusal(caller, filter);
+    if (refusal !== undefined) return failure(refusal);
+    const watch = this.#metadata.watch(filter, after, ready);
+    if (watch === undefined || !this.#admission.authorizer.isEnforced) return { ok: true, reply: watch };
+    const filtered: Watch = {
       get hasLostLeader() {
         return watch.hasLostLeader;
       },
@@ -163,6 +165,7 @@ export class CoordinationService {
       },
       close: () => watch.close(),
     };
+    return { ok: true, reply: filtered };
   }
 
   async #read<Value>(
@@ -171,9 +174,10 @@ export class CoordinationService {
     rights: readonly Right[],
     look: (image: MetadataImage) => Value,
   ): Promise<Found<Value>> {
-    if (!stale && !(await this.#metadata.caughtUp())) return noLeader;
+    if (!stale && !(await this.#metadata.caughtUp())) return failure(noLeader);
     const image = this.#metadata.image();
-    return this.#refusal(caller, rights) ?? { image, value: look(image) };
+    const refusal = this.#refusal(caller, rights);
+    return refusal === undefined ? { ok: true, reply: { image, value: look(image) } } : failure(refusal);
   }
 
   #refusal(caller: Caller, rights: readonly Right[]): ProtocolOutcome | undefined {

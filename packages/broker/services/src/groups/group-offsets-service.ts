@@ -4,13 +4,12 @@ import type { CommitOffsetsInput, FetchedOffset, OffsetToCommit, RequestId } fro
 import { partitionOfGroup } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
 import type { MetadataAccess, TopicReference } from '@ottla/metadata-core';
-import { type Cancel, nothingToCancel, topicOf, unknownTopic } from '@ottla/partitions';
+import { type Cancel, failure, nothingToCancel, type Submitted, topicOf, unknownTopic } from '@ottla/partitions';
 import type { GroupsService } from './groups-service.ts';
 import type {
   CommitRequest,
   DeleteOffsetsRequest,
   FetchOffsetsRequest,
-  GroupResult,
   OffsetItem,
   OffsetResult,
 } from './groups-types.ts';
@@ -42,7 +41,7 @@ export class GroupOffsetsService {
   }
 
   /** A busy node handles thousands of small commits a second, so this path copies no object. */
-  commit(caller: Caller, request: CommitRequest, answer: (result: GroupResult<readonly ErrorCode[]>) => void): Cancel {
+  commit(caller: Caller, request: CommitRequest, answer: (result: Submitted<readonly ErrorCode[]>) => void): Cancel {
     const found = this.#findAll(caller, 'read', request.offsets, 'must exist');
     const offsets: OffsetToCommit[] = [];
     request.offsets.forEach(({ partition, offset, leaderEpoch, metadata }, index) => {
@@ -52,9 +51,7 @@ export class GroupOffsetsService {
     if (offsets.length === 0 && found.length > 0) {
       const mayRead = this.#context.admission.authorize(caller, 'read', { kind: 'group', name: request.groupId });
       answer(
-        mayRead
-          ? { ok: true, reply: found.map(({ error }) => error) }
-          : { ok: false, error: ErrorCode.GROUP_AUTHORIZATION_FAILED },
+        mayRead ? { ok: true, reply: found.map(({ error }) => error) } : failure(ErrorCode.GROUP_AUTHORIZATION_FAILED),
       );
       return nothingToCancel;
     }
@@ -71,7 +68,7 @@ export class GroupOffsetsService {
   set(
     caller: Caller,
     request: Pick<CommitRequest, 'groupId' | 'offsets'>,
-    answer: (result: GroupResult<readonly ErrorCode[]>) => void,
+    answer: (result: Submitted<readonly ErrorCode[]>) => void,
   ): Cancel {
     const withoutMembership = { memberId: '', instanceId: null, generation: -1, retentionMs: -1 };
     return this.commit(caller, { ...withoutMembership, ...request }, (result) => {
@@ -92,12 +89,12 @@ export class GroupOffsetsService {
   fetch(
     caller: Caller,
     request: FetchOffsetsRequest,
-    answer: (result: GroupResult<readonly OffsetResult[]>) => void,
+    answer: (result: Submitted<readonly OffsetResult[]>) => void,
   ): Cancel {
     const { groupId, partitions, requireStable } = request;
     const error = this.#reasonAgainstMember(caller, request);
     if (error !== ErrorCode.NONE) {
-      answer({ ok: false, error });
+      answer(failure(error));
       return nothingToCancel;
     }
     if (partitions === 'all') {
@@ -107,7 +104,7 @@ export class GroupOffsetsService {
     }
     const found = this.#findAll(caller, 'describe', partitions, 'may be missing');
     if (this.#awaitsRestore(groupId, found)) {
-      answer({ ok: false, error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS });
+      answer(failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
       return nothingToCancel;
     }
     const wanted = partitions.map(({ partition }, index) => {
@@ -124,7 +121,7 @@ export class GroupOffsetsService {
   delete(
     caller: Caller,
     request: DeleteOffsetsRequest,
-    answer: (result: GroupResult<readonly ErrorCode[]>) => void,
+    answer: (result: Submitted<readonly ErrorCode[]>) => void,
   ): Cancel {
     const { groupId } = request;
     const found = this.#findAll(caller, 'read', request.partitions, 'must exist');
@@ -134,7 +131,7 @@ export class GroupOffsetsService {
     });
     return this.#context.groups.ask(caller, 'deleteOffsets', { groupId, partitions }, (result) => {
       if (!result.ok) answer(result);
-      else if (result.reply.error !== ErrorCode.NONE) answer({ ok: false, error: result.reply.error });
+      else if (result.reply.error !== ErrorCode.NONE) answer(failure(result.reply.error));
       else {
         if (result.reply.partitions.includes(ErrorCode.NONE))
           this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
@@ -159,7 +156,7 @@ export class GroupOffsetsService {
     const check = { groupId, memberId: member.id, epoch: member.epoch };
     // The coordinator answers immediately.
     this.#context.groups.ask(caller, 'checkMember', check, (result) => {
-      error = result.ok ? result.reply : result.error;
+      error = result.ok ? result.reply : result.outcome.code;
     });
     return error;
   }

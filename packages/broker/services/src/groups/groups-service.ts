@@ -41,9 +41,11 @@ import {
 } from '@ottla/metadata-core';
 import {
   type Cancel,
+  failure,
   nothingToCancel,
   type PartitionTable,
   type Readiness,
+  type Submitted,
   type WriteOutcome,
 } from '@ottla/partitions';
 import type { ReplyReceiver } from '../coordinators/active-coordinator.ts';
@@ -53,13 +55,7 @@ import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { InternalTopic, type InternalTopicSettings } from '../coordinators/internal-topic.ts';
 import { LoadQueue } from '../coordinators/load-queue.ts';
 import { groupHeapShare } from '../limits.ts';
-import type {
-  GroupCoordinatorNode,
-  GroupQuestion,
-  GroupRequest,
-  GroupRequestKind,
-  GroupResult,
-} from './groups-types.ts';
+import type { GroupCoordinatorNode, GroupQuestion, GroupRequest, GroupRequestKind } from './groups-types.ts';
 import { ownedGroups } from './owned-groups.ts';
 import { deleteQueueConfigs, hasQueueConfigs } from './queue-configs.ts';
 import { shareRulesOf } from './share-rules.ts';
@@ -173,13 +169,13 @@ export class GroupsService implements HostedCoordinator {
     caller: Caller,
     kind: Kind,
     request: GroupRequest<Kind>,
-    answer: (result: GroupResult<GroupReplies[Kind]>) => void,
+    answer: (result: Submitted<GroupReplies[Kind]>) => void,
   ): Cancel {
     const groupId = groupOf(request as unknown as AnyRequest);
     // The group stores the name, and a coordinator of an earlier version fails at one that it does not know.
     const { serverAssignor } = (request as { request?: { serverAssignor?: unknown } }).request ?? {};
     if (serverAssignor === 'copartitioned' && !hasCapability(this.#context.metadata.image(), 'copartitioning')) {
-      answer({ ok: false, error: ErrorCode.UNSUPPORTED_ASSIGNOR });
+      answer(failure(ErrorCode.UNSUPPORTED_ASSIGNOR));
       return nothingToCancel;
     }
     const input = (to: RequestId): GroupInput => ({ ...request, kind, to }) as unknown as GroupInput;
@@ -190,11 +186,11 @@ export class GroupsService implements HostedCoordinator {
   askWith<Kind extends GroupRequestKind>(
     caller: Caller,
     { kind, groupId, input }: GroupQuestion<Kind>,
-    answer: (result: GroupResult<GroupReplies[Kind]>) => void,
+    answer: (result: Submitted<GroupReplies[Kind]>) => void,
   ): Cancel {
     const error = this.#reasonAgainst(caller, kind, groupId);
     if (error !== ErrorCode.NONE) {
-      answer({ ok: false, error });
+      answer(failure(error));
       return nothingToCancel;
     }
     const { usedBytes, bytesMax } = this.#memory;
@@ -204,7 +200,7 @@ export class GroupsService implements HostedCoordinator {
     const receiver: ReplyReceiver<GroupReply> = {
       // The coordinator answers each kind of request with its own kind of reply.
       replied: (reply) => answer({ ok: true, reply: reply as GroupReplies[Kind] }),
-      failed: (code) => answer({ ok: false, error: code }),
+      failed: (code) => answer(failure(code)),
     };
     // Some clients give up after a few errors at the start. Later requests must not hold back the responses behind them.
     return kind === 'join' || kind === 'loadShare'
@@ -213,7 +209,7 @@ export class GroupsService implements HostedCoordinator {
   }
 
   /** Deletes a group without members. The configs of a queue are deleted too, also if only they are left of it. */
-  delete(caller: Caller, groupId: string, answer: (result: GroupResult<ErrorCode>) => void): Cancel {
+  delete(caller: Caller, groupId: string, answer: (result: Submitted<ErrorCode>) => void): Cancel {
     const { metadata } = this.#context;
     const finish: typeof answer = (result) => {
       if (result.ok && result.reply === ErrorCode.NONE)
@@ -232,7 +228,7 @@ export class GroupsService implements HostedCoordinator {
   heartbeat(
     caller: Caller,
     heartbeat: Omit<GroupRequest<'consumerHeartbeat'>, 'maySee'>,
-    answer: (result: GroupResult<GroupReplies['consumerHeartbeat']>) => void,
+    answer: (result: Submitted<GroupReplies['consumerHeartbeat']>) => void,
   ): Cancel {
     const { admission } = this.#context;
     const { groupId, subscribedTopicNames } = heartbeat.request;
@@ -250,7 +246,7 @@ export class GroupsService implements HostedCoordinator {
   describeConsumers(
     caller: Caller,
     groupId: string,
-    answer: (result: GroupResult<GroupReplies['describeConsumers']>) => void,
+    answer: (result: Submitted<GroupReplies['describeConsumers']>) => void,
   ): Cancel {
     return this.ask(caller, 'describeConsumers', { groupId }, (result) => {
       const isHidden = (result.ok ? (result.reply?.members ?? []) : [])
@@ -259,7 +255,7 @@ export class GroupsService implements HostedCoordinator {
           ...targetAssignment.topicPartitions,
         ])
         .some(({ topicName: name }) => !this.#context.admission.authorize(caller, 'describe', { kind: 'topic', name }));
-      answer(isHidden ? { ok: false, error: ErrorCode.TOPIC_AUTHORIZATION_FAILED } : result);
+      answer(isHidden ? failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED) : result);
     });
   }
 
@@ -284,7 +280,7 @@ export class GroupsService implements HostedCoordinator {
   }
 
   /** The groups of this node that the caller may see. */
-  list(caller: Caller, answer: (result: GroupResult<readonly ListedGroup[]>) => void): void {
+  list(caller: Caller, answer: (result: Submitted<readonly ListedGroup[]>) => void): void {
     const { admission } = this.#context;
     const seesAll = admission.permits(caller, 'describe', clusterResource);
     const groups: ListedGroup[] = [];
@@ -303,7 +299,7 @@ export class GroupsService implements HostedCoordinator {
       });
     }
     const [error] = errors;
-    answer(error === undefined ? { ok: true, reply: groups } : { ok: false, error });
+    answer(error === undefined ? { ok: true, reply: groups } : failure(error));
   }
 
   /** The leaders of the partitions of `__consumer_offsets`; none before the first group. */
@@ -312,17 +308,17 @@ export class GroupsService implements HostedCoordinator {
   }
 
   /** All share groups of one coordinator on this node, for the brokers themselves. */
-  listShares(partition: number): Promise<GroupResult<GroupReplies['listShares']>> {
+  listShares(partition: number): Promise<Submitted<GroupReplies['listShares']>> {
     return new Promise((resolve) => {
       this.#runtime.askLoaded(partition, (to) => ({ kind: 'listShares', to }), {
         replied: (reply) => resolve({ ok: true, reply: reply as GroupReplies['listShares'] }),
-        failed: (error) => resolve({ ok: false, error }),
+        failed: (error) => resolve(failure(error)),
       });
     });
   }
 
   /** For the restore of a topic by this broker. */
-  restorePositions(request: GroupRequest<'restorePositions'>): Promise<GroupResult<GroupReplies['restorePositions']>> {
+  restorePositions(request: GroupRequest<'restorePositions'>): Promise<Submitted<GroupReplies['restorePositions']>> {
     return new Promise((resolve) => void this.ask(nodeCaller, 'restorePositions', request, resolve));
   }
 

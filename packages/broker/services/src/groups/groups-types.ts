@@ -1,10 +1,7 @@
 import type { ErrorCode } from '@ottla/base';
 import type { FetchedOffset, GroupInput, GroupReplies, RequestId } from '@ottla/coordinators';
 import type { TopicReference } from '@ottla/metadata-core';
-
-/** The reply of a coordinator, or the reason why there is none. */
-export type GroupResult<Reply> =
-  { readonly ok: true; readonly reply: Reply } | { readonly ok: false; readonly error: ErrorCode };
+import type { Submitted } from '@ottla/partitions';
 
 /** A request of a client about one group. */
 export type GroupRequestKind = Exclude<keyof GroupReplies, 'list' | 'listShares'>;
@@ -66,7 +63,7 @@ export interface GroupCoordinatorNode {
 
 /** The result of a request as a promise. If the client disconnects meanwhile, the result is dropped. */
 export function resultOf<Reply>(
-  ask: (answer: (result: GroupResult<Reply>) => void) => unknown,
-): Promise<GroupResult<Reply>> {
+  ask: (answer: (result: Submitted<Reply>) => void) => unknown,
+): Promise<Submitted<Reply>> {
   return new Promise((resolve) => void ask(resolve));
 }

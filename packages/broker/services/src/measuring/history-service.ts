@@ -1,8 +1,9 @@
 /** The last hour of this node, in memory: the writes to the partitions that it leads, and the lag of the groups that it coordinates. */
 import type { Admission } from '@ottla/admission';
-import { type Clock, type ProtocolOutcome, type Repeater, repeat, type Timers } from '@ottla/base';
+import { type Clock, type Repeater, repeat, type Timers } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { isInternalTopic, type MetadataAccess } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import type { DescribeHistoryRequest, DescribeHistoryResponse } from '@ottla/rpc';
 import { historySamplesMax, historyStepMs, historyTopicsNamedMax } from '../limits.ts';
 import { RecentValues } from './recent-values.ts';
@@ -48,12 +49,12 @@ export class HistoryService {
     this.#sampler?.stop();
   }
 
-  /** Returns only an outcome if the caller may not describe the topic or group that it names. */
-  describe(caller: Caller, { topic, groupId }: DescribeHistoryRequest): DescribeHistoryResponse | ProtocolOutcome {
+  /** Fails if the caller may not describe the topic or group that it names. */
+  describe(caller: Caller, { topic, groupId }: DescribeHistoryRequest): Submitted<DescribeHistoryResponse> {
     const { admission, clock, metadata } = this.#context;
     for (const resource of [{ kind: 'topic', name: topic } as const, { kind: 'group', name: groupId } as const]) {
       const refusal = resource.name === '' ? undefined : admission.refusal(caller, 'describe', resource);
-      if (refusal !== undefined) return refusal;
+      if (refusal !== undefined) return failure(refusal);
     }
     const hasTopic = (name: string): boolean =>
       topic === ''
@@ -63,7 +64,7 @@ export class HistoryService {
       groupId === '' ? admission.permits(caller, 'describe', { kind: 'group', name }) : name === groupId;
     const { sums: records, last } = this.#records.read(hasTopic);
     const busiest = last.sort(([, one], [, other]) => other - one).slice(0, historyTopicsNamedMax);
-    return {
+    const reply = {
       stepMs: historyStepMs,
       ageMs: records.length === 0 ? 0 : Math.round(clock.monotonicMs() - this.#sampledMs),
       records,
@@ -72,6 +73,7 @@ export class HistoryService {
       isPartial: this.#records.isPartial || this.#lags.isPartial,
       absentNodeIds: [...metadata.image().brokers].flatMap(([id, { fenced }]) => (fenced ? [id] : [])),
     };
+    return { ok: true, reply };
   }
 
   /** All nodes sample at the same wall times, so that their samples can be added up. A timer may fire just before such a time. */

@@ -94,7 +94,7 @@ export function serveStore({ server, groups }: QueuesContext): void {
     request: GroupRequest<Kind>,
   ): Promise<GroupReplies[Kind] | ErrorCode> => {
     const result = await resultOf<GroupReplies[Kind]>((answer) => groups.ask(nodeCaller, kind, request, answer));
-    return result.ok ? result.reply : result.error;
+    return result.ok ? result.reply : result.outcome.code;
   };
   server.handle(service.loadShare, async ({ address, leaderEpoch, fromPage }): Promise<LoadShareResponse> => {
     const reply = await ask('loadShare', { ...addressOf(address), leaderEpoch, fromPage });

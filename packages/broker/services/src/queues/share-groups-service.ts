@@ -3,9 +3,9 @@ import { describeError, ErrorCode, outcome, type ProtocolOutcome, success, type 
 import type { GroupReplies, ShareGroupDescription } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
 import { hasCapability, levelProblem, standbyRefusal, topicByName } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import { peerSharesService, type QueueDescription, type RedriveRequest } from '@ottla/rpc';
-import { type GroupRequest, type GroupRequestKind, type GroupResult, resultOf } from '../groups/groups-types.ts';
+import { type GroupRequest, type GroupRequestKind, resultOf } from '../groups/groups-types.ts';
 import { configuredGroups, hasQueueConfigs } from '../groups/queue-configs.ts';
 import { shareRulesOf } from '../groups/share-rules.ts';
 import type { QueuesContext } from './context.ts';
@@ -40,9 +40,6 @@ export interface ChangedOffset extends NamedPartition {
 }
 
 type Heartbeat = Pick<GroupRequest<'shareHeartbeat'>, 'groupId' | 'memberId' | 'memberEpoch' | 'rackId' | 'topics'>;
-
-const failed = (error: ErrorCode): ProtocolOutcome => outcome(error, describeError(error).sentence);
-const refused = (problem: ProtocolOutcome): Submitted<never> => ({ ok: false, outcome: problem });
 
 /** Members, offsets and descriptions of share groups. Kafka's requests must be sent to the coordinator; the others to any node. */
 export class ShareGroupsService {
@@ -82,10 +79,8 @@ export class ShareGroupsService {
   async heartbeat(caller: Caller, heartbeat: Heartbeat): Promise<Submitted<GroupReplies['shareHeartbeat']>> {
     // A group can hold back the retention of its topics, so Kafka's right to describe them is not enough.
     const refusal = this.refusal(caller, heartbeat.groupId, 'read', heartbeat.topics ?? []);
-    if (refusal !== undefined) return refused(refusal);
-    return submitted(
-      await this.#ask(caller, 'shareHeartbeat', { ...heartbeat, ...this.#memberOf(caller, heartbeat.groupId) }),
-    );
+    if (refusal !== undefined) return failure(refusal);
+    return this.#ask(caller, 'shareHeartbeat', { ...heartbeat, ...this.#memberOf(caller, heartbeat.groupId) });
   }
 
   /** Makes the worker a member for a session timeout, or ends that. A standby refuses, or its workers would wait for jobs in silence. */
@@ -104,12 +99,12 @@ export class ShareGroupsService {
 
   /** As in Kafka, the caller must be allowed to see all topics that members have. */
   async describe(caller: Caller, groupId: string): Promise<Submitted<ShareGroupDescription>> {
-    const result = submitted(await this.#ask(caller, 'describeShare', { groupId }));
+    const result = await this.#ask(caller, 'describeShare', { groupId });
     if (!result.ok) return result;
-    if (result.reply === undefined) return refused(noGroup(groupId));
+    if (result.reply === undefined) return failure(noGroup(groupId));
     const topics = new Set(result.reply.members.flatMap(({ assigned }) => assigned.map(({ name }) => name)));
     const refusal = this.refusal(caller, groupId, 'describe', [...topics], 'describe');
-    return refusal === undefined ? { ok: true, reply: result.reply } : refused(refusal);
+    return refusal === undefined ? { ok: true, reply: result.reply } : failure(refusal);
   }
 
   /** The positions in these partitions, or in all that the group has and the caller may see. */
@@ -119,7 +114,7 @@ export class ShareGroupsService {
     wanted: readonly NamedPartition[] | undefined,
   ): Promise<Submitted<ShareOffset[]>> {
     const { admission, metadata } = this.#context;
-    const result = submitted(await this.#ask(caller, 'describeShare', { groupId }));
+    const result = await this.#ask(caller, 'describeShare', { groupId });
     if (!result.ok) return result;
     const group = result.reply;
     const topics =
@@ -154,15 +149,15 @@ export class ShareGroupsService {
     items: readonly (NamedPartition & { readonly offset: number })[],
   ): Promise<Submitted<ChangedOffset[]>> {
     const refusal = this.refusal(caller, groupId, 'read');
-    if (refusal !== undefined) return refused(refusal);
+    if (refusal !== undefined) return failure(refusal);
     const found = items.map((item) => ({ ...this.#readable(caller, item), offset: Math.max(-1, item.offset) }));
     const offsets = found.flatMap(({ topicId, partition, offset }) =>
       topicId === undefined ? [] : [{ topicId, partition, offset }],
     );
     if (offsets.length === 0) return { ok: true, reply: found };
     const result = await this.#ask(caller, 'setShareOffsets', { groupId, offsets });
-    const error = result.ok ? result.reply : result.error;
-    if (error !== ErrorCode.NONE) return refused(failed(error));
+    if (!result.ok) return result;
+    if (result.reply !== ErrorCode.NONE) return failure(result.reply);
     this.#context.admission.audit.changed(caller, 'group.offsets.set', { group: groupId });
     return { ok: true, reply: found };
   }
@@ -170,12 +165,13 @@ export class ShareGroupsService {
   /** Makes a group without members forget these topics. */
   async deleteOffsets(caller: Caller, groupId: string, topics: readonly string[]): Promise<Submitted<ChangedOffset[]>> {
     const refusal = this.refusal(caller, groupId, 'delete');
-    if (refusal !== undefined) return refused(refusal);
+    if (refusal !== undefined) return failure(refusal);
     const found = topics.map((topic) => this.#readable(caller, { topic, partition: 0 }));
     const topicIds = found.flatMap(({ topicId }) => topicId ?? []);
     const result = await this.#ask(caller, 'deleteShareOffsets', { groupId, topicIds });
-    const known = result.ok ? result.reply : result.error;
-    if (typeof known === 'number') return refused(failed(known));
+    if (!result.ok) return result;
+    const known = result.reply;
+    if (typeof known === 'number') return failure(known);
     this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
     const unread = new Set<TopicId | undefined>(topicIds.filter((_, index) => known[index] !== true));
     const reply = found.map((one) =>
@@ -191,7 +187,7 @@ export class ShareGroupsService {
     if (groupId === '' && !hasCapability(metadata.image(), 'shareGroups')) return { ok: true, reply: [] };
     const refusal = groupId === '' ? undefined : this.refusal(caller, groupId, 'describe');
     const shares = refusal ?? standbyRefusal(metadata.image()) ?? (await listShares(this.#context, groupId));
-    if (!Array.isArray(shares)) return refused(typeof shares === 'number' ? failed(shares) : shares);
+    if (!Array.isArray(shares)) return failure(shares);
     const visible = shares.filter(({ groupId: name, topicId }) => {
       const topic = metadata.image().topics.get(topicId as TopicId)?.name ?? '';
       return (
@@ -214,7 +210,7 @@ export class ShareGroupsService {
     );
     if (groups.length === 0) return { ok: true, reply: [] };
     const shares = standbyRefusal(metadata.image()) ?? (await listShares(this.#context));
-    if (!Array.isArray(shares)) return refused(typeof shares === 'number' ? failed(shares) : shares);
+    if (!Array.isArray(shares)) return failure(shares);
     const used = new Set(shares.map(({ groupId }) => groupId));
     return { ok: true, reply: groups.filter((name) => !used.has(name)).sort() };
   }
@@ -228,14 +224,14 @@ export class ShareGroupsService {
       this.refusal(caller, groupId, 'read', [topic]) ??
       standbyRefusal(this.#context.metadata.image()) ??
       lifeProblem(this.#context.metadata.image(), topic, lifeId);
-    if (refusal !== undefined) return refused(refusal);
+    if (refusal !== undefined) return failure(refusal);
     const state = topicByName(this.#context.metadata.image(), topic);
-    if (state?.partitions[partition ?? 0] === undefined) return refused(noTopic(topic, partition));
+    if (state?.partitions[partition ?? 0] === undefined) return failure(noTopic(topic, partition));
     if (offset !== undefined && partition === undefined)
-      return refused(outcome(ErrorCode.INVALID_REQUEST, 'An offset needs a partition.'));
+      return failure(ErrorCode.INVALID_REQUEST, 'An offset needs a partition.');
     const shares = await listShares(this.#context, groupId);
-    if (typeof shares === 'number') return refused(failed(shares));
-    if (!shares.some(({ topicId }) => topicId === state.id)) return refused(noGroup(groupId, topic));
+    if (typeof shares === 'number') return failure(shares);
+    if (!shares.some(({ topicId }) => topicId === state.id)) return failure(noGroup(groupId, topic));
     const range = { startOffset: offset ?? 0, endOffset: offset === undefined ? Number.MAX_SAFE_INTEGER : offset + 1 };
     const results = await Promise.all(
       state.partitions.flatMap(({ leader }, index) => {
@@ -247,11 +243,9 @@ export class ShareGroupsService {
     const records = results.reduce((sum, result) => sum + (result?.records ?? 0), 0);
     this.#context.admission.audit.changed(caller, 'queue.redrive', { group: groupId, topic, records });
     if (results.every((result) => result?.code === ErrorCode.NONE)) return { ok: true, reply: records };
-    return refused(
-      outcome(
-        ErrorCode.LEADER_NOT_AVAILABLE,
-        `Some partitions of ${topic} did not answer; repeat the redrive for their records.`,
-      ),
+    return failure(
+      ErrorCode.LEADER_NOT_AVAILABLE,
+      `Some partitions of ${topic} did not answer; repeat the redrive for their records.`,
     );
   }
 
@@ -279,13 +273,9 @@ export class ShareGroupsService {
     caller: Caller,
     kind: Kind,
     request: GroupRequest<Kind>,
-  ): Promise<GroupResult<GroupReplies[Kind]>> {
+  ): Promise<Submitted<GroupReplies[Kind]>> {
     return resultOf((answer) => this.#context.groups.ask(caller, kind, request, answer));
   }
-}
-
-function submitted<Reply>(result: GroupResult<Reply>): Submitted<Reply> {
-  return result.ok ? result : refused(failed(result.error));
 }
 
 function noGroup(groupId: string, topic?: string): ProtocolOutcome {

@@ -11,7 +11,7 @@ import {
   type TopicState,
   topicByName,
 } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import type { Schedule, ScheduleState } from '@ottla/rpc';
 import { scheduleIntervalMsMin, scheduleRecordBytesMax } from '../limits.ts';
 import { nextRunMs, runsPerSecondOf } from './planned-times.ts';
@@ -33,7 +33,6 @@ interface SchedulesContext {
   readonly clock: Clock;
 }
 
-const refused = (problem: ProtocolOutcome): Submitted<never> => ({ ok: false, outcome: problem });
 const invalid = (sentence: string): ProtocolOutcome => outcome(ErrorCode.INVALID_REQUEST, sentence);
 const noLeader = outcome(
   ErrorCode.NOT_CONTROLLER,
@@ -52,15 +51,16 @@ export class SchedulesService {
   /** Returns the time of the next run. */
   async put(caller: Caller, schedule: Schedule): Promise<Submitted<number>> {
     const { metadata, clock, admission, defaults } = this.#context;
-    const topic = await this.#writable(caller, schedule.topic);
-    if ('code' in topic) return refused(topic);
+    const found = await this.#writable(caller, schedule.topic);
+    if (!found.ok) return found;
+    const topic = found.reply;
     const problem = problemOf(schedule);
-    if (problem !== undefined) return refused(invalid(problem));
+    if (problem !== undefined) return failure(invalid(problem));
     const tooNew = schedule.options && levelProblem(metadata.image(), 'jobOptions');
-    if (tooNew !== undefined) return refused(tooNew);
+    if (tooNew !== undefined) return failure(tooNew);
     const { name, cron, timeZone, everyMs } = schedule;
     const plan = await planOf(schedule, clock.wallMs()).catch(messageOf);
-    if (typeof plan === 'string') return refused(invalid(cronProblem(cron, plan)));
+    if (typeof plan === 'string') return failure(invalid(cronProblem(cron, plan)));
     const image = metadata.image();
     const path = schedulePath(topic.id, name);
     const key = keyAt(image, path);
@@ -72,13 +72,13 @@ export class SchedulesService {
     const after = { ...times, topicId: topic.id, ...record, ...placeAfter(before, schedule, topic) };
     const refusal =
       recordProblem(image, defaults, topic.name, after) ?? (hasSameTimes ? undefined : limitProblem(image, after));
-    if (refusal !== undefined) return refused(refusal);
+    if (refusal !== undefined) return failure(refusal);
     // All processes of a program may set it at their start.
     const hasSameOptions = JSON.stringify(before?.options) === JSON.stringify(record.options);
     if (hasSameTimes && hasSameOptions && before.key === record.key && before.value === record.value)
       return { ok: true, reply: nextMs };
     const stored = await storeSchedule(metadata, path, key, after);
-    if (stored !== true) return refused(stored === false ? changedMeanwhile : stored);
+    if (stored !== true) return failure(stored === false ? changedMeanwhile : stored);
     admission.audit.changed(caller, 'schedule.put', { topic: topic.name, schedule: name });
     return { ok: true, reply: nextMs };
   }
@@ -86,13 +86,14 @@ export class SchedulesService {
   /** Returns whether the schedule existed. */
   async delete(caller: Caller, topicName: string, name: string): Promise<Submitted<boolean>> {
     const { metadata, admission } = this.#context;
-    const topic = await this.#writable(caller, topicName);
-    if ('code' in topic) return refused(topic);
+    const found = await this.#writable(caller, topicName);
+    if (!found.ok) return found;
+    const topic = found.reply;
     const path = schedulePath(topic.id, name);
     const key = keyAt(metadata.image(), path);
     if (key === undefined) return { ok: true, reply: false };
     const stored = await storeSchedule(metadata, path, key, undefined);
-    if (stored !== true) return refused(stored === false ? changedMeanwhile : stored);
+    if (stored !== true) return failure(stored === false ? changedMeanwhile : stored);
     admission.audit.changed(caller, 'schedule.delete', { topic: topic.name, schedule: name });
     return { ok: true, reply: true };
   }
@@ -100,7 +101,7 @@ export class SchedulesService {
   /** The schedules of topics that the caller may read. An empty name means all topics. */
   async list(caller: Caller, topicName: string): Promise<Submitted<ScheduleState[]>> {
     const { metadata, admission } = this.#context;
-    if (!(await metadata.caughtUp())) return refused(noLeader);
+    if (!(await metadata.caughtUp())) return failure(noLeader);
     const image = metadata.image();
     const reply = scheduleKeys(image).flatMap((key) => {
       const stored = readSchedule(key);
@@ -123,19 +124,18 @@ export class SchedulesService {
     return { ok: true, reply };
   }
 
-  async #writable(caller: Caller, name: string): Promise<TopicState | ProtocolOutcome> {
+  async #writable(caller: Caller, name: string): Promise<Submitted<TopicState>> {
     const { metadata, admission } = this.#context;
     const refusal =
       admission.refusal(caller, 'write', { kind: 'topic', name }) ??
       standbyRefusal(metadata.image()) ??
       levelProblem(metadata.image(), 'shareGroups');
-    if (refusal !== undefined) return refusal;
-    if (isInternalTopic(name)) return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, `Only brokers write to ${name}.`);
-    if (!(await metadata.caughtUp())) return noLeader;
-    return (
-      topicByName(metadata.image(), name) ??
-      outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`)
-    );
+    if (refusal !== undefined) return failure(refusal);
+    if (isInternalTopic(name)) return failure(ErrorCode.INVALID_TOPIC_EXCEPTION, `Only brokers write to ${name}.`);
+    if (!(await metadata.caughtUp())) return failure(noLeader);
+    const topic = topicByName(metadata.image(), name);
+    if (topic !== undefined) return { ok: true, reply: topic };
+    return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`);
   }
 }
 

@@ -3,9 +3,8 @@ import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import type { Transaction } from '@ottla/coordinators';
 import { type Caller, clusterResource, type Resource } from '@ottla/login';
 import { isMirror, levelProblem, topicByName } from '@ottla/metadata-core';
-import { findPartition, topicNamed } from '@ottla/partitions';
+import { failure, findPartition, type Submitted, topicNamed } from '@ottla/partitions';
 import type { AbortOpenTransactionRequest, OpenTransaction, WriteMarkersRequest } from '@ottla/rpc';
-import type { GroupResult } from '../groups/groups-types.ts';
 import type { BlockedReaders } from './blocked-readers.ts';
 import { type MarkerWriterContext, writeMarkers } from './marker-writer.ts';
 import { type TransactionCoordinators, transactionTopicName } from './transaction-coordinators.ts';
@@ -27,7 +26,7 @@ export class TransactionAdminService {
   }
 
   /** The transactional ids of this node that the caller may see. */
-  list(caller: Caller): GroupResult<readonly Transaction[]> {
+  list(caller: Caller): Submitted<readonly Transaction[]> {
     const result = this.#context.coordinators.list();
     if (!result.ok) return result;
     const reply = result.reply.filter(({ transactionalId }) =>
@@ -37,12 +36,12 @@ export class TransactionAdminService {
   }
 
   /** The state of a transactional id, with the topics that the caller may see. */
-  async describe(caller: Caller, transactionalId: string): Promise<GroupResult<Transaction>> {
+  async describe(caller: Caller, transactionalId: string): Promise<Submitted<Transaction>> {
     const error = this.#reasonAgainst(caller, 'describe', transactionalId);
-    if (error !== undefined) return { ok: false, error };
+    if (error !== undefined) return failure(error);
     const result = await this.#context.coordinators.ask('describe', { transactionalId });
     if (!result.ok) return result;
-    if (result.reply === undefined) return { ok: false, error: ErrorCode.TRANSACTIONAL_ID_NOT_FOUND };
+    if (result.reply === undefined) return failure(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
     const partitions = new Map([...result.reply.partitions].filter(([topic]) => this.#maySee(caller, 'topic', topic)));
     return { ok: true, reply: { ...result.reply, partitions } };
   }
@@ -54,7 +53,7 @@ export class TransactionAdminService {
     const result = await this.#context.coordinators.ask('abort', { transactionalId });
     if (result.ok && result.reply === ErrorCode.NONE)
       this.#context.admission.audit.changed(caller, 'transaction.abort', { transactionalId });
-    return result.ok ? result.reply : result.error;
+    return result.ok ? result.reply : result.outcome.code;
   }
 
   /** The oldest open transaction of each partition that this node leads. */

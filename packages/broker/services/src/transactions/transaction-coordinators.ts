@@ -21,13 +21,12 @@ import {
   type TransactionReply,
 } from '@ottla/coordinators';
 import { type LimitUsage, type MetadataAccess, type NodeDefaults, topicByName } from '@ottla/metadata-core';
-import type { PartitionTable, Readiness } from '@ottla/partitions';
+import { failure, type PartitionTable, type Readiness, type Submitted } from '@ottla/partitions';
 import { type EnlistPartitionsRequest, type EnlistPartitionsResponse, peerTransactionsService } from '@ottla/rpc';
 import type { ActiveContext } from '../coordinators/active-coordinator.ts';
 import { CoordinatorRuntime } from '../coordinators/coordinator-runtime.ts';
 import { InternalTopic } from '../coordinators/internal-topic.ts';
 import { LoadQueue } from '../coordinators/load-queue.ts';
-import type { GroupResult } from '../groups/groups-types.ts';
 import { transactionHeapShare } from '../limits.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { sendMarkers } from './marker-sender.ts';
@@ -115,8 +114,8 @@ export class TransactionCoordinators {
   }
 
   /** Passes a request to the coordinator on this node. A first request of a producer waits while the log is loaded. */
-  ask<Kind extends RequestKind>(kind: Kind, request: Request<Kind>): Promise<GroupResult<TransactionReplies[Kind]>> {
-    if (this.topic.partitions.length === 0) return Promise.resolve({ ok: false, error: ErrorCode.NOT_COORDINATOR });
+  ask<Kind extends RequestKind>(kind: Kind, request: Request<Kind>): Promise<Submitted<TransactionReplies[Kind]>> {
+    if (this.topic.partitions.length === 0) return Promise.resolve(failure(ErrorCode.NOT_COORDINATOR));
     const partition = this.partitionOf((request as Request<'describe'>).transactionalId);
     const input = (to: RequestId): TransactionInput => ({ ...request, kind, to }) as unknown as TransactionInput;
     return new Promise((resolve) => {
@@ -127,7 +126,7 @@ export class TransactionCoordinators {
           // The coordinator answers each kind of request with its own kind of reply.
           resolve({ ok: true, reply: reply as TransactionReplies[Kind] });
         },
-        failed: (error: ErrorCode): void => resolve({ ok: false, error }),
+        failed: (error: ErrorCode): void => resolve(failure(error)),
       };
       if (kind === 'init') this.#runtime.askLoaded(partition, input, receiver);
       else this.#runtime.ask(partition, input, receiver);
@@ -135,7 +134,7 @@ export class TransactionCoordinators {
   }
 
   /** All transactional ids of this node. */
-  list(): GroupResult<readonly Transaction[]> {
+  list(): Submitted<readonly Transaction[]> {
     const lists: (readonly Transaction[])[] = [];
     const errors: ErrorCode[] = [];
     // The coordinators answer this request immediately.
@@ -145,7 +144,7 @@ export class TransactionCoordinators {
         failed: (code) => void errors.push(code),
       });
     const error = errors.find((code) => code !== ErrorCode.NOT_COORDINATOR);
-    return error === undefined ? { ok: true, reply: lists.flat() } : { ok: false, error };
+    return error === undefined ? { ok: true, reply: lists.flat() } : failure(error);
   }
 
   /** Whether the metadata of this node has the partition. */
@@ -159,8 +158,8 @@ export class TransactionCoordinators {
     // A partition that is missing in the metadata counts as deleted, and would get no marker.
     const result = request.partitions.every((one) => this.knows(one))
       ? await this.ask('enlist', request)
-      : ({ ok: false, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } as const);
-    return { codes: result.ok ? result.reply : request.partitions.map(() => result.error), coordinatorEpoch };
+      : failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    return { codes: result.ok ? result.reply : request.partitions.map(() => result.outcome.code), coordinatorEpoch };
   }
 
   /** The same at the coordinator on any node. Undefined if it gave no response. */

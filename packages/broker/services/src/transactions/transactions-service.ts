@@ -12,10 +12,10 @@ import {
 } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
 import { isInternalTopic, levelProblem, type MetadataAccess, topicByName } from '@ottla/metadata-core';
-import { findPartition, type PartitionTable, topicNamed } from '@ottla/partitions';
+import { failure, findPartition, type PartitionTable, type Submitted, topicNamed } from '@ottla/partitions';
 import type { GroupOffsetsService } from '../groups/group-offsets-service.ts';
 import { type GroupsService, offsetsTopicName } from '../groups/groups-service.ts';
-import type { CommitRequest, GroupCoordinatorNode, GroupResult } from '../groups/groups-types.ts';
+import type { CommitRequest, GroupCoordinatorNode } from '../groups/groups-types.ts';
 import type { ProducerIdentity, ProducersService } from './producers-service.ts';
 import { noMemoryMessage, type TransactionCoordinators } from './transaction-coordinators.ts';
 import type { TransactionWriter, WriteGate } from './write-gate.ts';
@@ -92,7 +92,7 @@ export class TransactionsService {
     });
     if (codes.some((code) => code !== ErrorCode.OPERATION_NOT_ATTEMPTED)) return codes;
     const result = await coordinators.ask('enlist', { ...writer, partitions });
-    return result.ok ? result.reply : partitions.map(() => result.error);
+    return result.ok ? result.reply : partitions.map(() => result.outcome.code);
   }
 
   /** Adds the partition of `__consumer_offsets` that has the offsets of a group. */
@@ -104,7 +104,7 @@ export class TransactionsService {
     if (partition < 0) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const partitions = [{ topic: offsetsTopicName, partition }];
     const result = await this.#context.coordinators.ask('enlist', { ...producer, partitions, verifyOnly: false });
-    return result.ok ? (result.reply[0] ?? ErrorCode.NONE) : result.error;
+    return result.ok ? (result.reply[0] ?? ErrorCode.NONE) : result.outcome.code;
   }
 
   /** Writes offsets that count when the transaction commits. This node must coordinate the group. */
@@ -112,14 +112,14 @@ export class TransactionsService {
     caller: Caller,
     writer: TransactionWriter,
     request: Omit<CommitRequest, 'retentionMs' | 'producer'>,
-  ): Promise<GroupResult<readonly ErrorCode[]>> {
+  ): Promise<Submitted<readonly ErrorCode[]>> {
     const { metadata, gate, groupOffsets } = this.#context;
     const count = topicByName(metadata.image(), offsetsTopicName)?.partitions.length ?? 0;
     const index = partitionOfGroup(request.groupId, count);
     const { partition } = findPartition(this.#context, topicNamed(offsetsTopicName), index);
     const refusal = this.#offsetsRefusal(caller, writer, request.groupId);
     if (refusal !== undefined || partition?.isLeader !== true)
-      return Promise.resolve({ ok: false, error: refusal ?? ErrorCode.NOT_COORDINATOR });
+      return Promise.resolve(failure(refusal ?? ErrorCode.NOT_COORDINATOR));
     // The gate would add the group to the transaction.
     if (groupOffsets.refusesAll(caller, request.offsets))
       return Promise.resolve({ ok: true, reply: request.offsets.map(() => ErrorCode.TOPIC_AUTHORIZATION_FAILED) });
@@ -127,7 +127,7 @@ export class TransactionsService {
       gate.enter(partition, writer, 0, (pass) => {
         const code = pass.use();
         const error = code === ErrorCode.NOT_ENOUGH_REPLICAS ? ErrorCode.COORDINATOR_NOT_AVAILABLE : code;
-        if (error !== ErrorCode.NONE) resolve({ ok: false, error });
+        if (error !== ErrorCode.NONE) resolve(failure(error));
         else groupOffsets.commit(caller, { ...request, retentionMs: -1, producer: writer }, resolve);
       });
     });
@@ -164,8 +164,8 @@ export function transactionRefusal(
   return levelProblem(metadata.image(), 'transactions');
 }
 
-function identityOf(result: GroupResult<IdentityReply>): ProducerIdentity {
-  if (!result.ok) return refused(outcome(result.error));
+function identityOf(result: Submitted<IdentityReply>): ProducerIdentity {
+  if (!result.ok) return refused(result.outcome);
   const { error, producerId, producerEpoch } = result.reply;
   if (error === ErrorCode.NONE) return { outcome: success, producerId, producerEpoch };
   return refused(error === ErrorCode.POLICY_VIOLATION ? outcome(error, noMemoryMessage) : outcome(error));

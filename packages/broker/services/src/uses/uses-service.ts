@@ -12,7 +12,7 @@ import {
   topicConfigDeclarations,
   topicConfigValue,
 } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import type { DeclareUsesRequest, ListedShare, ListUsesResponse, TopicUse } from '@ottla/rpc';
 import { declarationProblem, declaredGroupId, declaredUses, usePath } from '../declared-uses.ts';
 import { shareRulesOf } from '../groups/share-rules.ts';
@@ -27,7 +27,6 @@ type UsesContext = Pick<QueuesOptions, 'metadata' | 'defaults' | 'admission' | '
 /** The relays of all outboxes note here which rows they have published. The name is fixed, so they need not declare it. */
 const outboxTopic = 'ottla-outbox';
 
-const refused = (problem: ProtocolOutcome): Submitted<never> => ({ ok: false, outcome: problem });
 const noLeader = outcome(
   ErrorCode.NOT_CONTROLLER,
   'No metadata leader can be reached at the moment; try again shortly.',
@@ -81,10 +80,10 @@ export class UsesService {
     const { metadata, admission } = this.#context;
     const { kind, name } = request;
     const problem = declarationProblem(request);
-    if (problem !== undefined) return refused(outcome(ErrorCode.INVALID_REQUEST, problem));
-    if (!(await metadata.caughtUp())) return refused(noLeader);
+    if (problem !== undefined) return failure(ErrorCode.INVALID_REQUEST, problem);
+    if (!(await metadata.caughtUp())) return failure(noLeader);
     const tooNew = levelProblem(metadata.image(), 'declaredUses');
-    if (tooNew !== undefined) return refused(tooNew);
+    if (tooNew !== undefined) return failure(tooNew);
     const all = declaredUses(metadata.image());
     const before = byPath(all.filter((use) => use.kind === kind && use.name === name));
     const after = byPath(request.topics.map((topic) => ({ ...topic, kind, name })));
@@ -102,11 +101,11 @@ export class UsesService {
     }
     // A use that the caller may not remove stays, so it makes no room for a new one.
     const growth = operations.reduce((sum, { path }) => sum + Number(after.has(path)) - Number(before.has(path)), 0);
-    if (all.length + growth > declaredUsesMax) return refused(tooMany);
-    const failure = await this.#store(operations);
-    if (failure !== undefined) return refused(failure);
+    if (all.length + growth > declaredUsesMax) return failure(tooMany);
+    const storeError = await this.#store(operations);
+    if (storeError !== undefined) return failure(storeError);
     if (operations.length > 0) admission.audit.changed(caller, 'uses.declare', { kind, name, topics: after.size });
-    return denial === undefined ? { ok: true, reply: undefined } : refused(denial);
+    return denial === undefined ? { ok: true, reply: undefined } : failure(denial);
   }
 
   async #store(all: readonly KeyOperation[]): Promise<ProtocolOutcome | undefined> {

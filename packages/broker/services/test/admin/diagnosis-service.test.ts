@@ -38,7 +38,9 @@ test.each([
   const node = await startTestNode();
   const service = serviceOf(node, measureSyncs);
 
-  expect(await service.examine(testCaller)).toMatchObject({ disk: { freeBytes: 1, volumeBytes: 2, syncMs } });
+  expect(await service.examine(testCaller)).toMatchObject({
+    reply: { disk: { freeBytes: 1, volumeBytes: 2, syncMs } },
+  });
   await node.stop();
 });
 
@@ -47,7 +49,7 @@ test('the free space that writes need is a whole number, which the response can 
 
   const found = await node.settle(node.broker.services.diagnosis.examine(testCaller));
 
-  expect(found).toMatchObject({ disk: { volumeBytes: 2_999_999, minFreeBytes: 150_000 } });
+  expect(found).toMatchObject({ reply: { disk: { volumeBytes: 2_999_999, minFreeBytes: 150_000 } } });
   await node.stop();
 });
 
@@ -58,7 +60,7 @@ test('a disk that does not answer is named, and does not hold up the examination
   await node.time.advance(3000);
 
   expect(await found).toMatchObject({
-    hungDisks: [{ problem: 'the disk of /data has not completed a few syncs in 3 s' }],
+    reply: { hungDisks: [{ problem: 'the disk of /data has not completed a few syncs in 3 s' }] },
   });
   await node.stop();
 });

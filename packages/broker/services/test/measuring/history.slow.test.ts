@@ -14,8 +14,10 @@ async function furnished() {
   const { node } = rig;
   const { groups, groupOffsets, produce, history } = node.broker.services;
   onTestFinished(() => node.stop());
-  const describe = (caller = nodeCaller, topic = '', groupId = '') =>
-    history.describe(caller, { topic, groupId }) as DescribeHistoryResponse;
+  const describe = (caller = nodeCaller, topic = '', groupId = '') => {
+    const result = history.describe(caller, { topic, groupId });
+    return (result.ok ? result.reply : result.outcome) as DescribeHistoryResponse;
+  };
   for (const topic of ['a', 'b']) await node.createTopic(topic, 1, {}, nodeCaller);
   await node.settle(groups.findCoordinator(nodeCaller, 'g'));
   node.broker.keepHistory();

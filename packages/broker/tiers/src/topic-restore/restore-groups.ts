@@ -1,5 +1,4 @@
 /** Gives the groups of one coordinator their positions from a point. It runs on the leader of that partition of `__consumer_offsets`. */
-import { describeError } from '@ottla/base';
 import { PositionsScan } from '@ottla/coordinators';
 import { noRestoreCounts, type RestoreCounts, type TopicState } from '@ottla/metadata-core';
 import { offsetsTopicName, replayBatches } from '@ottla/services';
@@ -23,7 +22,7 @@ export async function restoreGroups(
     // An earlier leader may have finished this step during the download, and the group may have moved on.
     if (metadata.image().topics.get(topicId)?.restore?.coordinators.includes(coordinator) !== true) break;
     const result = await context.restorePositions({ groupId, topic, topicId, positions });
-    if (!result.ok) throw new Error(`group ${groupId}: ${describeError(result.error).sentence}`);
+    if (!result.ok) throw new Error(`group ${groupId}: ${result.outcome.message}`);
     if (result.reply === 'noMemory')
       throw new Error(`the memory for groups has no room for ${groupId}; delete unused groups`);
     hasRemovedMembers ||= result.reply === 'membersRemoved';

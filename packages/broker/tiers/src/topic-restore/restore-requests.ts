@@ -1,6 +1,6 @@
 import { ErrorCode, messageOf, outcome, succeeded, type TopicId } from '@ottla/base';
 import { hasCapability, isRestoring, type KeptPoint, levelProblem, type SealedEnds } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
+import { failure, type Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import type { StorageContext } from '../context.ts';
 import { pointHoldMs, restoreChecksMax, restoreCheckWaitMs } from '../limits.ts';
@@ -42,13 +42,10 @@ export class RestoreRequests {
     const problem = (await metadata.caughtUp())
       ? levelProblem(metadata.image(), 'topicRestores')
       : outcome(ErrorCode.REQUEST_TIMED_OUT, 'The metadata has no leader.');
-    if (problem !== undefined) return { ok: false, outcome: problem };
+    if (problem !== undefined) return failure(problem);
     const key = this.#keyOf(request);
-    const response = await this.#respond(key, request).catch(
-      (error: unknown): Submitted<never> => ({
-        ok: false,
-        outcome: outcome(ErrorCode.INVALID_REQUEST, messageOf(error)),
-      }),
+    const response = await this.#respond(key, request).catch((error: unknown) =>
+      failure(ErrorCode.INVALID_REQUEST, messageOf(error)),
     );
     if (!response.ok || !response.reply.checking) this.#preparations.delete(key);
     return response;
@@ -108,7 +105,7 @@ export class RestoreRequests {
     }
     const submitted = await metadata.submit({ ...command, ...(kept?.sealed && { sealed: kept.sealed }) });
     const submitOutcome = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
-    if (!succeeded(submitOutcome)) return { ok: false, outcome: submitOutcome };
+    if (!succeeded(submitOutcome)) return failure(submitOutcome);
     await this.#setHold(pointId, false);
     return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept, prepared) } };
   }

@@ -76,7 +76,7 @@ export class PlannedErrors {
       const api = kind in groupApis ? groupApis[kind as keyof typeof groupApis] : undefined;
       const error = api === undefined ? undefined : this.#take(api);
       if (error === undefined) return ask(caller, kind, request, answer);
-      answer({ ok: false, error });
+      answer({ ok: false, outcome: outcome(error) });
       return nothingToCancel;
     };
     const find = groups.findCoordinator.bind(groups);
