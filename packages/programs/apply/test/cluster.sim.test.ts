@@ -110,6 +110,15 @@ queues:
   expect(await apply(text)).toEqual([]);
 });
 
+it('a queue has maxStalls, fair and maxActive, which needs a slot for each partition', async () => {
+  const text = 'queues: { a: { maxStalls: 2, maxActive: 3, fair: true } }';
+  const { apply, exported } = await started(text, { settings: { 'num.partitions': '4' } });
+
+  const configs = { 'share.stall.count.limit': 2, 'share.max.record.locks': 3, 'share.key.fair.enable': true };
+  expect(await exported()).toMatchObject({ topics: { a: { partitions: 1 } }, queues: { a: { configs } } });
+  await expect(apply(`${text}\ntopics: { a: { partitions: 4 } }`)).rejects.toThrow('raise it to at least 4');
+});
+
 it('a queue of a file works, and equals one that the SDK creates', async () => {
   const text = 'queues: { emails: { attempts: 3 } }';
   const exports: object[] = [];

@@ -1,4 +1,7 @@
-/** The queues part of the admin client. */
+/**
+ * The queues part of the admin client. A queue is a share group on one topic, and each record of that topic is a job. An operator uses
+ * it to count jobs, or to redrive the dead ones after a bug fix.
+ */
 import { isJobOf, mayBeCustomId, parseJobId } from '@ottla/base';
 import {
   type AbortOptions,
@@ -34,7 +37,7 @@ export interface QueueCounts {
   readonly dying: number;
   /** Failed permanently. They can be redriven. */
   readonly dead: number;
-  /** Completed, with an outcome that is still kept. Undefined without `keepResults`. */
+  /** Completed, with an outcome that is still kept. Undefined without `keep.completed`. */
   readonly completed?: number | undefined;
   /** Deleted from the topic before they were finished. Counted since the group's offsets were last set. */
   readonly lost: number;
@@ -58,7 +61,7 @@ export interface QueuePartition extends QueueCounts {
   readonly takenIdsPercent?: number | undefined;
   /**
    * Set if the first unfinished job is delayed, and keeps records on disk that retention would otherwise delete. It has
-   * that job's id, the estimated size of those records on each replica, and the offset after them. If `requeue` cannot
+   * that job's id, the estimated size of those records on each replica, and the offset after them. If `Queue.requeue` cannot
    * move the job now, `obstacle` has the cause and a remedy.
    */
   readonly pinned?:
@@ -152,7 +155,7 @@ export class QueueAdmin {
    */
   delete(group: string, options: { readonly validateOnly?: boolean } & AbortOptions = {}): Promise<QueueDeletion> {
     return this.#guard.run({ method: 'delete', names: { validateOnly: true } }, options, async (options) => {
-      // `delete(group, topic)` looks like the other calls, and must not delete the queues on the group's other topics.
+      // `delete(group, topic)` looks like the other calls. It is rejected, because it would delete the queues on the group's other topics too.
       const { validateOnly = false } = objectArgument(
         'options',
         options,
@@ -214,6 +217,7 @@ export class QueueAdmin {
     });
   }
 
+  /** Here and in `#describe`, an empty id means all groups. */
   async #leftovers(groupId: string): Promise<readonly string[]> {
     const request = { groupId, listsLeftovers: true };
     const { leftovers } = await this.#context.call(
@@ -252,6 +256,7 @@ function described({
   ordersByKey,
   partitions,
 }: WireQueue): QueueDescription {
+  // A partition with an error has only zeros.
   const sum = (name: Exclude<keyof QueueCounts, 'full' | 'tooManyKeys' | 'expiring'>): number =>
     partitions.reduce((total, one) => total + (one[name] ?? 0), 0);
   return {

@@ -50,6 +50,7 @@ export function* planResources(file: ClusterFile, state: ClusterState): Generato
   for (const queue of file.queues) {
     yield* planQueue(queue, state);
     yield* checkDeadLetters(queue, topics, state);
+    yield* checkMaxActive(queue, topics, state);
   }
 }
 
@@ -69,7 +70,9 @@ export function topicsOf(file: ClusterFile, state: Groups): ReadonlyMap<string, 
     topics.set(name, { name, line, configs: {}, ...known, initial: { ...known?.initial, ...initial, configs } });
   };
   for (const queue of file.queues) {
-    for (const topic of queue.topics) need(topic, queue.line, { configs: queueTopicConfigs });
+    // As in `ottla/queue`: with one partition, any job can use any slot of `maxActive`.
+    const size = maxActiveOf(queue) > 0 && { partitions: 1 };
+    for (const topic of queue.topics) need(topic, queue.line, { ...size, configs: queueTopicConfigs });
     const name = deadLetterTopicOf(queue, state);
     const namesRetention = Object.keys(topics.get(name)?.configs ?? {}).some((config) => config in endlessRetention);
     const configs = { ...deadLetterTopicConfigs, ...(!namesRetention && endlessRetention) };
@@ -217,6 +220,24 @@ function* planQueue(queue: WantedQueue, state: Groups): Generator<PlanItem> {
     (config) => config !== locksConfig && present[config] !== defaults[config],
   );
   yield* omissionNote(`queue ${name}`, chosen, configs);
+}
+
+const maxActiveOf = ({ configs }: WantedQueue): number => Number(configs['share.max.record.locks'] ?? 0);
+
+function* checkMaxActive(
+  queue: WantedQueue,
+  topics: ReadonlyMap<string, NeededTopic>,
+  state: ClusterState,
+): Generator<PlanItem> {
+  const maxActive = maxActiveOf(queue);
+  for (const topic of queue.topics) {
+    const partitions = topics.get(topic)?.partitions ?? state.topics.get(topic)?.partitions ?? 1;
+    if (maxActive > 0 && maxActive < partitions)
+      yield {
+        line: queue.line,
+        message: `queue ${queue.name} has maxActive ${maxActive}, but each of the ${partitions} partitions of ${topic} needs a share of it; raise it to at least ${partitions}`,
+      };
+  }
 }
 
 function* checkDeadLetters(

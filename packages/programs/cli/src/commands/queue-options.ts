@@ -2,6 +2,7 @@
 import type { ConfigChange } from '@ottla/admin';
 import type { KeepLimit, QueueOptions } from '@ottla/queue';
 import { type Command, InvalidArgumentError } from 'commander';
+import { wholeNumber } from '../input/typed-values.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, say, withAdmin } from './client-options.ts';
@@ -10,6 +11,9 @@ import { combined, configuring, consultUses, sayPlan, type UseFlags, withUseFlag
 interface SetFlags extends UseFlags {
   readonly keepCompleted?: KeepLimit;
   readonly keepDead?: KeepLimit;
+  readonly maxStalls?: number | false;
+  readonly maxActive?: number | false;
+  readonly fair?: boolean;
 }
 
 /** Adds the command to `ottla queue`. */
@@ -23,8 +27,20 @@ export function addSetCommand(queue: Command): void {
         `keep completed jobs: ${forms}; an age is also the topic's retention`,
         keepLimit,
       )
-      .option('--keep-dead <limit>', 'the same for dead jobs and the dead-letter topic', keepLimit),
+      .option('--keep-dead <limit>', 'the same for dead jobs and the dead-letter topic', keepLimit)
+      .option(
+        '--max-stalls <count>',
+        'how often a job runs again without using an attempt if its worker dies, or off',
+        countOrOff(0),
+      )
+      .option('--max-active <count>', 'the maximum number of active jobs across all workers, or off', countOrOff(1))
+      .option('--fair', 'let the keys with ready jobs take turns')
+      .option('--no-fair', 'start the oldest ready job first'),
   ).action(set);
+}
+
+function countOrOff(least: number): (text: string) => number | false {
+  return (text) => text !== 'off' && wholeNumber(least)(text);
 }
 
 function keepLimit(text: string): KeepLimit {
@@ -38,12 +54,19 @@ function keepLimit(text: string): KeepLimit {
 
 async function set(group: string, flags: SetFlags): Promise<void> {
   const { groupConfigsOf } = await import('@ottla/queue');
-  const options: QueueOptions = { keep: { completed: flags.keepCompleted, dead: flags.keepDead } };
+  const { keepCompleted: completed, keepDead: dead, maxStalls, maxActive, fair } = flags;
+  const options: QueueOptions = { keep: { completed, dead }, maxStalls, maxActive, fair };
   const { chosen, topics } = groupConfigsOf(group, options);
   if (Object.keys(chosen).length === 0)
     throw new UsageError('an option is missing, such as --keep-completed 1h; "ottla queue set --help" lists them');
   await withAdmin(flags, async (admin) => {
-    const used = (await admin.queues.describe(group)).flatMap(({ topic, deadLetterTopic }) => [topic, deadLetterTopic]);
+    const queues = await admin.queues.describe(group);
+    const partitions = Math.max(...queues.map((queue) => queue.partitions.length));
+    if (typeof maxActive === 'number' && maxActive < partitions)
+      throw new UsageError(
+        `each of the ${partitions} partitions of queue ${group} needs a share of --max-active; raise it to at least ${partitions}`,
+      );
+    const used = queues.flatMap(({ topic, deadLetterTopic }) => [topic, deadLetterTopic]);
     const ofTopics = Object.entries(topics)
       .filter(([name]) => used.includes(name))
       .map(([name, configs]) => ({ type: 'topic' as const, name, configs }));

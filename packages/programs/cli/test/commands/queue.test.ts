@@ -112,7 +112,7 @@ test('jobs are promoted and drained by their state', async () => {
 });
 
 test('the options of a queue are set, with the retention of its topics', async () => {
-  await using queue = new Queue<string>('notes', { bootstrapServers: node.grpcBootstrap });
+  await using queue = new Queue<string>('notes', { bootstrapServers: node.grpcBootstrap, partitions: 2 });
   await queue.add('first');
   await new Promise((resolve) => queue.work(resolve));
   const set = (...args: string[]): Promise<Ended> => run('queue', 'set', 'notes', ...args);
@@ -127,6 +127,13 @@ test('the options of a queue are set, with the retention of its topics', async (
       'set topic dlq.notes: retention.ms=86400000 segment.ms=86400000\n',
   );
 
+  expect((await set('--max-active', '1')).err).toContain('raise it to at least 2');
+  expect((await set('--max-active', '2', '--max-stalls', '0', '--fair')).out).toBe(
+    'set group notes: share.max.record.locks=2 share.key.fair.enable=true share.stall.count.limit=0\n',
+  );
+  expect((await set('--max-active', 'off', '--max-stalls', 'off', '--no-fair')).out).toBe(
+    'set group notes: share.max.record.locks=0 share.key.fair.enable=false share.stall.count.limit=-1\n',
+  );
   expect((await run('config', 'describe', 'topic', 'dlq.notes')).out).toMatch(/^retention\.ms +86400000 /m);
 });
 
