@@ -2,7 +2,7 @@ import { connect } from 'ottla';
 
 const client = await connect();
 const backups = await client.queue<string>('photo-backups', {
-  keepResults: '1h',
+  keep: { completed: '1h' },
 });
 const id = await backups.add('album 7', { delay: '1h' });
 console.log((await backups.getJob(id))?.state);

@@ -1,8 +1,8 @@
 import { connect } from 'ottla';
 
 const client = await connect();
-const chapters = (await client.queue<string>('chapters', { keepResults: '1d' })).withResult<string>();
-const books = (await client.queue<{ children: string[] }>('books', { keepResults: '1d' })).withResult<string>();
+const chapters = (await client.queue<string>('chapters', { keep: { completed: '1d' } })).withResult<string>();
+const books = (await client.queue<{ children: string[] }>('books', { keep: { completed: '1d' } })).withResult<string>();
 
 chapters.work(({ data }) => data.toUpperCase(), { concurrency: 10 });
 books.work(

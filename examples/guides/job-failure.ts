@@ -4,7 +4,7 @@ const client = await connect({ clientId: 'shop' });
 const notes = await client.queue<{ total?: number }>('credit-notes', {
   attempts: 2,
   backoff: { delay: '100ms' },
-  keepResults: '1h',
+  keep: { completed: '1h' },
 });
 notes.work(({ data }) => {
   if (data.total === undefined) throw new TypeError('the order has no total');

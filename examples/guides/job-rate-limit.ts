@@ -3,7 +3,7 @@ import { connect } from 'ottla';
 const client = await connect();
 const texts = await client.queue<string>('text-messages', {
   rateLimit: { max: 2, per: '1s' },
-  keepResults: '1h',
+  keep: { completed: '1h' },
 });
 texts.work((job) => console.log(`texting ${job.data}`));
 

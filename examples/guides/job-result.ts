@@ -2,7 +2,7 @@ import { connect } from 'ottla';
 
 const client = await connect();
 const thumbnails = await client.queue<{ width: number }>('thumbnails', {
-  keepResults: '1h',
+  keep: { completed: '1h' },
 });
 await thumbnails.add({ width: 64 }, { customId: 'photo-7', priority: 'high', delay: '1d' });
 const second = await thumbnails.add({ width: 128 }, { customId: 'photo-7' });

@@ -15,7 +15,7 @@ export default function countPrimes(below: number): number {
 if (!Piscina.isWorkerThread) {
   const pool = new Piscina<number, number>({ filename: import.meta.url, maxThreads: 2 });
   const client = await connect();
-  const primes = (await client.queue<number>('primes', { keepResults: '1h' })).withResult<number>();
+  const primes = (await client.queue<number>('primes', { keep: { completed: '1h' } })).withResult<number>();
   primes.work(({ data, signal }) => pool.run(data, { signal }), { concurrency: pool.maxThreads });
 
   const endless = await primes.add(1e12);

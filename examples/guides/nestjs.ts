@@ -28,7 +28,7 @@ class WelcomeProcessor extends WorkerHost {
 @Module({
   imports: [
     QueueModule.forRootAsync({ useFactory: async () => ({ client: await connect() }) }),
-    QueueModule.registerQueue({ name: 'welcomes', attempts: 3, keepResults: '1h' }),
+    QueueModule.registerQueue({ name: 'welcomes', attempts: 3, keep: { completed: '1h' } }),
   ],
   providers: [SignUpService, WelcomeProcessor],
 })

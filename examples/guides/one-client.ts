@@ -2,7 +2,7 @@ import { connect } from 'ottla';
 
 const client = await connect();
 const producer = await client.producer();
-const labels = await client.queue<string>('labels', { keepResults: '1h' });
+const labels = await client.queue<string>('labels', { keep: { completed: '1h' } });
 labels.work(async ({ data }) => {
   await producer.send({ topic: 'shipments', value: `${data} has its label` });
   return `printed the label of ${data}`;
