@@ -1,5 +1,6 @@
 /** The two inputs of the planner: the content of a file, and the state of a cluster. */
 import type { Acl, NewSchedule, Quota, QuotaEntity, TopicUse } from '@ottla/admin';
+import type { TopicRetention } from '@ottla/queue';
 import type { ParsedSchema } from '@ottla/schema-formats';
 import type { RegistryConfig, Schema } from '@ottla/schemas';
 
@@ -60,7 +61,7 @@ export interface WantedQueue extends WantedResource {
   /** The configs that `ottla/queue` gives to a new group. */
   readonly defaults: Values;
   /** The configs that the `keep` option gives to topics, by their names. */
-  readonly topicConfigs: Readonly<Record<string, Values>>;
+  readonly topicConfigs: Readonly<Record<string, TopicRetention>>;
 }
 
 export interface Schedule extends NewSchedule {

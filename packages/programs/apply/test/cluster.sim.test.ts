@@ -108,6 +108,10 @@ queues:
     queues: { a: { configs: { 'share.results.window.ms': '1h', 'share.redrive.count.limit': 10 } } },
   });
   expect(await apply(text)).toEqual([]);
+  await apply('queues: { a: { keep: { completed: false, dead: { count: 10 } } } }');
+  const { topics } = await exported();
+  expect(topics).toMatchObject({ 'dlq.a': { configs: { 'retention.ms': -1 } } });
+  expect(topics).not.toMatchObject({ a: retention('1h') });
 });
 
 it('a queue has maxStalls, fair and maxActive, which needs a slot for each partition', async () => {

@@ -9,7 +9,7 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
-import { keepConfigs, keepTopicConfigs } from './keep.ts';
+import { keepConfigs, keepTopicConfigs, type TopicRetention } from './keep.ts';
 import { activeJobsMax, delayMsMax } from './limits.ts';
 import { checkAttempts, checkBackoff, given, type QueueOptions, type RateLimit } from './options.ts';
 
@@ -23,7 +23,7 @@ type Configs = Readonly<Record<string, string>>;
 export function groupConfigsOf(
   group: string,
   options: QueueOptions<Duration> = {},
-): Record<'chosen' | 'defaults', Configs> & { readonly topics: Readonly<Record<string, Configs>> } {
+): Record<'chosen' | 'defaults', Configs> & { readonly topics: Readonly<Record<string, TopicRetention>> } {
   return {
     chosen: chosenConfigs(options),
     defaults: defaultConfigs(group),

@@ -40,7 +40,7 @@ export type { QueueEvent, QueueListener } from './event-feed.ts';
 export { groupConfigsOf } from './group-configs.ts';
 export type { BatchHandler, BatchJob, Job, JobHandler } from './job.ts';
 export type { JobInfo, QueueTopic } from './job-codec.ts';
-export type { KeepLimit, KeepOptions } from './keep.ts';
+export type { KeepLimit, KeepOptions, TopicRetention } from './keep.ts';
 export type {
   AddManyOptions,
   AddOptions,

@@ -1,5 +1,5 @@
 /** The `keep` option, and the configs of the group and of its two topics that follow from it. */
-import type { Admin, ConfigDescription } from '@ottla/admin';
+import type { Admin, ConfigChange, ConfigDescription } from '@ottla/admin';
 import { deadLetterTopicOf, type Logger, messageOf } from '@ottla/base';
 import {
   durationOption,
@@ -37,6 +37,8 @@ type Kind = keyof KeepOptions;
 const kinds: readonly Kind[] = ['completed', 'dead'];
 const configPrefixes: Readonly<Record<Kind, string>> = { completed: 'share.results', dead: 'share.redrive' };
 const dayMs = 86_400_000;
+/** Retention deletes whole segments, and a quiet topic would otherwise fill one for seven days. */
+const segmentMs = String(dayMs);
 const keepConfig = 'retention.keep.unfinished';
 
 /** The configs of the group. Throws an `InvalidOptionError`. */
@@ -54,17 +56,36 @@ export function keepConfigs(keep: KeepOptions = {}): [string, string][] {
   });
 }
 
-/** The configs of the topics that are named after the group, by topic. Any other topic may belong to another application. */
-export function keepTopicConfigs(group: string, keep: KeepOptions = {}): Record<string, Configs> {
+/** Returns the configs that a topic needs, given those that it and the group have now. Null removes a config. */
+export type TopicRetention = (
+  present: Readonly<Record<'group' | 'topic', Configs>>,
+) => Readonly<Record<string, string | null>>;
+
+/** By the names of the topics that are named after the group. Any other topic may belong to another application. */
+export function keepTopicConfigs(group: string, keep: KeepOptions = {}): Record<string, TopicRetention> {
   return Object.fromEntries(
     kinds.flatMap((kind) => {
-      const { ageMs } = limitsOf(kind, keep[kind] ?? false);
-      if (ageMs === undefined) return [];
-      // Retention deletes whole segments, and a quiet topic would otherwise fill one for seven days.
-      const configs = { 'retention.ms': String(ageMs), 'segment.ms': String(dayMs) };
-      return [kind === 'dead' ? [deadLetterTopicOf(group), configs] : [group, { ...configs, [keepConfig]: 'true' }]];
+      const limit = keep[kind];
+      if (limit === undefined) return [];
+      return [[kind === 'dead' ? deadLetterTopicOf(group) : group, retentionOf(kind, limitsOf(kind, limit).ageMs)]];
     }),
   );
+}
+
+function retentionOf(kind: Kind, ageMs: number | undefined): TopicRetention {
+  return ({ group, topic }): ReturnType<TopicRetention> => {
+    if (ageMs !== undefined)
+      return {
+        'retention.ms': String(ageMs),
+        'segment.ms': segmentMs,
+        ...(kind === 'completed' && { [keepConfig]: 'true' }),
+      };
+    // After a change from '2h' to a count, the topic must not go on deleting the records after two hours.
+    const ageBefore = group[`${configPrefixes[kind]}.window.ms`];
+    const isFromKeep =
+      ageBefore !== undefined && topic['retention.ms'] === ageBefore && topic['segment.ms'] === segmentMs;
+    return isFromKeep ? { 'retention.ms': kind === 'dead' ? '-1' : null, 'segment.ms': null } : {};
+  };
 }
 
 function limitsOf(kind: Kind, limit: KeepLimit): { readonly ageMs?: number; readonly count?: number } {
@@ -93,59 +114,61 @@ function ageMsOf(name: string, age: unknown): number {
 interface KeptTopic {
   readonly topic: string;
   readonly kind: Kind;
-  readonly wanted: Configs;
+  readonly retention: TopicRetention;
   /** The configs of the group before this worker stored its options. */
   readonly groupBefore: readonly ConfigDescription[];
 }
 
 /** Gives a topic the retention of `keep`. It only warns if somebody has chosen another one, or if the user may not change it. */
 export async function setRetention(admin: Admin, logger: Logger, kept: KeptTopic): Promise<void> {
-  const { topic, kind, wanted, groupBefore } = kept;
+  const { topic, kind, retention } = kept;
   const resource = { type: 'topic', name: topic } as const;
-  const ageBefore = ownValue(groupBefore, `${configPrefixes[kind]}.window.ms`);
-  const config = Object.entries(wanted)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(' ');
-  const hint = `the keep option does not apply to its records; run "ottla config set topic ${topic} ${config}"`;
-  const warn = (reason: string): void => logger.warn('queue.retention.not_set', { topic, reason, hint });
-  // The role of a worker cannot see the configs of the dead-letter topic. It warns of that only when the age changes.
-  let isChanged = ageBefore !== wanted['retention.ms'];
+  const group = ownValues(kept.groupBefore);
+  const ageBefore = group[`${configPrefixes[kind]}.window.ms`];
+  // The role of a worker cannot see the configs of the dead-letter topic. They are then taken to have the last age.
+  let present: Configs = ageBefore === undefined ? {} : { 'retention.ms': ageBefore };
+  let problem: string | undefined;
   try {
-    const present = await admin.describeConfigs(resource);
-    isChanged = ownValue(present, 'retention.ms') !== wanted['retention.ms'];
-    if (!isChanged) return;
-    const reason = chosenRetention(kind, present, ageBefore);
-    if (reason !== undefined) {
-      warn(reason);
-      return;
-    }
-    const changes = Object.entries(wanted)
-      .filter(([name]) => name === 'retention.ms' || ownValue(present, name) === undefined)
-      .map(([name, value]) => ({ name, operation: 'set' as const, value }));
-    await admin.alterConfigs(resource, changes);
-    logger.info('queue.retention.set', { topic, config });
+    present = ownValues(await admin.describeConfigs(resource));
+    problem = chosenRetention(kind, present, ageBefore);
   } catch (error) {
     if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return;
-    if (!(error instanceof OttlaClientError) || error.retriable) throw error;
-    if (isChanged) warn(messageOf(error));
+    problem = refusalOf(error);
   }
+  const wanted = retention({ group, topic: present });
+  if (wanted['retention.ms'] === undefined || wanted['retention.ms'] === present['retention.ms']) return;
+  const changes = Object.entries(wanted)
+    .filter(([name, value]) => name !== 'segment.ms' || value === null || !(name in present))
+    .map(
+      ([name, value]): ConfigChange =>
+        value === null ? { name, operation: 'delete' } : { name, operation: 'set', value },
+    );
+  const config = changes
+    .map((one) => (one.operation === 'delete' ? `--delete-config ${one.name}` : `--config ${one.name}=${one.value}`))
+    .join(' ');
+  problem ??= await admin.alterConfigs(resource, changes).then(() => undefined, refusalOf);
+  const hint = `the keep option does not apply to its records; run "ottla topic alter ${topic} ${config}"`;
+  if (problem === undefined) logger.info('queue.retention.set', { topic, config });
+  else logger.warn('queue.retention.not_set', { topic, reason: problem, hint });
 }
 
 /** Describes the retention of the topic, unless it is from the queue: a default, or the age that `keep` had before. */
-function chosenRetention(
-  kind: Kind,
-  present: readonly ConfigDescription[],
-  ageBefore: string | undefined,
-): string | undefined {
-  const retention = ownValue(present, 'retention.ms');
+function chosenRetention(kind: Kind, present: Configs, ageBefore: string | undefined): string | undefined {
+  const retention = present['retention.ms'];
   // A new dead-letter topic gets -1.
   const isOfQueue = retention === undefined || retention === ageBefore || (kind === 'dead' && retention === '-1');
   if (!isOfQueue) return `the topic has its own retention.ms=${retention}`;
-  if (kind === 'completed' && ownValue(present, keepConfig) !== 'true')
-    return 'its retention also deletes unfinished jobs';
+  if (kind === 'completed' && present[keepConfig] !== 'true') return 'its retention also deletes unfinished jobs';
   return undefined;
 }
 
-function ownValue(configs: readonly ConfigDescription[], config: string): string | undefined {
-  return configs.find(({ name, source }) => name === config && (source === 'topic' || source === 'group'))?.value;
+/** Throws an error after which the set-up is repeated. */
+function refusalOf(error: unknown): string {
+  if (!(error instanceof OttlaClientError) || error.retriable) throw error;
+  return messageOf(error);
+}
+
+function ownValues(configs: readonly ConfigDescription[]): Configs {
+  const own = configs.filter(({ source }) => source === 'topic' || source === 'group');
+  return Object.fromEntries(own.map(({ name, value = '' }) => [name, value]));
 }

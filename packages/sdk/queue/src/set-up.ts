@@ -10,7 +10,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { baseConfigs, deadLetterConfig, defaultConfigs, maxActiveConfig, orderConfig } from './group-configs.ts';
-import { setRetention } from './keep.ts';
+import { setRetention, type TopicRetention } from './keep.ts';
 import { activeJobsMax } from './limits.ts';
 import { checkSharedGroup, inheritedRisks } from './shared-group.ts';
 
@@ -23,7 +23,7 @@ interface SetUpParts {
   /** The configs of the group that the options name. */
   readonly chosen: Readonly<Record<string, string>>;
   /** The configs that `keep` gives to topics, by their names. */
-  readonly topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly topicConfigs: Readonly<Record<string, TopicRetention>>;
   readonly isClosed: () => boolean;
   readonly timeoutMs: number;
 }
@@ -231,10 +231,10 @@ export class SetUp {
     const { admin, platform, topic, group, chosen, topicConfigs } = this.#parts;
     const stored = groupBefore.find(({ name, source }) => name === deadLetterConfig && source === 'group');
     const lettersTopic = chosen[deadLetterConfig] ?? (stored ? stored.value : defaultConfigs(group)[deadLetterConfig]);
-    for (const [name, wanted] of Object.entries(topicConfigs)) {
+    for (const [name, retention] of Object.entries(topicConfigs)) {
       const kind = name === group ? 'completed' : 'dead';
       if (name === (kind === 'dead' ? lettersTopic : topic))
-        await setRetention(admin, platform.logger, { topic: name, kind, wanted, groupBefore });
+        await setRetention(admin, platform.logger, { topic: name, kind, retention, groupBefore });
     }
   }
 

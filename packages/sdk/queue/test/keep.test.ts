@@ -89,7 +89,24 @@ describe('with a cluster', () => {
     const warnings = await deploy({ keep: { completed: '1h', dead: '2h' } });
 
     expect([await retentionOf('jobs'), await retentionOf('dlq.jobs')]).toEqual(['999999999', String(2 * hourMs)]);
-    expect(warnings).toMatchObject([{ hint: expect.stringContaining('config set topic jobs retention.ms=3600000') }]);
+    expect(warnings).toMatchObject([
+      { hint: expect.stringContaining('topic alter jobs --config retention.ms=3600000') },
+    ]);
+  });
+
+  test('the retention of an age ends with that age, and a later age applies again', async () => {
+    await start();
+    await deploy({ keep: { completed: '2h', dead: '2h' } });
+
+    const withCounts = await deploy({ keep: { completed: { count: 10 }, dead: false } });
+    expect([await retentionOf('jobs'), await retentionOf('dlq.jobs')]).toEqual([String(168 * hourMs), '-1']);
+    const withAges = await deploy({ keep: { completed: '9h', dead: '9h' } });
+
+    expect([await retentionOf('jobs'), await retentionOf('dlq.jobs')]).toEqual([
+      String(9 * hourMs),
+      String(9 * hourMs),
+    ]);
+    expect([...withCounts, ...withAges]).toEqual([]);
   });
 
   test('a topic with another name than the group keeps its retention', async () => {

@@ -60,7 +60,10 @@ interface NeededTopic extends WantedTopic {
 }
 
 /** The topics of the file, and those that its queues need. */
-export function topicsOf(file: ClusterFile, state: Groups): ReadonlyMap<string, NeededTopic> {
+export function topicsOf(
+  file: ClusterFile,
+  state: Groups & Partial<Pick<ClusterState, 'topics'>>,
+): ReadonlyMap<string, NeededTopic> {
   const topics = new Map<string, NeededTopic>(
     file.topics.map((topic) => [topic.name, { ...topic, initial: { configs: {} } }]),
   );
@@ -79,8 +82,11 @@ export function topicsOf(file: ClusterFile, state: Groups): ReadonlyMap<string, 
     // The export of a queue whose topic for dead letters was deleted must not bring that back.
     if (name !== '' && (topics.has(name) || getsDeadLetterTopic(queue, state)))
       need(name, queue.line, { partitions: 1, configs });
-    for (const [kept, ofKeep] of Object.entries(queue.topicConfigs)) {
+    for (const [kept, retention] of Object.entries(queue.topicConfigs)) {
       if (kept !== name && !queue.topics.includes(kept)) continue;
+      const present = { group: state.groups.get(queue.name) ?? {}, topic: state.topics?.get(kept)?.configs ?? {} };
+      const ofKeep = retention(present);
+      if (Object.keys(ofKeep).length === 0) continue;
       if (!topics.has(kept)) need(kept, queue.line, { partitions: 1, configs });
       const topic = topics.get(kept) as NeededTopic;
       // A retention under "topics" takes precedence.

@@ -1,5 +1,5 @@
 /** `ottla queue set`. */
-import type { ConfigChange } from '@ottla/admin';
+import type { Admin, ConfigChange } from '@ottla/admin';
 import type { KeepLimit, QueueOptions } from '@ottla/queue';
 import { type Command, InvalidArgumentError } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -7,6 +7,9 @@ import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, say, withAdmin } from './client-options.ts';
 import { combined, configuring, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
+
+/** Null removes a config. */
+type Configs = Readonly<Record<string, string | null>>;
 
 interface SetFlags extends UseFlags {
   readonly keepCompleted?: KeepLimit;
@@ -67,13 +70,18 @@ async function set(group: string, flags: SetFlags): Promise<void> {
         `each of the ${partitions} partitions of queue ${group} needs a share of --max-active; raise it to at least ${partitions}`,
       );
     const used = queues.flatMap(({ topic, deadLetterTopic }) => [topic, deadLetterTopic]);
-    const ofTopics = Object.entries(topics)
-      .filter(([name]) => used.includes(name))
-      .map(([name, configs]) => ({ type: 'topic' as const, name, configs }));
-    for (const name of Object.keys(topics).filter((one) => !used.includes(one)))
-      notice(
-        `an age sets the retention only of topic ${name}, which this queue does not use; "ottla config set topic" changes others`,
-      );
+    const ofTopics: { type: 'topic'; name: string; configs: Configs }[] = [];
+    for (const [name, retention] of Object.entries(topics)) {
+      if (!used.includes(name)) {
+        notice(
+          `keep sets the retention only of topic ${name}, which this queue does not use; "ottla config set topic" changes others`,
+        );
+        continue;
+      }
+      const present = { group: await ownConfigs(admin, 'group', group), topic: await ownConfigs(admin, 'topic', name) };
+      const configs = retention(present);
+      if (Object.keys(configs).length > 0) ofTopics.push({ type: 'topic', name, configs });
+    }
     const all = [{ type: 'group' as const, name: group, configs: chosen }, ...ofTopics];
     // A missing permission on a topic must not leave the group with the new age.
     for (const { type, name, configs } of all)
@@ -89,12 +97,22 @@ async function set(group: string, flags: SetFlags): Promise<void> {
     }
     for (const { type, name, configs } of all) await admin.alterConfigs({ type, name }, changesOf(configs));
     const lines = all.map(({ type, name, configs }) =>
-      [`set ${type} ${name}:`, ...Object.entries(configs).map((config) => config.join('='))].join(' '),
+      [
+        `set ${type} ${name}:`,
+        ...Object.entries(configs).map(([config, value]) => `${config}=${value ?? '(default)'}`),
+      ].join(' '),
     );
     say(flags, lines, { group, changed: all, ...affected });
   });
 }
 
-function changesOf(configs: Readonly<Record<string, string>>): ConfigChange[] {
-  return Object.entries(configs).map(([name, value]) => ({ name, operation: 'set', value }));
+async function ownConfigs(admin: Admin, type: 'group' | 'topic', owner: string): Promise<Record<string, string>> {
+  const own = (await admin.describeConfigs({ type, name: owner })).filter(({ source }) => source === type);
+  return Object.fromEntries(own.map(({ name, value = '' }) => [name, value]));
+}
+
+function changesOf(configs: Configs): ConfigChange[] {
+  return Object.entries(configs).map(([name, value]) =>
+    value === null ? { name, operation: 'delete' } : { name, operation: 'set', value },
+  );
 }

@@ -135,6 +135,7 @@ test('the options of a queue are set, with the retention of its topics', async (
     'set group notes: share.max.record.locks=0 share.key.fair.enable=false share.stall.count.limit=-1\n',
   );
   expect((await run('config', 'describe', 'topic', 'dlq.notes')).out).toMatch(/^retention\.ms +86400000 /m);
+  expect((await set('--keep-dead', '5')).out).toContain('set topic dlq.notes: retention.ms=-1 segment.ms=(default)');
 });
 
 test('a failed job shows its attempts and stack trace, an active one is cancelled, and completed ones are listed', async () => {
