@@ -6,6 +6,16 @@ import { rewritingCalls, rewritingRequests } from '../plants/rewrite-calls.ts';
 import type { Plant } from '../world/plant.ts';
 
 const { writeShare } = peerSharesService;
+/** The pages of records have lower indexes, and each list of a queue has this many. */
+const indexesPerList = 2 ** 45;
+
+type Pages = readonly { readonly index: number; readonly bytes: Uint8Array }[];
+
+function withPages(rewrite: (pages: Pages) => Pages): Pick<Plant, 'rpc'> {
+  return {
+    rpc: (rpc) => rewritingCalls(rpc, writeShare, (request) => ({ ...request, pages: rewrite(request.pages) })),
+  };
+}
 
 function withConfig(name: string, value: string): Pick<Plant, 'rpc'> {
   return {
@@ -118,11 +128,7 @@ const plantedInJobs: typeof planted = [
     {
       name: 'results-not-stored',
       mistake: 'a leader confirms results that the next one does not know',
-      rpc: (rpc) =>
-        rewritingCalls(rpc, writeShare, (request) => ({
-          ...request,
-          pages: request.pages.filter(({ index }) => index < 2 ** 45),
-        })),
+      ...withPages((pages) => pages.filter(({ index }) => index < indexesPerList)),
     },
     2,
   ],
@@ -156,7 +162,109 @@ const plantedInJobs: typeof planted = [
   ],
 ];
 
-const all = [...planted, ...plantedInJobs];
+/** The numbers of a stored run, as `page-codec.ts` of the queue's core describes them. */
+interface StoredRun {
+  state: number;
+  worker: number[];
+  stalls: number[];
+}
+
+/** Changes the runs in the stored pages of records. None may be dying, and all other fields are numbers. */
+function withRuns(change: (run: StoredRun) => void): Pick<Plant, 'rpc'> {
+  const rewrite = (bytes: Uint8Array): Uint8Array => {
+    const [kind = 0, ...numbers] = readVarints(bytes);
+    const written = [kind];
+    const take = (isPresent: boolean): number[] => numbers.splice(0, Number(isPresent));
+    while (numbers.length > 0) {
+      const [skipped = 0, length = 0, state = 0, deliveries = 0] = numbers.splice(0, 4);
+      const traits = take((kind & 2) !== 0);
+      const run = { state, worker: take((state & 32) !== 0), stalls: take((state & 128) !== 0) };
+      const time = take((state & 7) === 2);
+      change(run);
+      written.push(skipped, length, run.state, deliveries, ...traits, ...run.worker, ...run.stalls, ...time);
+    }
+    return Uint8Array.from(written.flatMap(varintOf));
+  };
+  return withPages((pages) =>
+    pages.map(({ index, bytes }) => ({
+      index,
+      bytes: index < indexesPerList && bytes.length > 0 ? rewrite(bytes) : bytes,
+    })),
+  );
+}
+
+function readVarints(bytes: Uint8Array): number[] {
+  const numbers: number[] = [];
+  let value = 0;
+  let scale = 1;
+  for (const byte of bytes) {
+    value += (byte & 127) * scale;
+    scale *= 128;
+    if (byte >= 128) continue;
+    numbers.push(value);
+    value = 0;
+    scale = 1;
+  }
+  return numbers;
+}
+
+function varintOf(value: number): number[] {
+  return value < 128 ? [value] : [(value % 128) + 128, ...varintOf(Math.floor(value / 128))];
+}
+
+/** For bugs that show only if the leader changes while a job is held. */
+const manyLeaders: Partial<ClusterSwarm> = { faults: ['planned-restart', 'kill'], faultEveryMs: 600, safetyMs: 11_000 };
+
+/** The same for the rules of `stall-history.ts`, whose workload the seeds 5, 13, 21 and so on have. */
+const plantedInStalls: typeof planted = [
+  [
+    {
+      name: 'stalls-use-attempts',
+      mistake: 'a stall counts as an attempt',
+      ...withConfig('share.stall.count.limit', '-1'),
+    },
+    5,
+  ],
+  [
+    {
+      name: 'stalls-not-stored',
+      mistake: 'a new leader counts the stalls of a job from zero',
+      // A new leader starts each lock again, so none would expire with more changes.
+      swarm: { faultEveryMs: 1_500, safetyMs: 20_000 },
+      ...withRuns((run) => Object.assign(run, { state: run.state & ~128, stalls: [] })),
+    },
+    5,
+  ],
+  [
+    {
+      name: 'max-active-ignored',
+      mistake: 'a queue has more active jobs than its limit',
+      ...withConfig('share.max.record.locks', '0'),
+    },
+    5,
+  ],
+  [
+    {
+      name: 'active-not-stored',
+      mistake: 'a new leader does not count the jobs that workers hold',
+      swarm: manyLeaders,
+      // A held run becomes an available one.
+      ...withRuns((run) => (run.state & 7) === 3 && Object.assign(run, { state: (run.state & 136) | 1, worker: [] })),
+    },
+    5,
+  ],
+  [
+    {
+      name: 'checkpoints-not-stored',
+      mistake: 'a leader confirms checkpoints that the next one does not know',
+      swarm: manyLeaders,
+      ...withPages((pages) => pages.filter(({ index }) => Math.floor(index / indexesPerList) !== 11)),
+    },
+    5,
+  ],
+];
+
+const all = [...planted, ...plantedInJobs, ...plantedInStalls];
 
 /** A short run in which leaders change. */
 const swarm: Partial<ClusterSwarm> = {

@@ -1,6 +1,7 @@
 /** What the workloads of queues share. */
 
 import { Queue, type QueueOptions } from '@ottla/queue';
+import { recoveryLookMs } from '../limits.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { clientLogger } from '../world/client-logger.ts';
 
@@ -30,4 +31,17 @@ export function queueOf<Data>(name: string, host: string, context: Context, opti
 
 export function pause({ timers }: Context, ms: number): Promise<void> {
   return new Promise((resolve) => void timers.after(ms, resolve));
+}
+
+/** Closes the queue when all its jobs have ended. */
+export async function drain(queue: Pick<Queue, 'describe' | 'close'>, context: Context): Promise<void> {
+  for (let isDone = false; !isDone; ) {
+    await pause(context, recoveryLookMs);
+    const described = await queue.describe().catch(() => undefined);
+    isDone =
+      described?.partitions.every(
+        (one) => one.error === undefined && one.ready + one.active + one.delayed + one.blocked + one.dying === 0,
+      ) === true;
+  }
+  await queue.close();
 }

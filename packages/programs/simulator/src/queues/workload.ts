@@ -10,7 +10,7 @@ import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { type Attempt, type JobData, QueueHistory } from './history.ts';
-import { pause, queueOf } from './queue-clients.ts';
+import { drain, pause, queueOf } from './queue-clients.ts';
 
 const topic = 'jobs';
 const runsTopic = 'runs';
@@ -122,18 +122,6 @@ export class QueueWorkload implements ClusterExtension {
       .check({ ...this.#jobOptions, attemptsMax, everyMs, workersLive: this.#workersLive })
       .slice(0, 10);
   }
-}
-
-async function drain(queue: Pick<Queue, 'describe' | 'close'>, context: Context): Promise<void> {
-  for (let isDone = false; !isDone; ) {
-    await pause(context, recoveryLookMs);
-    const described = await queue.describe().catch(() => undefined);
-    isDone =
-      described?.partitions.every(
-        (one) => one.error === undefined && one.ready + one.active + one.delayed + one.blocked + one.dying === 0,
-      ) === true;
-  }
-  await queue.close();
 }
 
 function work(
