@@ -200,6 +200,7 @@ async function saveCheckpoint(host: AttemptHost, job: HeldJob, value: unknown): 
     host.send(job, WorkVerdict.checkpoint, { value: json, save });
   });
   job.checkpoint = JSON.parse(json);
+  lock.hasAdvanced = json !== lock.state?.checkpoint;
 }
 
 function jsonOf(what: string, value: unknown): string | undefined {

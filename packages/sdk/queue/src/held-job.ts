@@ -121,6 +121,8 @@ export interface JobLock extends LockTimes {
   state?: WorkState | undefined;
   /** Set by the first `saveCheckpoint`. */
   saves?: CheckpointSaves;
+  /** The attempt has saved another checkpoint than the one that it got. */
+  hasAdvanced?: boolean;
   /** At the time of the delivery, other jobs were waiting for the end of one of its jobs. */
   readonly holdsUpOthers: boolean;
   /** The JSON of the last progress. Earlier ones are not sent any more. */

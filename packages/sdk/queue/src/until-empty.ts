@@ -55,7 +55,7 @@ export function overrunOf(times: {
   const ranMs = times.nowMs - times.startMs;
   if (2 * ranMs < times.nowMs - times.firstStartMs) return undefined;
   return new TimedOutError(
-    `the timeLimit of untilEmpty has ended the attempt after ${Math.round(ranMs)} ms; raise the limit, or split the job`,
+    `the timeLimit of untilEmpty has ended the attempt after ${Math.round(ranMs)} ms; raise the limit, split the job, or save checkpoints`,
   );
 }
 

@@ -252,7 +252,8 @@ export class Worker {
 
   #interrupt(job: HeldJob, overrun: Error | undefined): void {
     sendOwnOutcome(this.#attempts, job);
-    if (overrun !== undefined && isLocked(job) && job.lock.isCancelled !== true) {
+    // A job that continues from its checkpoint ends after some invocations, however long it is.
+    if (overrun !== undefined && job.lock.hasAdvanced !== true && isLocked(job) && job.lock.isCancelled !== true) {
       fail(this.#attempts, job, overrun);
       job.abort(overrun);
       return;

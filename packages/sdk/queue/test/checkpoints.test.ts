@@ -73,6 +73,26 @@ test.each([1, 2, 3])('the last of several checkpoints wins, if message %i is los
   expect(read).toEqual([3, 3]);
 });
 
+test.each([
+  { step: 1, state: 'completed' },
+  { step: 0, state: 'dead' },
+])('a job that outlasts untilEmpty and advances by $step ends as $state', async ({ step, state }) => {
+  await start();
+  const queue = queueOf({ attempts: 2, backoff: { delay: 0 }, keepResults: '1h' });
+  const id = await settle(queue.add('long'));
+  const handler = async (job: Job<string>): Promise<void> => {
+    for (let done = Number(job.checkpoint ?? 0); done < 12; done += step) {
+      await sleep(1_000);
+      await job.saveCheckpoint(done + step);
+    }
+  };
+
+  for (let invocation = 0; invocation < 5; invocation += 1)
+    await settle(queue.work(handler).untilEmpty({ timeLimit: '5s' }));
+
+  expect(await settle(queue.getJob(id))).toMatchObject({ state });
+});
+
 test('a value that is too long or no JSON is rejected, and the saved one stays', async () => {
   await start();
   const queue = queueOf();
