@@ -168,7 +168,7 @@ class MetadataSimulation {
     this.#isOver = true;
     await control.within(metadataRecoverWithinMs, 'clients end', Promise.all(this.#clients));
     await this.#settle();
-    const stops = this.#cluster.running.map(({ machine }) => machine.stop());
+    const stops = this.#cluster.running.map(({ machine }) => machine.stopOrThrow());
     await control.within(metadataRecoverWithinMs, 'stop', Promise.all(stops));
   }
 

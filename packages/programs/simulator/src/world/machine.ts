@@ -109,7 +109,12 @@ export class Machine extends VirtualMachine<AssembledNode> {
 
   /** Resolves with false if the node was not up. Never rejects: a stop may fail after a disk fault, and the timeline has the reason. */
   override stop(): Promise<boolean> {
-    return super.stop().catch(() => true);
+    return this.stopOrThrow().catch(() => true);
+  }
+
+  /** For a stop that no fault can have disturbed. */
+  stopOrThrow(): Promise<boolean> {
+    return super.stop();
   }
 
   /** Any subset of the unsynced data exists at the next start. */

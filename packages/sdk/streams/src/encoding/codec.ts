@@ -75,7 +75,9 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
     return {
       ...general,
       encode: (value, _headers, onLoss) => reporting(bytesOfText(jsonOf(value)), value, onLoss),
-      pack: (value, onLoss) => reporting(binaryOfText(jsonOf(value)), value, onLoss),
+      // The serde warns of a Map or Set that would become an empty object.
+      pack: (value, onLoss) =>
+        isJson(value) ? binaryOfText(JSON.stringify(value)) : reporting(general.pack(value), value, onLoss),
       decode: (bytes) => (bytes === null ? decode(bytes) : reader.read(bytes)),
     };
   }
