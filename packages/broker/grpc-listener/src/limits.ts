@@ -95,8 +95,8 @@ export const workOutcomesMax = 10_000;
 export const workRetryMs = 100;
 /** Milliseconds between two reports to a worker that partitions cannot be read. */
 export const workProblemMs = 5_000;
-/** Jobs that a worker of a fair queue without order by key may prefetch. The first job of a new key waits behind them. */
-export const fairPrefetchMax = 50;
+/** Jobs that a worker of a fair queue without order by key may prefetch: this share of a round, but at least `jobsMin`. A new key waits behind them. */
+export const fairPrefetch = { share: 0.1, jobsMin: 50 } as const;
 /** Records of one delivery to a worker that come with their earlier attempts. The worker's log has none for the others. */
 export const workFailuresMax = 100;
 

@@ -47,6 +47,11 @@ export class KeyRotation {
     return this.#size + this.#returned.size;
   }
 
+  /** The length of a round. */
+  get keyCount(): number {
+    return this.#keys.size;
+  }
+
   get bytes(): number {
     const { readyKey, readyKeyHeap } = estimatedBytes;
     return this.#keys.size * readyKey + this.#heapCount * readyKeyHeap + 32 * this.size;

@@ -230,6 +230,11 @@ export class Queue {
     return this.#records.ready.size;
   }
 
+  /** The number of keys that take turns; 0 unless the queue is fair. */
+  get readyKeyCount(): number {
+    return this.#records.ready.keyCount;
+  }
+
   /** Why a copy of this record would be dropped now, although the record is unchanged. */
   moveObstacle(offset: number): MoveObstacle | undefined {
     if (this.#records.moves.isAtLimit(offset)) return 'movesPerJob';

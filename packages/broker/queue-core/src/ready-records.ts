@@ -36,6 +36,12 @@ export class ReadyRecords {
     return this.levels.reduce((sum, { fresh, retries }) => sum + fresh.size + retries.size, 0);
   }
 
+  /** In a fair queue, the number of keys that take turns at the highest priority with first deliveries; otherwise 0. */
+  get keyCount(): number {
+    const heap = this.levels.find(({ fresh }) => fresh.size > 0)?.fresh;
+    return heap instanceof KeyRotation ? heap.keyCount : 0;
+  }
+
   get bytes(): number {
     return this.levels.reduce(
       (sum, { fresh, retries, suspects }) => sum + fresh.bytes + retries.bytes + suspects.bytes,

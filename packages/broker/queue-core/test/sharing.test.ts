@@ -20,7 +20,7 @@ function work(rig: Rig, count = Infinity): string {
   while (keys.length < count) {
     const [offset] = rig.take(1, 1);
     if (offset === undefined) break;
-    keys += rig.log[offset]?.key ?? '-';
+    keys += String(rig.log[offset]?.key ?? '-');
     rig.say(1, 'accept', [offset]);
   }
   return keys;

@@ -41,6 +41,8 @@ export interface AttemptHost {
   report(error: unknown, job: HeldJob | undefined): void;
 }
 
+/** The result of a `backoffStrategy` that fails the job for good, as in BullMQ. */
+const noRetry = -1;
 const needsLevel = 'needs feature level 10; raise it with "ottla cluster upgrade --execute"';
 
 /** Never rejects. Without schemas the handler begins during this call, so the worker sees how long it blocks. */
@@ -135,11 +137,12 @@ export function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
     postponedMs ??
     backoffMsOf(job.options, job.attempt, () => host.platform.randomness.uint32() / 2 ** 32) ??
     strategyMsOf(host, job, error);
-  if (delayMs !== undefined && !isRejection(error) && !job.isLastAttempt) reportExpiry(host, job, delayMs);
-  host.finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, {
+  const isFinal = isRejection(error) || delayMs === noRetry;
+  if (delayMs !== undefined && !isFinal && !job.isLastAttempt) reportExpiry(host, job, delayMs);
+  host.finish(job, isFinal ? WorkVerdict.reject : WorkVerdict.retry, {
     reason: reasonOf(error),
     stack: stackOf(error),
-    delayMs,
+    delayMs: isFinal ? undefined : delayMs,
   });
 }
 
@@ -149,7 +152,7 @@ function strategyMsOf(host: AttemptHost, job: HeldJob, error: unknown): number |
   if (backoffStrategy === undefined || job.isLastAttempt || isRejection(error)) return undefined;
   try {
     const delay = backoffStrategy(job.attempt, error, job);
-    if (delay === undefined) return undefined;
+    if (delay === undefined || delay === noRetry) return delay;
     // A formula with jitter gives fractions, and an exponential one soon exceeds the longest delay.
     const clamped = typeof delay === 'number' ? Math.max(0, Math.min(Math.ceil(delay), delayMsMax)) : delay;
     return durationOption('its result', clamped, 0, delayMsMax);

@@ -195,8 +195,8 @@ export interface WorkOptions<Data = unknown, Key = string | null> {
   /** If an attempt takes longer than this, it fails and its signal is aborted. Default: no limit. */
   readonly timeout?: Duration | undefined;
   /**
-   * Returns the delay after a failed attempt, whose number starts at 1. With undefined, the queue's `backoff` applies. It is not
-   * called for a job that has its own `backoff`, or that will not be retried.
+   * Returns the delay after a failed attempt, whose number starts at 1. With undefined, the queue's `backoff` applies. With -1, the
+   * job fails permanently. It is not called for a job that has its own `backoff`, or that will not be retried.
    *
    * @example
    * queue.work((job) => console.log(job.data), { backoffStrategy: (attempt) => attempt ** 2 * 60_000 });

@@ -45,15 +45,15 @@ export function workingMsOf(options: UntilEmptyOptions): number {
 /**
  * The error for a handler that the time limit interrupts; undefined if its attempt does not count. A job that is longer than the limit
  * must use up its attempts, or it would fill every invocation and keep later jobs from running. A job that has had less than half of the
- * time since the worker's first handler may only have started too late.
+ * worker's time may only have started too late.
  */
 export function overrunOf(times: {
-  readonly firstStartMs: number;
+  readonly workingSinceMs: number;
   readonly startMs: number;
   readonly nowMs: number;
 }): TimedOutError | undefined {
   const ranMs = times.nowMs - times.startMs;
-  if (2 * ranMs < times.nowMs - times.firstStartMs) return undefined;
+  if (2 * ranMs < times.nowMs - times.workingSinceMs) return undefined;
   return new TimedOutError(
     `the timeLimit of untilEmpty has ended the attempt after ${Math.round(ranMs)} ms; raise the limit, split the job, or save checkpoints`,
   );

@@ -88,8 +88,8 @@ export class Worker {
   /** The runs that are announced, permitted or running. */
   #runCount = 0;
   readonly #ended = { runs: 0, longestMs: 0 };
-  /** When the first handler has started. */
-  #firstStartMs = Infinity;
+  /** The end of the setup, or the call of `untilEmpty` if that is later. A slow start must not excuse a job that is too long. */
+  #workingSinceMs = 0;
   /** Whether the worker closes because of the `timeLimit` of `untilEmpty`. */
   #isOutOfTime = false;
   #batchWaitMs: number;
@@ -195,7 +195,8 @@ export class Worker {
     const platform = this.#platform;
     let endMs = Infinity;
     try {
-      endMs = platform.clock.monotonicMs() + workingMsOf(options);
+      this.#workingSinceMs = platform.clock.monotonicMs();
+      endMs = this.#workingSinceMs + workingMsOf(options);
       // The last batch would otherwise wait for jobs that do not come.
       this.#batchWaitMs = Math.min(this.#batchWaitMs, batchWaitMs);
       const status = () => ({ ...this.#ended, isIdle: this.#heldCount === 0, isClosing: this.#closing !== undefined });
@@ -235,7 +236,7 @@ export class Worker {
     for (const [job, startMs] of this.#running)
       this.#interrupt(
         job,
-        this.#isOutOfTime ? overrunOf({ firstStartMs: this.#firstStartMs, startMs, nowMs }) : undefined,
+        this.#isOutOfTime ? overrunOf({ workingSinceMs: this.#workingSinceMs, startMs, nowMs }) : undefined,
       );
     const endMs = nowMs + Math.min(closeMs.confirmations, Math.max(closeMs.grace, deadlineMs - nowMs));
     await this.#until(() => streams?.isIdle !== false, endMs - nowMs);
@@ -289,6 +290,7 @@ export class Worker {
     const { setUp, group: groupId, topic } = this.#parts;
     const connect = (requiredConfigs: string[]): void => {
       if (this.#closing !== undefined) return;
+      this.#workingSinceMs = this.#platform.clock.monotonicMs();
       const memberId = randomUuid(this.#platform.randomness);
       const start = {
         groupId,
@@ -468,7 +470,6 @@ export class Worker {
       job.lock.hasStarted = true;
       this.#running.set(job, run.sinceMs);
     }
-    this.#firstStartMs = Math.min(this.#firstStartMs, run.sinceMs);
     await (batches === undefined ? runAttempt(this.#attempts, first) : batches.run(this.#attempts, jobs));
     for (const job of jobs) this.#running.delete(job);
     const tookMs = this.#platform.clock.monotonicMs() - run.sinceMs;
@@ -478,7 +479,7 @@ export class Worker {
     const soonBegun = (this.#concurrency * size * prefetchMs) / this.#handlerMs;
     const { knowsWorkers, prefetchMax = prefetchedJobsMax } = first.lock.group;
     // Unless the node reserves last attempts, a crash would end the jobs that have not begun.
-    const jobsMax = knowsWorkers !== true && hasOneAttempt(first) ? 0 : prefetchMax;
+    const jobsMax = knowsWorkers !== true && hasOneAttempt(first) ? 0 : Math.min(prefetchMax, prefetchedJobsMax);
     this.#prefetch = Math.floor(Math.min(this.#prefetch + 2 * jobs.length, jobsMax, soonBegun));
     this.#free();
     this.#startHandlers();

@@ -45,6 +45,11 @@ test('the strategy may return text, a negative number, or undefined for the back
   });
 });
 
+test('with -1, the job is not retried', async () => {
+  expect(await failWith((attempt) => (attempt === 1 ? '2s' : -1))).toEqual({ waits: [2], errors: [] });
+  expect(await settle(queueOf().getJob('0-0'))).toMatchObject({ state: 'dead', error: 'refused' });
+});
+
 test('the backoff of a job comes before the strategy', async () => {
   const { waits } = await failWith(() => '5s', { backoff: { type: 'fixed', delay: '2s', jitter: 0 } });
 

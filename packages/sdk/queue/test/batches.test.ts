@@ -302,6 +302,24 @@ test('a job that has only started too late for the time limit keeps its attempt'
   expect(await settle(queue.describe())).toMatchObject({ ready: 0, delayed: 0, active: 0, dead: 0 });
 });
 
+test('the first job of a worker keeps its attempt if it arrives just before the time limit', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.add('elsewhere'));
+  queue.work(() => sleep(60_000));
+  await advance(500);
+  const errors: unknown[] = [];
+  const working = queue
+    .work(() => sleep(3_000), { onError: (error) => errors.push(error) })
+    .untilEmpty({ timeLimit: '10s' });
+  await advance(8_000);
+
+  const id = await settle(queue.add('late'));
+
+  expect([await settle(working), errors]).toEqual(['timeLimit', []]);
+  expect(await settle(queue.getJob(id))).toMatchObject({ state: 'ready', attempts: 0 });
+});
+
 test('untilEmpty rejects wrong options, and a cluster that is down', async () => {
   await start();
   const work = () => queueOf().work(() => undefined);

@@ -36,7 +36,7 @@ import {
 } from '@ottla/services';
 import { giveUpCall } from '../guarded.ts';
 import {
-  fairPrefetchMax,
+  fairPrefetch,
   workerIdMax,
   workFailuresMax,
   workInquiryMs,
@@ -384,7 +384,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         cancellations: [],
         inquiries: [],
         knowsWorkers: storesWorkers,
-        prefetchMax: prefetchMaxOf(rules),
+        prefetchMax: prefetchMaxOf(rules, this.#started?.session),
         attemptsMax: deliveriesMax,
         stallsMax: stallsMax < 0 ? undefined : stallsMax,
         readsOptions,
@@ -434,13 +434,17 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
  * A prefetched record counts for `activeMax`, so it would keep another worker from running one. In a fair queue, three workers with
  * fast handlers would hold six rounds of 250 keys; with order by key, they hold one round at most.
  */
-function prefetchMaxOf(rules: {
-  readonly activeMax: number;
-  readonly isFair: boolean;
-  readonly ordersByKey: boolean;
-}): number | undefined {
+function prefetchMaxOf(
+  rules: {
+    readonly activeMax: number;
+    readonly isFair: boolean;
+    readonly ordersByKey: boolean;
+  },
+  session: QueueSession | undefined,
+): number | undefined {
   if (rules.activeMax > 0) return 0;
-  return rules.isFair && !rules.ordersByKey ? fairPrefetchMax : undefined;
+  if (!rules.isFair || rules.ordersByKey) return undefined;
+  return Math.max(fairPrefetch.jobsMin, Math.floor(fairPrefetch.share * (session?.readyKeyCount ?? 0)));
 }
 
 function workRangesOf(ranges: Taken['deliveries'][number]['ranges']): WorkRange[] {

@@ -106,6 +106,11 @@ export class QueueSession {
     return this.#isClosed;
   }
 
+  /** The number of keys that take turns in the partitions of this session. */
+  get readyKeyCount(): number {
+    return [...this.#queues.values()].reduce((sum, { core }) => sum + (core?.readyKeyCount ?? 0), 0);
+  }
+
   /** Says who works on the next records. A worker that gives itself no name is named by its client id and address. */
   identify(
     { clientId, host }: Caller,
