@@ -1,6 +1,6 @@
 /**
- * The two rules of debouncing beyond "a new record replaces the waiting ones with its id": a burst can have a deadline, and a record
- * that returns from a worker gives way to a newer one (`Records.offerAfter`).
+ * A debounced record replaces the waiting records with its id (`duplicates.ts`), and a held one as soon as that returns from its
+ * worker (`Records.offerAfter`). This file adds the deadline of a burst, and a return that happens during a load.
  */
 import { Phase, Trait } from './record-table.ts';
 import type { Records } from './records.ts';

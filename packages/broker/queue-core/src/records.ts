@@ -171,7 +171,8 @@ export class Records {
   /** The record is back from a worker, and must be available. If a debounced record was added meanwhile, its data is outdated. */
   offerAfter(offset: number, waitMs: number, keepsTurn = false): void {
     assert(this.table.phase(offset) === Phase.available, 'a back-off begins for an available record');
-    const replacement = this.ids.replacementOf(offset);
+    // A cancelled record that was put back ends as cancelled in the caller's next step.
+    const replacement = this.cancellations.has(offset) ? undefined : this.ids.replacementOf(offset);
     if (replacement !== undefined) this.dropDuplicate(offset, replacement, this.ids.idOf(offset));
     else if (waitMs > 0) this.wait(offset, Math.ceil(this.now.wallMs + waitMs));
     else this.offer(offset, keepsTurn);

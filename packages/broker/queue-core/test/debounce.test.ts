@@ -1,6 +1,6 @@
 /** Debounced records behind a held one, and bursts with a deadline. */
 import { expect, it } from 'vitest';
-import { Rig } from './rig.ts';
+import { Rig, randomOf } from './rig.ts';
 
 function add(rig: Rig, maxWaitMs?: number): void {
   const options = { customId: 'a', debounces: true, maxWaitMs, addedMs: rig.nowMs };
@@ -57,6 +57,50 @@ it('a failed record is retried if the debounced one behind it was cancelled', ()
   rig.say(1, 'retry', [0]);
 
   expect(takeAt(rig, 200)).toEqual([0]);
+});
+
+it('a cancelled record that is put back ends as cancelled, although a debounced one waits behind it', () => {
+  const rig = heldWithSuccessor();
+  rig.queue.jobs.cancelHeld(0);
+
+  rig.say(1, 'putBack', [0]);
+
+  expect([rig.queue.jobs.status(0).state, takeAt(rig, 200)]).toEqual(['cancelled', [1]]);
+});
+
+it('after any mix of verdicts, cancellations and failovers, one record is held at a time, and the newest runs last', () => {
+  const verdicts = ['accept', 'retry', 'release', 'reject', 'putBack', 'postpone'] as const;
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const draw = randomOf(seed);
+    const rig = new Rig({ readsOptions: true, ordersByKey: draw(2) === 0, resultsMs: 1e9, lockMs: 300 });
+    rig.readOffsets = 1 + draw(4);
+    let held: number[] = [];
+    const steps = [
+      () => add(rig, draw(2) === 0 ? 200 : undefined),
+      () => (held = [...rig.take(1), ...held].slice(0, 1)),
+      () => rig.say(1, verdicts[draw(verdicts.length)]!, held),
+      () => held.map((offset) => rig.queue.jobs.cancelHeld(offset)),
+      () => rig.queue.jobs.cancel(Math.max(0, rig.log.length - 1 - draw(3))),
+      () => rig.read(1),
+      () => (rig.nowMs += draw(150)),
+      () => {
+        rig.store();
+        rig.failOver();
+      },
+    ];
+    for (let step = 0; step < 150; step += 1) {
+      steps[draw(steps.length)]!();
+      expect(rig.queue.counts.held, `seed ${seed}`).toBeLessThan(2);
+    }
+
+    add(rig);
+    const ran = [1, 2, 3].flatMap(() => {
+      const offsets = takeAt(rig, rig.nowMs + 1_000);
+      rig.say(1, 'accept', offsets);
+      return offsets;
+    });
+    expect(ran, `seed ${seed}`).toEqual([rig.log.length - 1]);
+  }
 });
 
 it.each([false, true])('a steady stream runs once for each longest wait (failovers: %s)', (failsOver) => {
