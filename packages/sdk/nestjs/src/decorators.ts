@@ -4,7 +4,7 @@ import { REQUEST } from '@nestjs/core';
 import { InvalidOptionError, textArgument, weakMapOfAllCopies, wordArgument } from '@ottla/client-core';
 import type { QueueEvent, WorkOptions } from '@ottla/queue';
 
-const workerEvents = ['active', 'completed', 'failed', 'error'] as const;
+const workerEvents = ['active', 'completed', 'failed', 'stalled', 'error'] as const;
 const queueEvents = ['completed', 'failed', 'cancelled', 'duplicate', 'progress', 'missed'] as const;
 
 export type WorkerEvent = (typeof workerEvents)[number];
@@ -62,7 +62,7 @@ export function Processor(
 
 /**
  * Calls the decorated method for this processor's own attempts: `active` (job), `completed` (job, result), `failed`
- * (job, error) or `error` (error, job).
+ * (job, error), `stalled` (job; requires `maxStalls`) or `error` (error, job).
  */
 export function OnWorkerEvent(event: WorkerEvent): MethodDecorator {
   wordArgument('the event of @OnWorkerEvent', event, workerEvents);

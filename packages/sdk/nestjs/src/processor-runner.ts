@@ -104,7 +104,14 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
       this.#logger.warn(`${subject} of queue ${queue.name}: ${inspect(error)}`);
       return undefined;
     };
-    const worker: Worker = queue.work(handler, { ...options, onError });
+    // A worker warns of an `onStalled` that its queue would never call.
+    const hasStalledMethod = provider.workerEvents?.some(({ event }) => event === 'stalled') === true;
+    const emitStalled = (job: Job): unknown => {
+      emit('stalled', job);
+      return options.onStalled?.(job);
+    };
+    const onStalled = hasStalledMethod ? emitStalled : options.onStalled;
+    const worker: Worker = queue.work(handler, { ...options, onError, onStalled });
     workerOf.set(provider.instance, worker);
     this.#workers.push(worker);
   }

@@ -11,6 +11,7 @@ import { NestFactory } from '@nestjs/core';
 import { Client } from '@ottla/client';
 import { type Job, type JobEvent, type Queue, RetryLaterError } from '@ottla/queue';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { cutting } from '../../queue/test/cut-streams.ts';
 import { advance, collect, connection, queueOf, settle, sleep, start, stop } from '../../queue/test/virtual-queues.ts';
 import {
   getQueueToken,
@@ -200,11 +201,11 @@ test('mistakes fail the start, with advice', async () => {
   await expect(boot([], {}, [QueueModule.forRoot()])).rejects.toThrow('imported twice');
   await expect(boot([], { group: 'app' } as never)).rejects.toThrow('give each queue its own');
   expect(() => Processor({ name: 'jobs', concurrency: 5 } as never)).toThrow('in the second argument');
-  expect(() => OnWorkerEvent('stalled' as never)).toThrow(/active.*completed/);
+  expect(() => OnWorkerEvent('drained' as never)).toThrow(/active.*completed/);
 });
 
 test('an undefined option of a queue leaves the default of forRoot', async () => {
-  const unset = QueueModule.registerQueue({ name: 'jobs', attempts: undefined as never });
+  const unset = QueueModule.registerQueue({ name: 'jobs', attempts: undefined });
   const queue = await boot([], { attempts: 2 }, [unset]);
 
   const id = await settle(queue.add('a'));
@@ -271,4 +272,30 @@ test('options beside the factory of forRootAsync apply, and so does onError of a
   await advance(2_000);
 
   expect(seen).toEqual(['no address, last: true']);
+});
+
+test('a processor learns of a job that has stalled too often, and of its failure', async () => {
+  class Observed extends Plain {
+    @OnWorkerEvent('stalled')
+    stalled(job: Job<string>): void {
+      seen.push(`stalled ${job.data}`);
+    }
+    @OnWorkerEvent('failed')
+    failed(job: Job<string>): void {
+      seen.push(`failed ${job.data}`);
+    }
+  }
+  let hasCrashed = false;
+  const crashing = queueOf({ maxStalls: 0, lockDuration: '2s', ...cutting(() => hasCrashed) });
+  await settle(crashing.add('import'));
+  collect(crashing, () => {
+    hasCrashed = true;
+    return sleep(60_000);
+  });
+  await advance(6_000);
+
+  await boot([Observed]);
+  await advance(3_000);
+
+  expect(seen).toEqual(['stalled import', 'failed import']);
 });
