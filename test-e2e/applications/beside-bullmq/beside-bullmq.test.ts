@@ -13,6 +13,7 @@ import type { OpenQueue } from './adapter.ts';
 import { bullMqAdapter } from './bullmq-adapter.ts';
 import { differingCases } from './differing-cases.ts';
 import { equalCases } from './equal-cases.ts';
+import { lifecycleCases } from './lifecycle-cases.ts';
 import { ottlaAdapter } from './ottla-adapter.ts';
 import { type Case, waitMsMax } from './steps.ts';
 
@@ -39,7 +40,7 @@ const test = testWithNode().extend<{ bullMq: Found<OpenQueue> }>({
   ],
 });
 
-for (const [index, [name, one]] of Object.entries({ ...equalCases, ...differingCases }).entries())
+for (const [index, [name, one]] of Object.entries({ ...equalCases, ...differingCases, ...lifecycleCases }).entries())
   test(name, async ({ need, node, bullMq }) => {
     const theirs = await outcomeOf(one, need(bullMq), `case-${index}`);
     const ours = await outcomeOf(one, ottlaAdapter(node.bootstrap()), `case-${index}`);
@@ -48,8 +49,8 @@ for (const [index, [name, one]] of Object.entries({ ...equalCases, ...differingC
     expect(ours, 'the outcome of Ottla').toStrictEqual(one.outcome);
   });
 
-async function outcomeOf({ run, rateLimit }: Case, open: OpenQueue, name: string): Promise<unknown> {
-  const clients = [open(name, rateLimit), open(name, rateLimit)] as const;
+async function outcomeOf({ run, settings }: Case, open: OpenQueue, name: string): Promise<unknown> {
+  const clients = [open(name, settings), open(name, settings)] as const;
   const outcome = await Promise.race([
     run(...clients).catch(String),
     setTimeout(2 * waitMsMax, 'no end', { ref: false }),

@@ -168,7 +168,7 @@ export const equalCases: Readonly<Record<string, Case>> = {
   },
 
   'a rate limit holds for two workers together': {
-    rateLimit: { max: 2, per: 1_000 },
+    settings: { rateLimit: { max: 2, per: 1_000 } },
     run: async (queue, other) => {
       for (const data of 'abcdef') await queue.add(data);
       const startMs = Date.now();

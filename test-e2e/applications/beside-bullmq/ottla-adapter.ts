@@ -1,5 +1,6 @@
-import { Queue, RejectJobError, RetryLaterError } from '@ottla/queue';
+import { type Job, Queue, type QueueOptions, RejectJobError, RetryLaterError } from '@ottla/queue';
 import type { Attempt, OpenQueue } from './adapter.ts';
+import { crashWorker, lockMs } from './crash-worker.ts';
 
 const endings: Pick<Attempt, 'retryLater' | 'reject'> = {
   retryLater: (delayMs) => Promise.reject(new RetryLaterError(delayMs)),
@@ -7,14 +8,19 @@ const endings: Pick<Attempt, 'retryLater' | 'reject'> = {
 };
 
 export function ottlaAdapter(bootstrapServers: string): OpenQueue {
-  return (name, rateLimit) => {
-    const queue = new Queue<string>(name, {
+  return (name, { rateLimit, keep, maxStalls, backoffMs } = {}) => {
+    const queueOptions: QueueOptions = {
       bootstrapServers,
-
-      keepResults: '1h',
-      rateLimit: rateLimit ?? false,
-    });
+      keep: keep
+        ? { completed: { count: keep.completed }, dead: keep.dead > 0 && { count: keep.dead } }
+        : { completed: '1h' },
+      rateLimit,
+      ...(maxStalls !== undefined && { maxStalls, lockDuration: lockMs }),
+    };
+    const queue = new Queue<string>(name, queueOptions);
+    const workerEvents: string[] = [];
     return {
+      workerEvents,
       add: (data, { jobId, deduplication, debounce, ...options } = {}) =>
         queue.add(data, {
           ...options,
@@ -28,9 +34,19 @@ export function ottlaAdapter(bootstrapServers: string): OpenQueue {
         return job && { ...job, dueMs: job.until?.getTime() };
       },
       list: async (state) => (await queue.listJobs(state)).jobs.map(({ data }) => data),
+      newest: async (states, limit) =>
+        (await queue.listJobs(states, { newestFirst: true, limit })).jobs.map(({ data, startedAt, finishedAt }) => ({
+          data,
+          startedMs: startedAt?.getTime(),
+          finishedMs: finishedAt?.getTime(),
+        })),
       cancel: (id) => queue.cancel(id),
       promote: (id) => queue.promote(id),
       drain: (delayed) => queue.drain({ delayed }),
+      clean: (state) => queue.drain({ state }),
+      promoteAll: () => queue.promote({ state: 'delayed' }),
+      freeId: (id) => queue.freeId(id),
+      setMaxActive: (count) => queue.setMaxActive(count),
       redrive: (id) => queue.redrive(id),
       result: (id) => queue.result(id),
       listen: (listener) =>
@@ -39,8 +55,22 @@ export function ottlaAdapter(bootstrapServers: string): OpenQueue {
             event.type !== 'missed' && listener(event.type, event.id, event.progress ?? event.result ?? event.error),
         ),
       work: (handler, concurrency = 1) =>
-        queue.work((job) => handler({ ...job, name: job.name, ...endings }), { concurrency, onError: () => undefined }),
+        queue.work((job) => handler(attemptOf(job)), {
+          concurrency,
+          backoffStrategy: backoffMs,
+          onError: (_error, job) => job && workerEvents.push(`failed ${job.data}`),
+          onStalled: maxStalls === undefined ? undefined : ({ id }) => workerEvents.push(`stalled ${id}`),
+        }),
+      crashWorker: () =>
+        crashWorker(
+          `import('@ottla/queue').then(({ Queue }) => new Queue('${name}', ${JSON.stringify(queueOptions)}).work(die))`,
+        ),
       close: () => queue.close(0),
     };
   };
+}
+
+function attemptOf(job: Job<string>): Attempt {
+  const { name, attempt, progress, checkpoint = job.data } = job;
+  return { data: checkpoint as string, name, attempt, progress, save: (data) => job.saveCheckpoint(data), ...endings };
 }

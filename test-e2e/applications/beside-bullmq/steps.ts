@@ -1,13 +1,13 @@
 /** The form of a case of the test program, and the steps that cases share. */
 import { until } from '../../support/wait.ts';
-import type { Attempt, JobStatus, QueueAdapter, RateLimit, WorkerControl } from './adapter.ts';
+import type { Attempt, JobStatus, QueueAdapter, QueueSettings, WorkerControl } from './adapter.ts';
 
 export interface Case {
-  readonly rateLimit?: RateLimit;
+  readonly settings?: QueueSettings;
   /** Gets two clients of a new queue, and does not know their system. Resolves with the outcome. */
   readonly run: (queue: QueueAdapter, other: QueueAdapter) => Promise<unknown>;
   readonly outcome: unknown;
-  /** Only for a known difference. */
+  /** Only for a known difference, which docs/guides/from-bullmq.md must state. */
   readonly outcomeOfBullMq?: unknown;
 }
 

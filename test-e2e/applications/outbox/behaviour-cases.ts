@@ -138,13 +138,17 @@ export const behaviourCases: Cases = {
       await trial.commit(async (db) => {
         await queue.add(data, { db, customId: 'hook', deduplicateFor: '1h' });
         await queue.add(data, { db, customId: 'draft', debounce: '1h' });
+        await queue.add(data, { db, customId: '2026-10', debounce: '1h', maxWait: '1h' });
       });
       await outbox.flush();
       equal(await queue.result('hook'), 1);
     }
 
     equal((await queue.getJob('draft'))?.data, 2);
-    equal((await queue.describe()).delayed, 1);
+    const limited = await queue.getJob('2026-10');
+    equal(limited?.data, 2);
+    equal(Number(limited.until) < Number(limited.addedAt) + 3_600_000, true);
+    equal((await queue.describe()).delayed, 2);
   },
 
   'add returns the customId, by which the job and its result are found': async (trial) => {
