@@ -233,9 +233,7 @@ export function describeConsoleRoutes(): void {
       for (const path of ['/queues', '/queues/jobs'])
         expect(await ok('GET', path)).toMatchObject({ queues: [{ group: 'jobs', topic: 'counted', paused: false }] });
       expect(await ok('POST', '/queues/jobs/redrive', { topic: 'counted' })).toEqual({ redriven: 0 });
-      expect(await refusal('POST', '/queues/jobs/redrive', { topic: 'counted', job: '7' })).toMatch(
-        /^400.*such as 0-42/,
-      );
+      expect(await ok('POST', '/queues/jobs/redrive', { topic: 'counted', job: 'order-7' })).toEqual({ redriven: 0 });
       await ok('DELETE', '/topics/counted/schedules/leap');
       expect(await refusal('DELETE', '/topics/counted/schedules/leap')).toMatch(/^404/);
       expect(await ok('DELETE', '/queues/jobs')).toMatchObject({
