@@ -185,7 +185,11 @@ export class JobAdmin {
    */
   drain(options: DrainOptions & { readonly onProgress?: (jobs: number) => void } & AbortOptions = {}): Promise<number> {
     return this.#guard.run(
-      { method: 'drain', names: { delayed: true, state: true, onProgress: true }, restricting: ['state'] },
+      {
+        method: 'drain',
+        names: { delayed: true, state: true, onProgress: true },
+        restricting: ['state', 'grace', 'limit'],
+      },
       options,
       async (options) => {
         const { delayed, state, onProgress, signal } = objectArgument(

@@ -43,6 +43,7 @@ export const otherOptionNames: Readonly<Partial<Record<string, readonly string[]
   addTimeout: ['maxBlockMs', 'deliveryTimeoutMs'],
   group: ['groupId'],
   rateLimit: ['limiter'],
+  maxStalls: ['maxStalledCount'],
   customId: ['id', 'jobId'],
   pool: ['db', 'connectionString'],
   createTables: ['migrate'],

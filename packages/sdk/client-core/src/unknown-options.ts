@@ -28,7 +28,10 @@ export interface KnownOptions<Options = unknown> {
   readonly advice?: Readonly<Record<string, string>>;
   /** What to do for any other unknown name. Default: a list of the options. */
   readonly usage?: string;
-  /** Options without which the call changes more than its caller wants, such as `topics` of a reset. A misspelling of one is rejected. */
+  /**
+   * Options without which the call changes more than its caller wants, such as `topics` of a reset. A misspelling of one is rejected,
+   * and so is one that only another library has, such as `grace` of a drain.
+   */
   readonly restricting?: readonly string[];
   /** The options of the constructor, if this is a call. The unknown option may belong there. */
   readonly outer?: KnownOptions;
@@ -140,7 +143,9 @@ function isDangerousToIgnore(option: string, value: unknown, known: KnownOptions
   if (value === false || (value === null && (nearest ?? option) !== 'expected')) return false;
   return (
     safetyOptions.some((name) => name === option || name === nearest) ||
-    (known.restricting ?? []).some((name) => name === nearest || otherOptionNames[name]?.includes(option) === true)
+    (known.restricting ?? []).some(
+      (name) => name === option || name === nearest || otherOptionNames[name]?.includes(option) === true,
+    )
   );
 }
 

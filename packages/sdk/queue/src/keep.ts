@@ -91,6 +91,10 @@ function retentionOf(kind: Kind, ageMs: number | undefined): TopicRetention {
 function limitsOf(kind: Kind, limit: KeepLimit): { readonly ageMs?: number; readonly count?: number } {
   const name = `keep.${kind}`;
   if (limit === false) return {};
+  if ((limit as unknown) === true)
+    throw new InvalidOptionError(
+      `${name} is true; give an age such as '7d' to keep the jobs, or false to remove them, as true does in BullMQ`,
+    );
   if (typeof limit === 'string') return { ageMs: ageMsOf(name, limit) };
   const { age, count } = objectArgument(
     name,

@@ -232,9 +232,14 @@ export interface ScheduleTimes<Key = string> extends JobOptions {
 
 const event = 'queue.option.unknown';
 
+const keepAdvice = {
+  removeOnComplete: "use the option keep of the queue, such as { completed: { count: 100 } } or { completed: '1h' }",
+  removeOnFail: "use the option keep of the queue, such as { dead: { count: 100 } } or { dead: '7d' }",
+};
+
 export const queueOptionNames: KnownOptions<QueueOptions> = {
   event,
-  of: 'new Queue',
+  of: 'the queue',
   names: {
     ...clientOptionNames.names,
     ...writeLimitNames,
@@ -258,7 +263,9 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
   },
   advice: {
     concurrency: 'the call is work(handler, { concurrency })',
-    defaultJobOptions: 'give attempts and backoff to the queue itself, and the other options to add',
+    defaultJobOptions:
+      'give attempts and backoff to the queue itself, with keep for removeOnComplete and removeOnFail, and the other options to add',
+    ...keepAdvice,
   },
 };
 
@@ -312,8 +319,7 @@ export const newJobNames: Omit<KnownOptions<NewJob & AddOptions>, 'event'> = {
     tx: 'the transaction of a database is the option db',
     trx: 'the transaction of a database is the option db',
     deduplication: 'use customId, with deduplicateFor, debounce or keepOneMore',
-    removeOnComplete: 'see keep.completed of new Queue',
-    removeOnFail: 'see keep.dead of new Queue',
+    ...keepAdvice,
     repeat: 'use the method schedule',
   },
   usage: `the call is add(data, { ${Object.keys(commonJobNames).join(', ')}, customId, transaction, db, signal })`,

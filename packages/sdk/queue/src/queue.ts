@@ -336,7 +336,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    */
   drain(options: DrainOptions & AbortOptions = {}): Promise<number> {
     return this.#guard.run(
-      { method: 'drain', names: { delayed: true, state: true }, restricting: ['state'] },
+      { method: 'drain', names: { delayed: true, state: true }, restricting: ['state', 'grace', 'limit'] },
       options,
       (options) => this.#withJobs((jobs) => jobs.drain(options)),
     );

@@ -204,7 +204,7 @@ export class SetUp {
   /** A process that only adds stores the options for which the group has no value. It must not undo those of running workers. */
   async #offerChosen(): Promise<void> {
     const { group, chosen, platform } = this.#parts;
-    const hint = 'options of new Queue apply to the whole group; give them to the queue of the workers';
+    const hint = 'the options of a queue apply to its whole group; give them to the queue of the workers';
     const warn = (reason: string): void => platform.logger.warn('queue.option.ignored', { group, reason, hint });
     try {
       for (const { name, value, source } of await this.#configure(chosen, {}))

@@ -317,9 +317,26 @@ test("BullMQ's forms of add and schedule are refused, and misplaced options get 
 
   await expect(settle(untyped.add('mail', {}, { delay: 5_000 }))).rejects.toThrow('add(data, { name');
   await expect(settle(untyped.schedule('s', { every: '1h' }, '', { attempts: 1 }))).rejects.toThrow('beside cron');
-  void untyped.work(() => undefined, { limiter: { max: 1, duration: 1_000 } });
+  void untyped.work(() => undefined, { limiter: { max: 1, duration: 1_000 }, maxStalledCount: 1, removeOnFail: 5 });
 
-  expect(warnings).toEqual(['work ignores this option; use the option rateLimit of new Queue']);
+  expect(warnings).toEqual([
+    'work ignores this option; use the option rateLimit of the queue',
+    'work ignores this option; use the option maxStalls of the queue',
+    expect.stringContaining('use the option keep of the queue, such as { dead:'),
+  ]);
+  expect(() => queueOf({ keep: { completed: true as never } })).toThrow('false to remove them');
+});
+
+test.each(['grace', 'limit'])("drain removes nothing if it gets the %s of BullMQ's clean", async (option) => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.add('fresh'));
+
+  await expect(settle(queue.drain({ state: 'ready', [option]: 5 }))).rejects.toThrow(
+    `cannot honour the option ${option}`,
+  );
+
+  expect(await settle(queue.counts())).toMatchObject({ ready: 1 });
 });
 
 test('under a rate limit, urgent jobs pass the background jobs of other partitions, and the rate is used', async () => {

@@ -254,7 +254,7 @@ export class JobsService {
     if (queue.rules.resultsMs > 0) return undefined;
     return refused(
       ErrorCode.INVALID_CONFIG,
-      `Group ${queue.address.groupId} keeps no results and events. Give new Queue keep: { completed: '1h' } or the option keepResults, or set share.results.window.ms of the group.`,
+      `Group ${queue.address.groupId} keeps no results and events. Give the queue keep: { completed: '1h' } or the option keepResults, or set share.results.window.ms of the group.`,
     );
   }
 

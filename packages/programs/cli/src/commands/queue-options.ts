@@ -19,15 +19,16 @@ interface SetFlags extends UseFlags {
   readonly fair?: boolean;
 }
 
+const keepForms = 'an age such as 7d, a count such as 1000, both as 7d,1000, or off';
+
 /** Adds the command to `ottla queue`. */
 export function addSetCommand(queue: Command): void {
-  const forms = 'an age such as 7d, a count such as 1000, both as 7d,1000, or off';
   withUseFlags(
     clientCommand(queue.command('set <group>'))
       .description('change the options of a queue while it runs; a worker that starts with other values replaces them')
       .option(
         '--keep-completed <limit>',
-        `keep completed jobs: ${forms}; an age is also the topic's retention`,
+        `keep completed jobs: ${keepForms}; an age is also the topic's retention`,
         keepLimit,
       )
       .option('--keep-dead <limit>', 'the same for dead jobs and the dead-letter topic', keepLimit)
@@ -51,7 +52,8 @@ function keepLimit(text: string): KeepLimit {
   const parts = text.split(',').map((part) => part.trim());
   const [count, ...moreCounts] = parts.filter((part) => /^\d+$/.test(part));
   const [age, ...moreAges] = parts.filter((part) => !/^\d+$/.test(part));
-  if (moreCounts.length + moreAges.length > 0) throw new InvalidArgumentError('it can have one age and one count');
+  if (moreCounts.length + moreAges.length > 0 || (age !== undefined && !/^\d/.test(age)))
+    throw new InvalidArgumentError(`it must be ${keepForms}`);
   return { age, count: count === undefined ? undefined : Number(count) };
 }
 
