@@ -161,6 +161,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
   /** For options that may have either `db` or `transaction`. */
   add(data: Data, options?: AddOptions<Key> & AddManyOptions): Promise<string | undefined>;
+  /** The usual form once more, because `ReturnType` and mocks read the last signature. */
+  add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
   async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     if (arguments.length > 2)
