@@ -1,8 +1,18 @@
-import { type Logger, messageOf, type Repeater, repeat, type Timers, untilWoken } from '@ottla/base';
+import {
+  alignedTimers,
+  type Clock,
+  type Logger,
+  messageOf,
+  type Repeater,
+  repeat,
+  type Timers,
+  untilWoken,
+} from '@ottla/base';
 import { diskSpaceCheckMs, freeBytesShare, freeBytesWantedMax } from './limits.ts';
 
 export interface DiskSpaceOptions {
   readonly timers: Pick<Timers, 'after'>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly logger: Logger;
   /** The directory of the logs, for messages. */
   readonly logDirectory: string;
@@ -32,7 +42,7 @@ export class DiskSpace {
 
   constructor(options: DiskSpaceOptions) {
     this.#options = options;
-    this.#checks = repeat(options.timers, untilWoken, () => this.#check());
+    this.#checks = repeat(alignedTimers(options.timers, options.clock), untilWoken, () => this.#check());
   }
 
   /** Why clients cannot write; undefined if they can. */

@@ -1,13 +1,14 @@
 import type { Admission } from '@ottla/admission';
-import type {
-  BufferPool,
-  ByteConnection,
-  ByteNetwork,
-  Clock,
-  Logger,
-  NetworkAddress,
-  Timer,
-  Timers,
+import {
+  alignedTimers,
+  type BufferPool,
+  type ByteConnection,
+  type ByteNetwork,
+  type Clock,
+  type Logger,
+  type NetworkAddress,
+  type Timer,
+  type Timers,
 } from '@ottla/base';
 import type { BrokerMetrics } from '@ottla/services';
 import type { CloseReason, ConnectionParts } from './connection/connection-parts.ts';
@@ -183,7 +184,7 @@ export class KafkaListener {
 
   #sweepLater(): void {
     const { timers, clock } = this.#options.platform;
-    this.#sweep = timers.after(connectionSweepMs, () => {
+    this.#sweep = alignedTimers(timers, clock).after(connectionSweepMs, () => {
       const nowMs = clock.monotonicMs();
       const { responseMemory, frameMemory } = this.#options.admission;
       const pressed = { answers: responseMemory.waiting > 0, frames: frameMemory.isShort };

@@ -3,6 +3,7 @@
  * closes them together.
  */
 import {
+  alignedTimers,
   assert,
   backgroundStep,
   directoryOf,
@@ -314,7 +315,8 @@ class DiskLogManager implements LogManager {
 
   #startUpkeep(): void {
     if (this.#isClosed) return;
-    this.#periodicUpkeep = repeat(this.#options.ports.timers, UPKEEP_INTERVAL_MS, async () => {
+    const { timers, clock } = this.#options.ports;
+    this.#periodicUpkeep = repeat(alignedTimers(timers, clock), UPKEEP_INTERVAL_MS, async () => {
       await this.upkeep();
       void this.compact();
     });

@@ -171,6 +171,8 @@ export const queueLazyWriteMs = 100;
 export const queueRetryMs = 250;
 /** Milliseconds after which a queue or schedule compares its next time with the wall clock again, which may have jumped. */
 export const wallClockCheckMs = 1_000;
+/** The same for a queue that has no records and nothing to expire. A new record wakes it at once. */
+export const restingQueueCheckMs = 30_000;
 /** Milliseconds after which a queue without workers and requests leaves the memory. It is loaded again when it is needed. */
 export const queueIdleMsMax = 600_000;
 /** Milliseconds after a change of leaders until queues without workers are loaded to write their dead letters. */

@@ -1,3 +1,4 @@
+export * from './aligned-timers.ts';
 export * from './assert.ts';
 export { type BackgroundPorts, backgroundStep } from './background.ts';
 export * from './backoff.ts';

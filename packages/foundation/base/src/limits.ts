@@ -34,3 +34,6 @@ export const restartGraceMs = 60_000;
 
 /** The same for a connection or a request that is retried while a leader changes. */
 export const retryGraceMs = 10_000;
+
+/** The tasks of a shared timer that run in one turn of the event loop. The others follow in the next turns, so requests pass between them. */
+export const sharedTimerTasksPerTurnMax = 100;

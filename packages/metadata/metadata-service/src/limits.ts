@@ -24,6 +24,8 @@ export const snapshotRecordsPerTurn = 2_000;
 export const snapshotBytesPerTurn: number = 1024 * 1024;
 /** Milliseconds between two checks of the leader for expired sessions. A session can end this much after its timeout. */
 export const sessionClockTickMs = 100;
+/** The checks in one timeout while the leader's own broker has the only session. No other node or client waits for its end. */
+export const ownSessionChecksPerTimeout = 8;
 /**
  * Milliseconds between two leadership checks with the quorum. The leader confirms keep-alives after such a check, and all
  * keep-alives in between share one.
@@ -51,6 +53,8 @@ export const brokerSilenceMs = 2_500;
 export const brokerAnswersMs = 500;
 /** Milliseconds between two checks for silent brokers. */
 export const brokerSilenceCheckMs = 250;
+/** The same without other members. It is below `brokerSilenceMs`, so the silence of a new member is found as early. */
+export const brokerSilenceCheckAloneMs = 2_000;
 /** Milliseconds between two elections that remove silent brokers from new partitions, and from those that were missed. */
 export const brokerSilenceElectionMs = 1_000;
 /**
@@ -254,6 +258,8 @@ export const comparisonMs: number = 5_000;
 
 /** The time until a comparison without a result is repeated, and until a node notices a new leader or a fork of its Raft log. */
 export const comparisonRetryMs: number = 250;
+/** The same for a leader without other members. */
+export const comparisonAloneMs = 1_000;
 
 /** The time for each response in a comparison. A later one counts as missing. */
 export const comparisonAnswerMsMax: number = 2_000;

@@ -1,4 +1,4 @@
-import { ErrorCode, type RpcError, type Timer, type TopicLife } from '@ottla/base';
+import { ErrorCode, nextMultipleMs, type RpcError, type Timer, type TopicLife } from '@ottla/base';
 import {
   type Connection,
   classifyFailure,
@@ -303,11 +303,14 @@ export class LeaderStreams implements WorkStreamEvents {
     this.#timerDueMs = Infinity;
     const nowMs = this.#nowMs;
     const isSilent = [...this.#streams.values()].some(({ waitsSinceMs }) => nowMs - waitsSinceMs > confirmationMsMax);
-    const pauseMs = this.#needsRefresh || isSilent ? leaderCheckMs.failing : leaderCheckMs.usual;
-    if (nowMs - this.#refreshedMs >= pauseMs && !this.#isRefreshing)
-      detach(this.#connection.platform.timers, this.#refreshLeaders());
+    // Workers wake and ask at the same moments, so those of one client share one request for the leaders.
+    const refreshMs =
+      this.#needsRefresh || isSilent
+        ? this.#refreshedMs + leaderCheckMs.failing
+        : nextMultipleMs(this.#refreshedMs, leaderCheckMs.usual);
+    if (nowMs >= refreshMs && !this.#isRefreshing) detach(this.#connection.platform.timers, this.#refreshLeaders());
     this.#retryNow();
-    this.#setTimer(this.#needsRefresh || !this.isIdle ? lockCheckMs : confirmationMsMax);
+    this.#setTimer(this.#needsRefresh || !this.isIdle ? lockCheckMs : nextMultipleMs(nowMs, confirmationMsMax) - nowMs);
   }
 
   #retryNow(): void {

@@ -208,7 +208,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   /** Records are delivered from the first success on. Later failures only make the group's list of members incomplete. */
   async #beat(started: Started): Promise<void> {
-    const { services, platform } = this.#parts;
+    const { services } = this.#parts;
     const result = await services.queues.groups.report(this.#caller, started, false);
     if (this.#isOver) return;
     const isGood = result.code === ErrorCode.NONE;
@@ -225,7 +225,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const problem = services.queues.activeLimitProblem(started.groupId, started.topicId);
     if (this.#isMember && problem !== undefined) this.#write({ problems: [problem] });
     const waitMs = isGood ? services.queues.rulesOf(started.groupId).heartbeatMs : workRetryMs;
-    this.#heartbeat = platform.timers.after(waitMs, () => this.#run(this.#beat(started)));
+    this.#heartbeat = services.queues.sharedTimers.aligned(waitMs, () => this.#run(this.#beat(started)));
   }
 
   #confirm(outcomes: readonly WorkOutcome[], stops: boolean): void {
@@ -272,7 +272,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   /** A lock can lose its holder with each change of a queue, and queues also wake their sessions at regular times. */
   #inquireSoon(): void {
     if (this.#inquiryTimer !== undefined || this.#isOver || !this.#isMember) return;
-    this.#inquiryTimer = this.#parts.platform.timers.after(workInquiryMs, () => {
+    this.#inquiryTimer = this.#parts.services.queues.sharedTimers.aligned(workInquiryMs, () => {
       this.#inquiryTimer = undefined;
       this.#started?.session.putBackOverdue();
       const inquiries = this.#gate.isWritable ? this.#inquiries(false) : [];

@@ -1,4 +1,5 @@
 import {
+  alignedTimers,
   type BrokerEpoch,
   type BrokerId,
   type Counter,
@@ -64,7 +65,8 @@ export class IsrKeeper {
   }
 
   start(): void {
-    if (!this.#isClosed) this.#checks = repeat(this.#options.timers, isrCheckMs, () => this.#checkAll());
+    const timers = alignedTimers(this.#options.timers, { monotonicMs: this.#options.nowMs });
+    if (!this.#isClosed) this.#checks = repeat(timers, isrCheckMs, () => this.#checkAll());
   }
 
   close(): void {

@@ -9,6 +9,7 @@
  * INV-REPAIR-1: a log is set aside only after a committed withdrawal, and only if it has not subscribed since.
  */
 import {
+  alignedTimers,
   type BrokerId,
   ErrorCode,
   type Logger,
@@ -75,7 +76,8 @@ export class ReplicaRepairs {
   }
 
   start(): void {
-    if (!this.#isClosed) this.#checks = repeat(this.#options.timers, isrCheckMs, () => this.#checkAll());
+    const timers = alignedTimers(this.#options.timers, { monotonicMs: this.#options.nowMs });
+    if (!this.#isClosed) this.#checks = repeat(timers, isrCheckMs, () => this.#checkAll());
   }
 
   close(): void {

@@ -5,7 +5,7 @@
  * 1 is 30 days ahead of brokers 2 and 3, it stops deleting by age, logs `clock.expiry_paused`, and `ottla doctor` shows `problem`.
  * This file makes the calls and the reports. `stepClock` decides from the responses whether the clock is trusted.
  */
-import { type BrokerId, type Platform, type Repeater, repeat } from '@ottla/base';
+import { alignedTimers, type BrokerId, type Platform, type Repeater, repeat } from '@ottla/base';
 import { hasCapability, hasOtherHosts, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerClocksService } from '@ottla/rpc';
 import { clockCheckMs, clockComparisonMs, clockUncomparedMsMax, comparedClocksMax } from '../limits.ts';
@@ -63,7 +63,7 @@ export class ClockChecks {
   start(): void {
     const { clock, timers } = this.#options;
     this.#trustedAtMs = clock.monotonicMs();
-    this.#ticker = repeat(timers, clockCheckMs, () => this.#tick());
+    this.#ticker = repeat(alignedTimers(timers, clock), clockCheckMs, () => this.#tick());
     this.#tick();
   }
 

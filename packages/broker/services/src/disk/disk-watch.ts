@@ -42,6 +42,8 @@ export class DiskWatch {
   #call = { directory: '', atMs: 0 };
   /** The directory of the latest call that has waited for the timeout. */
   #hungDirectory = '';
+  /** Whether `problem` was read since the last probe began, as for `/readyz` or the metrics. */
+  #isAsked = false;
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
@@ -63,6 +65,7 @@ export class DiskWatch {
 
   /** Why the disk keeps this node from being ready; undefined if it works. */
   get problem(): string | undefined {
+    this.#isAsked = true;
     const { phase, waitMs, timeoutMs } = this.#health;
     if (phase === 'working') return undefined;
     const disk = `the disk of ${this.#hungDirectory}`;
@@ -90,7 +93,7 @@ export class DiskWatch {
           ? 0
           : Math.min(elapsedMs, Math.ceil(platform.clock.monotonicMs() - this.#call.atMs));
       this.#step({ kind: 'ticked', elapsedMs, waitedMs });
-      this.#probing ??= this.#probe(probeDisk);
+      if (this.#needsProbe) this.#probing ??= this.#probe(probeDisk);
       if (this.#health.phase !== 'working') void this.#compare();
     });
   }
@@ -102,7 +105,16 @@ export class DiskWatch {
     await this.#probing;
   }
 
+  /** Nobody can take over from the only broker, so its disk is probed only for those who monitor it. */
+  get #needsProbe(): boolean {
+    const { nodeId, metadata } = this.#options;
+    const { brokers } = metadata.image();
+    const isOnlyBroker = brokers.size === 1 && brokers.has(nodeId);
+    return !isOnlyBroker || this.#isAsked || this.#health.phase !== 'working';
+  }
+
   async #probe(probeDisk: DiskProbe): Promise<void> {
+    this.#isAsked = false;
     const { clock, logger } = this.#options.platform;
     const calling = (directory: string): void => {
       this.#step({ kind: 'answered' });

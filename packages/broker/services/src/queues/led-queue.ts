@@ -2,9 +2,11 @@ import {
   ErrorCode,
   type LeaderEpoch,
   messageOf,
+  nextMultipleMs,
   nextTurn,
   type Offset,
   randomHex,
+  type SharedTimers,
   type Timer,
   wait,
 } from '@ottla/base';
@@ -18,6 +20,7 @@ import {
   queueIdleMsMax,
   queuePagesPerTurnMax,
   queueRetryMs,
+  restingQueueCheckMs,
   wallClockCheckMs,
 } from '../limits.ts';
 import { momentOf } from './context.ts';
@@ -33,6 +36,7 @@ import { type Loss, StateWriter } from './state-writer.ts';
 /** What the queues of a node share. */
 export interface QueueHost extends ReportHost {
   readonly scannedMemory: ScannedMemory;
+  readonly sharedTimers: SharedTimers;
   readonly closed: (queue: LedQueue) => void;
 }
 
@@ -317,7 +321,7 @@ export class LedQueue implements ReadWaiter {
       this.#runExclusive('deadLetters', 'queue.dead_letters.failed', () => this.#writeDeadLetters(core));
     this.#writer?.storeSoon();
     this.#report.update(core, this.readEnd - core.nextOffset);
-    this.#setTimer(now.monotonicMs, Math.min(core.wakeInMs(now), wallClockCheckMs));
+    this.#setTimer(now.monotonicMs, core.wakeInMs(now), core);
     this.#wake();
   }
 
@@ -325,11 +329,15 @@ export class LedQueue implements ReadWaiter {
     this.waiters.wake((holder) => this.core?.heldCount(holder) ?? 0);
   }
 
-  #setTimer(nowMs: number, inMs: number): void {
-    if (nowMs + inMs >= this.#timerDueMs) return;
+  /** The regular step finds what has no event, such as a jump of the wall clock or free memory. An empty queue seldom needs it. */
+  #setTimer(nowMs: number, wakeInMs: number, core: Queue): void {
+    const isEmpty = wakeInMs === Infinity && !core.isBusy && core.startOffset >= this.partition.highWatermark;
+    const checkMs = isEmpty && this.scanned.isEmpty ? restingQueueCheckMs : wallClockCheckMs;
+    const dueMs = Math.min(Math.ceil(nowMs + wakeInMs), nextMultipleMs(nowMs, checkMs));
+    if (dueMs >= this.#timerDueMs) return;
     this.#timer?.cancel();
-    this.#timerDueMs = nowMs + inMs;
-    this.#timer = this.#host.timers.after(Math.ceil(inMs), () => {
+    this.#timerDueMs = dueMs;
+    this.#timer = this.#host.sharedTimers.at(dueMs, () => {
       this.#timerDueMs = Infinity;
       this.#step();
     });

@@ -1,4 +1,4 @@
-import { ErrorCode, outcome, type ProtocolOutcome, ThrottledLog, type TopicId } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome, SharedTimers, ThrottledLog, type TopicId } from '@ottla/base';
 import { type MetadataDelta, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
@@ -27,6 +27,8 @@ export class Queues implements HostedCoordinator {
   readonly groups: ShareGroupsService;
   readonly jobs: JobsService;
   readonly metrics: QueueMetrics;
+  /** For the periodic work of queues and their workers. */
+  readonly sharedTimers: SharedTimers;
   readonly #host: QueueHost & SessionHost;
   readonly #queues = new Map<Partition, Map<string, LedQueue>>();
   readonly #retention: QueueRetention;
@@ -38,8 +40,10 @@ export class Queues implements HostedCoordinator {
   #isStopping = false;
 
   constructor(options: QueuesOptions) {
+    this.sharedTimers = new SharedTimers(options.timers, options.clock);
     this.#host = {
       ...options,
+      sharedTimers: this.sharedTimers,
       problems: new ThrottledLog(options.logger, options.clock),
       memory: {
         bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare,

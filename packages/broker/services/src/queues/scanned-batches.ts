@@ -32,6 +32,10 @@ export class ScannedBatches {
     this.#memory = memory;
   }
 
+  get isEmpty(): boolean {
+    return this.#kept.length === 0;
+  }
+
   keep(startOffset: number, read: ReadBatches): void {
     const { readsMax, bytesMax, ms } = scannedBatches;
     if (this.#isClosed || this.#kept.length >= readsMax || this.#memory.bytes + read.bytes > bytesMax) return;

@@ -1,4 +1,4 @@
-import { messageOf, type Repeater, repeat, ThrottledLog, untilWoken } from '@ottla/base';
+import { messageOf, type Repeater, repeat, SharedTimers, ThrottledLog, type Timers, untilWoken } from '@ottla/base';
 import { hasCapability, keyAt, type MetadataDelta, type MetadataImage, replacementOf } from '@ottla/metadata-core';
 import { isHidden } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
@@ -34,12 +34,18 @@ interface Entry {
  */
 export class Scheduler implements HostedCoordinator {
   readonly #context: QueuesContext;
+  /** All schedules that only wait to look at the clock again share one timer. */
+  readonly #timers: Pick<Timers, 'after'>;
   readonly #entries = new Map<string, Entry>();
   #hasListed = false;
   #isStopped = false;
 
   constructor(options: QueuesOptions) {
     this.#context = { ...options, problems: new ThrottledLog(options.logger, options.clock) };
+    const shared = new SharedTimers(options.timers, options.clock);
+    this.#timers = {
+      after: (ms, fire) => (ms === wallClockCheckMs ? shared.aligned(ms, fire) : options.timers.after(ms, fire)),
+    };
   }
 
   follow({ coordination, partitions, topicsDeleted, standby }: MetadataDelta): void {
@@ -71,7 +77,7 @@ export class Scheduler implements HostedCoordinator {
     if (this.#isStopped) return;
     const entry: Entry = this.#entries.get(path) ?? {
       path,
-      steps: repeat(this.#context.timers, untilWoken, () =>
+      steps: repeat(this.#timers, untilWoken, () =>
         this.#step(entry).catch((error: unknown) => this.#stepFailed(path, error)),
       ),
       writtenMs: undefined,

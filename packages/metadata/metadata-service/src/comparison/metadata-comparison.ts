@@ -2,12 +2,13 @@
  * Compares the metadata of this node with that of the others, as long as it runs. A follower asks its leader, and all voters unless the
  * leader agrees. The leader and a starting node ask all voters. `verdict.ts` decides.
  */
-import { type Platform, type RpcChannel, RpcError, type RpcRegistration, type Timer } from '@ottla/base';
+import { alignedTimers, type Platform, type RpcChannel, RpcError, type RpcRegistration, type Timer } from '@ottla/base';
 import { levelOf } from '@ottla/metadata-core';
 import { membersOf, type RaftStatus } from '@ottla/raft-core';
 import { peerPlaceOf } from '@ottla/raft-node';
 import { type CompareMetadataRequest, type CompareMetadataResponse, introductionService, serveUnary } from '@ottla/rpc';
 import {
+  comparisonAloneMs,
   comparisonAnswerMsMax,
   comparisonMs,
   comparisonRetryMs,
@@ -23,7 +24,7 @@ interface MetadataComparisonOptions {
   readonly clusterId: string;
   /** The metadata of a cluster with another bootstrap id differs, but must never overrule that of this node. */
   readonly bootstrapId?: () => string | undefined;
-  readonly platform: Pick<Platform, 'rpc' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'rpc' | 'clock' | 'timers' | 'logger'>;
   readonly log: Pick<ReplicatedLog, 'member' | 'addressOf'>;
   readonly checksums: Pick<ChecksumHistory, 'latest' | 'at'>;
   /** Possible addresses of voters, in addition to those in the membership. */
@@ -107,8 +108,13 @@ export class MetadataComparison {
 
   #schedule(): void {
     if (this.#isStopped) return;
-    this.#timer = this.#options.platform.timers.after(comparisonRetryMs, () => {
-      this.#next.inMs -= comparisonRetryMs;
+    const { log, platform } = this.#options;
+    const status = log.member?.status();
+    const isAlone = status?.role === 'leader' && status.followers.length === 0;
+    const isSettled = this.#whenAccepted === undefined && this.#disputes === 0;
+    const pauseMs = isAlone && isSettled ? comparisonAloneMs : comparisonRetryMs;
+    this.#timer = alignedTimers(platform.timers, platform.clock).after(pauseMs, () => {
+      this.#next.inMs -= pauseMs;
       void this.#compareIfDue();
     });
   }

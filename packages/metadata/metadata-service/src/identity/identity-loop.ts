@@ -2,7 +2,7 @@
  * The shell of `decideIdentity`: it probes the peers, remembers their calls, and carries out each decision. The metadata log calls
  * `permitted` if it has no store, and then `checkStored`. After that, `watch` continues until the node stops.
  */
-import { backoffMs, chanceOf, type Platform, type RpcRegistration, wait } from '@ottla/base';
+import { alignedTimers, backoffMs, chanceOf, type Platform, type RpcRegistration, wait } from '@ottla/base';
 import { type NodeId, type Place, raftRules, type StoredState } from '@ottla/raft-core';
 import { BootstrapResponder, type InitialVoter, type KnownDirectories } from '@ottla/raft-node';
 import type { IntroduceRequest, IntroduceResponse } from '@ottla/rpc';
@@ -239,7 +239,7 @@ export class IdentityLoop implements BootstrapGate {
     while (!this.#isClosed) {
       const isJoining = node().joinsAs !== undefined && !this.#wasInPlace;
       const pauseMs = this.#probes.length === 0 || isJoining ? identityPollMs : identityRecheckMs;
-      await wait(platform.timers, pauseMs, this.#wake.signal);
+      await wait(alignedTimers(platform.timers, platform.clock), pauseMs, this.#wake.signal);
       const decision = await this.#round(true);
       const wasRemoved = this.#removal !== undefined;
       this.#removal = decision.kind === 'refuse' ? decision.removal : undefined;

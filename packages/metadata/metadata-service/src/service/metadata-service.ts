@@ -106,6 +106,7 @@ export class MetadataService implements MetadataAccess {
     this.#sessions = new SessionKeeper({
       platform: { ...platform, logger: this.#logger },
       image: () => this.image(),
+      ownSession: () => this.image().brokers.get(node.brokerId)?.sessionId,
       log,
       unwanted: () => [...this.#sessionsOfRemovedBrokers(), ...this.#deadBrokers.sessions(this.image())],
       // Only the leader ends sessions, so this command is not forwarded.

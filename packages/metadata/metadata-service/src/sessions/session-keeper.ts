@@ -13,7 +13,7 @@ import {
   type SubmitResult,
   sessionsPerCommandMax,
 } from '@ottla/metadata-core';
-import { sessionClockLateMs, sessionClockTickMs } from '../limits.ts';
+import { ownSessionChecksPerTimeout, sessionClockLateMs, sessionClockTickMs } from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 import { LeadershipCheck } from './leadership-check.ts';
 import { SessionClock } from './session-clock.ts';
@@ -21,6 +21,8 @@ import { SessionClock } from './session-clock.ts';
 export interface SessionKeeperOptions {
   readonly platform: { readonly timers: Timers; readonly clock: Clock; readonly logger: Logger };
   readonly image: () => MetadataImage;
+  /** The session of this node's broker, if it has one. */
+  readonly ownSession: () => SessionId | undefined;
   readonly log: Pick<ReplicatedLog, 'leadership' | 'caughtUp'>;
   /** Sessions to end at once, even with keep-alives. */
   readonly unwanted: () => readonly SessionId[];
@@ -33,6 +35,8 @@ export class SessionKeeper {
   readonly #clock = new SessionClock();
   readonly #leadershipCheck: LeadershipCheck;
   #ticker: Repeater | undefined;
+  /** When the next tick is due, on the monotonic clock. */
+  #dueMs = 0;
   #isEnding = false;
 
   constructor(options: SessionKeeperOptions) {
@@ -45,15 +49,8 @@ export class SessionKeeper {
     this.#clock.begin([...this.#options.image().coordination.sessions.values()], this.#nowMs());
     this.#leadershipCheck.begin();
     this.#ticker?.stop();
-    let lastTickMs = this.#nowMs();
-    this.#ticker = repeat(this.#options.platform.timers, sessionClockTickMs, () => {
-      // During a pause of the process, keep-alives may have arrived, but could not be handled.
-      const nowMs = this.#nowMs();
-      const lateMs = nowMs - lastTickMs - sessionClockTickMs;
-      if (lateMs > sessionClockLateMs) this.#clock.postpone(lateMs);
-      lastTickMs = nowMs;
-      void this.#endSome();
-    });
+    this.#dueMs = this.#nowMs() + sessionClockTickMs;
+    this.#ticker = repeat(this.#options.platform.timers, sessionClockTickMs, () => this.#tick());
   }
 
   /** Called when this node is no longer the leader, or stops. */
@@ -71,6 +68,11 @@ export class SessionKeeper {
       if (after === undefined) this.#clock.ended(key);
       else this.#clock.opened(after, this.#nowMs());
     }
+    // A new session ends the long pause.
+    const soonMs = this.#nowMs() + sessionClockTickMs;
+    if (coordination.sessions.length === 0 || this.#dueMs <= soonMs) return;
+    this.#dueMs = soonMs;
+    this.#ticker.reschedule(sessionClockTickMs);
   }
 
   async keepAlive(id: SessionId): Promise<KeepAliveResult> {
@@ -100,6 +102,25 @@ export class SessionKeeper {
 
   #nowMs(): number {
     return this.#options.platform.clock.monotonicMs();
+  }
+
+  /** Returns the pause until the next tick. */
+  #tick(): number {
+    // During a pause of the process, keep-alives may have arrived, but could not be handled.
+    const nowMs = this.#nowMs();
+    const lateMs = nowMs - this.#dueMs;
+    if (lateMs > sessionClockLateMs) this.#clock.postpone(lateMs);
+    void this.#endSome();
+    const pauseMs = this.#pauseMs();
+    this.#dueMs = nowMs + pauseMs;
+    return pauseMs;
+  }
+
+  #pauseMs(): number {
+    const { sessions } = this.#options.image().coordination;
+    const ownId = this.#options.ownSession();
+    const own = sessions.size === 1 && ownId !== undefined ? sessions.get(ownId) : undefined;
+    return Math.max(sessionClockTickMs, (own?.timeoutMs ?? 0) / ownSessionChecksPerTimeout);
   }
 
   /** Ends expired sessions with one command at a time. */

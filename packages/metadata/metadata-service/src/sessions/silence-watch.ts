@@ -1,7 +1,12 @@
 /** On the metadata leader, checks for silent brokers, and requests elections that avoid them. On other nodes it does nothing. */
-import { type BrokerId, type Clock, type Logger, type Repeater, repeat, type Timers } from '@ottla/base';
+import { alignedTimers, type BrokerId, type Clock, type Logger, type Repeater, repeat, type Timers } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
-import { brokerSilenceCheckMs, brokerSilenceElectionMs, brokerSilenceMs } from '../limits.ts';
+import {
+  brokerSilenceCheckAloneMs,
+  brokerSilenceCheckMs,
+  brokerSilenceElectionMs,
+  brokerSilenceMs,
+} from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 import { SilentBrokers } from './silent-brokers.ts';
 
@@ -31,7 +36,8 @@ export class SilenceWatch {
   /** Called when this node has become the leader. */
   begin(): void {
     this.end();
-    this.#checks = repeat(this.#options.platform.timers, brokerSilenceCheckMs, () => this.#check());
+    const { timers, clock } = this.#options.platform;
+    this.#checks = repeat(alignedTimers(timers, clock), brokerSilenceCheckMs, () => this.#check());
   }
 
   /** Called when this node is no longer the leader, or stops. */
@@ -40,17 +46,20 @@ export class SilenceWatch {
     this.#brokers.clear();
   }
 
-  #check(): void {
+  /** Returns the pause until the next check. */
+  #check(): number {
     const { image, log, platform, elect } = this.#options;
-    if (log.member === undefined) return;
+    if (log.member === undefined) return brokerSilenceCheckMs;
     const { followers } = log.member.status();
     const nowMs = platform.clock.monotonicMs();
     const { began, ended } = this.#brokers.check(image(), { followers, tickMs: log.member.tickMs, nowMs });
     for (const broker of began) platform.logger.warn('broker.silent', { broker, silentForMs: brokerSilenceMs });
     for (const broker of ended) platform.logger.info('broker.silence_over', { broker });
     const isDue = this.#brokers.size > 0 && nowMs - this.#electedAtMs >= brokerSilenceElectionMs;
-    if (began.length === 0 && !isDue) return;
-    this.#electedAtMs = nowMs;
-    elect(began);
+    if (began.length > 0 || isDue) {
+      this.#electedAtMs = nowMs;
+      elect(began);
+    }
+    return followers.length === 0 ? brokerSilenceCheckAloneMs : brokerSilenceCheckMs;
   }
 }

@@ -2,7 +2,7 @@
  * Monitors whether this node has contact to a metadata leader. Without it for a long time, its state is old, so its
  * watches must end.
  */
-import { type Clock, type Repeater, repeat, type Timers } from '@ottla/base';
+import { alignedTimers, type Clock, type Repeater, repeat, type Timers } from '@ottla/base';
 import { leaderContactLostMsMax, leaderContactPollMs, leaderSilenceMsMax } from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 
@@ -22,7 +22,7 @@ export class LeaderContact {
   constructor(options: LeaderContactOptions) {
     this.#options = options;
     this.#contactMs = options.clock.monotonicMs();
-    this.#checks = repeat(options.timers, leaderContactPollMs, () => this.#check());
+    this.#checks = repeat(alignedTimers(options.timers, options.clock), leaderContactPollMs, () => this.#check());
   }
 
   stop(): void {

@@ -52,6 +52,12 @@ export class RaftNode {
     if (isOnlyVoter) startElection(this.#raft, false);
   }
 
+  /** False for a leader without other members: it has no election timeout, and nobody to send heartbeats to. Any input can change that. */
+  get needsTicks(): boolean {
+    const { role } = this.#raft;
+    return role.kind !== 'leader' || role.progress.size > 0;
+  }
+
   /** One tick has passed. */
   tick(): void {
     onTick(this.#raft);

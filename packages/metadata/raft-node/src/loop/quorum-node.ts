@@ -8,7 +8,7 @@
  *
  * INV-LOOP-2: after a failed write nothing is sent, applied or confirmed.
  */
-import { assert, type Platform, type Repeater, repeat } from '@ottla/base';
+import { assert, type Platform, type Repeater, repeat, untilWoken } from '@ottla/base';
 import {
   type LogIndex,
   type Membership,
@@ -149,7 +149,7 @@ export class QuorumNode {
       return;
     }
     this.#campaignInNewCluster();
-    this.#ticker = repeat(this.#options.platform.timers, this.tickMs, () => this.#input(() => this.#node.tick()));
+    this.#ticker = repeat(this.#options.platform.timers, this.tickMs, () => this.#tick());
     this.#schedule();
   }
 
@@ -228,6 +228,12 @@ export class QuorumNode {
     await this.#close('stopped');
   }
 
+  /** Returns the pause until the next tick. `#turn` ends a pause without an end. */
+  #tick(): number {
+    this.#input(() => this.#node.tick());
+    return this.#node.needsTicks ? this.tickMs : untilWoken;
+  }
+
   #peerChanged(peer: NodeId, state: PeerState): void {
     if (!this.#isRunning) return;
     if (state === 'suspected') this.#input(() => this.#node.suspect(peer));
@@ -296,6 +302,7 @@ export class QuorumNode {
   #turn(): void {
     try {
       for (let ready = this.#takeReady(); ready !== undefined; ready = this.#takeReady()) this.#perform(ready);
+      if (this.#node.needsTicks) this.#ticker?.wake(this.tickMs);
     } catch (error) {
       this.#fail(error);
     }

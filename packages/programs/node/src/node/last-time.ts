@@ -2,7 +2,7 @@
  * The file `last-time` has a recent time that the node has trusted. Without it, a restart would end the wait after a jump, and a single node
  * that boots with a wrong clock would delete at once.
  */
-import { FileSystemError, messageOf, type Platform } from '@ottla/base';
+import { alignedTimers, FileSystemError, messageOf, type Platform } from '@ottla/base';
 import type { NodeClock } from '@ottla/broker';
 import { replaceFile } from '@ottla/log';
 import { lastTimeRetryMs, lastTimeSaveMs, unsuspiciousStopMsMax } from '../limits.ts';
@@ -40,7 +40,7 @@ export function keepLastTime(ports: Ports, directory: string, isAllowed: () => b
   let savedMs = -Infinity;
   let saving: Promise<void> | undefined;
   const saveIfDue = (): void => {
-    timer = timers.after(lastTimeRetryMs, saveIfDue);
+    timer = alignedTimers(timers, clock).after(lastTimeRetryMs, saveIfDue);
     const nowMs = clock.expiryMs();
     if (saving !== undefined || !Number.isFinite(nowMs) || !isAllowed()) return;
     if (nowMs >= savedMs && nowMs < savedMs + lastTimeSaveMs) return;

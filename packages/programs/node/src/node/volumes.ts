@@ -1,5 +1,5 @@
 /** Watches the free space on each volume of a node, and keeps its reserve file. */
-import { messageOf, type Platform, type Timer } from '@ottla/base';
+import { alignedTimers, messageOf, type Platform, type Timer } from '@ottla/base';
 import { defaultReserveBytes } from '@ottla/broker';
 import type { LogVolume } from '@ottla/log';
 import { reserveFileBytesMax, reserveFileShare, volumeCheckMs } from '../limits.ts';
@@ -20,7 +20,7 @@ export interface VolumeSpace {
   readonly isShort: boolean;
 }
 
-type VolumePorts = Pick<Platform, 'files' | 'timers' | 'logger'>;
+type VolumePorts = Pick<Platform, 'files' | 'clock' | 'timers' | 'logger'>;
 
 /** As a `LogVolume`, it stands for the volume of `logs/`. */
 export class Volumes implements LogVolume {
@@ -83,7 +83,7 @@ export class Volumes implements LogVolume {
   }
 
   async #check({ keepsReserves }: { readonly keepsReserves: boolean }): Promise<void> {
-    const { logger, timers } = this.#ports;
+    const { logger, timers, clock } = this.#ports;
     for (const directory of this.#directories) {
       try {
         const space = await this.#measure(directory);
@@ -95,7 +95,7 @@ export class Volumes implements LogVolume {
       }
     }
     if (this.#isClosed) return;
-    this.#timer = timers.after(volumeCheckMs, () => {
+    this.#timer = alignedTimers(timers, clock).after(volumeCheckMs, () => {
       this.#checking = this.#check({ keepsReserves: true });
     });
   }
