@@ -52,7 +52,7 @@ const badPreface = -903;
 
 /** Logs clients that begin with other bytes than HTTP/2. Node does not show those bytes, so the log names the usual causes. */
 export function reportForeignClients(server: Http2Server, log: ThrottledLog, hasTls: boolean): void {
-  const advice = `Kafka clients need the Kafka port, and browsers the HTTP port${hasTls ? '' : '; an SDK must connect to this port without TLS'}`;
+  const advice = `Kafka clients need the Kafka port, and browsers the HTTP port${hasTls ? '' : '; an SDK or a node may also have tried TLS, and this port has none'}`;
   server.on('sessionError', (error: NodeJS.ErrnoException) => {
     if (error.errno !== badPreface) return;
     const reason = `a client used another protocol than gRPC: ${advice}`;
