@@ -182,6 +182,7 @@ class AssembledBroker implements Broker {
   keepHistory(): void {
     this.services.history.start({
       takeWritten: () => this.metrics.traffic.takeWritten(),
+      takeJobs: () => this.services.queues.takeJobSamples(),
       lags: () => this.#groupLag.distances(),
     });
   }

@@ -3,7 +3,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RpcNetwork, TopicLife } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
-import type { Caller } from '@ottla/login';
+import type { Caller, Operation, Resource } from '@ottla/login';
 import type { TopicConfig } from '@ottla/metadata-core';
 import type {
   DecodedValue,
@@ -102,6 +102,13 @@ export interface NodeAccess extends NodeFacts {
   readonly signInProvider?: () => Promise<SignInProvider>;
   /** Who sends this request with this login. Throws an `HttpError` if it must log in, or if its login has failed. */
   identify(request: Incoming, authorization: string | undefined): Promise<Caller>;
+  /** Whether the caller may perform each operation: on this resource, or without a name on any of its kind. A refusal is not logged. */
+  permits(
+    caller: Caller,
+    operations: readonly Operation[],
+    kind: Resource['kind'],
+    name: string | undefined,
+  ): Promise<readonly boolean[]>;
   /** A network for the SDKs whose calls reach the nodes as this caller. */
   networkOf(caller: Caller): RpcNetwork;
   /** The configs that apply to a topic, as far as this node knows. */

@@ -1,5 +1,5 @@
 /** Adds up the histories of several nodes. */
-import type { DescribeHistoryResponse } from '@ottla/rpc';
+import type { DescribeHistoryResponse, JobHistory } from '@ottla/rpc';
 
 /** The last hour of throughput and lag. */
 export interface History {
@@ -9,7 +9,21 @@ export interface History {
    * The data points, oldest first, timed by this process's clock. `lag` counts offsets, so it includes transaction
    * markers and removed records.
    */
-  readonly points: readonly { readonly timeMs: number; readonly recordsPerSecond: number; readonly lag: number }[];
+  readonly points: readonly {
+    readonly timeMs: number;
+    readonly recordsPerSecond: number;
+    readonly lag: number;
+    /** The jobs of a queue. Set if you pass both its `topic` and its `group`. */
+    readonly jobs?:
+      | {
+          readonly completedPerSecond: number;
+          /** Jobs that failed permanently. */
+          readonly failedPerSecond: number;
+          /** Ready, delayed and blocked jobs. Undefined after ten minutes without a worker or a request for the queue. */
+          readonly waiting: number | undefined;
+        }
+      | undefined;
+  }[];
   /** The topics with the most writes in the last step, busiest first. */
   readonly busiestTopics: readonly { readonly topic: string; readonly recordsPerSecond: number }[];
   /** Set if data is missing, so that the values may be too low. Contains the reason. */
@@ -33,11 +47,19 @@ export function sumOfHistories(histories: readonly NodeHistory[], problems: read
   }));
   const length = Math.max(0, ...shares.map((one) => one.length));
   const perSecond = (records: number): number => (records * 1000) / stepMs;
+  const hasJobs = histories.some(({ jobs }) => jobs !== undefined);
   const points = Array.from({ length }, (_, index) => {
-    const sum = (name: 'records' | 'lags'): number =>
-      shares.reduce((total, one) => total + (one[name][one.length - length + index] ?? 0), 0);
+    const sum = (valuesOf: (one: NodeHistory) => readonly number[] | undefined): number =>
+      shares.reduce((total, one) => total + (valuesOf(one)?.[one.length - length + index] ?? 0), 0);
+    const jobSum = (figure: keyof JobHistory): number => sum((one) => one.jobs?.[figure]);
+    const jobs = {
+      completedPerSecond: perSecond(jobSum('completed')),
+      failedPerSecond: perSecond(jobSum('failed')),
+      waiting: jobSum('loadedPartitions') === 0 ? undefined : jobSum('waiting'),
+    };
     const timeMs = Math.round(endMs - (length - 1 - index) * stepMs);
-    return { timeMs, recordsPerSecond: perSecond(sum('records')), lag: sum('lags') };
+    const point = { timeMs, recordsPerSecond: perSecond(sum((one) => one.records)), lag: sum((one) => one.lags) };
+    return hasJobs ? { ...point, jobs } : point;
   });
   const topics = new Map<string, number>();
   for (const { topic, records } of histories.flatMap(({ busiestTopics }) => busiestTopics))

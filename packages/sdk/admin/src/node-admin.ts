@@ -21,7 +21,7 @@ import type { ExaminedNode, NodeDescription } from './types.ts';
 export interface HistoryQuestion {
   /** Only the writes to this topic, and the lag in it. */
   readonly topic?: string | undefined;
-  /** Only the lag of this group. */
+  /** Only the lag of this group. With `topic`, the points also have the jobs of that queue. */
   readonly group?: string | undefined;
   /** Only the writes to partitions that this broker has led, and the lag of groups that it has coordinated. */
   readonly nodeId?: number | undefined;

@@ -31,3 +31,14 @@ test('a restarted node and one that leaves out topics are named', () => {
   expect(points.map(({ lag }) => lag)).toEqual([1, 1, 1, 6]);
   expect(incompleteBecause).toMatch(/^node 4 .*; node 2 has no samples .*; node 3 has no .*; node 1 has left out/);
 });
+
+test('the jobs of a queue are added up, and its waiting jobs are unknown while no node has it loaded', () => {
+  const jobs = { completed: [0, 20], failed: [0, 5], waiting: [0, 7], loadedPartitions: [0, 1] };
+
+  const { points } = sumOfHistories([historyOf(1, [0, 0], { jobs }), historyOf(2, [0, 0], { jobs })], []);
+
+  expect(points.map((point) => point.jobs)).toEqual([
+    { completedPerSecond: 0, failedPerSecond: 0, waiting: undefined },
+    { completedPerSecond: 4, failedPerSecond: 1, waiting: 14 },
+  ]);
+});

@@ -1,4 +1,5 @@
 import { type Counter, type Repeater, repeat, type TopicId, untilWoken } from '@ottla/base';
+import type { JobSample } from '../measuring/history-service.ts';
 import type { QueuesContext } from './context.ts';
 import type { QueueNames } from './queue-report.ts';
 import { listShares } from './queue-store.ts';
@@ -7,6 +8,9 @@ interface CountedQueue {
   readonly group: string;
   readonly topic: string;
   readonly events: Set<string>;
+  /** The jobs that have ended since the last sample of the history. */
+  completed: number;
+  failed: number;
 }
 
 /** The name of a topic has no space. */
@@ -28,10 +32,24 @@ export class EventCounts {
   add({ group, topic }: QueueNames, event: string, records: number): void {
     this.#counter.add(records, { group, topic, event });
     const key = keyOf(group, topic);
-    const queue = this.#queues.get(key) ?? { group, topic, events: new Set() };
+    const queue = this.#queues.get(key) ?? { group, topic, events: new Set(), completed: 0, failed: 0 };
     queue.events.add(event);
+    if (event === 'accepted') queue.completed += records;
+    if (event === 'failed') queue.failed += records;
     this.#queues.set(key, queue);
     this.#checks.wake(this.#context.retentionCheckIntervalMs);
+  }
+
+  /** The jobs that have ended since the last call. */
+  takeEnded(): JobSample[] {
+    const samples: JobSample[] = [];
+    for (const queue of this.#queues.values()) {
+      for (const figure of ['completed', 'failed'] as const) {
+        samples.push({ groupId: queue.group, topic: queue.topic, figure, value: queue[figure] });
+        queue[figure] = 0;
+      }
+    }
+    return samples;
   }
 
   topicsDeleted(): void {

@@ -4,6 +4,7 @@ import type { Partition } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
 import { queueHeapShare } from '../limits.ts';
+import type { JobSample } from '../measuring/history-service.ts';
 import { BusyQueues } from './busy-queues.ts';
 import type { QueuesOptions } from './context.ts';
 import { keepDeadLetters } from './dead-letter-topic.ts';
@@ -109,6 +110,11 @@ export class Queues implements HostedCoordinator {
     return jobRetentionMs(this.#host, topic);
   }
 
+  /** For the history of this node. It loads no queue, and sends no message. */
+  takeJobSamples(): JobSample[] {
+    return [...this.metrics.events.takeEnded(), ...this.#all().flatMap(waitingJobsOf)];
+  }
+
   /** Calls the function after changes of partitions, configs or ACLs, and when the broker stops. Returns the function that ends that. */
   onChange(follower: () => void): () => void {
     this.#followers.add(follower);
@@ -168,4 +174,15 @@ export class Queues implements HostedCoordinator {
     this.#queues.set(partition, ofPartition.set(groupId, queue));
     return queue;
   }
+}
+
+/** Jobs that the queue has not read yet count as ready, as in its description. */
+function waitingJobsOf({ core, address, partition, readEnd }: LedQueue): JobSample[] {
+  if (core === undefined) return [];
+  const { ready, delayed, blocked } = core.counts;
+  const queue = { groupId: address.groupId, topic: partition.topicName };
+  return [
+    { ...queue, figure: 'waiting', value: ready + delayed + blocked + Math.max(0, readEnd - core.nextOffset) },
+    { ...queue, figure: 'loadedPartitions', value: 1 },
+  ];
 }

@@ -63,6 +63,8 @@ export interface DescribeHistoryResponse {
   readonly isPartial: boolean;
   /** The registered brokers that are out of service, so that their history cannot be asked for. */
   readonly absentNodeIds: readonly number[];
+  /** Set if the request has both a topic and a group. Missing if the node is of version 0.8.0 or earlier. */
+  readonly jobs?: JobHistory | undefined;
 }
 
 /** Encodes and decodes {@link DescribeHistoryResponse}. */
@@ -72,6 +74,12 @@ export const DescribeHistoryResponse: MessageCodec<DescribeHistoryResponse> = {
 };
 
 export function writeDescribeHistoryResponse(writer: ProtoWriter, message: DescribeHistoryResponse): void {
+  if (message.jobs !== undefined) {
+    const mark8 = writer.written;
+    writeJobHistory(writer, message.jobs);
+    writer.lengthSince(mark8);
+    writer.tag(66);
+  }
   if (message.absentNodeIds.length > 0) {
     const mark7 = writer.written;
     for (let index = message.absentNodeIds.length - 1; index >= 0; index -= 1)
@@ -121,6 +129,7 @@ export function readDescribeHistoryResponse(reader: ProtoReader): DescribeHistor
   const busiestTopics: TopicRecords[] = [];
   let isPartial: boolean = false;
   const absentNodeIds: number[] = [];
+  let jobs: JobHistory | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -179,11 +188,133 @@ export function readDescribeHistoryResponse(reader: ProtoReader): DescribeHistor
         reader.leave(outer);
         break;
       }
+      case 66: {
+        const outer = reader.enter();
+        jobs = readJobHistory(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { stepMs, ageMs, records, lags, busiestTopics, isPartial, absentNodeIds };
+  return { stepMs, ageMs, records, lags, busiestTopics, isPartial, absentNodeIds, jobs };
+}
+
+/** The jobs of one queue in the partitions that the node has led. Each list has one value for each sample. */
+export interface JobHistory {
+  /** The jobs that were completed in the step before the sample. */
+  readonly completed: readonly number[];
+  /** The jobs that failed permanently in that step. */
+  readonly failed: readonly number[];
+  /** The ready, delayed and blocked jobs in the loaded partitions. */
+  readonly waiting: readonly number[];
+  /** The partitions of the queue that the node had in memory. It unloads a queue without workers and requests. */
+  readonly loadedPartitions: readonly number[];
+}
+
+/** Encodes and decodes {@link JobHistory}. */
+export const JobHistory: MessageCodec<JobHistory> = {
+  encode: (message) => encodeWith(message, writeJobHistory, 0),
+  decode: (bytes) => readJobHistory(new ProtoReader(bytes)),
+};
+
+export function writeJobHistory(writer: ProtoWriter, message: JobHistory): void {
+  if (message.loadedPartitions.length > 0) {
+    const mark4 = writer.written;
+    for (let index = message.loadedPartitions.length - 1; index >= 0; index -= 1)
+      writer.int64(message.loadedPartitions[index] as number);
+    writer.lengthSince(mark4);
+    writer.tag(34);
+  }
+  if (message.waiting.length > 0) {
+    const mark3 = writer.written;
+    for (let index = message.waiting.length - 1; index >= 0; index -= 1)
+      writer.int64(message.waiting[index] as number);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
+  if (message.failed.length > 0) {
+    const mark2 = writer.written;
+    for (let index = message.failed.length - 1; index >= 0; index -= 1)
+      writer.int64(message.failed[index] as number);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.completed.length > 0) {
+    const mark1 = writer.written;
+    for (let index = message.completed.length - 1; index >= 0; index -= 1)
+      writer.int64(message.completed[index] as number);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readJobHistory(reader: ProtoReader): JobHistory {
+  const completed: number[] = [];
+  const failed: number[] = [];
+  const waiting: number[] = [];
+  const loadedPartitions: number[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        reader.element();
+        completed.push(reader.int64());
+        break;
+      case 10: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          completed.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        reader.element();
+        failed.push(reader.int64());
+        break;
+      case 18: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          failed.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      case 24:
+        reader.element();
+        waiting.push(reader.int64());
+        break;
+      case 26: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          waiting.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      case 32:
+        reader.element();
+        loadedPartitions.push(reader.int64());
+        break;
+      case 34: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          loadedPartitions.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { completed, failed, waiting, loadedPartitions };
 }
 
 /** The message TopicRecords. */

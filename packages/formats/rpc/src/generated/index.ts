@@ -348,6 +348,7 @@ export {
   ExamineNodeRequest,
   ExamineNodeResponse,
   HungDisk,
+  JobHistory,
   KafkaAddress,
   LogDisk,
   NodeFinding,

@@ -410,7 +410,7 @@ export interface RestTypes {
     readonly input: {
       /** Only the writes to this topic, and the lag in it. */
       readonly topic?: string | undefined;
-      /** Only the lag of this group. */
+      /** Only the lag of this group. With `topic`, the points also have the jobs of that queue. */
       readonly group?: string | undefined;
       /** Only the writes that this broker has led, and the groups that it has coordinated. */
       readonly node?: number | undefined;
@@ -424,6 +424,13 @@ export interface RestTypes {
         readonly recordsPerSecond: number;
         /** In offsets, so markers and removed records count too. */
         readonly lag: number;
+        readonly jobs?: {
+          readonly completedPerSecond: number;
+          /** Jobs that failed permanently. */
+          readonly failedPerSecond: number;
+          /** Ready, delayed and blocked jobs. Absent after ten minutes without a worker or a request for the queue. */
+          readonly waiting?: number;
+        };
       }>;
       /** In the last step. */
       readonly busiestTopics: ReadonlyArray<{
@@ -1275,6 +1282,16 @@ export interface RestTypes {
         /** On its leader; -1 if unknown. */
         readonly sizeBytes: number;
       }>;
+    };
+  };
+  readonly listOwnPermissions: {
+    readonly input: {
+      readonly resourceType: 'topic' | 'group' | 'cluster' | 'transactionalId' | 'delegationToken' | 'user' | 'key' | 'election' | 'lock' | 'subject';
+      /** The cluster is named `kafka-cluster`. Default: at least one resource of the type. */
+      readonly resourceName?: string | undefined;
+    };
+    readonly answer: {
+      readonly operations: ReadonlyArray<'read' | 'write' | 'create' | 'delete' | 'alter' | 'describe' | 'describeConfigs' | 'alterConfigs'>;
     };
   };
   readonly listQueues: {

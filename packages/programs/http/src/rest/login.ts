@@ -1,6 +1,7 @@
-/** The caller's login, and the sessions of browsers. */
+/** The caller's login and permissions, and the sessions of browsers. */
 import { HttpError } from '@ottla/http-guards';
-import { flag, integer, list, members, type Operation, text } from './operation.ts';
+import { AclResourceType } from '@ottla/metadata-core';
+import { choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 
 const describeLogin: Operation = {
   id: 'describeLogin',
@@ -24,6 +25,34 @@ const describeLogin: Operation = {
       nodeId: node.nodeId,
       version: node.version,
     };
+  },
+};
+
+const operations = [
+  'read',
+  'write',
+  'create',
+  'delete',
+  'alter',
+  'describe',
+  'describeConfigs',
+  'alterConfigs',
+] as const;
+
+const listOwnPermissions: Operation = {
+  id: 'listOwnPermissions',
+  method: 'get',
+  path: '/login/permissions',
+  rights: [],
+  summary: 'Lists the operations that the caller may perform on a resource, whether or not it exists.',
+  query: {
+    resourceType: choice(Object.keys(AclResourceType)),
+    'resourceName?': text('The cluster is named `kafka-cluster`. Default: at least one resource of the type.'),
+  },
+  answer: members({ operations: list(choice(operations)) }),
+  run: async ({ c, input: { resourceType, resourceName } }) => {
+    const permitted = await c.var.node.permits(c.var.caller, operations, resourceType, resourceName);
+    return { operations: operations.filter((_, index) => permitted[index]) };
   },
 };
 
@@ -51,4 +80,4 @@ const logOut: Operation = {
   run: async ({ c }) => c.header('set-cookie', c.var.sessions.end(c.env.incoming)),
 };
 
-export const loginOperations: readonly Operation[] = [describeLogin, logIn, logOut];
+export const loginOperations: readonly Operation[] = [describeLogin, listOwnPermissions, logIn, logOut];

@@ -197,10 +197,10 @@ const describeHistory: Operation = {
   rights: ['describe topic', 'describe group'],
   rightsNote:
     'Needed only for the topics and groups in the request. Totals omit any others that the user may not describe.',
-  summary: 'Returns throughput and lag in the last hour.',
+  summary: 'Returns throughput and lag in the last hour, and the jobs of a queue.',
   query: {
     'topic?': name('Only the writes to this topic, and the lag in it.'),
-    'group?': name('Only the lag of this group.'),
+    'group?': name('Only the lag of this group. With `topic`, the points also have the jobs of that queue.'),
     'node?': integer(
       'Only the writes that this broker has led, and the groups that it has coordinated.',
       0,
@@ -210,7 +210,18 @@ const describeHistory: Operation = {
   answer: members({
     stepMs: integer('The time between two points.'),
     points: list(
-      members({ timeMs: integer(), ...rate, lag: integer('In offsets, so markers and removed records count too.') }),
+      members({
+        timeMs: integer(),
+        ...rate,
+        lag: integer('In offsets, so markers and removed records count too.'),
+        'jobs?': members({
+          completedPerSecond: { type: 'number' },
+          failedPerSecond: { type: 'number', description: 'Jobs that failed permanently.' },
+          'waiting?': integer(
+            'Ready, delayed and blocked jobs. Absent after ten minutes without a worker or a request for the queue.',
+          ),
+        }),
+      }),
       'The oldest first.',
     ),
     busiestTopics: list(members({ topic: text(), ...rate }), 'In the last step.'),

@@ -92,7 +92,7 @@ export type RegistryFunctions = Omit<RegistryAccess, 'list' | 'decode' | 'encode
 export interface NodeFunctions
   extends CallFunctions,
     RegistryFunctions,
-    Pick<NodeAccess, 'topicConfig' | 'topicId' | 'whyNotPrimary' | 'topicAccess' | 'reportLive'> {
+    Pick<NodeAccess, 'permits' | 'topicConfig' | 'topicId' | 'whyNotPrimary' | 'topicAccess' | 'reportLive'> {
   readRequest(requestId: number): Promise<BodyPart>;
   identify(requestId: number, authorization: string | undefined): Promise<Login>;
   /** A request has one listing, which ends with it. */

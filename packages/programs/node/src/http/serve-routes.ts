@@ -87,6 +87,7 @@ function accessOf(
       throw new HttpError(login.status, login.message, { headers: login.headers ?? {} });
     },
     networkOf: (caller) => network.of(caller),
+    permits: (...parameters) => link.ask('permits', ...parameters),
     topicConfig: (topic) => link.ask('topicConfig', topic),
     topicId: (topic) => link.ask('topicId', topic),
     whyNotPrimary: () => link.ask('whyNotPrimary'),

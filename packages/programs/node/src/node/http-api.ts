@@ -170,6 +170,14 @@ export class HttpApi {
         if (exchange !== undefined) exchange.listing = new OpenListing(view, listing, page);
       },
       readListing: (id) => this.#exchanges.get(id)?.listing?.step() ?? { items: [], isLast: true },
+      permits: async (caller, operations, kind, name) => {
+        const { authorizer } = broker.admission;
+        return operations.map((operation) =>
+          name === undefined
+            ? authorizer.permitsAny(caller, operation, kind)
+            : authorizer.permits(caller, operation, { kind, name }),
+        );
+      },
       topicConfig: async (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
       topicId: async (topic) => metadata.image().topicIds.get(topic) ?? '',
       whyNotPrimary: async () => {

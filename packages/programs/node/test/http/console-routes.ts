@@ -292,6 +292,7 @@ export function describeConsoleRoutes(): void {
       const page = await fetch(`http://127.0.0.1:${portOf(0)}/`, { headers: { accept: 'text/html' } });
 
       expect(await ok('GET', '/login')).toMatchObject({ isSession: false, nodeId: 1 });
+      expect((await ok('GET', '/login/permissions?resourceType=topic'))['operations']).toContain('delete');
       expect(await page.text()).toContain('<title>Ottla</title>');
       expect(page.headers.get('content-security-policy')).toContain("script-src 'self';");
       expect((await send('GET', '/')).body).toEqual({});

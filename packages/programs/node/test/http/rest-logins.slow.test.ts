@@ -62,6 +62,22 @@ it('demands a login for every operation, and none for probes and metrics', async
   for (const path of ['/readyz', '/metrics']) expect((await send(undefined, 'GET', path)).status).toBe(200);
 });
 
+it('tells a user their own permissions on one resource, or on any of a type', async () => {
+  const operationsOf = async (user: string, query: string): Promise<unknown> =>
+    ((await (await send(user, 'GET', `/api/v1/login/permissions?${query}`)).json()) as { operations: unknown })
+      .operations;
+  await admin.acls.create([reading('reader')]);
+
+  await expect
+    .poll(() => operationsOf('reader', 'resourceType=topic&resourceName=orders'))
+    .toEqual(['read', 'describe']);
+  expect(await operationsOf('reader', 'resourceType=topic')).toContain('read');
+  expect(await operationsOf('reader', 'resourceType=topic')).not.toContain('write');
+  expect(await operationsOf('reader', 'resourceType=topic&resourceName=other')).toEqual([]);
+  expect(await operationsOf('nobody', 'resourceType=topic')).toEqual([]);
+  expect(await operationsOf('admin', 'resourceType=cluster&resourceName=kafka-cluster')).toContain('alter');
+});
+
 it('applies the rights of the user on all nodes', async () => {
   const records = '/api/v1/topics/orders/records';
   await admin.acls.create([reading('reader')]);

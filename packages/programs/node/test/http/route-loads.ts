@@ -189,6 +189,7 @@ const written: Readonly<Record<string, readonly Load[]>> = {
   ],
   'DELETE /api/v1/acls': [single],
   'GET /api/v1/acls/decision': [many],
+  'GET /api/v1/login/permissions': [many],
   'DELETE /api/v1/login': [many],
 
   'GET /': [many],

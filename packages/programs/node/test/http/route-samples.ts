@@ -69,6 +69,7 @@ export const samples: Readonly<Record<string, RouteSample>> = {
   'PATCH /api/v1/users/:user': { body: { password: 'another password' } },
   'POST /api/v1/acls': { body: request },
   'DELETE /api/v1/acls': asQuery({ ...request, permission: 'allow', pattern: 'literal', host: '*' }),
+  'GET /api/v1/login/permissions': { query: '?resourceType=topic' },
   'GET /api/v1/acls/decision': asQuery(request),
   'POST /subjects/:subject': { body: schema },
   'POST /subjects/:subject/versions': {
