@@ -67,11 +67,12 @@ export class Visitor {
     });
   }
 
-  static async at(browser: Browser, url: string): Promise<Visitor> {
+  static async at(browser: Browser, url: string, timezoneId = 'UTC'): Promise<Visitor> {
     const permissions = ['clipboard-read', 'clipboard-write'];
     const context = await browser.newContext({
       viewport: { width: 1440, height: 900 },
       permissions,
+      timezoneId,
       reducedMotion: 'reduce',
     });
     await context.addInitScript(keepToasts);
@@ -91,6 +92,11 @@ export class Visitor {
 
   async press(name: string): Promise<void> {
     await this.#front.getByRole('button', { name, exact: true }).click();
+  }
+
+  /** Opens a tab of a queue's jobs, whose name ends with a count. */
+  async showJobs(state: string): Promise<void> {
+    await this.page.getByRole('group', { name: 'States' }).getByRole('button', { name: state }).click();
   }
 
   /** Types or chooses the values of fields, by their labels. */

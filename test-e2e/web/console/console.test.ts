@@ -1,6 +1,6 @@
 /**
- * The web console in Chromium: each task without logins behind a path prefix, and with logins while a node is dead. Then each page of
- * `ottla demo`. FAULT-160: markup stays text, and scripts cannot read a session.
+ * The web console in Chromium: each task without logins behind a path prefix, and with logins while a node is dead. Then daily work
+ * on a large node, and each page of `ottla demo`. FAULT-160: markup stays text, and scripts cannot read a session.
  */
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
@@ -11,6 +11,7 @@ import { isSmall } from '../../support/settings.ts';
 import { test as base } from '../../support/test.ts';
 import { adminTasks } from './admin-tasks.ts';
 import { launchBrowser, until, Visitor } from './browser.ts';
+import { dailyWork } from './daily-work.ts';
 import { decodingTasks } from './decoding-tasks.ts';
 import { startDemo } from './demo.ts';
 import { jobTasks } from './job-tasks.ts';
@@ -37,7 +38,9 @@ const withoutLogins: Tasks = {
     await keyboard.press('/');
     await keyboard.type('many-159');
     await visitor.seesRows('topics', [0], ['many-159']);
-    for (const key of ['Tab', 'Tab', 'Tab', 'Enter']) await keyboard.press(key);
+    // The checkbox, the table and its six headings are before the first row.
+    for (let stop = 0; stop < 9; stop += 1) await keyboard.press('Tab');
+    await keyboard.press('Enter');
     await visitor.page.getByRole('heading', { name: 'many-159' }).waitFor();
   },
   'the page says that its node is gone, and returns with it': async ({ visitor, cluster, inspect }) => {
@@ -143,6 +146,9 @@ if (!isSmall) {
     runTasks(browser, false, folder));
 
   test('each task works with logins, while a node is dead', ({ browser, folder }) => runTasks(browser, true, folder));
+
+  test('an administrator and a viewer find the largest topic and the newest dead job', ({ browser }) =>
+    dailyWork(browser));
 }
 
 /** The tasks are one case, because later ones depend on earlier ones. */
@@ -184,7 +190,10 @@ const tour = {
   'topics/orders-dead-letters?live=1': /"quantity":0/,
   groups: 'revenue',
   'groups/invoices': 'invoices-1',
-  'queues/emails': 'Dead letters',
+  'queues/emails': /messageId/,
+  'queues/emails?state=completed': /messageId/,
+  'queues/emails?state=dead': 'is no address',
+  'queues/emails/configs': 'backoff.delay',
   schedules: 'daily-offers',
   schemas: 'AVRO',
   'schemas/orders-value?compare=1': '"city"',
@@ -210,6 +219,9 @@ test('each page of the demo shows its part of the shop', async ({ browser }) => 
       await visitor.open(address);
       await visitor.sees(text);
       if (address === 'overview') await visitor.page.getByRole('link', { name: 'orders', exact: true }).waitFor();
+      if (address === 'queues/emails')
+        await until('the charts', () => visitor.page.locator('.job-charts .dot').count(), 3);
+      if (address === 'coordination') await visitor.sees(/Internal keys, \d+ hidden/);
       await visitor.inspect(address);
       if (index % 3 < 2) await visitor.press('Switch between light and dark');
     }

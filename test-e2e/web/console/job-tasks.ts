@@ -79,17 +79,17 @@ async function listEachState({ visitor, inspect }: Scene, queue: Queue<string>):
     { data: 'next', key: markup },
   ]);
   queue.work(render, { onError: () => undefined });
-  await visitor.open('queues/renders');
-  await visitor.press('Active');
+  await visitor.open('queues/renders?order=partition');
+  await visitor.showJobs('Active');
   await visitor.seesRows('jobs', [0, 2, 4], ['0-4 1 of 5 "<b>half</b>"']);
-  await visitor.press('Blocked');
+  await visitor.showJobs('Blocked');
   await visitor.seesRows('jobs', [0, 1, 4], [`0-5 "next"key ${markup} an earlier job with its key`]);
-  await visitor.press('Dead');
+  await visitor.showJobs('Dead');
   await visitor.seesRows('jobs', [0, 3], [`0-1 ${markup}`]);
-  await visitor.press('Completed');
+  await visitor.showJobs('Completed');
   await visitor.seesRows('jobs', [0, 2, 3], ['0-0 1 of 5 "<i>rendered</i>"']);
   await inspect('completed jobs');
-  await visitor.press('Delayed');
+  await visitor.showJobs('Delayed');
   await visitor.seesRows(
     'jobs',
     [1, 3, 4],
@@ -108,7 +108,7 @@ async function listEachState({ visitor, inspect }: Scene, queue: Queue<string>):
     await visitor.press('Find');
     await visitor.sees(text);
     assert.equal(await visitor.page.locator(':is(main, dialog) :is(img, b, i)').count(), 0);
-    if (id === '0-2') await visitor.seesRows('attempts', [0, 3], ['1 the printer does not answer']);
+    if (id === '0-2') await visitor.sees('Attempt 1 failed');
     if (id === '0-2' || id === customId) await inspect(id === customId ? 'job' : 'failed job');
     await visitor.press('Close');
   }
@@ -118,10 +118,10 @@ async function changeJobs({ visitor, admin }: Scene, queue: Queue<string>): Prom
   await queue.pause();
   await visitor.press('Promote job 0-3');
   await visitor.sees('Job 0-3 was promoted.');
-  await visitor.press('Dead');
-  await visitor.press('Redrive job 0-1');
+  await visitor.showJobs('Dead');
+  await visitor.press('Run again job 0-1');
   await visitor.sees('No dead jobs');
-  await visitor.press('Ready');
+  await visitor.showJobs('Ready');
   await visitor.seesRows('jobs', [1, 4], ['"bad" the end of the pause', '"<b>later</b>" the end of the pause']);
   await visitor.submit('Cancel job 0-3', {}, 'Job 0-3 was cancelled.');
   assert.equal((await queue.getJob('0-3'))?.state, 'cancelled');

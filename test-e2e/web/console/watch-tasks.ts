@@ -105,7 +105,7 @@ export const watchTasks: Tasks = {
       await visitor.sees('A copy in its topic is a new job');
       await visitor.press('Cancel');
       await visitor.open('queues/mails/configs?configs=share.delivery');
-      await visitor.seesRows('configs', [0, 1], ['share.delivery.count.limit 5']);
+      await visitor.seesRows('configs', [0, 1], ['attemptsshare.delivery.count.limit 5']);
       await visitor.open('topics/mails/consumers');
       await visitor.seesRows('queues', [0], ['mails']);
       await visitor.open('groups/mails');
@@ -123,7 +123,7 @@ export const watchTasks: Tasks = {
     await visitor.submit('Create schedule', typed, 'There is no time zone');
     await inspect('schedule form');
     await visitor.fill({ 'Time zone': 'Asia/Tokyo' });
-    await visitor.confirm(/next run is at \d+-02-28 15:00:00 UTC/);
+    await visitor.confirm(/next run is at \d+-02-28 15:00:00 local time/);
     await visitor.seesRows('schedules', [0, 1, 2, 3], [`leap idle 0 0 29 2 * Asia/Tokyo ${markup}`]);
     await inspect('schedules');
     await visitor.submit('Create schedule', typed, 'has a schedule leap');

@@ -1,8 +1,8 @@
-/** The frame of all pages: login, navigation, and the page of each address. */
+/** The frame of all pages: the login, and the page of each address. */
 
-import { Component, type ReactNode, useEffect, useRef } from 'react';
-import { link, useAddress } from './address.ts';
-import { ApiError, send, statusOf, useApi } from './api.ts';
+import { Component, type ReactNode, useEffect, useRef, useState } from 'react';
+import { useAddress } from './address.ts';
+import { ApiError, statusOf, useApi } from './api.ts';
 import type { RestAnswer } from './generated/rest-types.ts';
 import { AccessPage } from './pages/access.tsx';
 import { BalancerPage } from './pages/balancer.tsx';
@@ -22,33 +22,15 @@ import { StoragePage } from './pages/storage.tsx';
 import { TopicPage } from './pages/topic.tsx';
 import { TopicsPage } from './pages/topics.tsx';
 import { TransactionsPage } from './pages/transactions.tsx';
+import { switchZone } from './preferences.ts';
 import { loginPath } from './request.ts';
-import { switchTheme } from './theme.ts';
-import { QuickAction } from './ui/dialog.tsx';
-import { Brand, Icon } from './ui/icon.tsx';
+import { Sidebar } from './sidebar.tsx';
+import { zone } from './time-zone.ts';
 import { Page } from './ui/page.tsx';
 import { Empty, Failure, Loading, Notice } from './ui/states.tsx';
 import { Toast } from './ui/toast.tsx';
 
 type Login = RestAnswer<'describeLogin'>;
-
-const sections = [
-  ['overview', 'Overview'],
-  ['topics', 'Topics'],
-  ['groups', 'Groups'],
-  ['queues', 'Queues'],
-  ['schedules', 'Schedules'],
-  ['schemas', 'Schemas'],
-  ['connectors', 'Connectors'],
-  ['transactions', 'Transactions'],
-  ['coordination', 'Coordination'],
-  ['nodes', 'Nodes'],
-  ['balancer', 'Balancer'],
-  ['storage', 'Storage'],
-  ['mirrors', 'Mirrors'],
-  ['standby', 'Standby'],
-  ['access', 'Access'],
-] as const;
 
 function pageAt([section = '', name = '', view = '']: readonly string[]): ReactNode {
   switch (section) {
@@ -108,6 +90,7 @@ function Frame({ login, isDisconnected }: { readonly login: Login; readonly isDi
   const { path } = useAddress();
   const main = useRef<HTMLElement>(null);
   const page = path.slice(0, 2).join('/');
+  const [shownZone, setShownZone] = useState(zone);
   const shownPage = useRef(page);
   useEffect(() => {
     if (shownPage.current !== page) main.current?.focus({ preventScroll: true });
@@ -123,58 +106,16 @@ function Frame({ login, isDisconnected }: { readonly login: Login; readonly isDi
       <button type="button" className="skip" onClick={() => main.current?.focus()}>
         Skip to the content
       </button>
-      <aside>
-        <Brand />
-        <nav aria-label="Sections">
-          {sections.map(([name, title]) => (
-            <a key={name} href={link([name])} aria-current={name === (path[0] || 'overview') ? 'page' : undefined}>
-              <Icon name={name} />
-              {title}
-            </a>
-          ))}
-        </nav>
-        <Account login={login} />
-      </aside>
+      <Sidebar login={login} onZone={() => setShownZone(switchZone())} />
       <main ref={main} tabIndex={-1}>
         {isDisconnected && (
           <Notice tone="bad">
             Disconnected: node {login.nodeId} does not answer. The page shows its last data, and reconnects by itself.
           </Notice>
         )}
-        <Guard key={page}>{pageAt(path)}</Guard>
+        <Guard key={`${shownZone} ${page}`}>{pageAt(path)}</Guard>
       </main>
       <Toast />
-    </div>
-  );
-}
-
-function Account({ login }: { readonly login: Login }): ReactNode {
-  const logOut = async (): Promise<string> => {
-    await send('DELETE', loginPath);
-    location.reload();
-    return 'Logged out.';
-  };
-  return (
-    <div className="account">
-      <div>
-        <strong>{login.user ?? 'No login'}</strong>
-        {login.groups?.length === 0 && <small>No groups</small>}
-        {login.groups !== undefined && login.groups.length > 0 && (
-          <details>
-            <summary>Your groups ({login.groups.length})</summary>
-            {login.groups.map((group) => (
-              <div key={group}>{group}</div>
-            ))}
-          </details>
-        )}
-        <small>
-          Node {login.nodeId} · {login.version}
-        </small>
-      </div>
-      <button type="button" className="quiet" aria-label="Switch between light and dark" onClick={switchTheme}>
-        <Icon name="theme" />
-      </button>
-      {login.isSession && <QuickAction label="Log out" run={logOut} />}
     </div>
   );
 }

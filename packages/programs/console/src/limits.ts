@@ -24,5 +24,9 @@ export const historyRefreshMs = 5_000;
 export const storageRefreshMs = 10_000;
 /** Milliseconds between two checks whether a topic still has its index by key. */
 export const indexRefreshMs = 60_000;
+/** Milliseconds between two requests for the user's permissions on a resource. A button follows a changed ACL within this time. */
+export const permissionsRefreshMs = 30_000;
+/** Milliseconds between two requests for the figures of all topics or groups, while their list is sorted by one. */
+export const sortedRefreshMs = 10_000;
 /** Pairs of lines that a comparison tries. Above: all lines between the common start and end count as changed. */
 export const diffPairsMax = 4_000_000;

@@ -3,12 +3,12 @@ import { QueryClientProvider } from '@tanstack/react-query';
 import { createRoot } from 'react-dom/client';
 import { messageOf, queries } from './api.ts';
 import { App } from './app.tsx';
+import { applyPreferences } from './preferences.ts';
 import { finishSignIn } from './sign-in.ts';
-import { applyTheme, storedTheme } from './theme.ts';
 import { ignoreHeldEnter } from './ui/dialog.tsx';
 
 addEventListener('keydown', ignoreHeldEnter, { capture: true });
-applyTheme(storedTheme());
+applyPreferences();
 void finishSignIn()
   .then(() => undefined, messageOf)
   .then((signInFailure) =>

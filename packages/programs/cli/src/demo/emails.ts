@@ -1,4 +1,4 @@
-/** The queue of the demo's shop. It has jobs in each state: running, waiting for a retry or a delay, and dead. */
+/** The queue of the demo's shop. It has jobs in each state: running, waiting for a retry or a delay, completed and dead. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '@ottla/base';
 import { type Job, type NewJob, Queue, RejectJobError } from '@ottla/queue';
@@ -30,6 +30,7 @@ export function createEmails(client: { readonly bootstrapServers: string }): Ema
     clientId: 'mailer',
     attempts: 3,
     backoff: { delay: '5s' },
+    keep: { completed: { count: 1_000 } },
     logger: silentLogger,
   });
   return {
@@ -50,8 +51,9 @@ function jobsOf({ id, customer }: Ordered): NewJob<Email>[] {
   return id % 40 === 0 ? [confirmation, { data: { kind: 'review', to, order: id }, delay: '2m' }] : [confirmation];
 }
 
-async function send({ data: { to, order = 1 }, attempt, signal }: Job<Email>): Promise<void> {
+async function send({ data: { to, order = 1 }, attempt, signal }: Job<Email>): Promise<{ messageId: string }> {
   if (to.endsWith('@')) throw new RejectJobError(`"${to}" is no address`);
   await sleep(sendMs, undefined, { signal });
   if (order % 28 === 0 && attempt === 1) throw new Error('the mail server is busy');
+  return { messageId: `<order-${order}@shop.example.com>` };
 }

@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { link, queryOf } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
+import { onCluster } from '../permissions.ts';
 import { visible } from '../text/bytes.ts';
 import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, type Values } from '../ui/fields.tsx';
@@ -40,7 +41,9 @@ const reasons = {
 export function AccessPage({ view }: { readonly view: string }): ReactNode {
   const ofAcls = (
     <>
-      <Opener label="Check access">{(close) => <CheckAccess onClose={close} />}</Opener>
+      <Opener label="Check access" needs={[onCluster('describe')]}>
+        {(close) => <CheckAccess onClose={close} />}
+      </Opener>
       <CreateAcl />
     </>
   );
@@ -104,7 +107,14 @@ function CreateUser(): ReactNode {
     return `Created user ${name}.`;
   };
   return (
-    <Action label="Create user" look="primary" title="Create a user" submit="Create" run={run}>
+    <Action
+      label="Create user"
+      needs={[onCluster('alter')]}
+      look="primary"
+      title="Create a user"
+      submit="Create"
+      run={run}
+    >
       <Field label="Name" name="name" required hint="A new user has no rights until an ACL gives some." />
       <NewPassword />
     </Action>
@@ -126,6 +136,7 @@ function UserActions({ name }: { readonly name: string }): ReactNode {
     <>
       <Action
         label="Change password"
+        needs={[onCluster('alter')]}
         about={`of ${name}`}
         look="quiet"
         title={`Change the password of ${name}`}
@@ -138,6 +149,7 @@ function UserActions({ name }: { readonly name: string }): ReactNode {
       <Action
         label="Delete"
         about={name}
+        needs={[onCluster('alter')]}
         look="quiet danger"
         title={`Delete user ${name}`}
         loss="The password is lost, and all connections of the user end. Its ACLs and quotas stay."
@@ -167,6 +179,7 @@ function Acls(): ReactNode {
       <Action
         label="Delete"
         about={ruleOf(acl)}
+        needs={[onCluster('alter')]}
         look="quiet danger"
         title="Delete an ACL"
         loss={`This deletes the rule "${ruleOf(acl)}". ${effect}`}
@@ -256,7 +269,14 @@ function CreateAcl(): ReactNode {
     return 'Created the ACL.';
   };
   return (
-    <Action label="Create ACL" look="primary" title="Create an ACL" submit="Create" run={run}>
+    <Action
+      label="Create ACL"
+      needs={[onCluster('alter')]}
+      look="primary"
+      title="Create an ACL"
+      submit="Create"
+      run={run}
+    >
       <RequestFields withAll />
       <Row>
         <Select label="Permission" name="permission" choices={['allow', 'deny']} />

@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 import { path, send, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
+import { onCluster } from '../permissions.ts';
 import { count, counted, duration, sentence, size, unknown } from '../text/format.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
 import { Select, type Values } from '../ui/fields.tsx';
@@ -72,7 +73,13 @@ function Actions({ mode, paused }: Status): ReactNode {
   const message = paused ? 'Resumed the balancer.' : 'Paused the balancer. Its running moves continue.';
   return (
     <>
-      <Action label="Set mode" title="The mode of the balancer" submit="Save" run={setMode}>
+      <Action
+        label="Set mode"
+        needs={[onCluster('alterConfigs')]}
+        title="The mode of the balancer"
+        submit="Save"
+        run={setMode}
+      >
         <Select
           label="Mode"
           name="mode"
@@ -81,7 +88,11 @@ function Actions({ mode, paused }: Status): ReactNode {
           hint="It overrides balancer.mode in the settings of the nodes."
         />
       </Action>
-      <QuickAction label={paused ? 'Resume' : 'Pause'} run={() => set({ 'balancer.paused': !paused }, message)} />
+      <QuickAction
+        label={paused ? 'Resume' : 'Pause'}
+        needs={[onCluster('alterConfigs')]}
+        run={() => set({ 'balancer.paused': !paused }, message)}
+      />
     </>
   );
 }
@@ -173,7 +184,15 @@ function ManualTopics({ manualTopics }: Status): ReactNode {
     const loss =
       'The cluster forgets that these partitions were placed by hand, so the balancer may move them to other brokers.';
     return (
-      <Action label="Adopt" about={topic} look="quiet" title={`Give ${topic} to the balancer`} loss={loss} run={run} />
+      <Action
+        label="Adopt"
+        needs={[onCluster('alter')]}
+        about={topic}
+        look="quiet"
+        title={`Give ${topic} to the balancer`}
+        loss={loss}
+        run={run}
+      />
     );
   };
   return (

@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 import { send, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
+import type { Permission } from '../permissions.ts';
 import { visible } from '../text/bytes.ts';
 import { refuseShortRetention } from '../text/configs.ts';
 import { duration, size } from '../text/format.ts';
@@ -23,11 +24,17 @@ interface Owner {
   readonly topic?: string;
   /** Only the configs whose names match. */
   readonly names?: RegExp;
+  /** The names that configs have as options of the SDK. Those configs are listed first, in this order. */
+  readonly options?: ReadonlyMap<string, string>;
+  /** The permissions for a change. */
+  readonly needs: readonly Permission[];
 }
 
 export function Configs(owner: Owner): ReactNode {
   const query = useApi<RestAnswer<'describeTopicConfigs'>>(owner.target);
   const isOwn = ({ source }: Config): number => Number(source === owner.source);
+  const ofOptions = [...(owner.options?.keys() ?? [])];
+  const rankOf = ({ name }: Config): number => (ofOptions.includes(name) ? ofOptions.indexOf(name) : ofOptions.length);
   return (
     <Loaded query={query}>
       {({ configs }) => (
@@ -35,11 +42,11 @@ export function Configs(owner: Owner): ReactNode {
           noun="configs"
           rows={configs
             .filter(({ name }) => owner.names?.test(name) ?? true)
-            .sort((one, other) => isOwn(other) - isOwn(one))}
-          textOf={({ name }) => name}
+            .sort((one, other) => rankOf(one) - rankOf(other) || isOwn(other) - isOwn(one))}
+          textOf={({ name }) => `${name} ${owner.options?.get(name) ?? ''}`}
           hint=""
           columns={[
-            ['Name', ({ name, documentation }) => <code title={documentation}>{name}</code>],
+            ['Name', (config) => <ConfigName config={config} option={owner.options?.get(config.name)} />],
             ['Value', (config) => <ConfigValue config={config} />, 'wide'],
             [
               'Set by',
@@ -58,6 +65,17 @@ export function Configs(owner: Owner): ReactNode {
   );
 }
 
+function ConfigName({ config, option }: { readonly config: Config; readonly option: string | undefined }): ReactNode {
+  return (
+    <>
+      <div>
+        <code title={config.documentation}>{option ?? config.name}</code>
+      </div>
+      {option !== undefined && <small>{config.name}</small>}
+    </>
+  );
+}
+
 function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: Config }): ReactNode {
   if (value === '') return <Badge>empty</Badge>;
   const number = Number(value);
@@ -72,6 +90,7 @@ function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: 
 
 function EditConfig({ owner, config }: { readonly owner: Owner; readonly config: Config }): ReactNode {
   const { name, value, documentation, source } = config;
+  const title = owner.options?.get(name) ?? name;
   const changeOf = (values: Values): Record<string, string | null> => {
     const change = { [name]: values('value').trim() || null };
     refuseShortRetention(change);
@@ -79,7 +98,7 @@ function EditConfig({ owner, config }: { readonly owner: Owner; readonly config:
   };
   const save = async (values: Values): Promise<string> => {
     await send('PATCH', owner.target, { body: changeOf(values) });
-    return `Changed ${name}.`;
+    return `Changed ${title}.`;
   };
   const loss = /^(log\.)?(retention\.|cleanup\.policy)/.test(name)
     ? {
@@ -88,9 +107,10 @@ function EditConfig({ owner, config }: { readonly owner: Owner; readonly config:
     : {};
   const form = {
     label: 'Edit',
-    about: name,
+    about: title,
+    needs: owner.needs,
     look: 'quiet',
-    title: `Edit ${name}`,
+    title: `Edit ${title}`,
     submit: 'Save',
     run: save,
     ...loss,

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, statusOf, useApi } from '../api.ts';
 import type { ConnectorStatus, ExpandedConnector, StateOf } from '../generated/connect-types.ts';
+import type { Permission } from '../permissions.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, sentence, unknown } from '../text/format.ts';
 import { Action, Opener, QuickAction } from '../ui/dialog.tsx';
@@ -32,10 +33,13 @@ const warningsOf = ({ tasks }: ConnectorStatus): string[] => [
   ...new Set(tasks.flatMap(({ warnings = [] }) => warnings)),
 ];
 
+/** A worker requires it on the keys below `/connect/GROUP/`, but the console does not know the worker's group. */
+const managesConnectors: readonly Permission[] = [['write', 'key']];
+
 export function ConnectorsPage(): ReactNode {
   const query = useApi<Record<string, ExpandedConnector>>('connect/connectors?expand=status&expand=info');
   const create = query.data && (
-    <Opener label="Create connector" look="primary">
+    <Opener label="Create connector" needs={managesConnectors} look="primary">
       {(close) => <ConnectorForm onClose={close} />}
     </Opener>
   );
@@ -190,6 +194,7 @@ function Actions({
     <>
       <Action
         label="Delete connector"
+        needs={managesConnectors}
         look="danger"
         title={`Delete connector ${name}`}
         submit="Delete"
@@ -198,10 +203,15 @@ function Actions({
       />
       <QuickAction
         label={isHalted ? 'Resume' : 'Pause'}
+        needs={managesConnectors}
         run={isHalted ? call('PUT', '/resume', 'Resumed') : call('PUT', '/pause', 'Paused')}
       />
-      <QuickAction label="Restart" run={call('POST', '/restart?includeTasks=true', 'Restarted')} />
-      <Opener label="Edit" look="primary">
+      <QuickAction
+        label="Restart"
+        needs={managesConnectors}
+        run={call('POST', '/restart?includeTasks=true', 'Restarted')}
+      />
+      <Opener label="Edit" needs={managesConnectors} look="primary">
         {(close) => <ConnectorForm existing={{ ...config, name }} onClose={close} />}
       </Opener>
     </>

@@ -1,14 +1,14 @@
 /** The groups and queues that read a topic. */
 import type { ReactNode } from 'react';
 import { path, useApi } from '../api.ts';
-import { count, sumOf } from '../text/format.ts';
+import { sumOf } from '../text/format.ts';
 import { Card, NameLink } from '../ui/page.tsx';
 import { Incomplete, Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { List, numberColumn } from '../ui/table.tsx';
 import { GroupState } from './groups.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { QueueList, type Queues } from './queues.tsx';
-import { behindText, type Lags, lagText } from './summaries.ts';
+import { type GroupLag, type Lags, lagColumnsOf } from './summaries.ts';
 
 /** Each request visits every group. */
 const slowMs = 5_000;
@@ -43,11 +43,10 @@ export function Consumers({ topic }: { readonly topic: string }): ReactNode {
                 textOf={({ groupId }) => groupId}
                 hint="A group is listed when it has a member or a committed offset in this topic."
                 columns={[
-                  ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />, 'wide'],
-                  ['State', ({ state }) => <GroupState state={state} />],
-                  ['Members', ({ memberCount }) => count(memberCount), 'number'],
-                  ['Lag', lagText, 'number'],
-                  ['Behind by', behindText, 'number'],
+                  ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />, 'wide', ({ groupId }) => groupId],
+                  ['State', ({ state }) => <GroupState state={state} />, undefined, ({ state }) => state],
+                  numberColumn<GroupLag>('Members', ({ memberCount }) => memberCount),
+                  ...lagColumnsOf<GroupLag>((group) => group),
                 ]}
               />
             </>

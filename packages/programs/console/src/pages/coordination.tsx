@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { go, linkWith, queryOf, useAddress } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
+import { onCluster } from '../permissions.ts';
 import { base64Of, bytesOf, visible } from '../text/bytes.ts';
 import { count, duration } from '../text/format.ts';
 import { DataView, Preview } from '../ui/code.tsx';
@@ -16,12 +17,15 @@ import { List } from '../ui/table.tsx';
 type Contest = RestAnswer<'listLocks'>['locks'][number];
 
 const tabs = { keys: 'Keys', locks: 'Locks', elections: 'Elections' };
+/** Connect, the outbox and throttled moves keep their state below these paths. */
+const isInternal = (key: { readonly path: string }): boolean =>
+  /^\/(connect|connect-keys|ottla|ottla-outbox)\//.test(key.path);
 const tooMany = (isComplete: boolean): string | undefined =>
   isComplete ? undefined : 'There are more; type a longer prefix';
 
 export function CoordinationPage({ view }: { readonly view: string }): ReactNode {
   const create = (
-    <Opener label="Create key" look="primary">
+    <Opener label="Create key" needs={[['write', 'key']]} look="primary">
       {(close) => <KeyForm onClose={close} />}
     </Opener>
   );
@@ -54,6 +58,18 @@ function Keys(): ReactNode {
   const { query: address } = useAddress();
   const query = useApi<RestAnswer<'listKeys'>>(`api/v1/keys${queryOf({ prefix: address.get('prefix') ?? '' })}`);
   const opened = address.get('key');
+  const withInternal = address.has('internal');
+  const hidden = withInternal ? 0 : (query.data?.keys.filter(isInternal).length ?? 0);
+  const tools = (
+    <label className="check">
+      <input
+        type="checkbox"
+        checked={withInternal}
+        onChange={() => go(linkWith({ internal: withInternal ? undefined : 1 }))}
+      />
+      Internal keys{hidden > 0 && `, ${count(hidden)} hidden`}
+    </label>
+  );
   return (
     <>
       {(address.has('prefix') || query.error !== null || query.data?.isComplete === false) && <Prefix />}
@@ -63,7 +79,8 @@ function Keys(): ReactNode {
             <Incomplete because={tooMany(isComplete)} />
             <List
               noun="keys"
-              rows={keys}
+              rows={keys.filter((key) => withInternal || !isInternal(key))}
+              tools={tools}
               textOf={(key) => key.path}
               hint="Keys hold small values, such as settings, that programs watch."
               columns={[
@@ -114,13 +131,16 @@ function KeyDrawer({ name }: { readonly name: string }): ReactNode {
               <div className="actions">
                 <Action
                   label="Delete key"
+                  needs={[['delete', 'key', name]]}
                   look="danger"
                   title={`Delete key ${name}`}
                   submit="Delete"
                   loss="Its value is lost, and programs that watch it see the deletion."
                   run={remove}
                 />
-                <Opener label="Edit">{(done) => <KeyForm existing={key} onClose={done} />}</Opener>
+                <Opener label="Edit" needs={[['write', 'key', name]]}>
+                  {(done) => <KeyForm existing={key} onClose={done} />}
+                </Opener>
               </div>
             </>
           )}
@@ -196,7 +216,11 @@ function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode
                 ['Token', ({ leader }) => count(leader.token), 'number'],
                 ['Waiting', ({ waitingCount }) => count(waitingCount), 'number'],
                 // Another session is another button, so that an open dialog cannot end the successor.
-                ['Actions', (contest) => <EndSession key={contest.leader.sessionId} contest={contest} />, 'actions'],
+                [
+                  'Actions',
+                  (contest) => <EndSession key={contest.leader.sessionId} kind={kind} contest={contest} />,
+                  'actions',
+                ],
               ]}
             />
           </>
@@ -206,7 +230,14 @@ function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode
   );
 }
 
-function EndSession({ contest: { name, leader } }: { readonly contest: Contest }): ReactNode {
+/** A user who may take the lock or campaign may be the owner of the session, who can always end it. */
+function EndSession({
+  kind,
+  contest: { name, leader },
+}: {
+  readonly kind: 'locks' | 'elections';
+  readonly contest: Contest;
+}): ReactNode {
   const run = async (): Promise<string> => {
     await send('DELETE', path`api/v1/sessions/${leader.sessionId}`);
     return `Ended session ${leader.sessionId}.`;
@@ -215,6 +246,8 @@ function EndSession({ contest: { name, leader } }: { readonly contest: Contest }
   return (
     <Action
       label="End session"
+      needs={[onCluster('alter')]}
+      orNeeds={['write', kind === 'locks' ? 'lock' : 'election', name]}
       about={`of ${name}`}
       look="quiet danger"
       title={`End session ${leader.sessionId}`}

@@ -1,21 +1,25 @@
 /** Consumer groups. */
 
+import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
+import { pageRows, sortedRefreshMs } from '../limits.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, duration, sumOf, unknown } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
-import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
-import { List, Listing, Table } from '../ui/table.tsx';
+import { useSorting } from '../ui/sorting.ts';
+import { Badge, Incomplete, Loaded, Notice, SortFailure } from '../ui/states.tsx';
+import { type Column, List, Listing, numberColumn, Table } from '../ui/table.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { type Place, ResetOffsets } from './offset-reset.tsx';
-import { behindText, type GroupLag, type Lags, lagText, repeated } from './summaries.ts';
+import { behindText, type GroupLag, type Lags, lagColumnsOf, lagText, repeated } from './summaries.ts';
 
 type GroupSummary = RestAnswer<'listGroups'>['groups'][number];
 export type Group = RestAnswer<'describeGroup'>;
+type Offset = Group['offsets'][number];
 
 export function GroupState({ state }: { readonly state: string }): ReactNode {
   return <Badge tone={state === 'Stable' ? 'good' : state === 'Empty' ? 'neutral' : 'warning'}>{state}</Badge>;
@@ -23,11 +27,24 @@ export function GroupState({ state }: { readonly state: string }): ReactNode {
 
 const isQueue = ({ protocolType }: GroupSummary): boolean => protocolType === 'share';
 
+/** The columns whose values need a description of each group. */
+const describedColumns = ['topics', 'members', 'lag', 'behind-by'];
+
 export function GroupsPage(): ReactNode {
   const query = useApi<RestAnswer<'listGroups'>>('api/v1/groups');
+  const sortsByLags = describedColumns.includes(useSorting('groups').name);
+  const ids = query.data?.groups.map(({ groupId }) => groupId) ?? [];
+  const lags = useQuery({
+    queryKey: ['lags of all groups'],
+    queryFn: ({ signal }) => lagsOf(ids, signal),
+    enabled: sortsByLags && query.data !== undefined,
+    refetchInterval: sortedRefreshMs,
+  });
+  const columns = columnsOf(lags.data);
   return (
     <Page title="Groups">
       <Card>
+        <SortFailure error={sortsByLags ? lags.error : null} />
         <Loaded query={query}>
           {({ groups, incompleteBecause }) => (
             <>
@@ -36,9 +53,10 @@ export function GroupsPage(): ReactNode {
                 noun="groups"
                 rows={groups}
                 textOf={({ groupId, state }) => `${groupId} ${state}`}
+                columns={columns}
                 hint="A group appears when a consumer joins it, or commits an offset."
               >
-                {(rows) => <GroupTable groups={rows} />}
+                {(rows) => <GroupTable groups={rows} columns={sortsByLags ? columns : undefined} />}
               </Listing>
             </>
           )}
@@ -48,43 +66,58 @@ export function GroupsPage(): ReactNode {
   );
 }
 
-function GroupTable({ groups }: { readonly groups: readonly GroupSummary[] }): ReactNode {
-  const ids = groups.map(({ groupId }) => groupId);
-  const lags = useApi<Lags>(`api/v1/cluster/lags?${repeated('group', ids)}`).data;
-  const of = (group: GroupSummary): GroupLag | undefined =>
-    lags?.groups.find(({ groupId }) => groupId === group.groupId);
-  const complete = (group: GroupSummary): GroupLag | undefined => (isQueue(group) ? undefined : of(group));
+const lagsPath = (ids: readonly string[]): string => `api/v1/cluster/lags?${repeated('group', ids)}`;
+
+/** One response has a limited number of groups, so this asks for one page after the other. */
+async function lagsOf(ids: readonly string[], signal: AbortSignal): Promise<readonly GroupLag[]> {
+  const all: GroupLag[] = [];
+  for (let start = 0; start < ids.length; start += pageRows) {
+    const { groups, incompleteBecause } = await send<Lags>('GET', lagsPath(ids.slice(start, start + pageRows)), {
+      signal,
+    });
+    if (incompleteBecause !== undefined && groups.length === 0) throw new Error(incompleteBecause);
+    all.push(...groups);
+  }
+  return all;
+}
+
+interface GroupTableProps {
+  readonly groups: readonly GroupSummary[];
+  /** With the lags of all groups. Without them, only the groups on this page are described. */
+  readonly columns: readonly Column<GroupSummary>[] | undefined;
+}
+
+function GroupTable({ groups, columns }: GroupTableProps): ReactNode {
+  const lags = useApi<Lags>(columns ? undefined : lagsPath(groups.map(({ groupId }) => groupId))).data;
   return (
-    <Table
-      label="groups"
-      rows={groups}
-      keyOf={({ groupId }) => groupId}
-      columns={[
-        ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />],
-        [
-          'State',
-          (group) => (
-            <>
-              <GroupState state={group.state} />
-              {isQueue(group) && <Badge tone="accent">queue</Badge>}
-            </>
-          ),
-        ],
-        [
-          'Topics',
-          (group) =>
-            of(group)
-              ?.topics.slice(0, 5)
-              .join(', ')
-              .concat((of(group)?.topics.length ?? 0) > 5 ? ', …' : ''),
-          'wide',
-        ],
-        ['Members', (group) => count(of(group)?.memberCount), 'number'],
-        ['Lag', (group) => lagText(complete(group)), 'number'],
-        ['Behind by', (group) => behindText(complete(group)), 'number'],
-      ]}
-    />
+    <Table label="groups" rows={groups} keyOf={({ groupId }) => groupId} columns={columns ?? columnsOf(lags?.groups)} />
   );
+}
+
+function columnsOf(lags: readonly GroupLag[] | undefined): Column<GroupSummary>[] {
+  const byId = new Map(lags?.map((one) => [one.groupId, one]));
+  const of = ({ groupId }: GroupSummary): GroupLag | undefined => byId.get(groupId);
+  const topicsOf = (group: GroupSummary): string | undefined => {
+    const topics = of(group)?.topics;
+    return topics && [...topics.slice(0, 5), ...(topics.length > 5 ? ['…'] : [])].join(', ');
+  };
+  return [
+    ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />, undefined, ({ groupId }) => groupId],
+    [
+      'State',
+      (group) => (
+        <>
+          <GroupState state={group.state} />
+          {isQueue(group) && <Badge tone="accent">queue</Badge>}
+        </>
+      ),
+      undefined,
+      ({ state }) => state,
+    ],
+    ['Topics', topicsOf, 'wide', topicsOf],
+    numberColumn('Members', (group) => of(group)?.memberCount),
+    ...lagColumnsOf<GroupSummary>((group) => (isQueue(group) ? undefined : of(group))),
+  ];
 }
 
 export function GroupPage({ name }: { readonly name: string }): ReactNode {
@@ -99,6 +132,7 @@ export function GroupPage({ name }: { readonly name: string }): ReactNode {
     <>
       <Action
         label="Delete group"
+        needs={[['delete', 'group', name]]}
         look="danger"
         title={`Delete group ${name}`}
         submit="Delete"
@@ -152,7 +186,7 @@ function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly 
     unknownBecause,
     uncommitted: offsets.filter(({ offset }) => offset < 0).length,
   };
-  const next = ({ topic, partition, offset }: Group['offsets'][number]): ReactNode =>
+  const next = ({ topic, partition, offset }: Offset): ReactNode =>
     offset < 0 ? (
       unknown
     ) : (
@@ -179,13 +213,13 @@ function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly 
           textOf={nameOf}
           hint="The group has committed none."
           columns={[
-            ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
-            ['Partition', ({ partition }) => partition, 'number'],
+            ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />, undefined, ({ topic }) => topic],
+            numberColumn<Offset>('Partition', ({ partition }) => partition, String),
             ['Client', (place) => visible(owners.get(nameOf(place)) ?? unknown)],
             ['Committed', next, 'number'],
-            ['End', ({ endOffset }) => count(endOffset), 'number'],
-            ['Lag', ({ lag }) => count(lag), 'number'],
-            ['Behind by', (one) => duration(one.lagMs), 'number'],
+            numberColumn<Offset>('End', ({ endOffset }) => endOffset),
+            numberColumn<Offset>('Lag', ({ lag }) => lag),
+            numberColumn<Offset>('Behind by', ({ lagMs: ms }) => ms, duration),
             ['Actions', (place) => <ResetOffsets group={groupId} places={offsets} only={place} />, 'actions'],
           ]}
         />

@@ -6,7 +6,7 @@ import { type Reading, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { historyRefreshMs } from '../limits.ts';
 import { sentence } from '../text/format.ts';
-import { Chart } from '../ui/chart.tsx';
+import { Chart, type Point } from '../ui/chart.tsx';
 import { Loaded } from '../ui/states.tsx';
 
 type History = RestAnswer<'describeHistory'>;
@@ -43,6 +43,41 @@ export function HistoryChart({ history, figure, now }: HistoryChartProps): React
           )}
         </>
       )}
+    </Loaded>
+  );
+}
+
+interface JobChartsProps {
+  readonly queue: { readonly group: string; readonly topic: string };
+  /** The jobs that wait now, if all partitions have reported them. */
+  readonly waiting: number | undefined;
+}
+
+/** The completed, failed and waiting jobs of a queue. */
+export function JobCharts({ queue: { group, topic }, waiting }: JobChartsProps): ReactNode {
+  const history = useHistory({ group, topic });
+  return (
+    <Loaded query={history}>
+      {({ points, stepMs, incompleteBecause }) => {
+        const samples = points.flatMap(({ timeMs, jobs }) => (jobs === undefined ? [] : [{ timeMs, ...jobs }]));
+        const perMinute = (figure: 'completedPerSecond' | 'failedPerSecond'): Point[] =>
+          samples.map((sample) => ({ timeMs: sample.timeMs, value: sample[figure] * 60 }));
+        const waited = samples.flatMap(({ timeMs, waiting: value }) =>
+          value === undefined ? [] : [{ timeMs, value }],
+        );
+        const now: Point[] =
+          waiting === undefined ? [] : [{ timeMs: (points.at(-1)?.timeMs ?? 0) + stepMs, value: waiting, isNow: true }];
+        return (
+          <div className="card job-charts">
+            <Chart unit="completed per minute" points={perMinute('completedPerSecond')} />
+            <Chart unit="failed for good per minute" tone="bad" points={perMinute('failedPerSecond')} />
+            <Chart unit="waiting" tone="warning" points={[...waited, ...now]} />
+            {incompleteBecause !== undefined && (
+              <p className="remark">Points may be too low. {sentence(incompleteBecause)}</p>
+            )}
+          </div>
+        );
+      }}
     </Loaded>
   );
 }

@@ -1,18 +1,21 @@
-/** The jobs of a queue in one state. The address has the state, the page and the opened job. */
+/** The jobs of a queue, in all states or in one. The address has the state, the order, the page and the opened job. */
 
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { go, linkWith, queryOf, useAddress } from '../address.ts';
-import { useApi } from '../api.ts';
+import { type Reading, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { cellCharsMax, pageRows } from '../limits.ts';
 import { keyOf } from '../records/record.ts';
 import { visible } from '../text/bytes.ts';
-import { second, unknown } from '../text/format.ts';
+import { count, second, sumOf, unknown } from '../text/format.ts';
+import { zoned } from '../time-zone.ts';
 import { Preview } from '../ui/code.tsx';
-import { valuesOf } from '../ui/fields.tsx';
+import { Options, valuesOf } from '../ui/fields.tsx';
 import { Badge, Empty, Loaded } from '../ui/states.tsx';
 import { type Column, Table } from '../ui/table.tsx';
-import { type Job, JobActions, JobDrawer, type QueueName, queueTarget, untilTitle } from './job.tsx';
+import { JobDrawer, JobState, untilTitle } from './job.tsx';
+import { type Job, JobActions, type QueueName, queueTarget } from './job-actions.tsx';
+import { repeated } from './summaries.ts';
 
 const states = {
   ready: { title: 'Ready', meaning: 'wait for a worker' },
@@ -20,7 +23,7 @@ const states = {
   delayed: { title: 'Delayed', meaning: 'wait for their time, or for the end of a back-off' },
   blocked: { title: 'Blocked', meaning: 'wait for an earlier job with their key or id, or for a limit of their key' },
   dying: { title: 'Dying', meaning: 'have failed for good, and their dead letters are not written yet' },
-  dead: { title: 'Dead', meaning: 'have failed for good, and can be redriven' },
+  dead: { title: 'Dead', meaning: 'have failed for good, and can run again' },
   completed: { title: 'Completed', meaning: 'stay here as long as the queue keeps their results' },
 };
 type State = keyof typeof states;
@@ -28,16 +31,26 @@ const stateNames = Object.keys(states) as State[];
 
 type JobPage = RestAnswer<'listJobs'>;
 
-export function JobList({
-  queue,
-}: {
-  readonly queue: QueueName & { readonly dying: number; readonly completed?: number };
-}): ReactNode {
+interface JobListProps {
+  readonly queue: RestAnswer<'listQueues'>['queues'][number];
+  /** False if the numbers of the queue lack a partition. */
+  readonly hasCounts: boolean;
+}
+
+const orders = [
+  ['', 'Newest first'],
+  ['partition', 'Oldest first, by partition'],
+] as const;
+
+export function JobList({ queue, hasCounts }: JobListProps): ReactNode {
   const { query } = useAddress();
-  const state = stateNames.find((name) => name === query.get('state')) ?? 'ready';
+  const state = stateNames.find((name) => name === query.get('state'));
+  const order = query.get('order') === 'partition' ? 'partition' : '';
   const cursor = query.get('cursor') ?? undefined;
   const opened = query.get('job');
-  const page = useApi<JobPage>(`${queueTarget(queue)}/jobs${queryOf({ state, cursor, limit: pageRows })}`);
+  const parameters = queryOf({ newestFirst: String(order === ''), cursor, limit: pageRows });
+  const listed = repeated('state', state === undefined ? stateNames : [state]);
+  const page = useJobPage(`${queueTarget(queue)}/jobs${parameters}&${listed}`);
   const next = page.data?.cursor;
   // A job is dying only for a moment, unless dead letters cannot be written.
   const isHidden: Partial<Record<State, boolean>> = {
@@ -45,8 +58,22 @@ export function JobList({
     completed: queue.completed === undefined,
   };
   const offered = stateNames.filter((name) => name === state || isHidden[name] !== true);
+  const tabOf = (name: State | undefined, title: string, jobs: number | undefined): ReactNode => (
+    <button
+      key={title}
+      type="button"
+      aria-pressed={name === state}
+      onClick={() => go(linkWith({ state: name, cursor: undefined }))}
+    >
+      {title} <span className="count">{count(hasCounts ? jobs : undefined)}</span>
+    </button>
+  );
   return (
     <>
+      <div className="toolbar" role="group" aria-label="States">
+        {tabOf(undefined, 'All', sumOf(stateNames.map((name) => queue[name] ?? 0)))}
+        {offered.map((name) => tabOf(name, states[name].title, queue[name]))}
+      </div>
       <form
         className="toolbar"
         onSubmit={(event) => {
@@ -54,33 +81,33 @@ export function JobList({
           go(linkWith({ job: valuesOf(event.currentTarget)('job').trim() }));
         }}
       >
-        {offered.map((name) => (
-          <button
-            key={name}
-            type="button"
-            aria-pressed={name === state}
-            onClick={() => go(linkWith({ state: name, cursor: undefined }))}
-          >
-            {states[name].title}
-          </button>
-        ))}
-        <input
-          type="search"
-          name="job"
-          className="last"
-          aria-label="Id of a job"
-          placeholder="0-42, or a custom id"
-          required
-        />
+        <input type="search" name="job" aria-label="Id of a job" placeholder="0-42, or a custom id" required />
         <button type="submit">Find</button>
+        <select
+          aria-label="Order"
+          className="last"
+          value={order}
+          onChange={({ target }) => go(linkWith({ order: target.value, cursor: undefined }))}
+        >
+          <Options of={orders} />
+        </select>
       </form>
-      <p className="remark">
-        {states[state].title} jobs {states[state].meaning}. They are listed by partition and offset.
-      </p>
+      {state !== undefined && (
+        <p className="remark">
+          {states[state].title} jobs {states[state].meaning}.
+        </p>
+      )}
+      {state === undefined && queue.completed === undefined && (
+        <p className="remark">
+          Completed jobs are listed if the queue has the <code>keep.completed</code> option.
+        </p>
+      )}
       <Loaded query={page}>
         {({ jobs }) =>
           jobs.length === 0 ? (
-            <Empty title={`No ${cursor === undefined ? '' : 'further '}${state} jobs`} />
+            <Empty
+              title={`No ${cursor === undefined ? '' : 'further '}${state === undefined ? '' : `${state} `}jobs`}
+            />
           ) : (
             <Table label="jobs" rows={jobs} keyOf={({ id }) => id} columns={columnsOf(queue, state)} />
           )
@@ -106,27 +133,51 @@ export function JobList({
   );
 }
 
-function columnsOf(queue: QueueName, state: State): Column<Job>[] {
+/** New jobs push older ones off the page. The dialog of a row would close with it, so the page stands still while a dialog is open. */
+function useJobPage(target: string): Reading<JobPage> {
+  const reading = useApi<JobPage>(target);
+  const [data, setData] = useState(reading.data);
+  const isHeld = data !== undefined && document.querySelector('dialog[open]:not(.drawer)') !== null;
+  if (data !== reading.data && !isHeld) setData(reading.data);
+  return { ...reading, data };
+}
+
+function columnsOf(queue: QueueName, state: State | undefined): Column<Job>[] {
   const progressColumn: Column<Job> = ['Progress', ({ progress }) => shortened(JSON.stringify(progress)), 'wide'];
   const waitColumn: Column<Job> = ['Waits for', ({ waitsForText = unknown }) => waitsForText, 'wide'];
+  const endColumn: Column<Job> = [zoned('Ended'), ({ finishedMs = -1 }) => second(finishedMs), 'number'];
+  const actionsColumn: Column<Job> = ['Actions', (job) => <JobActions queue={queue} job={job} />, 'actions'];
   const first: Column<Job>[] = [
     ['Job', (job) => <JobName job={job} />, 'wide'],
     ['Data', (job) => <JobData job={job} />, 'wide'],
     ['Attempts', ({ attempts, attemptsMax }) => `${attempts} of ${attemptsMax}`, 'number'],
   ];
-  if (state === 'completed')
+  if (state === undefined)
     return [
       ...first,
-      ['Result', ({ result, error }) => shortened(error ?? JSON.stringify(result)), 'wide'],
-      ['Ended (UTC)', ({ finishedMs = -1 }) => second(finishedMs), 'number'],
+      ['State', (job) => <JobState state={job.state} />],
+      ['Latest', (job) => shortened(latestOf(job)), 'wide'],
+      [zoned('Added'), ({ addedMs = -1 }) => second(addedMs), 'number'],
+      actionsColumn,
     ];
+  if (state === 'completed')
+    return [...first, ['Result', (job) => shortened(latestOf(job)), 'wide'], endColumn, actionsColumn];
+  const errorColumn: Column<Job> = ['Last error', ({ error }) => shortened(error), 'wide'];
+  if (state === 'dead') return [...first, errorColumn, endColumn, actionsColumn];
   return [
     ...first,
-    ['Last error', ({ error }) => shortened(error), 'wide'],
-    ...(state === 'dead' ? [] : [state === 'active' ? progressColumn : waitColumn]),
+    errorColumn,
+    state === 'active' ? progressColumn : waitColumn,
     [untilTitle(state), ({ untilMs = -1 }) => second(untilMs), 'number'],
-    ['Actions', (job) => <JobActions queue={queue} job={job} />, 'actions'],
+    actionsColumn,
   ];
+}
+
+/** The error of a job, or else its result, its progress or the reason why it waits. */
+function latestOf({ error, result, progress, waitsForText }: Job): string | undefined {
+  const value = result === undefined ? progress : result;
+  if (error !== undefined) return error;
+  return value === undefined ? waitsForText && `waits for ${waitsForText}` : JSON.stringify(value);
 }
 
 function JobName({ job: { id, name, customId, priority, waitsFor } }: { readonly job: Job }): ReactNode {

@@ -1,38 +1,40 @@
-/** One job of a queue: its details, and the actions on it. */
+/** One job of a queue: its timeline and its details. */
 
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { go, link, linkWith } from '../address.ts';
-import { path, send, useApi } from '../api.ts';
-import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
+import { useApi } from '../api.ts';
 import { keyOf } from '../records/record.ts';
 import { Headers } from '../records/record-table.tsx';
 import { visible } from '../text/bytes.ts';
-import { second, sentence, unknown } from '../text/format.ts';
+import { duration, second, sentence, sumOf, time } from '../text/format.ts';
+import { foldedStack } from '../text/stack.ts';
+import { type Step, timelineOf } from '../text/timeline.ts';
+import { zoned, zoneName } from '../time-zone.ts';
 import { Code, DataView } from '../ui/code.tsx';
-import { Action, Dialog, QuickAction } from '../ui/dialog.tsx';
+import { Dialog } from '../ui/dialog.tsx';
 import { Facts } from '../ui/page.tsx';
-import { Loaded, Notice } from '../ui/states.tsx';
-import { Table } from '../ui/table.tsx';
+import { Badge, Loaded, Notice, type Tone } from '../ui/states.tsx';
+import { type Job, JobActions, type JobProps, jobTarget, type QueueName } from './job-actions.tsx';
 
-export interface QueueName {
-  readonly group: string;
-  readonly topic: string;
+const stateTones: Partial<Record<Job['state'], Tone>> = {
+  active: 'accent',
+  delayed: 'warning',
+  blocked: 'warning',
+  completed: 'good',
+  dying: 'bad',
+  dead: 'bad',
+  failed: 'bad',
+};
+const stepTones: Readonly<Record<Step['kind'], Tone>> = { wait: 'neutral', run: 'accent', failure: 'bad' };
+
+export function JobState({ state }: Pick<Job, 'state'>): ReactNode {
+  return <Badge tone={stateTones[state] ?? 'neutral'}>{state}</Badge>;
 }
-
-export type Job = RestAnswer<'getJob'>;
-
-interface JobProps {
-  readonly queue: QueueName;
-  readonly job: Job;
-}
-
-export const queueTarget = ({ group, topic }: QueueName): string => path`api/v1/queues/${group}/topics/${topic}`;
-const jobTarget = (queue: QueueName, id: string): string => queueTarget(queue) + path`/jobs/${id}`;
 
 /** The meaning of `untilMs` in this state. */
 export function untilTitle(state: string): string {
-  if (state === 'active') return 'Locked until (UTC)';
-  return state === 'dead' ? 'Kept until (UTC)' : 'Until (UTC)';
+  if (state === 'active') return zoned('Locked until');
+  return zoned(state === 'dead' ? 'Kept until' : 'Until');
 }
 
 /** `id` can also be a `customId`. */
@@ -53,28 +55,33 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
     Id: id,
     'Custom id': job.customId && visible(job.customId),
     Name: job.name && visible(job.name),
+    Priority: visible(job.priority),
+    Stalls: job.stalls,
     'Waits for': job.waitsForText,
     [untilTitle(state)]: job.untilMs && second(job.untilMs),
     'Last error': job.error && visible(job.error),
     'Duplicate of': duplicateOf && <a href={linkWith({ job: duplicateOf })}>{duplicateOf}</a>,
-    'Added (UTC)': job.addedMs && second(job.addedMs),
-    'Ended (UTC)': job.finishedMs && second(job.finishedMs),
+    [zoned('Added')]: job.addedMs && second(job.addedMs),
+    [zoned('Ended')]: job.finishedMs && second(job.finishedMs),
   });
   return (
     <>
-      <Facts
-        of={{ State: state, Attempts: `${job.attempts} of ${job.attemptsMax}`, Priority: visible(job.priority) }}
-      />
-      <Facts look="lines" of={Object.fromEntries(facts.filter(([, value]) => value !== undefined))} />
-      <div className="toolbar">
-        {record && (
-          <a href={link(['topics', queue.topic, 'records'], { record: id.replace('-', ':') })}>Record in the topic</a>
-        )}
-        <span className="last">
-          <JobActions queue={queue} job={job} />
+      <div className="job-head">
+        <JobState state={state} />
+        <span className="muted">
+          {job.attempts} of {job.attemptsMax} attempts
         </span>
+        <div className="actions">
+          {record && (
+            <a href={link(['topics', queue.topic, 'records'], { record: id.replace('-', ':') })}>Record in the topic</a>
+          )}
+          <JobActions queue={queue} job={job} />
+        </div>
       </div>
-      <Failures job={job} />
+      <Timeline job={job} />
+      {job.failuresOmitted !== undefined && <Notice>{sentence(job.failuresOmitted)}</Notice>}
+      {job.stack !== undefined && <StackTrace stack={job.stack} />}
+      <Facts look="lines" of={Object.fromEntries(facts.filter(([, value]) => value !== undefined))} />
       {job.progress !== undefined && <DataView title="Progress" data={{ value: JSON.stringify(job.progress) }} />}
       {job.checkpoint !== undefined && <DataView title="Checkpoint" data={{ value: JSON.stringify(job.checkpoint) }} />}
       {job.result !== undefined && <DataView title="Result" data={{ value: JSON.stringify(job.result) }} />}
@@ -91,86 +98,55 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
   );
 }
 
-function Failures({ job: { stack, failures, failuresOmitted } }: { readonly job: Job }): ReactNode {
+function Timeline({ job }: { readonly job: Job }): ReactNode {
+  const steps = timelineOf(job, Date.now());
+  const totalMs = Math.max(1, sumOf(steps.map(({ ms = 0 }) => ms)));
+  const widthOf = (some: readonly Step[]): string => `${(100 * sumOf(some.map(({ ms = 0 }) => ms))) / totalMs}%`;
+  if (steps.length === 0) return undefined;
   return (
-    <>
-      {failuresOmitted !== undefined && <Notice>{sentence(failuresOmitted)}</Notice>}
-      {stack !== undefined && (
-        <section className="data" aria-label="Stack trace">
-          <header>
-            <h3>Stack trace</h3>
-          </header>
-          <Code text={stack} />
-        </section>
-      )}
-      {failures !== undefined && (
-        <section className="data" aria-label="Failed attempts">
-          <header>
-            <h3>Failed attempts</h3>
-          </header>
-          <Table
-            label="attempts"
-            rows={[...failures.entries()]}
-            keyOf={([index]) => index}
-            columns={[
-              ['Attempt', ([, { attempt }]) => attempt, 'number'],
-              ['Time (UTC)', ([, { atMs }]) => second(atMs), 'number'],
-              ['Worker', ([, { worker = unknown }]) => visible(worker), 'wide'],
-              ['Error', ([, { error }]) => visible(error), 'wide'],
-            ]}
-          />
-        </section>
-      )}
-    </>
+    <section className="data" aria-label="Timeline">
+      <header>
+        <h3>Timeline</h3>
+      </header>
+      <ol className="timeline">
+        {steps.map((step, index) => (
+          <li key={index} className={stepTones[step.kind]}>
+            <span>{step.title}</span>
+            <strong>{duration(step.ms)}</strong>
+            <div className="track" aria-hidden="true">
+              <span style={{ width: widthOf(steps.slice(0, index)) }} />
+              <span style={{ width: widthOf([step]) }} />
+            </div>
+            {step.error !== undefined && <p>{visible(step.error)}</p>}
+            {step.kind !== 'wait' && (
+              <small>
+                {step.startMs !== undefined && `Started ${time(step.startMs)} ${zoneName()}`}
+                {step.worker !== undefined && ` on ${visible(step.worker)}`}
+              </small>
+            )}
+          </li>
+        ))}
+      </ol>
+    </section>
   );
 }
 
-/** The actions that the state of the job allows. That state may have changed since it was read. */
-export function JobActions({ queue, job: { id, state, waitsFor } }: JobProps): ReactNode {
-  const target = jobTarget(queue, id);
-  const change =
-    (done: 'promoted' | 'redriven' | 'cancelled', route: string, body?: RestInput<'redrive'>) =>
-    async (): Promise<string> => {
-      const response = await send<RestAnswer<'cancelJob'> & RestAnswer<'promoteJob'> & RestAnswer<'redrive'>>(
-        'POST',
-        route,
-        { body },
-      );
-      if (response[done]) return `Job ${id} was ${done}.`;
-      throw new Error(`Job ${id} was not ${done}, because it is ${(await send<Job>('GET', target)).state} now.`);
-    };
-  const redrive = change('redriven', path`api/v1/queues/${queue.group}/redrive`, { topic: queue.topic, job: id });
-  const about = `job ${id}`;
+function StackTrace({ stack }: { readonly stack: string }): ReactNode {
+  const [showsAll, setShowsAll] = useState(false);
+  const folded = foldedStack(stack);
   return (
-    <>
-      {state === 'delayed' && (
-        <QuickAction label="Promote" about={about} look="quiet" run={change('promoted', `${target}/promote`)} />
-      )}
-      {state === 'dead' && <QuickAction label="Redrive" about={about} look="quiet" run={redrive} />}
-      {['ready', 'delayed', 'blocked', 'dead'].includes(state) && (
-        <Action
-          label="Cancel"
-          about={about}
-          look="quiet danger"
-          title={`Cancel job ${id}`}
-          submit="Cancel the job"
-          dismiss="Keep the job"
-          loss={`No worker of ${queue.group} gets this job, and it cannot be redriven. Its record stays in the topic.`}
-          run={change('cancelled', `${target}/cancel`)}
-        />
-      )}
-      {state === 'active' && waitsFor !== 'cancellation' && (
-        <Action
-          label="Cancel"
-          about={about}
-          look="quiet danger"
-          title={`Cancel job ${id}`}
-          submit="Cancel the job"
-          dismiss="Keep the job"
-          loss="This aborts the signal of its handler, and the job ends as cancelled when the handler stops. What it has done so far is not undone."
-          run={change('cancelled', `${target}/cancel?active=true`)}
-        />
-      )}
-    </>
+    <section className="data" aria-label="Stack trace">
+      <header>
+        <h3>Stack trace</h3>
+        {folded !== stack && (
+          <div className="actions segments">
+            <button type="button" aria-pressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
+              All frames
+            </button>
+          </div>
+        )}
+      </header>
+      <Code text={showsAll ? stack : folded} />
+    </section>
   );
 }

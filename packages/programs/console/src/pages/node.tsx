@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 import { path, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
+import { onCluster } from '../permissions.ts';
 import { visible } from '../text/bytes.ts';
 import { count, sentence, size, sumOf, unknown } from '../text/format.ts';
 import { Card, Facts, NameLink, Page, Tabs } from '../ui/page.tsx';
@@ -53,7 +54,11 @@ export function NodePage({ id, view }: { readonly id: string; readonly view: str
             )}
             {view === 'configs' && (
               <Card>
-                <Configs target={path`api/v1/nodes/${id}/configs`} source="broker" />
+                <Configs
+                  target={path`api/v1/nodes/${id}/configs`}
+                  source="broker"
+                  needs={[onCluster('alterConfigs')]}
+                />
               </Card>
             )}
             {view !== 'partitions' && view !== 'configs' && <Summary node={node} />}

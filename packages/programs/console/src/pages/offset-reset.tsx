@@ -4,6 +4,7 @@ import { type ReactNode, useRef, useState } from 'react';
 import { path, send } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
 import { count, counted, sumOf } from '../text/format.ts';
+import { timeHint, withZone } from '../time-zone.ts';
 import { FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, type Values } from '../ui/fields.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -38,7 +39,17 @@ export function ResetOffsets(props: ResetProps): ReactNode {
   const button = only
     ? ({ label: 'Reset', about: `${only.topic}-${only.partition}`, look: 'quiet' } as const)
     : ({ label: 'Reset offsets', look: 'primary' } as const);
-  return <Opener {...button}>{(close) => <ResetDialog {...props} onClose={close} />}</Opener>;
+  return (
+    <Opener
+      {...button}
+      needs={[
+        ['read', 'group', props.group],
+        ['read', 'topic', only?.topic],
+      ]}
+    >
+      {(close) => <ResetDialog {...props} onClose={close} />}
+    </Opener>
+  );
 }
 
 function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
@@ -56,7 +67,7 @@ function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly o
     }
     const to =
       mode === 'time'
-        ? { time: values('at') }
+        ? { time: withZone(values('at')) }
         : mode === 'offset' || mode === 'by'
           ? { [mode]: Number(values('at')) }
           : mode;
@@ -103,7 +114,7 @@ function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly o
       </Row>
       <Row>
         <Select label="Continue at" value={mode} onChange={({ target }) => setMode(target.value)} choices={modes} />
-        {mode === 'time' && <Field label="Time" name="at" placeholder="2h, or a date in UTC" required />}
+        {mode === 'time' && <Field label="Time" name="at" placeholder={timeHint()} required />}
         {mode === 'offset' && <Field label="Offset" name="at" type="number" min={0} required />}
         {mode === 'by' && <Field label="Distance" name="at" type="number" placeholder="-100" required />}
       </Row>

@@ -7,12 +7,14 @@ import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
 import { count, counted, duration, sentence, unknown } from '../text/format.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
 import { Field, Select, type Values } from '../ui/fields.tsx';
-import { Card, Facts, NameLink, Page, Tabs } from '../ui/page.tsx';
-import { Badge, Loaded, Notice } from '../ui/states.tsx';
-import { type Column, List } from '../ui/table.tsx';
+import { Card, NameLink, Page, Tabs } from '../ui/page.tsx';
+import { Badge, Loaded, Notice, type Tone } from '../ui/states.tsx';
+import { type Column, List, numberColumn } from '../ui/table.tsx';
 import { Configs } from './configs.tsx';
-import { queueTarget } from './job.tsx';
+import { JobCharts } from './history.tsx';
+import { AddJob, changesJobs, queueTarget } from './job-actions.tsx';
 import { JobList } from './job-list.tsx';
+import { queueOptions } from './queue-options.ts';
 
 type Counts = Queue | Queue['partitions'][number];
 
@@ -20,28 +22,33 @@ type Queue = Queues['queues'][number];
 
 export type Queues = RestAnswer<'listQueues'>;
 
-const tabs = { jobs: 'Jobs', configs: 'Configs' };
-const figures: Readonly<Record<string, (counts: Counts) => string>> = {
-  Ready: ({ ready }) => count(ready),
-  Active: ({ active }) => count(active),
-  Delayed: ({ delayed }) => count(delayed),
-  Blocked: ({ blocked }) => count(blocked),
-  Dead: ({ dead }) => count(dead),
-  'Oldest ready': ({ ready, oldestReadyMs }) => (ready === 0 ? unknown : duration(oldestReadyMs)),
-};
+const tabs = { jobs: 'Jobs', configs: 'Options' };
 
 const errorOf = ({ partitions }: Queue): string | undefined => partitions.find(({ error }) => error)?.error;
+const oldestReadyMsOf = ({ ready, oldestReadyMs }: Counts): number | undefined =>
+  ready === 0 ? undefined : oldestReadyMs;
 
 /** A sum that lacks a partition is not shown. */
 function figureColumns<Row extends Counts>(isKnown: (row: Row) => boolean): Column<Row>[] {
-  return Object.entries(figures).map(([title, of]) => [title, (row) => (isKnown(row) ? of(row) : unknown), 'number']);
+  const states = { Ready: 'ready', Active: 'active', Delayed: 'delayed', Blocked: 'blocked', Dead: 'dead' } as const;
+  return [
+    ...Object.entries(states).map(([title, state]) =>
+      numberColumn<Row>(title, (row) => (isKnown(row) ? row[state] : undefined)),
+    ),
+    numberColumn('Oldest ready', (row) => (isKnown(row) ? oldestReadyMsOf(row) : undefined), duration),
+  ];
+}
+
+function stateOf(queue: Queue): { readonly text: string; readonly tone: Tone } {
+  if (queue.paused) return { text: 'paused', tone: 'neutral' };
+  if (errorOf(queue) !== undefined) return { text: 'unavailable', tone: 'bad' };
+  if (queue.full) return { text: 'full', tone: 'bad' };
+  return queue.workers === 0 ? { text: 'no workers', tone: 'warning' } : { text: 'running', tone: 'good' };
 }
 
 function State({ queue }: { readonly queue: Queue }): ReactNode {
-  if (queue.paused) return <Badge>paused</Badge>;
-  if (errorOf(queue) !== undefined) return <Badge tone="bad">unavailable</Badge>;
-  if (queue.full) return <Badge tone="bad">full</Badge>;
-  return queue.workers === 0 ? <Badge tone="warning">no workers</Badge> : <Badge tone="good">running</Badge>;
+  const { text, tone } = stateOf(queue);
+  return <Badge tone={tone}>{text}</Badge>;
 }
 
 export function QueuesPage(): ReactNode {
@@ -67,10 +74,11 @@ export function QueueList({ queues }: Queues): ReactNode {
           'Name',
           ({ group, topic }) => <NameLink to="queues" name={group} parameters={topic === group ? {} : { topic }} />,
           'wide',
+          ({ group }) => group,
         ],
-        ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
-        ['State', (queue) => <State queue={queue} />],
-        ['Workers', ({ workers }) => count(workers), 'number'],
+        ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />, undefined, ({ topic }) => topic],
+        ['State', (queue) => <State queue={queue} />, undefined, (queue) => stateOf(queue).text],
+        numberColumn<Queue>('Workers', ({ workers }) => workers),
         ...figureColumns<Queue>((queue) => errorOf(queue) === undefined),
       ]}
     />
@@ -87,19 +95,35 @@ export function QueuePage({ name, view }: { readonly name: string; readonly view
   };
   const actions = first && (
     <>
-      <QuickAction label={first.paused ? 'Resume' : 'Pause'} run={setPaused(!first.paused)} />
+      <QuickAction
+        label={first.paused ? 'Resume' : 'Pause'}
+        needs={[['alterConfigs', 'group', name]]}
+        run={setPaused(!first.paused)}
+      />
       <DeleteQueue group={name} />
     </>
   );
+  const badge = first && (
+    <>
+      <State queue={first} />
+      {first.workers > 0 && <span className="muted">{counted(first.workers, 'worker')}</span>}
+    </>
+  );
   return (
-    <Page title={name} parent={['Queues', 'queues']} badge={first && <State queue={first} />} actions={actions}>
+    <Page title={name} parent={['Queues', 'queues']} badge={badge} actions={actions}>
       <Loaded query={query}>
         {({ queues }) => (
           <>
             <Tabs base={['queues', name]} tabs={tabs} current={view} />
             {view === 'configs' ? (
               <Card>
-                <Configs target={configs} source="group" names={/^(share|errors)\./} />
+                <Configs
+                  target={configs}
+                  source="group"
+                  names={/^(share|errors)\./}
+                  options={queueOptions}
+                  needs={[['alterConfigs', 'group', name]]}
+                />
               </Card>
             ) : (
               <ChosenTopic queues={queues} />
@@ -140,13 +164,9 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
       {deadLetterTopic !== undefined && <a href={link(['topics', deadLetterTopic])}>Dead letters</a>}
       <Redrive queue={queue} />
       <Drain queue={queue} />
+      <AddJob queue={queue} />
     </>
   );
-  const sums = Object.entries(figures).map(
-    ([title, of]) => [title, error === undefined ? of(queue) : unknown] as const,
-  );
-  const completed =
-    queue.completed === undefined ? {} : { Completed: error === undefined ? count(queue.completed) : unknown };
   return (
     <>
       {error !== undefined && <Notice tone="bad">The numbers of a partition are unknown. {sentence(error)}</Notice>}
@@ -162,9 +182,12 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
       {uncommitted > 0 && (
         <Notice>An open transaction holds back up to {counted(uncommitted, 'job')}. The lists leave them out.</Notice>
       )}
-      <Facts of={{ Workers: count(queue.workers), ...Object.fromEntries(sums), ...completed }} />
+      <JobCharts
+        queue={queue}
+        waiting={error === undefined ? queue.ready + queue.delayed + queue.blocked : undefined}
+      />
       <Card title={`Jobs in ${topic}`} actions={actions}>
-        <JobList queue={queue} />
+        <JobList queue={queue} hasCounts={error === undefined} />
       </Card>
       <Card title="Partitions">
         <List
@@ -202,6 +225,7 @@ function DeleteQueue({ group }: { readonly group: string }): ReactNode {
   return (
     <Action
       label="Delete queue"
+      needs={[['delete', 'group', group]]}
       look="danger"
       title={`Delete queue ${group}`}
       submit="Delete"
@@ -224,7 +248,7 @@ function Redrive({ queue: { group, topic, dead } }: { readonly queue: Queue }): 
     return `Gave ${counted(redriven, 'dead job')} back to ${group}.`;
   };
   return (
-    <Action label="Redrive" title={`Redrive the dead jobs of ${group}`} run={run}>
+    <Action label="Redrive" needs={changesJobs({ group, topic })} title={`Redrive the dead jobs of ${group}`} run={run}>
       <p>
         The workers get the {counted(dead, 'dead job')} in {topic} again, with all attempts. Other groups do not notice
         it, and the dead letters stay.
@@ -249,6 +273,7 @@ function Drain({ queue }: { readonly queue: Queue }): ReactNode {
   return (
     <Action
       label="Drain"
+      needs={changesJobs(queue)}
       look="danger"
       title={`Drain queue ${group}`}
       loss={`This cancels all ready and blocked jobs in ${topic}, now ${count(ready + blocked)}. They cannot be redriven. Active and dead jobs stay.`}

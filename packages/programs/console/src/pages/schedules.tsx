@@ -5,6 +5,7 @@ import { path, send, useApi } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
 import { base64Of, bytesOf, type Data } from '../text/bytes.ts';
 import { duration, second } from '../text/format.ts';
+import { zoned, zoneName } from '../time-zone.ts';
 import { Preview } from '../ui/code.tsx';
 import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
@@ -20,7 +21,7 @@ const targetOf = (topic: string, name: string): string => path`api/v1/topics/${t
 export function SchedulesPage(): ReactNode {
   const query = useApi<RestAnswer<'listSchedules'>>('api/v1/schedules', 10_000);
   const create = (
-    <Opener label="Create schedule" look="primary">
+    <Opener label="Create schedule" needs={[['write', 'topic']]} look="primary">
       {(close) => <ScheduleForm others={query.data?.schedules ?? []} onClose={close} />}
     </Opener>
   );
@@ -40,7 +41,7 @@ export function SchedulesPage(): ReactNode {
                 ['Times', (one) => <Times schedule={one} />],
                 ['Value', (one) => <Preview data={one} />, 'wide'],
                 [
-                  'Next run (UTC)',
+                  zoned('Next run'),
                   ({ nextRunMs, lastRunMs }) => (
                     <>
                       <div>{second(nextRunMs)}</div>
@@ -76,11 +77,12 @@ function Actions({ schedule }: { readonly schedule: Schedule }): ReactNode {
   };
   return (
     <>
-      <Opener label="Edit" about={`${name} of ${topic}`} look="quiet">
+      <Opener label="Edit" needs={[['write', 'topic', topic]]} about={`${name} of ${topic}`} look="quiet">
         {(close) => <ScheduleForm existing={schedule} others={[]} onClose={close} />}
       </Opener>
       <Action
         label="Delete"
+        needs={[['write', 'topic', topic]]}
         about={`${name} of ${topic}`}
         look="quiet danger"
         title={`Delete schedule ${name}`}
@@ -131,7 +133,7 @@ function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
     const { nextRunMs } = await send<RestAnswer<'putSchedule'>>('PUT', targetOf(topic, name), {
       body: { ...times, ...record },
     });
-    return `Saved schedule ${name}. Its next run is at ${second(nextRunMs)} UTC.`;
+    return `Saved schedule ${name}. Its next run is at ${second(nextRunMs)} ${zoneName()}.`;
   };
   const labelOf = (title: string, { valueEncoding }: Data): string =>
     valueEncoding === 'base64' ? `${title} in Base64` : title;

@@ -23,7 +23,7 @@ const useSchema = (subject: string, version: string | number | undefined): Readi
 export function SchemasPage(): ReactNode {
   const query = useApi<readonly string[]>('subjects', 10_000);
   const register = (
-    <Opener label="Register schema" look="primary">
+    <Opener label="Register schema" needs={[['write', 'subject']]} look="primary">
       {(close) => <SchemaDialog onClose={close} />}
     </Opener>
   );
@@ -87,13 +87,20 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
     <>
       <Action
         label="Delete subject"
+        needs={[['delete', 'subject', name]]}
         look="danger"
         title={`Delete subject ${name}`}
         submit="Delete"
         loss={loss}
         run={remove}
       />
-      <Action label="Set compatibility" title={`Compatibility of ${name}`} submit="Save" run={setLevel}>
+      <Action
+        label="Set compatibility"
+        needs={[['alterConfigs', 'subject', name]]}
+        title={`Compatibility of ${name}`}
+        submit="Save"
+        run={setLevel}
+      >
         <Select
           label="Level"
           name="level"
@@ -102,7 +109,7 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
           hint="Backward: the new version reads old records. Forward: old versions read new records."
         />
       </Action>
-      <Opener label="New version" look="primary">
+      <Opener label="New version" needs={[['write', 'subject', name]]} look="primary">
         {(close) => <SchemaDialog subject={name} latest={latest} onClose={close} />}
       </Opener>
     </>

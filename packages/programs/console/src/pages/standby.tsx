@@ -3,7 +3,9 @@
 import type { ReactNode } from 'react';
 import { send, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
+import { onCluster } from '../permissions.ts';
 import { count, duration, second, sentence, unknown } from '../text/format.ts';
+import { zoned } from '../time-zone.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Card, Facts, Page } from '../ui/page.tsx';
 import { Badge, Empty, Loaded, Notice, type Tone } from '../ui/states.tsx';
@@ -74,6 +76,7 @@ function Switch({ clusterId, otherClusterId }: Site): ReactNode {
   return (
     <Action
       label="Switch to this site"
+      needs={[onCluster('alter')]}
       title={`Make ${clusterId} the primary`}
       submit="Switch"
       loss={`Cluster ${otherClusterId} stops accepting writes and becomes the standby. No acknowledged write is lost, but all locks are released.`}
@@ -116,7 +119,7 @@ function Pair(site: Site): ReactNode {
             ),
             'Its gRPC addresses': site.otherAddresses.replaceAll(',', ', '),
             ...(pointTakenAtMs !== undefined && {
-              [phase === 'primary' ? 'Promoted at the point of' : 'Point taken at']: second(pointTakenAtMs),
+              [zoned(phase === 'primary' ? 'Promoted at the point of' : 'Point taken at')]: second(pointTakenAtMs),
             }),
             ...(incomplete.length > 0 && { 'Incomplete in that point': incomplete.join(', ') }),
           }}

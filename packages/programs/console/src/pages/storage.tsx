@@ -6,6 +6,7 @@ import { path, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { storageRefreshMs } from '../limits.ts';
 import { count, duration, sentence, size, sumOf, time, unknown } from '../text/format.ts';
+import { zoned } from '../time-zone.ts';
 import { Card, Facts, Page } from '../ui/page.tsx';
 import { Badge, Empty, Loaded, Notice } from '../ui/states.tsx';
 import { List, Table } from '../ui/table.tsx';
@@ -117,9 +118,9 @@ function Points({ points }: Backup): ReactNode {
         keyOf={({ id }) => id}
         columns={[
           ['ID', ({ id }) => id],
-          ['Time (UTC)', ({ timeMs }) => time(timeMs)],
+          [zoned('Time'), ({ timeMs }) => time(timeMs)],
           ['Kept as', ({ name }) => name ?? ''],
-          ['Proved (UTC)', proofText, 'wide'],
+          [zoned('Proved'), proofText, 'wide'],
         ]}
       />
     </Card>

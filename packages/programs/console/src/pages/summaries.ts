@@ -1,6 +1,7 @@
 /** The sums over topics and groups that several pages show. */
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { count, duration, unknown } from '../text/format.ts';
+import type { Column } from '../ui/table.tsx';
 
 export type TopicUsage = Usage['topics'][number];
 
@@ -19,6 +20,16 @@ function sumText(sums: LagSums | undefined, textOf: (sums: LagSums) => string): 
 
 export const lagText = (sums: LagSums | undefined): string => sumText(sums, ({ lag }) => count(lag));
 export const behindText = (sums: LagSums | undefined): string => sumText(sums, ({ lagMs }) => duration(lagMs));
+
+/** The sortable columns Lag and Behind by. */
+export function lagColumnsOf<Row>(sumsOf: (row: Row) => LagSums | undefined): Column<Row>[] {
+  const known = (row: Row): LagSums | undefined =>
+    sumsOf(row)?.unknownBecause === undefined ? sumsOf(row) : undefined;
+  return [
+    ['Lag', (row) => lagText(sumsOf(row)), 'number', (row) => known(row)?.lag],
+    ['Behind by', (row) => behindText(sumsOf(row)), 'number', (row) => known(row)?.lagMs],
+  ];
+}
 
 /** A query that repeats one parameter. */
 export function repeated(parameter: string, values: readonly string[]): string {

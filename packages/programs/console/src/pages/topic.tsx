@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
+import { onCluster } from '../permissions.ts';
 import { ByKey } from '../records/by-key.tsx';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
@@ -11,13 +12,14 @@ import { count, counted, size, sumOf } from '../text/format.ts';
 import { Field, type Values } from '../ui/fields.tsx';
 import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { List, numberColumn } from '../ui/table.tsx';
 import { Configs } from './configs.tsx';
 import { Consumers } from './consumers.tsx';
 import { Tiers } from './storage.tsx';
 import { TopicAction, Uses } from './topic-uses.tsx';
 
 type Topic = RestAnswer<'describeTopic'>;
+type Partition = Topic['partitions'][number];
 
 const tabs = {
   records: 'Records',
@@ -73,7 +75,14 @@ function View({ topic, view }: { readonly topic: Topic; readonly view: string })
   return (
     <Card>
       {view === 'partitions' && <Partitions topic={topic} />}
-      {view === 'configs' && <Configs target={path`api/v1/topics/${name}/configs`} source="topic" topic={name} />}
+      {view === 'configs' && (
+        <Configs
+          target={path`api/v1/topics/${name}/configs`}
+          source="topic"
+          topic={name}
+          needs={[['alterConfigs', 'topic', name]]}
+        />
+      )}
       {view === 'uses' && <Uses topic={name} />}
       {view === 'key' && <ByKey topic={name} partitions={partitions.length} />}
       {!['partitions', 'configs', 'uses', 'key'].includes(view) && (
@@ -98,6 +107,8 @@ function DeleteTopic({ topic }: { readonly topic: Topic }): ReactNode {
       topic={name}
       operation="delete"
       label="Delete topic"
+      needs={[['delete', 'topic', name]]}
+      orNeeds={onCluster('delete')}
       look="danger"
       title={`Delete topic ${name}`}
       submit="Delete"
@@ -122,6 +133,7 @@ function Partitions({ topic: { name, partitions } }: { readonly topic: Topic }):
       topic={name}
       operation="addPartitions"
       label="Add partitions"
+      needs={[['alter', 'topic', name]]}
       title={`Add partitions to ${name}`}
       submit="Add"
       loss={loss}
@@ -171,9 +183,9 @@ function Partitions({ topic: { name, partitions } }: { readonly topic: Topic }):
               </Badge>
             )),
         ],
-        ['First offset', ({ logStartOffset }) => count(logStartOffset), 'number'],
-        ['End offset', ({ highWatermark }) => count(highWatermark), 'number'],
-        ['Size', ({ sizeBytes }) => size(sizeBytes), 'number'],
+        numberColumn<Partition>('First offset', ({ logStartOffset }) => logStartOffset),
+        numberColumn<Partition>('End offset', ({ highWatermark }) => highWatermark),
+        numberColumn<Partition>('Size', ({ sizeBytes }) => sizeBytes, size),
       ]}
     />
   );

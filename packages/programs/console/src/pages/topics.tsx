@@ -4,6 +4,8 @@ import type { ReactNode } from 'react';
 import { go, link, linkWith, useAddress } from '../address.ts';
 import { send, useApi } from '../api.ts';
 import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
+import { sortedRefreshMs } from '../limits.ts';
+import { onCluster } from '../permissions.ts';
 import { topicsPath } from '../request.ts';
 import { refuseShortRetention } from '../text/configs.ts';
 import { count, size, unknown } from '../text/format.ts';
@@ -11,17 +13,24 @@ import { propertiesOf } from '../text/properties.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, numberIn, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
 import { Card, NameLink, Page } from '../ui/page.tsx';
-import { Badge, Loaded } from '../ui/states.tsx';
-import { Listing, Table } from '../ui/table.tsx';
+import { useSorting } from '../ui/sorting.ts';
+import { Badge, Loaded, SortFailure } from '../ui/states.tsx';
+import { type Column, Listing, numberColumn, Table } from '../ui/table.tsx';
 import { repeated, type TopicUsage, type Usage } from './summaries.ts';
 
 type Topic = RestAnswer<'listTopics'>['topics'][number];
 
 const owners = { streams: 'Streams', connect: 'Connect' };
 
+/** The columns whose values the leaders of the partitions report. */
+const usageColumns = ['state', 'records', 'size'];
+
 export function TopicsPage(): ReactNode {
   const withInternal = useAddress().query.has('internal');
   const query = useApi<RestAnswer<'listTopics'>>(topicsPath(withInternal), 10_000);
+  const sortsByUsage = usageColumns.includes(useSorting('topics').name);
+  const usage = useApi<Usage>(sortsByUsage ? 'api/v1/cluster/usage' : undefined, sortedRefreshMs);
+  const columns = columnsOf(usage.data);
   const hidden = withInternal ? 0 : (query.data?.topics.filter(({ usedBy }) => usedBy !== undefined).length ?? 0);
   const tools = (
     <label className="check">
@@ -36,6 +45,7 @@ export function TopicsPage(): ReactNode {
   return (
     <Page title="Topics" actions={<CreateTopic />}>
       <Card>
+        <SortFailure error={usage.error} />
         <Loaded query={query}>
           {({ topics }) => (
             <Listing
@@ -43,9 +53,10 @@ export function TopicsPage(): ReactNode {
               rows={topics.filter(({ usedBy }) => withInternal || usedBy === undefined)}
               textOf={({ name }) => name}
               tools={tools}
+              columns={columns}
               hint="Create one, or write a record with any client. You see only topics that you have a right to."
             >
-              {(rows) => <TopicTable topics={rows} />}
+              {(rows) => <TopicTable topics={rows} columns={sortsByUsage ? columns : undefined} />}
             </Listing>
           )}
         </Loaded>
@@ -54,36 +65,47 @@ export function TopicsPage(): ReactNode {
   );
 }
 
-/** Only the leaders of the topics on this page are asked. */
-function TopicTable({ topics }: RestAnswer<'listTopics'>): ReactNode {
+interface TopicTableProps {
+  readonly topics: readonly Topic[];
+  /** With the usage of all topics. Without them, only the leaders of the topics on this page are asked. */
+  readonly columns: readonly Column<Topic>[] | undefined;
+}
+
+function TopicTable({ topics, columns }: TopicTableProps): ReactNode {
   const names = topics.map(({ name }) => name);
-  const usage = useApi<Usage>(`api/v1/cluster/usage?${repeated('topic', names)}`).data;
-  const of = (topic: Topic): TopicUsage | undefined => usage?.topics.find(({ name }) => name === topic.name);
+  const usage = useApi<Usage>(columns ? undefined : `api/v1/cluster/usage?${repeated('topic', names)}`).data;
+  return <Table label="topics" rows={topics} keyOf={({ name }) => name} columns={columns ?? columnsOf(usage)} />;
+}
+
+function columnsOf(usage: Usage | undefined): Column<Topic>[] {
+  const byName = new Map(usage?.topics.map((one) => [one.name, one]));
+  const of = ({ name }: Topic): TopicUsage | undefined => byName.get(name);
   const complete = (topic: Topic): TopicUsage | undefined => (of(topic)?.unavailable === 0 ? of(topic) : undefined);
-  return (
-    <Table
-      label="topics"
-      rows={topics}
-      keyOf={({ name }) => name}
-      columns={[
-        [
-          'Name',
-          ({ name, internal, usedBy }) => (
-            <>
-              <NameLink to="topics" name={name} />{' '}
-              {(internal || usedBy !== undefined) && <Badge>{usedBy ? owners[usedBy] : 'internal'}</Badge>}
-            </>
-          ),
-          'wide',
-        ],
-        ['State', (topic) => stateOf(of(topic))],
-        ['Partitions', ({ partitions }) => count(partitions), 'number'],
-        ['Replicas', ({ replicationFactor }) => replicationFactor, 'number'],
-        ['Records (estimate)', (topic) => count(complete(topic)?.offsets), 'number'],
-        ['Size', (topic) => size(complete(topic)?.sizeBytes), 'number'],
-      ]}
-    />
-  );
+  return [
+    [
+      'Name',
+      ({ name, internal, usedBy }) => (
+        <>
+          <NameLink to="topics" name={name} />{' '}
+          {(internal || usedBy !== undefined) && <Badge>{usedBy ? owners[usedBy] : 'internal'}</Badge>}
+        </>
+      ),
+      'wide',
+      ({ name }) => name,
+    ],
+    ['State', (topic) => stateOf(of(topic)), undefined, (topic) => healthOf(of(topic))],
+    numberColumn('Partitions', ({ partitions }) => partitions),
+    numberColumn('Replicas', ({ replicationFactor }) => replicationFactor),
+    numberColumn('Records (estimate)', (topic) => complete(topic)?.offsets),
+    numberColumn('Size', (topic) => complete(topic)?.sizeBytes, size),
+  ];
+}
+
+/** The worst state is the lowest, so it is first in ascending order. */
+function healthOf(usage: TopicUsage | undefined): number | undefined {
+  if (usage === undefined) return undefined;
+  if (usage.unavailable > 0) return 0;
+  return usage.underReplicated > 0 ? 1 : 2;
 }
 
 function stateOf(usage: TopicUsage | undefined): ReactNode {
@@ -111,7 +133,15 @@ function CreateTopic(): ReactNode {
     return `Created topic ${name}.`;
   };
   return (
-    <Action label="Create topic" look="primary" title="Create a topic" submit="Create" run={create}>
+    <Action
+      label="Create topic"
+      needs={[['create', 'topic']]}
+      orNeeds={onCluster('create')}
+      look="primary"
+      title="Create a topic"
+      submit="Create"
+      run={create}
+    >
       <Field label="Name" name="name" required />
       <Row>
         <Field label="Partitions" name="partitions" type="number" min={1} placeholder="Default" />

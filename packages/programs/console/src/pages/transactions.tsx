@@ -5,6 +5,7 @@ import { path, send, useApi } from '../api.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, duration, time } from '../text/format.ts';
+import { zoned } from '../time-zone.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Card, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
@@ -28,7 +29,7 @@ export function TransactionsPage(): ReactNode {
                 columns={[
                   ['Transactional id', ({ transactionalId }) => visible(transactionalId), 'wide'],
                   ['State', ({ state }) => <Badge tone="accent">{state}</Badge>],
-                  ['Began (UTC)', ({ startTimeMs }) => time(startTimeMs), 'number'],
+                  [zoned('Began'), ({ startTimeMs }) => time(startTimeMs), 'number'],
                   ['Timeout', ({ timeoutMs }) => duration(timeoutMs), 'number'],
                   ['Actions', ({ transactionalId }) => <Abort id={transactionalId} />, 'actions'],
                 ]}
@@ -78,6 +79,7 @@ function Abort({ id }: { readonly id: string }): ReactNode {
   return (
     <Action
       label="Abort"
+      needs={[['write', 'transactionalId', id]]}
       about={id}
       look="quiet danger"
       title={`Abort the transaction of ${id}`}

@@ -78,7 +78,7 @@ export function Export(props: BulkProps): ReactNode {
     ].join('');
   };
   return (
-    <Action label="Export" title="Export records" submit="Download" run={run}>
+    <Action label="Export" needs={[]} title="Export records" submit="Download" run={run}>
       <p>This saves {describe(props)}.</p>
       <Select
         label="Format"
@@ -140,7 +140,7 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
     return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.${hollow > 0 ? left : ''}${missedOf(missed)}`;
   };
   return (
-    <Action label="Resend" title="Resend records" run={run}>
+    <Action label="Resend" needs={[['write', 'topic']]} title="Resend records" run={run}>
       <p>This writes a copy of {describe(props)}, with the same keys, values and headers. The originals stay.</p>
       {job && (
         <Notice>

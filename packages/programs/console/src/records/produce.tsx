@@ -21,7 +21,7 @@ const formats = [
 
 export function Produce(props: ProduceProps): ReactNode {
   return (
-    <Opener label="Produce" look="primary">
+    <Opener label="Produce" needs={[['write', 'topic', props.topic]]} look="primary">
       {(close) => <ProduceDialog {...props} onClose={close} />}
     </Opener>
   );

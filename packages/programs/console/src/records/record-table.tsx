@@ -5,6 +5,7 @@ import { go, linkWith, useAddress } from '../address.ts';
 import { pageRows } from '../limits.ts';
 import { visible } from '../text/bytes.ts';
 import { count, time } from '../text/format.ts';
+import { zoned } from '../time-zone.ts';
 import { DataView, Preview } from '../ui/code.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Facts } from '../ui/page.tsx';
@@ -52,7 +53,7 @@ export function RecordTable({ topic, records, isLive, selection, onSelect }: Rec
                   </th>
                 )}
                 <th scope="col" className="time">
-                  Time (UTC)
+                  {zoned('Time')}
                 </th>
                 <th scope="col" className="number partition">
                   Partition
@@ -160,7 +161,7 @@ function RecordDrawer({
 function RecordDetails({ record }: { readonly record: ShownRecord }): ReactNode {
   return (
     <>
-      <Facts of={{ Partition: record.partition, Offset: record.offset, 'Time (UTC)': time(record.timestamp) }} />
+      <Facts of={{ Partition: record.partition, Offset: record.offset, [zoned('Time')]: time(record.timestamp) }} />
       <DataView title="Key" data={keyOf(record)} decoded={record.decodedKey} />
       <DataView title="Value" data={record} decoded={record.decodedValue} />
       <Headers headers={record.headers} />

@@ -3,6 +3,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { go, linkWith, type Parameters, useAddress } from '../address.ts';
 import { messageOf } from '../api.ts';
 import { count, counted, sentence } from '../text/format.ts';
+import { timeHint, withZone } from '../time-zone.ts';
 import { Options, valuesOf } from '../ui/fields.tsx';
 import { Badge, Empty, Failure, Loading, Notice } from '../ui/states.tsx';
 import { formatsIn, type RecordPage, type Search, type Undecoded, useLive, useSearch } from './browse.ts';
@@ -86,7 +87,7 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
       className="toolbar"
       onSubmit={(event) => {
         event.preventDefault();
-        apply({ from, at: valuesOf(event.currentTarget)('at').trim(), filter });
+        apply({ from, at: withZone(valuesOf(event.currentTarget)('at').trim()), filter });
         onSearch();
       }}
     >
@@ -106,7 +107,7 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
         <input
           name="at"
           aria-label={from === 'time' ? 'Time' : 'Offset'}
-          placeholder={from === 'time' ? '2h, or a date in UTC' : '120, or -10 before the end'}
+          placeholder={from === 'time' ? timeHint() : '120, or -10 before the end'}
           required
           value={at}
           onChange={({ target }) => setAt(target.value)}

@@ -1,4 +1,6 @@
 /** Numbers and times for people. The APIs give -1 for an unknown number. */
+import { offsetMinutesAt } from '../time-zone.ts';
+
 let compact: Intl.NumberFormat | undefined;
 
 /** The first use of `Intl` loads its tables, which would delay the first page. */
@@ -32,9 +34,9 @@ export function duration(ms: number | undefined): string {
   return `${grouped(ms / factor)} ${unit}`;
 }
 
-/** In UTC, as the APIs read a date without a zone. */
+/** In the time zone that the user has chosen. */
 export function time(ms: number): string {
-  const date = new Date(ms);
+  const date = new Date(ms + offsetMinutesAt(ms) * 60_000);
   return ms < 0 || Number.isNaN(date.getTime()) ? unknown : date.toISOString().replace('T', ' ').replace('Z', '');
 }
 

@@ -1,8 +1,10 @@
 /** A chart of one figure over time. */
 import { type ReactNode, useState } from 'react';
 import { count, short, time } from '../text/format.ts';
+import { zoneName } from '../time-zone.ts';
+import type { Tone } from './states.tsx';
 
-interface Point {
+export interface Point {
   readonly timeMs: number;
   readonly value: number;
   /** It is the present value, and its time only places it. */
@@ -12,11 +14,12 @@ interface Point {
 interface ChartProps {
   readonly unit: string;
   readonly points: readonly Point[];
+  readonly tone?: Tone;
 }
 
 const spanMsMin = 60_000;
 
-export function Chart({ unit, points }: ChartProps): ReactNode {
+export function Chart({ unit, points, tone }: ChartProps): ReactNode {
   const [pointer, setPointer] = useState<number>();
   const last = points.at(-1);
   const endMs = last?.timeMs ?? 0;
@@ -29,11 +32,11 @@ export function Chart({ unit, points }: ChartProps): ReactNode {
   const shown = pointed ?? last;
   const value = shown?.value;
   return (
-    <figure className="chart">
+    <figure className={tone === undefined ? 'chart' : `chart ${tone}`}>
       <figcaption>
         <strong>{count(value !== undefined && value >= 10 ? Math.round(value) : value)}</strong> {unit}
         <span className="muted">
-          {pointed && !pointed.isNow && `${time(pointed.timeMs).slice(11, 19)} UTC`}
+          {pointed && !pointed.isNow && `${time(pointed.timeMs).slice(11, 19)} ${zoneName()}`}
           {last === undefined && 'The first point comes within 10 s'}
         </span>
       </figcaption>

@@ -1,7 +1,8 @@
 /** Dialogs, and the buttons that open them. */
-import { type ReactNode, useEffect, useId, useRef, useState } from 'react';
+import { type MouseEvent, type ReactNode, useEffect, useId, useRef, useState } from 'react';
 import { createPortal } from 'react-dom';
 import { messageOf, refreshAll } from '../api.ts';
+import { type Guarded, useRefusal } from '../permissions.ts';
 import { visible } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
 import { Field, type Values, valuesOf } from './fields.tsx';
@@ -139,26 +140,40 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
   );
 }
 
-interface OpenerProps {
+interface OpenerProps extends Guarded {
   readonly label: string;
   readonly look?: 'primary' | 'danger' | 'quiet' | 'quiet danger';
   /** For screen readers, if several buttons have this label. */
   readonly about?: string;
 }
 
+/** Without the permission, it only shows the reason. It is not `disabled`, so that a keyboard and a finger can still ask for that. */
+function GuardedButton(props: OpenerProps & { readonly onClick: (event: MouseEvent) => void }): ReactNode {
+  const { label, look, about, onClick } = props;
+  const refusal = useRefusal(props);
+  return (
+    <button
+      type="button"
+      className={look}
+      aria-label={about && `${label} ${about}`}
+      aria-disabled={refusal === undefined ? undefined : true}
+      title={refusal}
+      onClick={refusal === undefined ? onClick : () => toast(refusal)}
+    >
+      {label}
+    </button>
+  );
+}
+
 /** A button, and the dialog that it opens. */
 export function Opener({
-  label,
-  look,
-  about,
   children,
+  ...button
 }: OpenerProps & { readonly children: (close: () => void) => ReactNode }): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <button type="button" className={look} aria-label={about && `${label} ${about}`} onClick={() => setOpen(true)}>
-        {label}
-      </button>
+      <GuardedButton {...button} onClick={() => setOpen(true)} />
       {isOpen && children(() => setOpen(false))}
     </>
   );
@@ -170,24 +185,10 @@ export function Action(props: OpenerProps & Omit<FormProps, 'submit'> & { readon
 }
 
 /** A button for an action that loses nothing. A double click counts once, because the next row may have moved under the pointer. */
-export function QuickAction({
-  label,
-  look,
-  about,
-  run,
-}: OpenerProps & { readonly run: () => Promise<string> }): ReactNode {
+export function QuickAction({ run, ...button }: OpenerProps & { readonly run: () => Promise<string> }): ReactNode {
   const perform = async (): Promise<void> => {
     toast(await run().catch((error: unknown) => sentence(messageOf(error))));
     refreshAll();
   };
-  return (
-    <button
-      type="button"
-      className={look}
-      aria-label={about && `${label} ${about}`}
-      onClick={({ detail }) => detail <= 1 && void perform()}
-    >
-      {label}
-    </button>
-  );
+  return <GuardedButton {...button} onClick={({ detail }) => detail <= 1 && void perform()} />;
 }

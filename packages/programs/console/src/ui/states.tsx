@@ -90,6 +90,11 @@ export function Incomplete({ because }: { readonly because: string | undefined }
   return because !== undefined && <Notice>The list is incomplete. {sentence(because)}</Notice>;
 }
 
+/** The figures by which a list is sorted could not be read. */
+export function SortFailure({ error }: { readonly error: Error | null }): ReactNode {
+  return error !== null && <Notice>The order may be wrong. {sentence(error.message)}</Notice>;
+}
+
 export function Badge({
   tone = 'neutral',
   children,

@@ -1,12 +1,29 @@
-/** Tables, and lists that can be filtered and have pages. */
+/** Tables, and lists that can be filtered and sorted, and have pages. */
 import type { ReactNode } from 'react';
 import { go, linkWith, useAddress } from '../address.ts';
 import { pageRows } from '../limits.ts';
 import { count, counted } from '../text/format.ts';
+import { Options } from './fields.tsx';
+import { type Sorting, type SortValue, sorted, sortNameOf, useSorting } from './sorting.ts';
 import { Empty } from './states.tsx';
 
-/** The title, the content of a cell, and its style. */
-export type Column<Row> = readonly [string, (row: Row) => ReactNode, ('number' | 'actions' | 'wide')?];
+/** Only a column with `sortValue` can be sorted. */
+export type Column<Row> = readonly [
+  title: string,
+  cell: (row: Row) => ReactNode,
+  style?: 'number' | 'actions' | 'wide' | undefined,
+  sortValue?: (row: Row) => SortValue,
+];
+
+/** A sortable column of numbers. The APIs give -1 for an unknown number. */
+export function numberColumn<Row>(
+  title: string,
+  valueOf: (row: Row) => number | undefined,
+  format: (value: number | undefined) => string = count,
+): Column<Row> {
+  const known = (row: Row): number | undefined => (valueOf(row) === -1 ? undefined : valueOf(row));
+  return [title, (row) => format(known(row)), 'number', known];
+}
 
 interface TableProps<Row> {
   readonly label: string;
@@ -16,15 +33,14 @@ interface TableProps<Row> {
 }
 
 export function Table<Row>({ label, rows, keyOf, columns }: TableProps<Row>): ReactNode {
+  const sorting = useSorting(label);
   return (
     <Scroller label={label}>
       <table className="stacks">
         <thead>
           <tr>
-            {columns.map(([title, , style]) => (
-              <th key={title} scope="col" className={style}>
-                <span className={style === 'actions' ? 'unseen' : undefined}>{title}</span>
-              </th>
+            {columns.map((column) => (
+              <Heading key={column[0]} column={column} sorting={sorting} />
             ))}
           </tr>
         </thead>
@@ -41,6 +57,44 @@ export function Table<Row>({ label, rows, keyOf, columns }: TableProps<Row>): Re
         </tbody>
       </table>
     </Scroller>
+  );
+}
+
+/** The first click on a column of numbers puts the largest one first. */
+function Heading<Row>({ column, sorting }: { readonly column: Column<Row>; readonly sorting: Sorting }): ReactNode {
+  const [title, , style, sortValue] = column;
+  const name = sortNameOf(title);
+  const isSorted = sortValue !== undefined && sorting.name === name;
+  const direction = sorting.isDescending ? 'descending' : 'ascending';
+  const descendsNext = isSorted ? !sorting.isDescending : style === 'number';
+  return (
+    <th scope="col" className={style} aria-sort={isSorted ? direction : undefined}>
+      {sortValue === undefined ? (
+        <span className={style === 'actions' ? 'unseen' : undefined}>{title}</span>
+      ) : (
+        <button type="button" className="link sort" onClick={() => sorting.choose(descendsNext ? `-${name}` : name)}>
+          {title}
+        </button>
+      )}
+    </th>
+  );
+}
+
+/** A phone shows no headings of columns, so it gets this menu. */
+function SortMenu({ titles, sorting }: { readonly titles: readonly string[]; readonly sorting: Sorting }): ReactNode {
+  const choices = titles.flatMap((title): [string, string][] => [
+    [sortNameOf(title), `${title}, ascending`],
+    [`-${sortNameOf(title)}`, `${title}, descending`],
+  ]);
+  return (
+    <select
+      className="sort-menu"
+      aria-label="Sort by"
+      value={`${sorting.isDescending ? '-' : ''}${sorting.name}`}
+      onChange={({ target }) => sorting.choose(target.value)}
+    >
+      <Options of={[['', 'Sort by…'], ...choices]} />
+    </select>
   );
 }
 
@@ -62,16 +116,30 @@ interface ListingProps<Row> {
   /** What an empty list says. */
   readonly hint: string;
   readonly tools?: ReactNode;
+  /** The columns by which all rows can be sorted. The table in `children` must have `noun` as its label. */
+  readonly columns?: readonly Column<Row>[];
   /** Gets the rows of the page. */
   readonly children: (rows: readonly Row[]) => ReactNode;
 }
 
-export function Listing<Row>({ noun, rows, textOf, hint, tools, children }: ListingProps<Row>): ReactNode {
+export function Listing<Row>({
+  noun,
+  rows,
+  textOf,
+  hint,
+  tools,
+  columns = [],
+  children,
+}: ListingProps<Row>): ReactNode {
   const { query } = useAddress();
   const [filterName, pageName] = [noun.toLowerCase(), `${noun.toLowerCase()}-page`];
   const filter = query.get(filterName) ?? '';
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = rows.filter((row) => words.every((word) => textOf(row).toLowerCase().includes(word)));
+  const matching = rows.filter((row) => words.every((word) => textOf(row).toLowerCase().includes(word)));
+  const sorting = useSorting(noun);
+  const sortable = columns.filter((column) => column[3] !== undefined);
+  const sortValue = sortable.find(([title]) => sortNameOf(title) === sorting.name)?.[3];
+  const found = sortValue === undefined ? matching : sorted(matching, sortValue, sorting.isDescending);
   const pages = Math.max(1, Math.ceil(found.length / pageRows));
   const page = Math.min(pages, Math.max(1, Math.floor(Number(query.get(pageName))) || 1));
   const turn = (by: number): void => go(linkWith({ [pageName]: page + by }));
@@ -85,6 +153,7 @@ export function Listing<Row>({ noun, rows, textOf, hint, tools, children }: List
           value={filter}
           onChange={({ target }) => go(linkWith({ [filterName]: target.value, [pageName]: undefined }), 'replace')}
         />
+        {sortable.length > 0 && <SortMenu titles={sortable.map(([title]) => title)} sorting={sorting} />}
         {tools}
         <span className="muted last">
           {found.length < rows.length && `${count(found.length)} of `}

@@ -1,0 +1,198 @@
+/** The buttons that add a job to a queue, or change one. */
+
+import type { ReactNode } from 'react';
+import { messageOf, path, send, useApi } from '../api.ts';
+import type { RestAnswer, RestInput } from '../generated/rest-types.ts';
+import type { Permission } from '../permissions.ts';
+import { Action, QuickAction } from '../ui/dialog.tsx';
+import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
+
+export interface QueueName {
+  readonly group: string;
+  readonly topic: string;
+}
+
+export type Job = RestAnswer<'getJob'>;
+
+export interface JobProps {
+  readonly queue: QueueName;
+  readonly job: Job;
+}
+
+export const queueTarget = ({ group, topic }: QueueName): string => path`api/v1/queues/${group}/topics/${topic}`;
+export const jobTarget = (queue: QueueName, id: string): string => queueTarget(queue) + path`/jobs/${id}`;
+
+export const changesJobs = ({ group, topic }: QueueName): readonly Permission[] => [
+  ['read', 'group', group],
+  ['read', 'topic', topic],
+];
+
+/** A job in these states cannot be redriven, so it runs again as a copy. */
+const endedStates: readonly Job['state'][] = ['completed', 'failed', 'cancelled', 'finished'];
+
+/** The actions that the state of the job allows. That state may have changed since it was read. */
+export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobProps): ReactNode {
+  const needs = changesJobs(queue);
+  const target = jobTarget(queue, id);
+  const change =
+    (done: 'promoted' | 'redriven' | 'cancelled', route: string, body?: RestInput<'redrive'>) =>
+    async (): Promise<string> => {
+      const response = await send<RestAnswer<'cancelJob'> & RestAnswer<'promoteJob'> & RestAnswer<'redrive'>>(
+        'POST',
+        route,
+        { body },
+      );
+      if (response[done]) return done === 'redriven' ? `Job ${id} runs again.` : `Job ${id} was ${done}.`;
+      throw new Error(`Job ${id} was not ${done}, because it is ${(await send<Job>('GET', target)).state} now.`);
+    };
+  const redrive = change('redriven', path`api/v1/queues/${queue.group}/redrive`, { topic: queue.topic, job: id });
+  const about = `job ${id}`;
+  return (
+    <>
+      {state === 'delayed' && (
+        <QuickAction
+          label="Promote"
+          about={about}
+          needs={needs}
+          look="quiet"
+          run={change('promoted', `${target}/promote`)}
+        />
+      )}
+      {state === 'dead' && <QuickAction label="Run again" about={about} needs={needs} look="quiet" run={redrive} />}
+      {endedStates.includes(state) && record !== undefined && <AddCopy queue={queue} id={id} />}
+      {['ready', 'delayed', 'blocked', 'dead'].includes(state) && (
+        <Action
+          label="Cancel"
+          about={about}
+          needs={needs}
+          look="quiet danger"
+          title={`Cancel job ${id}`}
+          submit="Cancel the job"
+          dismiss="Keep the job"
+          loss={`No worker of ${queue.group} gets this job, and it cannot be redriven. Its record stays in the topic.`}
+          run={change('cancelled', `${target}/cancel`)}
+        />
+      )}
+      {state === 'active' && waitsFor !== 'cancellation' && (
+        <Action
+          label="Cancel"
+          about={about}
+          needs={needs}
+          look="quiet danger"
+          title={`Cancel job ${id}`}
+          submit="Cancel the job"
+          dismiss="Keep the job"
+          loss="This aborts the signal of its handler, and the job ends as cancelled when the handler stops. What it has done so far is not undone."
+          run={change('cancelled', `${target}/cancel?active=true`)}
+        />
+      )}
+    </>
+  );
+}
+
+type NewRecord = Exclude<RestInput<'writeRecords'>, readonly unknown[]>;
+
+/** A job is a record, and its options are headers. Resolves to the message for the user. */
+async function addJob(topic: string, body: NewRecord): Promise<string> {
+  type Written = Exclude<RestAnswer<'writeRecords'>, readonly unknown[]>;
+  const { partition, offset } = await send<Written>('POST', path`api/v1/topics/${topic}/records`, { body });
+  return `Added job ${partition}-${offset}.`;
+}
+
+/** Other headers of Ottla belong to one run. For example, the custom id could make the copy a duplicate, which never runs. */
+const copiedOptions = ['ottla-job-name', 'ottla-priority', 'ottla-attempts', 'ottla-backoff', 'ottla-timeout-ms'];
+
+function AddCopy({ queue, id }: { readonly queue: QueueName; readonly id: string }): ReactNode {
+  const run = async (): Promise<string> => {
+    // A list has only the start of a value.
+    const { record } = await send<Job>('GET', jobTarget(queue, id));
+    if (record === undefined) throw new Error(`Topic ${queue.topic} does not have the record of job ${id} any more.`);
+    const { valueBytes: _, headers, ...content } = record;
+    const copied = headers.filter(({ key }) => !key.startsWith('ottla-') || copiedOptions.includes(key));
+    return addJob(queue.topic, { ...content, headers: copied });
+  };
+  return (
+    <Action
+      label="Run again"
+      about={`job ${id}`}
+      needs={[['write', 'topic', queue.topic]]}
+      look="quiet"
+      title={`Run job ${id} again`}
+      run={run}
+    >
+      <p>
+        This adds a new job with the same data, key and options, but without a delay or a custom id. Every group that
+        reads {queue.topic} gets it.
+      </p>
+    </Action>
+  );
+}
+
+export function AddJob({ queue: { group, topic } }: { readonly queue: QueueName }): ReactNode {
+  const run = (values: Values): Promise<string> => {
+    const delayMs = Number(values('delay')) * 1_000;
+    const headers = Object.entries({
+      'ottla-job-name': values('name').trim(),
+      'ottla-deliver-at': delayMs > 0 ? String(Math.ceil(Date.now() + delayMs)) : '',
+      'ottla-priority': values('priority'),
+      'ottla-attempts': values('attempts'),
+    });
+    return addJob(topic, {
+      key: values('key') || null,
+      value: checkedJson(values('data')),
+      headers: Object.fromEntries(headers.filter(([, value]) => value !== '')),
+    });
+  };
+  return (
+    <Action
+      label="Add job"
+      needs={[['write', 'topic', topic]]}
+      look="primary"
+      title={`Add a job to ${topic}`}
+      submit="Add"
+      run={run}
+    >
+      <TextArea
+        label="Data"
+        name="data"
+        rows={6}
+        defaultValue="{}"
+        required
+        hint="JSON. For other formats, use Produce on the topic's page."
+      />
+      <Row>
+        <Field label="Name" name="name" />
+        <Field label="Key" name="key" />
+      </Row>
+      <JobOptions group={group} />
+    </Action>
+  );
+}
+
+/** The text is sent as typed, because parsing it would round large numbers. */
+function checkedJson(text: string): string {
+  try {
+    JSON.parse(text);
+    return text;
+  } catch (error) {
+    throw new Error(`The data is not JSON: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/** A plain share group ignores these headers, so they are offered only if the group is known to read them. */
+function JobOptions({ group }: { readonly group: string }): ReactNode {
+  const configs = useApi<RestAnswer<'describeGroupConfigs'>>(path`api/v1/groups/${group}/configs`).data?.configs;
+  if (configs?.find(({ name }) => name === 'share.delay.enable')?.value !== 'true') return undefined;
+  return (
+    <Row>
+      <Field label="Delay in seconds" name="delay" type="number" min={0} max={366 * 86_400} />
+      <Select
+        label="Priority"
+        name="priority"
+        defaultValue=""
+        choices={['urgent', 'high', ['', 'normal'], 'low', 'background']}
+      />
+      <Field label="Attempts" name="attempts" type="number" min={1} max={255} placeholder="Default" />
+    </Row>
+  );
+}

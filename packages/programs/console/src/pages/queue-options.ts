@@ -1,0 +1,23 @@
+/** The options of `new Queue`, by the group configs that store them. A test compares this list with the SDK. */
+export const queueOptions: ReadonlyMap<string, string> = new Map([
+  ['share.delivery.count.limit', 'attempts'],
+  ['share.retry.backoff.type', 'backoff.type'],
+  ['share.retry.backoff.ms', 'backoff.delay'],
+  ['share.retry.backoff.max.ms', 'backoff.maxDelay'],
+  ['share.retry.jitter.percent', 'backoff.jitter'],
+  ['share.record.lock.duration.ms', 'lockDuration'],
+  ['share.stall.count.limit', 'maxStalls'],
+  ['share.max.record.locks', 'maxActive'],
+  ['share.rate.limit', 'rateLimit.max'],
+  ['share.rate.window.ms', 'rateLimit.per'],
+  ['share.key.order.enable', 'orderByKey'],
+  ['share.key.max.record.locks', 'keyConcurrency'],
+  ['share.key.rate.limit', 'keyRateLimit.max'],
+  ['share.key.rate.window.ms', 'keyRateLimit.per'],
+  ['share.key.fair.enable', 'fair'],
+  ['share.results.window.ms', 'keep.completed.age'],
+  ['share.results.count.limit', 'keep.completed.count'],
+  ['share.redrive.window.ms', 'keep.dead.age'],
+  ['share.redrive.count.limit', 'keep.dead.count'],
+  ['errors.deadletterqueue.topic.name', 'deadLetterTopic'],
+]);
