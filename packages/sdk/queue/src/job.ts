@@ -44,10 +44,12 @@ export interface Job<Data = unknown, Key = string | null> {
    * cannot be stored, for example because the job has lost its lock.
    *
    * @example
-   * for (let page = Number(job.checkpoint ?? 0); page < 100; page += 1) {
-   *   console.log(`importing page ${page}`);
-   *   await job.saveCheckpoint(page + 1);
-   * }
+   * queue.work(async (job) => {
+   *   for (let page = Number(job.checkpoint ?? 0); page < 100; page += 1) {
+   *     console.log(`importing page ${page}`);
+   *     await job.saveCheckpoint(page + 1);
+   *   }
+   * });
    */
   readonly saveCheckpoint: (value: unknown) => Promise<void>;
 }

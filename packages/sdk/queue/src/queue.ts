@@ -152,16 +152,17 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     data: Data,
     options: Omit<AddOptions<Key>, 'transaction'> & InDatabase & AbortOptions,
   ): Promise<string | undefined>;
+  /** Adds a job. Resolves with its id when it is replicated and on disk. */
+  add(data: Data, options: AddOptions<Key> & AbortOptions): Promise<string>;
+  /** For options that may have either `db` or `transaction`. */
+  add(data: Data, options: AddOptions<Key> & AddManyOptions): Promise<string | undefined>;
+  // `ReturnType` and mocks read the last signature, so the usual one comes once more.
   /**
    * Adds a job. Resolves with its id when it is replicated and on disk.
    *
    * @example
    * const id = await queue.add({ to: 'ada@example.com' }, { name: 'welcome', delay: '5m' });
    */
-  add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
-  /** For options that may have either `db` or `transaction`. */
-  add(data: Data, options?: AddOptions<Key> & AddManyOptions): Promise<string | undefined>;
-  /** The usual form once more, because `ReturnType` and mocks read the last signature. */
   add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
   async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
