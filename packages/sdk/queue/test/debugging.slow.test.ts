@@ -51,7 +51,9 @@ test('a TypeError has its stack, causes, worker and earlier attempts in the log,
   expect(Number(job?.failures?.[0]?.at) - beganMs).toBeLessThan(1_000);
   expect(Number(job?.failures?.[1]?.at) - beganMs).toBeGreaterThan(20_000);
   expect(headers).toMatchObject({ '__dlq.errors.stack': stack, '__dlq.errors.worker': 'second' });
-  expect(headers['__dlq.errors.failures']).toBe(JSON.stringify(job?.failures));
+  // The header has no start times.
+  const inHeader = job?.failures?.map((failure) => ({ ...failure, startedAt: undefined }));
+  expect(headers['__dlq.errors.failures']).toBe(JSON.stringify(inHeader));
   expect(logged.findLast((fields) => 'job' in fields)).toMatchObject({
     attempt: 2,
     worker: 'second',
