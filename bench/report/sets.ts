@@ -135,7 +135,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['queues'],
     sizes: threePairs,
     needs: ['redis'],
-    seconds: 277,
+    seconds: 239,
   },
   {
     name: 'sdk',

@@ -77,7 +77,8 @@ export const queuesScenario: Scenario = {
   peer: `BullMQ ${bullmqVersion}`,
   run: async (context) => {
     const cases = Object.entries({ bullmq: besideBullMq, fair: fairKeys });
-    const chosen = cases.filter(([label]) => label.includes(context.options.only));
+    // The published set compares with BullMQ, whose free version has no turns of keys.
+    const chosen = cases.filter(([label]) => label.includes(context.options.only || 'bullmq'));
     if (chosen.length === 0) throw new Error(`--only must match one of ${cases.map(([label]) => label).join(', ')}`);
     const measures: Measure[] = [];
     const skipped: string[] = [];

@@ -120,7 +120,7 @@ describe('with a cluster', () => {
 
 test.each([
   [{ keep: { completed: 100 } }, '{ count: 1000 }'],
-  [{ keep: { completed: true } }, '{ count: 1000 }'],
+  [{ keep: { completed: true } }, 'or false to remove them'],
   [{ keep: { dead: { age: 86_400 } } }, 'keep.dead.age is number 86400; it must be text with a unit'],
   [{ keep: { dead: {} } }, 'needs an age or a count'],
   [{ keep: { dead: { count: 0 } } }, 'keep.dead.count'],

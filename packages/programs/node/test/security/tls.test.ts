@@ -203,7 +203,7 @@ test('TLS on the ports of a node without it is named by both sides', async () =>
   await expect(askKafka(open, { ca })).rejects.toThrow();
   await expect(http(`https://127.0.0.1:${open.ports.http}/livez`, { ca })).rejects.toThrow();
 
-  await own.has(/grpc\.refused.*without TLS/);
+  await own.has(/grpc\.refused.*tried TLS, and this port has none/);
   await own.has(/kafka.connection.closed.*began a TLS handshake/);
   await own.has(/"http".*began a TLS handshake/);
 });
