@@ -106,7 +106,7 @@ export function parkLimited({ ready, limiter }: Records): boolean {
   return left > 0;
 }
 
-/** Whether the queue has reached its limit of locks, or other records of their keys wait for these held ones. */
+/** Whether other records wait for the held records in `ranges`: for their keys, or because the queue has no lock left. */
 export function holdsUp({ records, locks }: QueueParts, ranges: readonly AcquiredRange[]): boolean {
   const { table, chains, limiter } = records;
   if (locks.size >= limiter.locksMax) return true;

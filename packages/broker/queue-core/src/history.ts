@@ -212,7 +212,10 @@ export class History {
     return end?.kind === 'completed' && end.sequence >= this.#listedFrom;
   }
 
-  /** Their events stay for a moment. With a limit of 10, most of 100 records that complete together would otherwise reach no listener. */
+  /**
+   * The event of an unlisted record stays for a moment. With a limit of 10, most of 100 records that complete together would
+   * otherwise reach no listener.
+   */
   #unlistOldest(countMax: number): void {
     while (this.completed.size > countMax) {
       const sequence = Math.max(this.#listedFrom, (this.events.first as JobEvent).sequence);

@@ -56,7 +56,7 @@ export class Jobs {
     return offset < this.#parts.intake.nextOffset && (this.#parts.records.table.state(offset) & Flag.unread) === 0;
   }
 
-  /** Whether that holds for all offsets below this one. */
+  /** Whether the leader has read the keys, ids and delays of all unfinished records below `endOffset`. */
   hasRead(endOffset: number): boolean {
     const { intake, records } = this.#parts;
     return intake.nextOffset >= endOffset && records.table.count((state) => (state & Flag.unread) !== 0) === 0;

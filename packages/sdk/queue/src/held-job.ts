@@ -91,7 +91,7 @@ export class HeldJob implements Job<unknown, unknown> {
   }
 }
 
-/** Such a job is delivered only so that a worker learns of its end. */
+/** A job beyond `maxStalls` is delivered once more, only so that a worker can report its failure. No handler starts. */
 export function hasTooManyStalls({ state, group }: JobLock): boolean {
   return state?.hasStalled === true && state.stalls > (group.stallsMax ?? Infinity);
 }

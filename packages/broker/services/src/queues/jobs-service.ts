@@ -240,7 +240,7 @@ export class JobsService {
     return refusal ?? (page.nextSequence === sequence ? { ok: true, reply: page } : confirm(queue, page));
   }
 
-  /** The jobs that were added before this call are read, so their fate does not depend on it. */
+  /** `change` has already read the jobs that were added before the call, so freeing the id cannot let an earlier duplicate run. */
   async #freeId(caller: Caller, queue: LedQueue, customId: string): Promise<Submitted<ChangeJobResponse>> {
     if (queue.core === undefined) return loading;
     if (!queue.core.jobs.freeId(customId)) return confirm(queue, { changed: false });
