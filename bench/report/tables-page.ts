@@ -8,7 +8,7 @@ import { commandOf, publishedSets } from './sets.ts';
 export function tablesPage(sections: readonly Section[]): string {
   return page([
     '# All measured figures',
-    `${generatedNote} Begin with the [summary](README.md); [Benchmarks](../../bench/README.md) describes the scenarios. ` +
+    `${generatedNote} Begin with the [summary](../performance/README.md); [Benchmarks](../../bench/README.md) describes the scenarios. ` +
       'A figure with a range is a median with the minimum and the maximum. A ratio on this page is the median of the ratios of paired runs, so it can ' +
       'differ from the quotient of two medians. Absolute figures depend on the machine, so compare them only within one table.',
     ...publishedSets.flatMap((set) => {

@@ -39,7 +39,9 @@ export function readTopics(): readonly Topic[] {
 export function linkedTopic(link: string): Topic | undefined {
   const name = link.replace(/^(\.\.?\/)+/, '');
   const [path = ''] = name.split('#');
-  const file = linkedFiles.find((one) => one === `../${path}` || one === path.replace(/^docs\//, ''));
+  const file = [`../${path}`, path.replace(/^docs\//, ''), `performance/${path}`].find((one) =>
+    linkedFiles.includes(one),
+  );
   if (file === undefined) return undefined;
   return topicsOf(path, readFileSync(new URL(file, docsFolder()), 'utf8')).find((one) => one.name === name);
 }

@@ -72,6 +72,7 @@ test.each([
   ['../../SECURITY.md#report-a-vulnerability', /^## Report a vulnerability/],
   ['security.md', /^# Turn on TLS/],
   ['../performance/tables.md#kafka-start', /^#+ kafka-start/],
+  ['tables.md#kafka-start', /^#+ kafka-start/],
   ['docs/README.md', /^# Documentation/],
   ['CHANGELOG.md', /^# Changelog/],
 ])('the link %s opens its own page', async (link, start) => {
