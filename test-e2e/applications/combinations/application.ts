@@ -1,4 +1,5 @@
 /** What a row of the table consists of. An application uses only the public SDKs, as the guides show them. */
+import type { Admin } from '@ottla/admin';
 import type { ClientOptions } from '@ottla/client-core';
 import type { Postgres } from '../../support/programs/postgres.ts';
 import type { Input, Ledger } from './ledger.ts';
@@ -30,6 +31,7 @@ export interface Surroundings {
   readonly ottla: (line: string) => Promise<string>;
   /** For a client of the operator. */
   readonly client: () => ClientOptions;
+  withAdmin<Result>(use: (admin: Admin) => Promise<Result>): Promise<Result>;
   /** Virtual time stands still until this work in the real world has ended. */
   readonly standStill: <Result>(work: Promise<Result>) => Promise<Result>;
   readonly pass: (durationMs: number) => Promise<void>;

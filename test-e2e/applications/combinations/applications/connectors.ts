@@ -42,6 +42,7 @@ class Shop implements Installation {
   readonly #sink: Record<string, string>;
   #resetsOffsets = false;
   #rebuildsAfterCopy = false;
+  #hasDeclared = false;
 
   constructor(surroundings: Surroundings, session: Session) {
     const { port } = surroundings.database!;
@@ -89,6 +90,7 @@ class Shop implements Installation {
         background(runConnectors([this.#sink], options));
       },
       check: async () => {
+        await this.#checkDeclared();
         if (this.#rebuildsAfterCopy) {
           await this.#checkPublished();
           this.#rebuildsAfterCopy = false;
@@ -123,6 +125,14 @@ class Shop implements Installation {
   /** For the call behind `ottla connect rebuild`. The command itself would end this process. */
   #request(): { client: ClientOptions; signal: AbortSignal; execute: true } {
     return { client: this.#surroundings.client(), signal: AbortSignal.timeout(300_000), execute: true };
+  }
+
+  /** Connectors declare a new topic within two seconds of real time. The first operation must not come earlier. */
+  async #checkDeclared(): Promise<void> {
+    if (this.#hasDeclared) return;
+    const { uses } = await this.#surroundings.withAdmin((admin) => admin.uses.list([topic]));
+    this.#hasDeclared = uses.filter(({ kind }) => kind === 'connector').length === 2;
+    ok(this.#hasDeclared, `the connectors have not both declared ${topic}`);
   }
 
   async #checkPublished(): Promise<void> {
