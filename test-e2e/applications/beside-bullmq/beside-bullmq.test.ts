@@ -61,7 +61,9 @@ test('the loop of the guide moves the remaining jobs, with their order and due t
 }) => {
   const port = need(redisPort);
   const old = bullMqAdapter(await loadBullMq(), port)('mail');
-  onTestFinished(async () => void (await old.close()));
+  onTestFinished(async () => {
+    await old.close();
+  });
   const mail = new Queue<string>('mail', { bootstrapServers: node.bootstrap() });
   onTestFinished(() => mail.close());
   for (const data of ['first', 'second', 'third']) await old.add(data);
