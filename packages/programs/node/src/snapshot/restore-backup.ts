@@ -46,7 +46,7 @@ export interface ListedBackupPoint {
   readonly id: number;
   readonly takenAtMs: number;
   readonly clusterId: string;
-  /** Until when a running cluster keeps it; 0 if only until its next cleanup, or while it is one of the two newest. */
+  /** Until when a running cluster keeps the point. With 0, only a name or being one of the two newest points keeps it. */
   readonly keptUntilMs: number;
   /** In a listing: the name under which it is kept beyond that, until it is released. */
   readonly name?: string | undefined;
