@@ -20,7 +20,7 @@ const method = [
   "- A figure is the median of its runs. A ratio is Ottla's figure divided by the other. The range beside it has the lowest and the highest ratio of a single pair of runs. " +
     '[All tables](tables.md) also give the median of these pairs. If the range includes 1, the runs do not show which server is faster.',
   '- The machine is virtual, and the speed of its processors and its disk varies. A ratio can leave its range in a later run, and a p99 or the highest ' +
-    'sustained rate can differ by a factor of two or more.',
+    'sustained rate can differ by a factor of two or more. The sets ran at different times, so compare absolute figures only within one row.',
   '- kcat and the Java clients do work for each record, and can be the limit themselves. The *generator* repeats prepared requests, or reads only ' +
     'the headers of batches, so it shows the limit of the broker.',
   '- Most runs last seconds, and all use the loopback interface. A broker of Ottla has one event loop, while Kafka uses more cores if it gets them. ' +
