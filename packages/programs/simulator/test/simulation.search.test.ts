@@ -15,7 +15,8 @@ const seedsPerPlant = 20;
 /** Seeds that find a bug soon. They come first, because many other seeds take seconds and find nothing. */
 const quickSeeds: Readonly<Record<string, number>> = {
   'unsynced-offsets': 4,
-  // Few seeds find it. After a change of timing, `npm run simulate -- --plant skip-truncate --seeds 1-200` names one.
+  // Few seeds find this bug. If a change of timing makes this seed miss it, take a new seed from
+  // `npm run simulate -- --plant skip-truncate --seeds 1-200`.
   'skip-truncate': 70,
   'no-duplicate-suppression': 4,
   'no-member-check': 4,
