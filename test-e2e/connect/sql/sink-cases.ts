@@ -97,7 +97,9 @@ export const sinkCases: Cases = {
       sent += bytes.toString('latin1');
     });
     const config = trial.sinkConfig('items');
-    const url = config['connection.url']?.replace(`:${port}`, `:${proxy.port}`) ?? '';
+    const direct = config['connection.url'] ?? '';
+    // MySQL offers TLS by default, which would hide the statements from the proxy.
+    const url = `${direct.replace(`:${port}`, `:${proxy.port}`)}${direct.includes('?') ? '&' : '?'}sslmode=disable`;
     const sink = await trial.sink({ ...config, 'connection.url': url });
     const write = async (topicCount: number): Promise<void> => {
       sink.append(
