@@ -138,7 +138,8 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   closing(): void {
     if (this.#isOver || this.#isAway) return;
     this.#finish();
-    this.#stream.abort(new RpcError('unavailable', 'the node is shut down; continue on another one'));
+    const kafkaCode = ErrorCode.NOT_COORDINATOR;
+    this.#stream.abort(new RpcError('unavailable', 'the node is shut down; continue on another one', { kafkaCode }));
   }
 
   /**

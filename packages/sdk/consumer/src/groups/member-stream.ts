@@ -33,6 +33,13 @@ export interface MemberStreamEvents {
 /** Errors after which the member joins again. */
 const fencing: ReadonlySet<number> = new Set([ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH]);
 
+/** Errors which show that the node that had this member's stream no longer coordinates the group. */
+const succession: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+]);
+
 export class MemberStream {
   readonly #connection: Connection;
   readonly #coordinator: CoordinatorCalls;
@@ -148,6 +155,7 @@ export class MemberStream {
         drained: () => undefined,
         ended: () => over('the server ended the stream'),
         failed: ({ kafkaCode: code, message }) => {
+          if (this.#stream === stream && succession.has(code)) this.#reconnect.coordinatorGone();
           if (code !== ErrorCode.SASL_AUTHENTICATION_FAILED) over(message);
           else if (this.#stream === stream) this.#failed({ code, message });
         },
@@ -192,6 +200,7 @@ export class MemberStream {
     const isTaken = item.code === ErrorCode.UNRELEASED_INSTANCE_ID;
     const advice = isTaken ? ' Each consumer of a group needs its own groupInstanceId.' : '';
     const error = errorOfItem({ ...item, message: `${item.message}${advice}` }, 'membership');
+    if (succession.has(item.code)) this.#reconnect.coordinatorGone();
     if (fencing.has(item.code)) {
       this.#expire(error.message);
     } else if (error.retriable || (isTaken && this.#mayBeReleased(error))) {

@@ -1,9 +1,10 @@
 /**
  * Notices that the coordinator may have moved the partitions before the end of the session. It does so if the member's stream breaks, and
- * the member is not back within the reconnect timeout. The member cannot tell that from a coordinator that restarts, so it keeps its
+ * the member is not back within the reconnect timeout. The member cannot tell that from a cluster that is down, so it keeps its
  * partitions, and only waits. An unanswered request counts like a break, because a proxy may close just the coordinator's side.
  *
  *   confirmed ── request | break ──▶ waiting ── timeout ──▶ overdue        A response, or the end of the session, leads back.
+ *                                       └── the coordinator is gone ──▶ off, until the next coordinator responds
  */
 import type { Timer, Timers } from '@ottla/base';
 
@@ -44,6 +45,14 @@ export class ReconnectWatch {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#setOverdue(false);
+  }
+
+  /**
+   * A node says that the coordinator stops or is being replaced. Its successor gives each member the whole session timeout. Once the
+   * member is overdue, this news changes nothing, because the coordinator may have moved the partitions before it went.
+   */
+  coordinatorGone(): void {
+    if (!this.#isOverdue) this.reset();
   }
 
   #setOverdue(isOverdue: boolean): void {

@@ -52,6 +52,12 @@ class Member {
     members.push(this);
   }
 
+  /** The longest time in which no handler has started, up to now. */
+  get longestPauseMs(): number {
+    const times = [...this.started.map(({ atMs }) => atMs), nowMs()];
+    return Math.max(...times.slice(1).map((atMs, index) => atMs - (times[index] as number)));
+  }
+
   /** Closes the connection to the coordinator, on both sides or only on that of the node. */
   cut(link: Member['link'], isNoticed = true): void {
     this.link = link;
@@ -129,8 +135,9 @@ class Member {
 }
 
 /** Two members with one partition each. */
-async function startGroup(options: Options = {}, brokers = 1): Promise<[Member, Member]> {
-  cluster = await startCluster({ brokers, clock: 'virtual', settings: { 'offsets.topic.num.partitions': '1' } });
+async function startGroup(options: Options = {}, brokers = 1, further: Record<string, string> = {}): Promise<[Member, Member]> {
+  const settings = { 'offsets.topic.num.partitions': '1', ...further };
+  cluster = await startCluster({ brokers, clock: 'virtual', settings });
   const admin = new Admin(online());
   const producer = new Producer(online());
   await cluster.clock.settle(admin.createTopics([{ name: 't', partitions: 2 }]));
@@ -237,6 +244,24 @@ test('a restart of the only node that takes 20 s causes no rebalance', async () 
   await cluster.clock.settle(cluster.restart(0));
 
   await expectNoRebalance();
+});
+
+test('members work through their buffered records while the only node is stopped', async () => {
+  await startGroup();
+
+  await cluster.clock.settle(cluster.nodes[0]?.stop() as Promise<void>);
+  await advance(20_000);
+
+  for (const member of members) expect(member.longestPauseMs).toBeLessThanOrEqual(200);
+});
+
+test('members keep working while no node can take over from a killed coordinator', async () => {
+  await startGroup({}, 3, { 'offsets.topic.replication.factor': '1' });
+
+  await cluster.clock.settle(cluster.kill(await indexOfCoordinator()));
+  await advance(20_000);
+
+  for (const member of members) expect(member.longestPauseMs).toBeLessThanOrEqual(200);
 });
 
 test('a node that was paused gives a member the whole time to reconnect', async () => {
