@@ -4,13 +4,15 @@ import { entriesOf } from './arguments.ts';
 /** The value of a header in a write. Strings are encoded as UTF-8. */
 export type HeaderValue = string | Uint8Array | null;
 
-/**
- * The headers of a record to write: an object, a `Map`, or a list if a name repeats. The list may have `[name, value]` pairs, and the
- * `{ key, value }` headers of a record that was read. Strings are encoded as UTF-8.
- */
+/** Headers as an object, a `Map`, or a list of `[name, value]` pairs if a name repeats. Strings are encoded as UTF-8. */
 export type HeadersInput =
   | Readonly<Record<string, string | Uint8Array | null>>
   | ReadonlyMap<string, string | Uint8Array | null>
+  | readonly (readonly [name: string, value: string | Uint8Array | null])[];
+
+/** The headers that every write accepts: a `HeadersInput`, or a list that also has the `{ key, value }` headers of a record that was read. */
+export type AnyHeaders =
+  | HeadersInput
   | readonly (
       | readonly [name: string, value: string | Uint8Array | null]
       | { readonly key: string; readonly value: string | Uint8Array | null }
@@ -25,14 +27,14 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
  * @example
  * await consumer.run({ eachRecord: (record) => console.log(headerText(record, 'source')) });
  */
-export function headerText(record: { readonly headers?: HeadersInput | undefined }, name: string): string | undefined {
+export function headerText(record: { readonly headers?: AnyHeaders | undefined }, name: string): string | undefined {
   const value = headerPairs(record.headers ?? []).findLast((pair) => pair?.[0] === name)?.[1];
   if (value === undefined || value === null) return undefined;
   return typeof value === 'string' ? value : decoder.decode(value);
 }
 
 /** Headers of any form as pairs, with undefined for an entry that has no name. The values are not checked. */
-export function headerPairs(headers: HeadersInput): (readonly [string, HeaderValue] | undefined)[] {
+export function headerPairs(headers: AnyHeaders): (readonly [string, HeaderValue] | undefined)[] {
   return entriesOf(headers as Record<string, unknown>).map(pairOf);
 }
 

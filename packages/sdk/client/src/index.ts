@@ -274,6 +274,7 @@ export type {
   UpdateOptions,
 } from '@ottla/keys';
 export type {
+  AnyHeaders,
   CompressionType,
   HeadersInput,
   Partitioner,

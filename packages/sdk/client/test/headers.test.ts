@@ -1,7 +1,7 @@
 /** Every write takes headers as every read gives them. */
 import { TestDriver, Topology } from '@ottla/streams';
 import { expect, test } from 'vitest';
-import { Client, type HeadersInput, headerText } from '../src/index.ts';
+import { type AnyHeaders, Client, headerText } from '../src/index.ts';
 import { kept, online, settle, useCluster } from './contract-rig.ts';
 
 useCluster();
@@ -54,7 +54,7 @@ test('the test driver takes a list that mixes read headers, pairs, and those of 
   expect(plain(driver.read('out')[0]?.headers ?? [])).toEqual(plain(stored));
 });
 
-test.each<[string, HeadersInput | undefined, string | undefined]>([
+test.each<[string, AnyHeaders | undefined, string | undefined]>([
   ['the last of its name', stored, 'zwölf'],
   ['that of a job', { step: 'one' }, 'one'],
   ['an empty one', [{ key: 'step', value: text('') }], ''],

@@ -1,10 +1,10 @@
 /** Converts keys and records between the application and the wire. */
 import { messageOf } from '@ottla/base';
 import {
+  type AnyHeaders,
   copyBytes,
   DeserializationError,
   errorOfLoad,
-  type HeadersInput,
   headerPairs,
   InvalidOptionError,
   integerArgument,
@@ -61,7 +61,11 @@ export async function loaded(loading: Promise<void> | undefined, topic: string):
 }
 
 /** Throws a `SerializationError`. */
-export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: NewKeyRecord<Value>): NewKeyedRecord {
+export function encodeRecord<Value>(
+  serde: Serde<Value>,
+  topic: string,
+  record: NewKeyRecord<Value, AnyHeaders>,
+): NewKeyedRecord {
   try {
     const { value, timestamp } = record;
     // An event in place of `{ value: event }` would otherwise be stored as a tombstone.
@@ -88,13 +92,13 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
 export function keepRecord<Value>(
   serde: Serde<Value>,
   topic: string,
-  record: NewKeyRecord<Value>,
-): () => NewKeyRecord<Value> {
+  record: NewKeyRecord<Value, AnyHeaders>,
+): () => NewKeyRecord<Value, AnyHeaders> {
   try {
     const { timestamp } = record;
     const value = keepValue(serde, record.value, topic, 'value');
     const restoreHeaders = takeSnapshot(record.headers);
-    return () => ({ value, headers: restoreHeaders(), timestamp }) as NewKeyRecord<Value>;
+    return () => ({ value, headers: restoreHeaders(), timestamp }) as NewKeyRecord<Value, AnyHeaders>;
   } catch {
     // It is no record, which `encodeRecord` reports.
     return () => record;
@@ -145,7 +149,7 @@ function headersOf(input: unknown): SerializerContext['headers'] {
     throw new TypeError(
       `its headers are ${shown(input)}; they are an object, a Map, or an array of pairs of name and value`,
     );
-  return headerPairs(input as HeadersInput).map((pair) => {
+  return headerPairs(input as AnyHeaders).map((pair) => {
     if (pair === undefined) throw new TypeError('a header is no pair of a name and a value');
     const [key, value] = pair;
     return { key, value: typeof value === 'string' ? bytesOfText(value) : copyBytes(value) };

@@ -13,7 +13,7 @@ import {
 } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import { packedTextLengthMax, recordOverheadBytesMax, spareTextBlocksMax, textBlockBytes } from './limits.ts';
-import { type HeadersInput, type ProducerRecord, type Receipt, receiptKey } from './record.ts';
+import { type AnyHeaders, type Receipt, type RecordInput, receiptKey } from './record.ts';
 
 /** A serialized record with its topic and partition. */
 export interface PreparedRecord {
@@ -43,7 +43,7 @@ const valueAlone: SerializerContext = { part: 'value', headers: [] };
  * fail.
  */
 export function prepare<Key, Value>(
-  input: ProducerRecord<Key, Value>,
+  input: RecordInput<Key, Value>,
   nowMs: number,
   how: Preparing<Key, Value>,
   signal?: AbortSignal,
@@ -81,7 +81,7 @@ export function prepare<Key, Value>(
 
 /** All records are serialized before the first enters a batch, and a custom serializer may write each into the same buffer. */
 export function prepareAll<Key, Value>(
-  inputs: readonly ProducerRecord<Key, Value>[],
+  inputs: readonly RecordInput<Key, Value>[],
   nowMs: number,
   how: Preparing<Key, Value>,
   signal?: AbortSignal,
@@ -183,7 +183,7 @@ function serialized<Data>(
 }
 
 /** Throws a `SerializationError`. */
-export function headersOf(input: HeadersInput | null | undefined, topic: string): readonly RecordHeader[] {
+export function headersOf(input: AnyHeaders | null | undefined, topic: string): readonly RecordHeader[] {
   if (input === undefined || input === null) return noHeaders;
   return pairsOf(input, topic).map((pair) => headerOf(pair, topic));
 }
@@ -202,7 +202,7 @@ function headerOf(pair: unknown, topic: string): RecordHeader {
 /** An iterator is rejected, because a second record with the same headers would find it empty. */
 function pairsOf(input: unknown, topic: string): readonly unknown[] {
   if (typeof input === 'object' && input !== null && !(Symbol.iterator in input && 'next' in input))
-    return headerPairs(input as HeadersInput);
+    return headerPairs(input as AnyHeaders);
   throw new SerializationError(
     `the headers of a record for ${topic} are ${shown(input)}; they are an object, a Map, or an array of pairs of name and value`,
   );

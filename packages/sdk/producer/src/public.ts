@@ -1,6 +1,7 @@
 /** The exports of `ottla/producer`. */
 export {
   type AbortOptions,
+  type AnyHeaders,
   BufferFullError,
   type ByteSize,
   type ClientErrorCode,

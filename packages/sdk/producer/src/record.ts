@@ -1,11 +1,14 @@
 /** Records and their results, as applications see them. */
 import { type TopicLife } from '@ottla/base';
-import type { HeadersInput, OttlaClientError } from '@ottla/client-core';
+import type { AnyHeaders, HeadersInput, OttlaClientError } from '@ottla/client-core';
 
-export type { HeadersInput };
+export type { AnyHeaders, HeadersInput };
+
+/** A record as `send` accepts it, with headers of any form. */
+export type RecordInput<Key, Value> = ProducerRecord<Key, Value, AnyHeaders>;
 
 /** A record to send. */
-export interface ProducerRecord<Key, Value> {
+export interface ProducerRecord<Key, Value, Headers extends AnyHeaders = HeadersInput> {
   /** The name of the topic. */
   readonly topic: string;
   /** The record's key. Undefined or null means no key. */
@@ -15,7 +18,7 @@ export interface ProducerRecord<Key, Value> {
   /** The partition to write to. Default: the partitioner chooses one. */
   readonly partition?: number;
   /** An object, a list of `[name, value]` pairs, or the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
-  readonly headers?: HeadersInput;
+  readonly headers?: Headers;
   /** Milliseconds since 1970. Default: the current time. */
   readonly timestamp?: number;
   /** An object that receives this record's position once the record is stored. It also works with `sendMany`. */

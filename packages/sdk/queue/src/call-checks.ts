@@ -1,6 +1,13 @@
 /** Checks the arguments of the calls that add jobs. */
 import type { Logger } from '@ottla/base';
-import { InvalidOptionError, listArgument, objectArgument, rejectUnknownOptions, warnOnce } from '@ottla/client-core';
+import {
+  type AnyHeaders,
+  InvalidOptionError,
+  listArgument,
+  objectArgument,
+  rejectUnknownOptions,
+  warnOnce,
+} from '@ottla/client-core';
 import { placedIdsMax } from './limits.ts';
 import { type AddOptions, jobOptionNames } from './options.ts';
 
@@ -32,7 +39,12 @@ export function checkScheduleTimes(times: object): void {
  * BullMQ's `add('mail', { name: 'Ada' })` is a valid call here: the text 'mail' as a job with the name Ada. Programs with text as data
  * rely on that, so this is only a warning.
  */
-export function warnIfNameComesFirst(logger: Logger, queue: string, data: unknown, options: AddOptions<unknown>): void {
+export function warnIfNameComesFirst(
+  logger: Logger,
+  queue: string,
+  data: unknown,
+  options: AddOptions<unknown, AnyHeaders>,
+): void {
   if (typeof data !== 'string' || (options.name === undefined && !('data' in options))) return;
   warnOnce(logger, 'queue.add.ambiguous', queue, () => ({
     topic: queue,

@@ -1,10 +1,10 @@
 /** The options of a job as the headers of its record. Nodes follow its time, priority, id and attempts; workers the others. */
 import { mayBeCustomId } from '@ottla/base';
 import {
+  type AnyHeaders,
   type Backoff,
   durationOption,
   flagOption,
-  type HeadersInput,
   type HeaderValue,
   headerPairs,
   InvalidOptionError,
@@ -38,19 +38,25 @@ export const jobHeaders = {
 } as const;
 
 /** Whether the job has an option that a cluster below feature level 10 would ignore. */
-export function needsJobOptions({ priority, customId, attempts, backoff }: AddOptions<unknown>): boolean {
+export function needsJobOptions({ priority, customId, attempts, backoff }: AddOptions<unknown, AnyHeaders>): boolean {
   return priority !== undefined || customId !== undefined || attempts !== undefined || backoff !== undefined;
 }
 
 /** The caller's headers, followed by those of the options. Throws an `InvalidOptionError`. */
-export function headersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, HeaderValue][] {
+export function headersOf(
+  options: AddOptions<unknown, AnyHeaders>,
+  dueMs: number | undefined,
+): [string, HeaderValue][] {
   const own = optionHeadersOf(options, dueMs);
   if (options.headers === undefined) return own;
   return [...headerEntries(options.headers).filter(([header]) => isPassedOn(header, options)), ...own];
 }
 
 /** Throws an `InvalidOptionError`. */
-export function optionHeadersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
+export function optionHeadersOf(
+  options: AddOptions<unknown, AnyHeaders>,
+  dueMs: number | undefined,
+): [string, string][] {
   const { name, timeout, customId } = options;
   const texts: [string, string][] = [];
   if (dueMs !== undefined) texts.push([jobHeaders.dueMs, String(Math.ceil(dueMs))]);
@@ -70,7 +76,7 @@ export function optionHeadersOf(options: AddOptions<unknown>, dueMs: number | un
 }
 
 /** Also takes the `Headers` of a request. Copies bytes, which the caller may reuse. Throws an `InvalidOptionError`. */
-export function headerEntries(headers: HeadersInput): [string, HeaderValue][] {
+export function headerEntries(headers: AnyHeaders): [string, HeaderValue][] {
   if (typeof headers !== 'object' || (headers as unknown) === null)
     throw new InvalidOptionError(`headers is ${shown(headers)}; it must be an object, a Map or a list`);
   return headerPairs(headers).map((pair) => {
@@ -93,14 +99,14 @@ export const idHeaders: readonly string[] = [
 ];
 
 /** In `add(next, { headers: job.headers })`, the id of the running job would make the next one its duplicate. */
-function isPassedOn(header: string, options: AddOptions<unknown>): boolean {
+function isPassedOn(header: string, options: AddOptions<unknown, AnyHeaders>): boolean {
   // Nodes and workers ignore the options of a record with this header, because it marks a dead letter.
   if (header === '__dlq.errors.topic') return !needsJobOptions(options) && options.timeout === undefined;
   return !idHeaders.includes(header);
 }
 
 /** The header that says what happens to jobs with one id. `debounce` includes the effect of `keepOneMore`. */
-function duplicatesHeaderOf(options: AddOptions<unknown>): [string, string] | undefined {
+function duplicatesHeaderOf(options: AddOptions<unknown, AnyHeaders>): [string, string] | undefined {
   const { customId, keepOneMore = false, deduplicateFor, debounce } = options;
   const keepsLater = flagOption('keepOneMore', keepOneMore) || debounce !== undefined;
   if (!keepsLater && deduplicateFor === undefined) return undefined;
@@ -115,7 +121,7 @@ function duplicatesHeaderOf(options: AddOptions<unknown>): [string, string] | un
   return [jobHeaders.periodMs, String(durationOption('deduplicateFor', deduplicateFor, 1, delayMsMax))];
 }
 
-function maxWaitMsOf(maxWait: Duration, { debounce }: AddOptions<unknown>): number {
+function maxWaitMsOf(maxWait: Duration, { debounce }: AddOptions<unknown, AnyHeaders>): number {
   if (debounce === undefined) throw new InvalidOptionError('maxWait limits the wait of debounce; set both, or neither');
   const maxWaitMs = durationOption('maxWait', maxWait, 1, delayMsMax);
   if (maxWaitMs < durationOption('debounce', debounce, 0, delayMsMax))

@@ -1,5 +1,6 @@
 import { parseJobId, partitionOfKey, type Timer } from '@ottla/base';
 import {
+  type AnyHeaders,
   abortable,
   type ClientOptions,
   type ClientPlatform,
@@ -76,7 +77,7 @@ export class JobSender {
 
   /** Calls reach `write` in their order, unless their signal is aborted before. */
   send<Result>(
-    jobs: readonly NewJob<unknown, unknown>[],
+    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
     { signal, transaction }: AddManyOptions,
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
@@ -90,7 +91,7 @@ export class JobSender {
   }
 
   #sendUnlessAborted<Result>(
-    jobs: readonly NewJob<unknown, unknown>[],
+    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
     signal: AbortSignal | undefined,
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
@@ -100,7 +101,7 @@ export class JobSender {
   }
 
   async #send<Result>(
-    jobs: readonly NewJob<unknown, unknown>[],
+    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
     const { platform, topic, setUp } = this.#parts;

@@ -2,6 +2,7 @@
 import { mayBeCustomId } from '@ottla/base';
 import {
   type AbortOptions,
+  type AnyHeaders,
   type ClientPlatform,
   clientOptionNames,
   type Duration,
@@ -76,7 +77,7 @@ export class OutboxJobs {
 
   async add(
     data: unknown,
-    { db, signal, transaction, ...job }: AddOptions<unknown> & AddManyOptions,
+    { db, signal, transaction, ...job }: AddOptions<unknown, AnyHeaders> & AddManyOptions,
   ): Promise<string | undefined> {
     await this.addMany([{ ...job, data }], { db: db as object, signal, transaction });
     return job.customId;
@@ -84,7 +85,7 @@ export class OutboxJobs {
 
   /** Unless a schema must be loaded, nothing is awaited before the insert. So it also precedes the commit of a caller that does not wait. */
   async addMany(
-    jobs: readonly NewJob<unknown, unknown>[],
+    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
     options: AddManyOptions & { readonly ids?: true },
   ): Promise<void> {
     const { topic, sender, setUp, platform } = this.#parts;
@@ -142,7 +143,7 @@ export class OutboxJobs {
     const hasOptions = [jobHeaders.priority, jobHeaders.attempts, jobHeaders.backoff].some(
       (header) => textOf(header) !== undefined,
     );
-    const job: NewJob<unknown, unknown> = {
+    const job: NewJob<unknown, unknown, AnyHeaders> = {
       data: null,
       key,
       customId: textOf(jobHeaders.customId),

@@ -13,6 +13,7 @@ import {
 import { jobIdOf } from '@ottla/base';
 import {
   type AbortOptions,
+  type AnyHeaders,
   abortable,
   CallGuard,
   type ClientOptions,
@@ -151,12 +152,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Adds the job if the PostgreSQL transaction commits. The job has no id until then, so this resolves with its `customId`, if any. */
   add(
     data: Data,
-    options: Omit<AddOptions<Key>, 'transaction'> & InDatabase & AbortOptions,
+    options: Omit<AddOptions<Key, AnyHeaders>, 'transaction'> & InDatabase & AbortOptions,
   ): Promise<string | undefined>;
   /** Adds a job. Resolves with its id when it is replicated and on disk. */
-  add(data: Data, options: AddOptions<Key> & AbortOptions): Promise<string>;
+  add(data: Data, options: AddOptions<Key, AnyHeaders> & AbortOptions): Promise<string>;
   /** For options that may have either `db` or `transaction`. */
-  add(data: Data, options: AddOptions<Key> & AddManyOptions): Promise<string | undefined>;
+  add(data: Data, options: AddOptions<Key, AnyHeaders> & AddManyOptions): Promise<string | undefined>;
   // `ReturnType` and mocks read the last signature, so the usual one comes once more.
   /**
    * Adds a job. Resolves with its id when it is replicated and on disk.
@@ -164,8 +165,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * @example
    * const id = await queue.add({ to: 'ada@example.com' }, { name: 'welcome', delay: '5m' });
    */
-  add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
-  async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
+  add(data: Data, options?: AddOptions<Key, AnyHeaders> & AbortOptions): Promise<string>;
+  async add(data: Data, options: AddOptions<Key, AnyHeaders> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     if (arguments.length > 2)
       throw new InvalidOptionError('add has no third argument; the call is add(data, { name, delay, … })');
@@ -176,7 +177,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Reads its arguments at once. If `check` rejects, nothing is stored. */
-  async #add(data: Data, options: AddOptions<Key> & AbortOptions, check?: () => Promise<unknown>): Promise<string> {
+  async #add(
+    data: Data,
+    options: AddOptions<Key, AnyHeaders> & AbortOptions,
+    check?: () => Promise<unknown>,
+  ): Promise<string> {
     const { signal, transaction } = options;
     const receipt: Receipt = {};
     const job = signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
@@ -192,7 +197,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Like `add` with a `customId`, but also reports whether the job was dropped as a duplicate. Requires `keep.completed`. */
   async addUnique(
     data: Data,
-    options: Omit<AddOptions<Key>, 'transaction'> & AbortOptions & { readonly customId: string },
+    options: Omit<AddOptions<Key, AnyHeaders>, 'transaction'> & AbortOptions & { readonly customId: string },
   ): Promise<AddedJob> {
     textArgument('customId', objectArgument('options', options, 'an object with a customId').customId);
     if (((options as AddManyOptions).transaction ?? (options as AddManyOptions).db) !== undefined)
@@ -212,14 +217,17 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** With `ids: true`, it resolves with the ids in the order of the jobs. */
   addMany(
-    jobs: readonly NewJob<Data, Key>[],
-    options: AddManyOptions & CommonJobOptions<Key> & { readonly ids: true },
+    jobs: readonly NewJob<Data, Key, AnyHeaders>[],
+    options: AddManyOptions & CommonJobOptions<Key, AnyHeaders> & { readonly ids: true },
   ): Promise<string[]>;
   /** Adds many jobs, much more cheaply than `add`. If it rejects, some jobs may have been stored, unless they are in a transaction. */
-  addMany(jobs: readonly NewJob<Data, Key>[], options?: AddManyOptions & CommonJobOptions<Key>): Promise<void>;
+  addMany(
+    jobs: readonly NewJob<Data, Key, AnyHeaders>[],
+    options?: AddManyOptions & CommonJobOptions<Key, AnyHeaders>,
+  ): Promise<void>;
   async addMany(
-    given: readonly NewJob<Data, Key>[],
-    options: AddManyOptions & CommonJobOptions<Key> & { readonly ids?: true } = {},
+    given: readonly NewJob<Data, Key, AnyHeaders>[],
+    options: AddManyOptions & CommonJobOptions<Key, AnyHeaders> & { readonly ids?: true } = {},
   ): Promise<unknown> {
     checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);

@@ -1,8 +1,8 @@
 /** Runs a topology without a cluster. */
 import type { Logger } from '@ottla/base';
 import {
+  type AnyHeaders,
   type Duration,
-  type HeadersInput,
   type HeaderValue,
   headerPairs,
   InvalidOptionError,
@@ -137,7 +137,7 @@ export class TestDriver {
       readonly value: NoInfer<Value> | null;
       readonly timestamp?: number;
       readonly partition?: number;
-      readonly headers?: HeadersInput;
+      readonly headers?: AnyHeaders;
     },
   ): void {
     const { name, ...codecs } = topicOf(topic);
