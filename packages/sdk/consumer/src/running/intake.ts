@@ -46,7 +46,7 @@ export class Intake<Key, Value> {
       return true;
     }
     // All records are pending before a key can fail. Otherwise the position behind them would be committed.
-    for (const units of all.map((taken) => this.#unitsOf(taken))) for (const unit of units) this.#add(unit);
+    for (const units of all.map((taken) => this.#unitsOf(taken))) this.#add(units);
     return all.length > 0;
   }
 
@@ -92,25 +92,24 @@ export class Intake<Key, Value> {
     const { offset } = thrown;
     const span = { fromOffset, fromEpoch, offset, endOffset: offset + 1, size: 1, isUnordered: this.#settings.byKey };
     const work = owner.add(span);
-    this.#add({ work, records: [], originals: [thrown], bytes: 0, takenAtMs: 0, failedAttempts: 0, death: { thrown } });
+    this.#add([
+      { work, records: [], originals: [thrown], bytes: 0, takenAtMs: 0, failedAttempts: 0, death: { thrown } },
+    ]);
   }
 
-  #add(unit: Unit<Key, Value>): void {
-    const { owner, span } = unit.work;
+  /** The units are of one partition. */
+  #add(units: readonly Unit<Key, Value>[]): void {
+    const { owner } = firstOf(units).work;
     if (owner.topic === this.#settings.deadLetterTopic) throw ownTopicError(owner.topic);
     const name = partitionKey(owner);
-    if (!this.#settings.byKey) this.#lanes.add(name, unit);
-    else
-      this.#lanes.add(
-        `${name}/${laneOf(unit.death === undefined ? firstOf(unit.records).key : null, span.offset)}`,
-        unit,
-      );
+    for (const unit of units) this.#lanes.add(this.#settings.byKey ? `${name}/${laneOf(unit)}` : name, unit);
   }
 }
 
 /** Records with the same key have the same lane. Different keys may share one. Records without a key have no order. */
-function laneOf(key: unknown, offset: number): string {
-  if (key === null || key === undefined) return `-${offset}`;
+function laneOf({ records, work, death }: Unit<unknown, unknown>): string {
+  const key = death === undefined ? firstOf(records).key : null;
+  if (key === null || key === undefined) return `-${work.span.offset}`;
   if (key instanceof Uint8Array) return String(murmur2(key));
   if (typeof key === 'string') return `"${key}`;
   // A key with a schema may contain bigints, which `JSON.stringify` refuses.
