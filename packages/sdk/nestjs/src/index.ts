@@ -10,5 +10,5 @@ export {
   type WorkerEvent,
 } from './decorators.ts';
 export { type AsyncOptions, QueueModule } from './queue-module.ts';
-export type { QueueModuleOptions, RegisterQueueOptions } from './queue-registry.ts';
+export type { OwnedNode, QueueModuleOptions, RegisterQueueOptions } from './queue-registry.ts';
 export { WorkerHost } from './worker-host.ts';

@@ -104,12 +104,15 @@ Module({
   exports: [QueueRegistry, Client],
 })(QueueRegistryModule);
 
-function createRegistry(modules: ModulesContainer, options: QueueModuleOptions<Duration> | undefined): QueueRegistry {
+function createRegistry(
+  modules: ModulesContainer,
+  options: QueueModuleOptions<Duration> | undefined,
+): Promise<QueueRegistry> {
   if ([...modules.values()].filter(({ providers }) => providers.has(rootOptionsToken)).length > 1)
     throw new InvalidOptionError(
       'QueueModule.forRoot is imported twice; keep one, and give the options that differ to registerQueue',
     );
-  return new QueueRegistry(options);
+  return QueueRegistry.open(options);
 }
 
 class QueueWorkersModule {}

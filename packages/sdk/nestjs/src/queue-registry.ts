@@ -14,6 +14,12 @@ import {
 } from '@ottla/client-core';
 import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
 
+/** The part of a `Node` from `startNode` that the module uses. */
+export interface OwnedNode {
+  connect(): Promise<Client>;
+  stop(): Promise<void>;
+}
+
 /** The options of `QueueModule.forRoot`. Any `Queue` options here are the defaults for all queues. */
 export interface QueueModuleOptions<Time extends Duration = number> extends Omit<QueueOptions<Time>, 'group'> {
   /**
@@ -21,6 +27,17 @@ export interface QueueModuleOptions<Time extends Duration = number> extends Omit
    * in this object.
    */
   readonly client?: Client | undefined;
+  /**
+   * A node from `startNode`. The module connects to it, unless you also pass `client`, and stops it as the last step of a
+   * shutdown.
+   *
+   * @example
+   * import { startNode } from 'ottla';
+   * import { QueueModule } from 'ottla/nestjs';
+   *
+   * QueueModule.forRootAsync({ useFactory: async () => ({ node: await startNode({ dataDir: 'ottla-data' }) }) });
+   */
+  readonly node?: OwnedNode | undefined;
   /** Set to false in a process that only adds jobs, so that its processors start no workers. Default: true. */
   readonly workers?: boolean | undefined;
   /**
@@ -45,10 +62,31 @@ export class QueueRegistry implements OnApplicationShutdown {
   readonly closeTimeoutMs: number;
   readonly defaults: QueueOptions<Duration>;
   readonly client: Client;
+  readonly #node: OwnedNode | undefined;
   readonly #queues = new Map<string, { readonly queue: AnyQueue; readonly options: RegisterQueueOptions<Duration> }>();
 
-  constructor(options: QueueModuleOptions<Duration> = {}) {
-    const { workers = true, closeTimeoutMs = 30_000, ...defaults } = objectArgument('options', options, 'an object');
+  /** Nest calls no hooks after a failed start, so a failure here stops the node. */
+  static async open(options: QueueModuleOptions<Duration> = {}): Promise<QueueRegistry> {
+    const { node, client } = objectArgument('options', options, 'an object');
+    if (node === undefined) return new QueueRegistry(options);
+    if (typeof (node as Partial<OwnedNode> | null)?.stop !== 'function')
+      throw new InvalidOptionError(
+        'node must be the result of await startNode(…); call it in the useFactory of forRootAsync',
+      );
+    try {
+      const other = connectionOptionNames.find((name) => options[name] !== undefined);
+      if (other !== undefined)
+        throw new InvalidOptionError(
+          `forRoot has both node and ${other}; remove one, or pass client: await node.connect({ ${other} }) beside node`,
+        );
+      return new QueueRegistry({ ...options, client: client ?? (await node.connect()) });
+    } catch (error) {
+      await node.stop();
+      throw error;
+    }
+  }
+
+  private constructor({ workers = true, closeTimeoutMs = 30_000, node, ...defaults }: QueueModuleOptions<Duration>) {
     if ((defaults as QueueOptions<Duration>).group !== undefined)
       throw new InvalidOptionError(
         'forRoot has no option "group", because queues of one group share their attempts, limits and pause; give each queue its own in registerQueue',
@@ -56,6 +94,7 @@ export class QueueRegistry implements OnApplicationShutdown {
     this.hasWorkers = flagOption('workers', workers);
     this.closeTimeoutMs = durationOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
     this.defaults = defaults;
+    this.#node = node;
     const common = Object.entries(withClientDefaults(defaults)).filter(
       ([name]) => name in clientOptionNames.names || name in writeLimitNames,
     );
@@ -81,7 +120,8 @@ export class QueueRegistry implements OnApplicationShutdown {
     // A consumer of the client may still add jobs to a queue that has connections of its own.
     await this.client
       .close(this.closeTimeoutMs)
-      .finally(() => Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs))));
+      .finally(() => Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs))))
+      .finally(() => this.#node?.stop());
   }
 
   /** A queue with an address or login of its own cannot share the connections. */
