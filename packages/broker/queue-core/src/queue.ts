@@ -364,13 +364,16 @@ export class Queue {
     for (const offset of this.#locks.offsetsOf(locks)) this.#unanswered.end(offset, how === 'lost' ? undefined : 0);
   }
 
+  /** The worker has died, so its locks end as if their time were over. */
+  expireLocksOf(workerId: number, now: Moment): void {
+    this.#records.now = now;
+    this.#expire(this.#locks.offsetsOf(this.#locks.acquiredBy(workerId)));
+  }
+
   /** Ends the locks and waits whose time is over. */
   advance(now: Moment): void {
     this.#records.now = now;
-    for (const offset of this.#locks.expired(now.monotonicMs)) {
-      this.#records.totals.expired += 1;
-      this.#unanswered.end(offset, undefined);
-    }
+    this.#expire(this.#locks.expired(now.monotonicMs));
     this.#records.advance();
     this.#mustPark = !parkLimited(this.#records);
     const { bytesMax, deadBytes, historyBytes } = this.#memory;
@@ -494,6 +497,13 @@ export class Queue {
 
   get #isShort(): boolean {
     return this.#memory.usedBytes >= this.#memory.bytesMax || this.isStoreFull;
+  }
+
+  #expire(offsets: readonly number[]): void {
+    for (const offset of offsets) {
+      this.#records.totals.expired += 1;
+      this.#unanswered.end(offset, undefined);
+    }
   }
 
   #trimTakenIds({ wallMs, expiryMs = wallMs }: Moment): void {

@@ -37,3 +37,6 @@ export const retryGraceMs = 10_000;
 
 /** The tasks of a shared timer that run in one turn of the event loop. The others follow in the next turns, so requests pass between them. */
 export const sharedTimerTasksPerTurnMax = 100;
+
+/** The number of different warnings whose repetitions the default logger suppresses. With one more, it forgets them all. */
+export const warningsRememberedMax = 1_000;

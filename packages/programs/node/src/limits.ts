@@ -211,3 +211,18 @@ export const ownHostCheckMs = 3_000;
 
 /** How often an empty first node asks the other nodes in `join` for its cluster. If none of them is a member, it creates the cluster. */
 export const laterMemberSearchesMax = 4;
+
+/**
+ * Milliseconds for which a start waits for a node that is stopping in its directory. That node gives its handlers 30 seconds, and then
+ * closes. Afterwards the start fails with `dataDirectoryInUse`.
+ */
+export const stoppingHolderWaitMsMax = 60_000;
+/** Milliseconds between two attempts to lock that directory. */
+export const stoppingHolderPollMs = 100;
+
+/** The holdings of a node's own clients that are saved. Beyond it, the oldest one waits for its timeout after a crash. */
+export const holdingsMax = 10_000;
+/** Milliseconds for which a start waits for the release of such holdings. The remaining ones end at their timeouts. */
+export const releaseWaitMsMax = 5_000;
+/** Milliseconds between two attempts to release a holding whose coordinator is loading. */
+export const releaseRetryMs = 20;

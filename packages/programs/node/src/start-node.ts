@@ -5,6 +5,7 @@
 
 import { resolve } from 'node:path';
 import {
+  type DirectoryLock,
   formatSetting,
   hostAndPort,
   type Logger,
@@ -18,6 +19,7 @@ import {
 } from '@ottla/base';
 import type { ClientProtocol } from '@ottla/broker';
 import type { ByteSize, Client, ConnectOptions } from '@ottla/client';
+import type { SessionId } from '@ottla/metadata-core';
 import {
   createFileSystemWithoutNativeCalls,
   createNodePlatform,
@@ -28,13 +30,16 @@ import {
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
 import { startAndApply } from './apply-option.ts';
+import { createDefaultLogger } from './default-logger.ts';
+import { HoldingsFile, takeHoldings } from './holdings/holdings-file.ts';
+import { releaseHoldings } from './holdings/release-holdings.ts';
 import type { HttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
 import { joinedSettings } from './joined-settings.ts';
 import { createMemoryDisk, type MemoryDisk } from './memory-disk.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
-import { explainedToApplication, takeDataDirectory } from './node/data-directory.ts';
+import { explainedToApplication, takeDataDirectoryWhenFree } from './node/data-directory.ts';
 import { DirectoryWatch } from './node/directory-watch.ts';
 import { mustBeOnlyBroker } from './node/further-brokers.ts';
 import { hideFromGit } from './node/git-ignore.ts';
@@ -46,6 +51,7 @@ import { RestartNeeded } from './node/restart-needed.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
 import { httpAddressOf, OwnClients } from './own-clients.ts';
+import { ownNetwork } from './own-network.ts';
 import { checkRealTimers } from './real-timers.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { sendingSecret } from './security/host-secret.ts';
@@ -79,7 +85,7 @@ export interface StartNodeOptions {
    * resolves.
    */
   readonly apply?: string | URL;
-  /** The logger of the node. Default: none. */
+  /** Receives the node's log events. Default: errors and failed background work are printed on standard error. */
   readonly logger?: Logger;
 }
 
@@ -133,7 +139,8 @@ export async function startNode(options: StartNodeOptions): Promise<Node> {
   const start = (defaults: readonly SettingSource[]): Promise<Node> =>
     startNodeWith(resolveNodeSettings([sourceOf(plain), ...defaults]), {
       memory: options.memory === true,
-      logger: options.logger ?? silentLogger,
+      logger: options.logger ?? createDefaultLogger(),
+      hasDefaultLogger: options.logger === undefined,
       isEmbedded: true,
     }).catch((error: unknown) => {
       throw explainedToApplication(error);
@@ -148,6 +155,8 @@ export interface PlatformChoice {
   /** Keeps all data in memory, on a new disk or on this one. */
   readonly memory: boolean | MemoryDisk;
   readonly logger: Logger;
+  /** The application has passed no logger, so a node that stops itself also emits a warning of the process. */
+  readonly hasDefaultLogger?: boolean;
   /** The node runs in an application, so its directory may be inside a project. */
   readonly isEmbedded?: boolean;
   /** Cancels the start when it resolves, also while the node waits for others. */
@@ -215,7 +224,7 @@ async function startMeasured(
   if (watchesVolumes) await makeRoomForStart(platform.files, directory);
   // Lock the directory before any listener opens. If a node is started twice, the error then names the directory and
   // not a port of the first process.
-  const lock = await takeDataDirectory(platform.files, directory);
+  const lock = await takeDataDirectoryWhenFree(platform, directory, watch);
   const http = await exposeStatus(state, { settings, platform, directory }, choice).catch(async (error: unknown) => {
     await lock.release();
     throw error;
@@ -238,7 +247,8 @@ async function startMeasured(
     directories.onLoss = (error) => {
       onFailure(error);
       // An application may not look at the failure. Without a logger, it would then see only refused connections.
-      if (choice.logger === silentLogger && !state.isStopping) process.emitWarning(`Ottla stops: ${error.message}`);
+      if ((choice.logger === silentLogger || choice.hasDefaultLogger === true) && !state.isStopping)
+        process.emitWarning(`Ottla stops: ${error.message}`);
       state.node?.stop().catch(() => undefined);
     };
     if (watchesVolumes && choice.isEmbedded === true) await hideFromGit(platform, directory);
@@ -253,6 +263,10 @@ async function startMeasured(
     if (closedBecause(settings) === undefined) state.node.peerChecks.begin();
     state.httpApi = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
+    const { broker, metadata } = state.node;
+    const isSessionOpen = (id: number): boolean =>
+      metadata.image().coordination.sessions.get(id as SessionId) !== undefined;
+    await takeHoldings(own, directory, (left) => releaseHoldings(platform, broker.services, left));
     return await handleOf(state.node, {
       platform,
       settings,
@@ -263,6 +277,8 @@ async function startMeasured(
       http,
       tls,
       directories,
+      lock,
+      holdings: choice.memory === false ? new HoldingsFile(wrapped, directory, isSessionOpen) : undefined,
     });
   } catch (error) {
     state.isStopping = true;
@@ -297,6 +313,8 @@ async function handleOf(
     readonly settings: NodeSettings;
     readonly directory: string;
     readonly directories: DirectoryWatch;
+    readonly lock: DirectoryLock;
+    readonly holdings: HoldingsFile | undefined;
     readonly failed: Promise<Error>;
     readonly metrics: PrometheusMetrics;
     readonly state: NodeStatus;
@@ -316,8 +334,11 @@ async function handleOf(
     platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });
   platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
   const clients = new OwnClients();
+  const aroundRpc = ownNetwork(node, settings, context.holdings);
   const stopOnce = async (): Promise<void> => {
+    context.lock.markStopping?.();
     await clients.close();
+    await context.holdings?.close();
     state.isStopping = true;
     metrics.close();
     context.tls?.close();
@@ -336,7 +357,7 @@ async function handleOf(
     remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...node.remarks],
     hasCreatedCluster: node.hasCreatedCluster,
     failed,
-    connect: (options) => clients.connect({ ...clientOptionsOf(handle), ...options }),
+    connect: (options) => clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options }),
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
   };

@@ -63,8 +63,6 @@ export const timerMsMax = 2_147_483_647;
  */
 export const batchMemoryKeptBytesMax = 16_777_216;
 
-/** The number of different warnings whose repetitions the default logger suppresses. With one more, it forgets them all. */
-export const warningsRememberedMax = 1_000;
 /** The share of a token's lifetime after which its provider is asked for the next one. */
 export const tokenRenewalShare = 0.8;
 /** Milliseconds between two such questions while the token is still valid. */

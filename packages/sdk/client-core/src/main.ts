@@ -1,7 +1,7 @@
 /** Creates the default platform of clients. */
 
 import { hostname } from 'node:os';
-import { BufferPool } from '@ottla/base';
+import { BufferPool, createConsoleLogger } from '@ottla/base';
 import {
   createNodeCompression,
   createNodeRandomness,
@@ -12,7 +12,6 @@ import {
 } from '@ottla/platform-node';
 import { grpcChannels } from '@ottla/rpc';
 import { safeLogger } from './callbacks.ts';
-import { createConsoleLogger } from './console-logger.ts';
 import type { Duration } from './duration.ts';
 import { withContainedTimers } from './faults.ts';
 import { batchMemoryKeptBytesMax } from './limits.ts';

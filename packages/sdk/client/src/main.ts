@@ -4,6 +4,7 @@ import {
   type ByteSize,
   bootstrapServersOf,
   ConnectionFailedError,
+  defaultClientPlatform,
   flagOption,
   isLoginRefused,
   objectArgument,
@@ -39,7 +40,12 @@ export async function connect(options: ConnectOptions<ByteSize> = {}): Promise<C
     "an object, for example { bootstrapServers: '127.0.0.1:9093' }",
   );
   flagOption('lazy', lazy);
-  const all = { ...options, ...(await connectionOf(options)) };
+  const { aroundRpc, ...given } = options;
+  const all = { ...given, ...(await connectionOf(options)) };
+  if (aroundRpc !== undefined) {
+    const platform = options.platform ?? defaultClientPlatform();
+    all.platform = { ...platform, rpc: aroundRpc(platform.rpc) };
+  }
   const client = new Client(
     Object.fromEntries(Object.entries(all).filter(([name]) => Object.hasOwn(newClientOptionNames.names, name))),
   );

@@ -1,4 +1,5 @@
 /** The options of a client. */
+import type { RpcNetwork } from '@ottla/base';
 import {
   addressText,
   type ByteSize,
@@ -57,6 +58,12 @@ export interface ConnectOptions<Size extends ByteSize = number> extends NewClien
   readonly lazy?: boolean;
   /** Cancels the wait for the cluster's first response. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Wraps the network of the platform. A node passes it for its own clients.
+   *
+   * @internal
+   */
+  readonly aroundRpc?: (rpc: RpcNetwork) => RpcNetwork;
 }
 
 const ofProducers = 'give it to client.producer, or to client.transaction with the option transactions of connect';
@@ -76,7 +83,7 @@ export const newClientOptionNames: KnownOptions<NewClientOptions<ByteSize>> = {
   },
 };
 
-export const connectOptionNames: KnownOptions<ConnectOptions<ByteSize>> = {
+export const connectOptionNames: KnownOptions<Omit<ConnectOptions<ByteSize>, 'aroundRpc'>> = {
   ...newClientOptionNames,
   of: 'connect',
   names: { ...newClientOptionNames.names, profile: true, env: true, lazy: true, signal: true },

@@ -1,13 +1,14 @@
+import { nodeCaller } from '@ottla/admission';
 import { ErrorCode, outcome, type ProtocolOutcome, SharedTimers, ThrottledLog, type TopicId } from '@ottla/base';
-import { keepsUnfinished, type MetadataDelta } from '@ottla/metadata-core';
+import { keepsUnfinished, type MetadataDelta, topicByName } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
-import { queueHeapShare } from '../limits.ts';
+import { queueHeapShare, queueIdleMsMax } from '../limits.ts';
 import type { JobSample } from '../measuring/history-service.ts';
 import { WallClockTimers } from '../wall-clock-timers.ts';
 import { BusyQueues } from './busy-queues.ts';
-import type { QueuesOptions } from './context.ts';
+import { momentOf, type QueuesOptions } from './context.ts';
 import { keepDeadLetters } from './dead-letter-topic.ts';
 import { serveDeadLetters } from './dead-letters.ts';
 import { JobsService } from './jobs-service.ts';
@@ -19,7 +20,7 @@ import { QueueSession, type SessionHost } from './queue-session.ts';
 import { serveStore } from './queue-store.ts';
 import { jobRetentionMs } from './queue-topics.ts';
 import { servePermits } from './rate-permits.ts';
-import { ShareGroupsService } from './share-groups-service.ts';
+import { ShareGroupsService, type Worker } from './share-groups-service.ts';
 
 /**
  * The queues of the partitions that this broker leads. A queue is loaded by the first request for it, or for its dead letters. So a broker
@@ -84,6 +85,25 @@ export class Queues implements HostedCoordinator {
   openSession(groupId: string): QueueSession {
     this.#holders += 1;
     return new QueueSession(this.#host, groupId, this.#holders);
+  }
+
+  /** The worker is known to be dead. Its locks in the partitions that this node leads expire, and it leaves its group. */
+  async dismissWorker(worker: Worker & { readonly workerId: number }): Promise<ErrorCode> {
+    const { metadata, partitions, clock } = this.#host;
+    const topic = topicByName(metadata.image(), worker.topic);
+    if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    const expiring = topic.partitions.map(async ({ leader }, index) => {
+      if (leader !== this.#host.nodeId) return ErrorCode.NONE;
+      const partition = partitions.get(topic.id, index);
+      if (partition?.isLeader !== true) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      const queue = this.#queueOf(worker.groupId, partition);
+      await queue.waitUntil(() => true, clock.monotonicMs() + queueIdleMsMax);
+      if (queue.core === undefined) return queue.closedWith || ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      queue.core.expireLocksOf(worker.workerId, momentOf(this.#host));
+      return queue.stored();
+    });
+    const problem = (await Promise.all(expiring)).find((code) => code !== ErrorCode.NONE);
+    return problem ?? (await this.groups.report(nodeCaller, worker, true)).code;
   }
 
   /** A worker of `ottla/queue` has begun. */

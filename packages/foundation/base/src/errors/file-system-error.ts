@@ -17,15 +17,18 @@ export class FileSystemError extends OttlaError<FileSystemErrorCode> {
   readonly path: string;
   /** For `locked`: the process that holds the lock, if it is known. */
   readonly holder: string | undefined;
+  /** For `locked`: whether the holder is about to release the lock. */
+  readonly isHolderStopping?: boolean | undefined;
 
   constructor(
     code: FileSystemErrorCode,
     path: string,
     message: string,
-    options?: { readonly cause?: unknown; readonly holder?: string },
+    options?: { readonly cause?: unknown; readonly holder?: string; readonly isHolderStopping?: boolean },
   ) {
     super(code, message, options);
     this.path = path;
     this.holder = options?.holder;
+    this.isHolderStopping = options?.isHolderStopping;
   }
 }

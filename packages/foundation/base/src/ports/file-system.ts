@@ -71,6 +71,8 @@ export interface FileStat {
 export interface DirectoryLock {
   /** Whether the directory was deleted, replaced or taken by another process. Never rejects. Without this function, that cannot happen. */
   isLost?(): Promise<boolean>;
+  /** Tells other processes that the lock will be released soon, through `isHolderStopping` of their error. Never throws. */
+  markStopping?(): void;
   release(): Promise<void>;
 }
 

@@ -8,6 +8,7 @@
  * - Its holder may have lost it by reading the file. `lock/holder.json` names that process, and Linux tells whether it still has this file
  *   open for writing. The process id alone proves nothing: a restarted container has the same one, and so has a copy of the directory.
  */
+import { writeFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import os from 'node:os';
 import {
@@ -51,6 +52,7 @@ function heldHere(): Set<string> {
 
 async function hold(lock: KernelLock, directory: string, place: string): Promise<DirectoryLock> {
   const holder: Holder = { pid: process.pid, host: os.hostname() };
+  await fs.rm(stoppingFileIn(place), { force: true }).catch(() => undefined);
   // The kernel's lock works without this file, so a full volume does not prevent a start.
   await fs.writeFile(holderFileIn(place), JSON.stringify(holder)).catch(() => undefined);
   // Not by the real path: if a link is changed, the holder's own paths lead elsewhere too.
@@ -62,7 +64,16 @@ async function hold(lock: KernelLock, directory: string, place: string): Promise
     heldHere().delete(place);
   };
   let released: Promise<void> | undefined;
-  return { isLost, release: () => (released ??= release()) };
+  // The file stays after the release, so a process that was refused just before it still learns that it may try again.
+  const markStopping = (): void => {
+    try {
+      // Synchronous, so that a start right after the call of `stop` finds it.
+      if (released === undefined) writeFileSync(stoppingFileIn(place), JSON.stringify(holder));
+    } catch {
+      // On a full or lost volume, a successor is refused instead of waiting.
+    }
+  };
+  return { isLost, markStopping, release: () => (released ??= release()) };
 }
 
 async function lossCheckOf(place: string): Promise<() => Promise<boolean>> {
@@ -137,7 +148,13 @@ async function lockedError(directory: string, place: string): Promise<FileSystem
   const holder = found && nameOf(found);
   const who = holder ?? 'another process';
   const message = `cannot lock ${directory}: ${who} is using it; stop it or choose another data directory`;
-  return new FileSystemError('locked', directory, message, holder === undefined ? {} : { holder });
+  // Versions up to 0.9.0 leave the file of an earlier holder in place.
+  const stopping = await readHolder(stoppingFileIn(place));
+  const isHolderStopping = stopping !== undefined && (holder === undefined || holder === nameOf(stopping));
+  return new FileSystemError('locked', directory, message, {
+    ...(holder === undefined ? {} : { holder }),
+    isHolderStopping,
+  });
 }
 
 function nameOf({ pid, host }: Holder): string {
@@ -148,9 +165,17 @@ function holderFileIn(place: string): string {
   return `${place}/holder.json`;
 }
 
-async function holderOf(place: string): Promise<Holder | undefined> {
+function stoppingFileIn(place: string): string {
+  return `${place}/stopping.json`;
+}
+
+function holderOf(place: string): Promise<Holder | undefined> {
+  return readHolder(holderFileIn(place));
+}
+
+async function readHolder(file: string): Promise<Holder | undefined> {
   try {
-    const found: unknown = JSON.parse(await fs.readFile(holderFileIn(place), 'utf8'));
+    const found: unknown = JSON.parse(await fs.readFile(file, 'utf8'));
     if (typeof found !== 'object' || found === null || !('pid' in found) || !('host' in found)) return undefined;
     return { pid: Number(found.pid), host: String(found.host) };
   } catch {

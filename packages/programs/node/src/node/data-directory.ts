@@ -2,8 +2,37 @@
  * Creates a data directory, checks that it is writable, and locks it for this process. Each error is one sentence with
  * the directory and the repair.
  */
-import { type DirectoryLock, directoryOf, type FileSystem, FileSystemError } from '@ottla/base';
+import { type DirectoryLock, directoryOf, type FileSystem, FileSystemError, type Platform, wait } from '@ottla/base';
+import { keepAliveTimers } from '@ottla/platform-node';
+import { stoppingHolderPollMs, stoppingHolderWaitMsMax, waitingLogMsFirst } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
+import type { StartWatch } from './start-watch.ts';
+
+/** Like `takeDataDirectory`, but waits for a holder that is stopping. A file watcher starts the new process without waiting for the old one. */
+export async function takeDataDirectoryWhenFree(
+  { files, clock, logger }: Pick<Platform, 'files' | 'clock' | 'logger'>,
+  directory: string,
+  watch: StartWatch,
+): Promise<DirectoryLock> {
+  const startMs = clock.monotonicMs();
+  let isReported = false;
+  for (;;) {
+    try {
+      return await takeDataDirectory(files, directory);
+    } catch (error) {
+      const cause = error instanceof NodeError ? error.cause : undefined;
+      const waitedMs = clock.monotonicMs() - startMs;
+      const mayWait = cause instanceof FileSystemError && cause.isHolderStopping === true;
+      if (!mayWait || waitedMs >= stoppingHolderWaitMsMax) throw error;
+      const reason = `${cause.holder ?? 'another process'} is still stopping`;
+      if (!isReported && waitedMs >= waitingLogMsFirst) {
+        isReported = true;
+        logger.warn('directory.waiting', { directory, reason });
+      }
+      await watch.waitFor(() => reason, wait(keepAliveTimers, stoppingHolderPollMs));
+    }
+  }
+}
 
 /** Creates and locks `directory`. Throws a `NodeError` (`dataDirectory`, `dataDirectoryInUse`). */
 export async function takeDataDirectory(files: FileSystem, directory: string): Promise<DirectoryLock> {

@@ -41,6 +41,11 @@ export class HeldDirectory {
     if (this.#loss !== undefined) throw this.#loss;
   }
 
+  /** A lost directory may belong to another node. */
+  markStopping(): void {
+    if (this.#loss === undefined) this.#lock.markStopping?.();
+  }
+
   release(): Promise<void> {
     this.#isReleased = true;
     this.#interval?.cancel();

@@ -2,8 +2,10 @@
  * The default logger of clients: warnings and errors go to standard error, so that a wrong port or a misspelled topic is noticed. An
  * event that repeats is printed less and less often.
  */
-import { type LogFields, type Logger, printableJson, silentLogger, ThrottledRepeater } from '@ottla/base';
 import { warningsRememberedMax } from './limits.ts';
+import { type LogFields, type Logger, silentLogger } from './ports/logger.ts';
+import { printableJson } from './printable.ts';
+import { ThrottledRepeater } from './throttled-repeater.ts';
 
 /** Milliseconds until an event that repeats is printed again; the last one repeats. */
 const printIntervalsMs = [10_000, 60_000];

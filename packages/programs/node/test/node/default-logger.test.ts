@@ -1,0 +1,20 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { createDefaultLogger } from '../../src/default-logger.ts';
+
+it('an embedded node prints errors and failed work once, and no other events', () => {
+  const lines: unknown[] = [];
+  const spy = vi.spyOn(console, 'warn').mockImplementation((line) => void lines.push(line));
+  onTestFinished(() => spy.mockRestore());
+  const logger = createDefaultLogger().child({ nodeId: 1 });
+
+  logger.info('node.ready');
+  logger.warn('security.open');
+  logger.warn('log.compaction_failed', { reason: 'no worker' });
+  logger.warn('log.compaction_failed', { reason: 'no worker' });
+  logger.error('log.failed', { error: new Error('EIO') });
+
+  expect(lines).toEqual([
+    'ottla: log.compaction_failed {"nodeId":1,"reason":"no worker"}',
+    expect.stringMatching(/^ottla: log\.failed \{"nodeId":1,"error":"EIO"\}\n {2}Error: EIO\n +at /),
+  ]);
+});
