@@ -354,7 +354,7 @@ async function handleOf(
     clusterId: node.identity.clusterId,
     kafkaBootstrap: node.kafka === undefined ? '' : hostAndPort(hostOf(settings, 'kafka'), ports.kafka),
     grpcBootstrap: hostAndPort(hostOf(settings, 'grpc'), ports.grpc),
-    remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...node.remarks],
+    remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...(node.remarks ?? [])],
     hasCreatedCluster: node.hasCreatedCluster,
     failed,
     connect: (options) => clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options }),

@@ -53,7 +53,7 @@ export function prometheusText(applicationId: string, metrics: StreamsMetrics): 
   const { tasks, standbys } = metrics;
   const lines = [
     ...Object.entries(counters).flatMap(([field, [name, help]]) =>
-      family(`${name}_total`, help, [['', metrics[field as keyof StreamsCounts]]]),
+      family(`${name}_total`, help, [['', metrics[field as keyof StreamsCounts] ?? 0]]),
     ),
     ...family(
       'tasks',
