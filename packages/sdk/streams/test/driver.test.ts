@@ -247,6 +247,23 @@ test('functions that change the objects that they get do not change the state', 
   expect(driver.view(lists).get('a')).toEqual(['x', 'y', 'z']);
 });
 
+test('the dead letter of a record that fails behind a count has its value', () => {
+  const topology = new Topology();
+  topology
+    .stream('in')
+    .groupBy(() => 'all')
+    .count('counts')
+    .toStream({ coalesce: false })
+    .peek(() => {
+      throw new Error('down');
+    });
+  const driver = new TestDriver(topology, { onError: { deadLetterTopic: 'dead' } });
+
+  driver.write('in', { value: 'word' });
+
+  expect(textsOf(driver, 'dead')).toEqual(['all="word"']);
+});
+
 test('the dead letter of a record that is too large says where its bytes are', () => {
   const topology = new Topology();
   topology.stream('in').to('out');

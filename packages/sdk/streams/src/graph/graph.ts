@@ -35,6 +35,8 @@ export interface TopicRef {
   /** The wanted number, for an internal topic. */
   readonly partitions?: number | undefined;
   readonly dropsNullKeys?: boolean;
+  /** Whether its reader only needs to know if a record has a value, as a count does. */
+  readonly isOnlyCounted?: boolean;
   /** Whether its writers choose the partition, regardless of the key. */
   readonly isAddressed?: boolean;
 }
@@ -98,6 +100,7 @@ export interface TaskContext {
   readonly horizonMs: number;
   /** The steps that take back the current record, if failed records are skipped. */
   readonly undo: (() => void)[] | undefined;
+  readonly writesDeadLetters: boolean;
   /** Counts and logs a record that lacks the key or value that an operator needs. */
   drop(operator: string, part: 'key' | 'value'): void;
   /** Counts a record for which a join with a table has no row. */

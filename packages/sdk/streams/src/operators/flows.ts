@@ -26,7 +26,9 @@ export function sideOf(flow: Flow, node: Node, label: string): Flow {
 
 export function sink(flow: Flow, topic: TopicRef, key: Codec, value: Codec): void {
   const { node } = through(flow, 'sink', (task) => {
-    const write = task.writerTo(topic, key, value);
+    // If a function behind the count throws, its dead-letter record is a copy of the record in this topic.
+    const omitsValues = topic.isOnlyCounted === true && !task.writesDeadLetters;
+    const write = task.writerTo(topic, key, omitsValues ? placeholders : value);
     const dropsNullKeys = topic.dropsNullKeys === true;
     return (recordKey, recordValue, timestamp) => {
       if (recordKey === null && dropsNullKeys) task.drop(topic.name, 'key');
@@ -46,21 +48,16 @@ export function internalSource(graph: Graph, topic: TopicRef, key: Codec, value:
 }
 
 /** Sends the records through an internal topic to the partitions of their keys. */
-export function repartition(
-  flow: Flow,
-  wanted: Omit<TopicRef, 'isInternal'>,
-  key: Codec = flow.key,
-  value: Codec = anyValue,
-): Flow {
+export function repartition(flow: Flow, wanted: Omit<TopicRef, 'isInternal'>, key: Codec = flow.key): Flow {
   const topic = { isInternal: true, ...wanted };
-  sink(flow, topic, key, value);
+  sink(flow, topic, key, anyValue);
   return { ...flow, node: internalSource(flow.graph, topic, key), key, isPartitioned: true };
 }
 
 /** For operators that need all records of a key, and have no use for those without one. */
 export function byKey(flow: Flow, name: string, needsValues = true): Flow {
   if (flow.isPartitioned) return flow;
-  return repartition(flow, { name, dropsNullKeys: true }, flow.key, needsValues ? anyValue : placeholders);
+  return repartition(flow, { name, dropsNullKeys: true, isOnlyCounted: !needsValues });
 }
 
 const placeholder = anyValue.encode(1);

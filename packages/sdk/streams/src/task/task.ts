@@ -126,6 +126,10 @@ export class Task implements TaskContext, Journal {
     this.time.connect(stage, this.#timings, this.stores);
   }
 
+  get writesDeadLetters(): boolean {
+    return typeof this.#setup.onError === 'object';
+  }
+
   get headers(): readonly Header[] {
     return this.#record?.headers ?? noHeaders;
   }
