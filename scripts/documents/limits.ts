@@ -49,7 +49,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'programs/http':
       'httpParsedBytesMax httpPagesAtOnceMax httpRecordsMax traceBytesPerRequestMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax convertedBytesMax convertedDepthMax coordinationListMax lagGroupsMax searchedGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
     'programs/node':
-      'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
+      'httpRequestsMax mountedStreamMsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },
   'Live readers': {
     'programs/node': 'liveReadersMax liveStartsAtOnceMax',

@@ -1,4 +1,4 @@
-/** Requests to the node that has served the page. Paths are relative to the page. */
+/** Requests to the node that has served the page. Paths are relative to the root of the console. */
 declare global {
   interface Window {
     /** By path, from early.ts. A response is undefined if the request has failed. */
@@ -30,5 +30,11 @@ export async function request(
     ...(authorization === undefined ? {} : { authorization }),
   };
   const sent = typeof body === 'object' ? JSON.stringify(body) : (body ?? null);
-  return (early && (await early)) ?? fetch(target, { method, headers, body: sent, signal: signal ?? null });
+  return (early && (await early)) ?? fetch(urlOf(target), { method, headers, body: sent, signal: signal ?? null });
+}
+
+/** The address of the page is no base: in an application, it can lack the slash at its end. */
+function urlOf(target: string): URL {
+  const script = document.querySelector<HTMLScriptElement>('script[src*="console/early-"]');
+  return new URL(`../${target}`, script?.src);
 }

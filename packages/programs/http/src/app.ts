@@ -5,6 +5,7 @@ import {
   checkConsoleOrigin,
   checkContentType,
   checkHost,
+  checkMountedOrigin,
   guardHeaders,
   HttpError,
   hasBody,
@@ -55,10 +56,12 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     c.set('live', live);
     c.set('tokens', tokens);
     if (isTokenRequest(c)) return withToken(c, next);
-    checkHost(header, node);
+    const isMounted = c.env.incoming.mount !== undefined;
+    if (!isMounted) checkHost(header, node);
     // A script tag cannot prove its origin behind a proxy. The files are public, and their headers keep other origins from using them.
     if (isForConsole(c)) return consolePage(c, node);
-    checkConsoleOrigin(header, c.req.method, node);
+    if (isMounted) checkMountedOrigin(header, c.req.method);
+    else checkConsoleOrigin(header, c.req.method, node);
     if (isSignInRequest(c)) return signInStep(c, sessions, bodies);
     const { caller, authorization, hasSessionEnded } = await sessions.identify(c.env.incoming);
     if (hasBody(c.env.incoming)) checkContentType(header);

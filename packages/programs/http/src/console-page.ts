@@ -46,6 +46,11 @@ export async function consolePage(c: Context<HttpEnv>, node: NodeAccess): Promis
     ...(isPage ? { 'content-security-policy': policy } : { 'cache-control': 'max-age=31536000, immutable' }),
   };
   const body = new Blob([packed]).stream();
+  const linkPrefix = c.env.incoming.mount?.linkPrefix ?? '';
+  if (isPage && linkPrefix !== '') {
+    const page = await new Response(body.pipeThrough(new DecompressionStream('gzip'))).text();
+    return c.body(page.split('="console/').join(`="${linkPrefix}console/`), 200, headers);
+  }
   if (/\bgzip\b/.test(c.req.header('accept-encoding') ?? ''))
     return c.body(body, 200, { ...headers, 'content-encoding': 'gzip' });
   return c.body(body.pipeThrough(new DecompressionStream('gzip')), 200, headers);

@@ -1,5 +1,6 @@
 export { createHttpRoutes, type HttpRoutes } from './app.ts';
 export type {
+  ConsoleMount,
   Incoming,
   Listing,
   NodeAccess,

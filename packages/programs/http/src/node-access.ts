@@ -15,12 +15,20 @@ import type {
 } from '@ottla/registry';
 import type { SignInResponse, SignInStart } from './response-types.ts';
 
+/** The place of a console that is mounted in an application. */
+export interface ConsoleMount {
+  /** What the page must put before its relative links. */
+  readonly linkPrefix: string;
+}
+
 /** A request whose connection the node has. */
 export interface Incoming {
   readonly id: number;
   readonly headers: IncomingHttpHeaders;
   readonly localPort: number;
   readonly isEncrypted: boolean;
+  /** Set if an application has admitted the request. Its host name is then that of the application, and is not checked. */
+  readonly mount?: ConsoleMount;
   /** Aborted when the response is complete, or the client has gone. */
   readonly ended: AbortSignal;
   /** The body. */

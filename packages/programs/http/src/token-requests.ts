@@ -28,7 +28,7 @@ export async function withToken(c: Context<HttpEnv>, next: Next): Promise<Respon
       'access-control-allow-headers': `${tokenHeader}, last-event-id`,
       'access-control-max-age': '7200',
     });
-  checkHost(header, node);
+  if (c.env.incoming.mount === undefined) checkHost(header, node);
   const token = await tokens.verify(tokenOf(c) ?? '');
   c.set('token', token);
   c.set('caller', { clientId: undefined, listener: 'http', ...token.issuer });

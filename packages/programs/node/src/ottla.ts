@@ -1,5 +1,11 @@
 /** What `import … from 'ottla'` gives. The command and the simulator use `index.ts`, so the start of a node does not load the client. */
 export * from '@ottla/client';
+export {
+  type ConsoleHandlerOptions,
+  consoleFetchHandler,
+  consoleHandler,
+  type HttpServerRequest,
+} from './console-handlers.ts';
 export * from './deprecated.ts';
 export {
   type Cluster,

@@ -35,6 +35,7 @@ import { HoldingsFile, takeHoldings } from './holdings/holdings-file.ts';
 import { releaseHoldings } from './holdings/release-holdings.ts';
 import type { HttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
+import { mountPointKey } from './http/mount/mount-point.ts';
 import { joinedSettings } from './joined-settings.ts';
 import { createMemoryDisk, type MemoryDisk } from './memory-disk.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
@@ -361,7 +362,7 @@ async function handleOf(
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
   };
-  return handle;
+  return Object.assign(handle, { [mountPointKey]: state.httpApi });
 }
 
 /** `withTestSecurity` sets `security` after the start. */

@@ -53,6 +53,18 @@ export function checkConsoleOrigin(header: HeaderOf, method: string, node: Param
   else checkOrigin(header, method);
 }
 
+/** `checkOrigin` for a console in an application. The console's header proves nothing here, because the application may allow any preflight. */
+export function checkMountedOrigin(header: HeaderOf, method: string): void {
+  try {
+    checkOrigin(header, method);
+  } catch {
+    throw new HttpError(
+      403,
+      'a web page of another origin may not use this console; if the page is the console itself, use HTTPS, or let your proxy pass on the header Host',
+    );
+  }
+}
+
 /** Forms and other requests that browsers send to any origin without asking cannot have these types. */
 export function checkContentType(header: HeaderOf): void {
   const type = (header('content-type') ?? '').toLowerCase().split(';')[0]?.trim() ?? '';

@@ -22,6 +22,11 @@ export const liveStartsAtOnceMax = 32;
 export const liveStartMsMax = 500;
 /** Milliseconds between two checks of the connection of a live reader. If the node has written nothing between them, it is closed. */
 export const liveSilenceMsMax = 60_000;
+/**
+ * Milliseconds after which a console that is mounted in an application ends a stream of events, and its page opens a new one. So an open
+ * page cannot keep the application's server from closing, and its login is checked again.
+ */
+export const mountedStreamMsMax = 2_000;
 /** The heap size of the process that serves the HTTP routes, as a share of the node's heap size. */
 export const httpHeapShare = 0.25;
 /** The minimum heap size of the HTTP process. */

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ConnectionSecurity, LogFields, RpcStatusName } from '@ottla/base';
 import type { Caller, SchemasService } from '@ottla/broker';
-import type { Listing, NodeAccess, NodeFacts, Page, RegistryAccess } from '@ottla/http';
+import type { ConsoleMount, Listing, NodeAccess, NodeFacts, Page, RegistryAccess } from '@ottla/http';
 import type { SignInSettings } from '../settings/sign-in-settings.ts';
 
 /** A request without its body. `id` names it in further calls. */
@@ -13,6 +13,7 @@ export interface RequestHead {
   readonly headers: IncomingHttpHeaders;
   readonly localPort: number;
   readonly isEncrypted: boolean;
+  readonly mount?: ConsoleMount;
 }
 
 /** The connection of a request. It has no address after its end. */

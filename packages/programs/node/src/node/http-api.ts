@@ -4,7 +4,16 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, settingValue, wait } from '@ottla/base';
+import {
+  type BrokerId,
+  type ConnectionSecurity,
+  messageOf,
+  ottlaVersion,
+  type Platform,
+  settingValue,
+  ThrottledLog,
+  wait,
+} from '@ottla/base';
 import { nodeDefaults } from '@ottla/broker';
 import type { NodeFacts } from '@ottla/http';
 import { resolveTopicConfig, whyNotPrimary } from '@ottla/metadata-core';
@@ -23,6 +32,7 @@ import type {
   ResponseHead,
 } from '../http/link-functions.ts';
 import { declareLiveMetrics, topicAccessOf } from '../http/live-functions.ts';
+import type { AdmittedRequest, MountPoint } from '../http/mount/mount-point.ts';
 import { OpenListing, registryFunctions } from '../http/registry-functions.ts';
 import { type RoutesProcess, startRoutes } from '../http/routes-process.ts';
 import { httpSettings, originOf } from '../settings/http-settings.ts';
@@ -40,13 +50,14 @@ interface OpenRequest {
   routes?: RoutesProcess;
 }
 
-export class HttpApi {
+export class HttpApi implements MountPoint {
   readonly #node: AssembledNode;
   readonly #platform: Platform;
   readonly #settings: NodeSettings;
   readonly #exchanges = new Map<number, OpenRequest>();
   readonly #stopping = new AbortController();
   readonly #reportLive: NodeFunctions['reportLive'];
+  readonly #log: ThrottledLog;
   #lastId = 0;
   #routes: Promise<RoutesProcess> | undefined;
 
@@ -54,13 +65,13 @@ export class HttpApi {
     this.#node = node;
     this.#platform = platform;
     this.#settings = settings;
+    this.#log = new ThrottledLog(platform.logger, platform.clock);
     this.#reportLive = declareLiveMetrics(platform.metrics);
   }
 
   /** Rejects with a sentence for the client if the routes cannot answer now. */
   async answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
-    if (this.#stopping.signal.aborted) throw new Error('the node is stopping');
-    if (this.#exchanges.size >= httpRequestsMax) throw new Error(`${httpRequestsMax} requests are open; try again`);
+    this.#checkRoom();
     const [id, exchange] = [++this.#lastId, new Exchange(request, response, security)];
     this.#exchanges.set(id, exchange);
     try {
@@ -69,6 +80,22 @@ export class HttpApi {
     } finally {
       this.#exchanges.delete(id);
     }
+  }
+
+  /** The setting `http.api` does not apply, because it protects a port that has no login. */
+  async answerMounted(request: AdmittedRequest): Promise<Response> {
+    const { MountedExchange } = await import('../http/mount/mounted-exchange.ts');
+    this.#checkRoom();
+    const client = mountedClientOf(this.#settings);
+    this.#routes ??= this.#start();
+    const { link } = await this.#routes;
+    const [id, exchange] = [++this.#lastId, new MountedExchange(request)];
+    this.#exchanges.set(id, { client, read: () => exchange.read() });
+    return exchange.relay(id, link, () => this.#exchanges.delete(id));
+  }
+
+  admitFailed(error: unknown): void {
+    this.#log.warn('admit', 'console.admit.failed', { reason: messageOf(error) });
   }
 
   /** A supervisor has the connection, and calls this and the next three methods in place of `answer`. */
@@ -112,6 +139,11 @@ export class HttpApi {
     while (!isDone() && performance.now() < deadlineMs) await wait(keepAliveTimers, 2);
     routes.kill();
     await routes.ended;
+  }
+
+  #checkRoom(): void {
+    if (this.#stopping.signal.aborted) throw new Error('the node is stopping');
+    if (this.#exchanges.size >= httpRequestsMax) throw new Error(`${httpRequestsMax} requests are open; try again`);
   }
 
   async #start(): Promise<RoutesProcess> {
@@ -210,4 +242,14 @@ export class HttpApi {
       headers: { 'www-authenticate': authenticator.challenges.join(', ') },
     };
   }
+}
+
+/** The application is like a proxy on this machine. Its login gives no rights: a node that requires its own login asks for that too. */
+function mountedClientOf(settings: NodeSettings): RequestClient {
+  const protocol = requiresLogin(settings, settings.security.http) ? settings.security.http : 'PLAINTEXT';
+  if (protocol === 'SSL')
+    throw new Error(
+      'this node requires client certificates, which a mounted console cannot check; open the console on its HTTP port, or set http.security.protocol=SASL_SSL',
+    );
+  return { security: { protocol }, host: '127.0.0.1', port: undefined };
 }

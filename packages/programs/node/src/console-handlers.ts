@@ -1,0 +1,84 @@
+/** The handlers that mount the web console in an application. They load the rest with their first request. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type Mount, type MountPoint, mountPointKey } from './http/mount/mount-point.ts';
+import { NodeError } from './node-error.ts';
+import type { Node } from './start-node.ts';
+
+/** The options of `consoleHandler` and `consoleFetchHandler`. */
+export interface ConsoleHandlerOptions<AppRequest> {
+  /**
+   * Checks your application's login, for each request. Any result but `true` refuses the request with status 403, and so does an
+   * exception. Unless the node requires logins of its own, an admitted user can read, change and delete everything.
+   */
+  readonly admit: (request: AppRequest) => boolean | Promise<boolean>;
+  /** The path of the console in the URLs of your requests, such as `/admin/queues`. Default: `/`, or the path of Express's `app.use`. */
+  readonly path?: string;
+}
+
+/** A request of Node's HTTP server, or of a framework that extends it. */
+export interface HttpServerRequest {
+  readonly method?: string | undefined;
+  readonly url?: string | undefined;
+  readonly headers: { readonly [name: string]: string | string[] | undefined; readonly cookie?: string | undefined };
+}
+
+/**
+ * Serves the web console of a node in Node's HTTP server, Express or NestJS, behind your own login. The handler passes requests outside
+ * of `path` to `next`, if there is one.
+ *
+ * @example
+ * const node = await startNode({ dataDir: 'ottla-data' });
+ * const adminCookies = new Set<string | undefined>();
+ * const handler = consoleHandler(node, { path: '/admin/queues', admit: ({ headers }) => adminCookies.has(headers.cookie) });
+ */
+export function consoleHandler<AppRequest extends HttpServerRequest>(
+  node: Node,
+  options: ConsoleHandlerOptions<AppRequest>,
+): (request: AppRequest, response: object, next?: () => void) => Promise<void> {
+  const mount = mountOf('consoleHandler', node, options);
+  return async (request, response, next) => {
+    const { serveInServer } = await import('./http/mount/in-server.ts');
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the public types must compile without those of Node
+    await serveInServer(mount, request as AppRequest & IncomingMessage, response as ServerResponse, next);
+  };
+}
+
+/**
+ * Like `consoleHandler`, for frameworks that use `Request` and `Response`, such as Next.js, SvelteKit, Nuxt and Hono. A handler has no
+ * state, so you can create one for each request if `admit` needs your framework's context.
+ *
+ * @example
+ * const node = await startNode({ dataDir: 'ottla-data' });
+ * const adminCookies = new Set<string | null>();
+ * const handler = consoleFetchHandler(node, {
+ *   path: '/admin/queues',
+ *   admit: ({ headers }) => adminCookies.has(headers.get('cookie')),
+ * });
+ */
+export function consoleFetchHandler<AppRequest extends Request = Request>(
+  node: Node,
+  options: ConsoleHandlerOptions<AppRequest>,
+): (request: AppRequest) => Promise<Response> {
+  const mount = mountOf('consoleFetchHandler', node, options);
+  return async (request) => (await import('./http/mount/as-fetch.ts')).serveAsFetch(mount, request);
+}
+
+function mountOf<AppRequest>(
+  name: string,
+  node: { readonly nodeId: number; readonly [mountPointKey]?: MountPoint } | undefined,
+  options: Partial<ConsoleHandlerOptions<AppRequest>> | undefined,
+): Mount<AppRequest> {
+  const invalid = (problem: string): NodeError => new NodeError('invalidSettings', `${name} ${problem}`);
+  const point = node?.[mountPointKey];
+  if (point === undefined)
+    throw invalid('needs a node that runs in this process, in real time; pass the result of `await startNode(…)`');
+  const { admit, path, ...others } = options ?? {};
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw invalid(`has no option ${unknown}; its options are admit and path`);
+  if (typeof admit !== 'function')
+    throw invalid('needs the option admit: a function that returns true if the user of a request may use the console');
+  if (path !== undefined && !/^\/[^?#*]*$/.test(path))
+    throw invalid(`has the path ${JSON.stringify(path)}; write one like /admin/queues, without a wildcard`);
+  // The paths of requests are percent-encoded.
+  return { point, admit, path: path && new URL(`http://app${path}`).pathname.replace(/\/+$/, '') };
+}

@@ -1,0 +1,52 @@
+/** The steps that both handlers take with a request: the application's login comes first, whatever the path is. */
+import { messageOf } from '@ottla/base';
+import type { AdmittedRequest, Mount } from './mount-point.ts';
+
+/** `admitted` runs only after the login. It can refuse the request with a response. */
+export async function answerIfAdmitted<AppRequest>(
+  { admit, point }: Mount<AppRequest>,
+  request: AppRequest,
+  admitted: () => AdmittedRequest | Response,
+): Promise<Response> {
+  // Not 401, for which the console would show the node's login form.
+  try {
+    if ((await admit(request)) !== true)
+      return refusal(403, 'FORBIDDEN', 'log in to the application as a user who may use the console');
+  } catch (error) {
+    point.admitFailed(error);
+    return refusal(403, 'FORBIDDEN', 'the application could not check your login: its function admit has failed');
+  }
+  try {
+    const result = admitted();
+    return 'linkPrefix' in result ? await point.answerMounted(result) : result;
+  } catch (error) {
+    return refusal(503, 'UNAVAILABLE', messageOf(error));
+  }
+}
+
+/** The part of a request's path and query below the console's `path`. Undefined if the request is for another path. */
+export function below(path: string, target: string): string | undefined {
+  const rest = target.slice(path.length);
+  if (!target.startsWith(path) || !/^([/?]|$)/.test(rest)) return undefined;
+  return rest.startsWith('/') ? rest : `/${rest}`;
+}
+
+/** The prefix is relative, so it also fits behind a proxy that removes the beginning of the path. */
+export function linkPrefixOf(target: string): string {
+  const name = target.split('?')[0]?.split('/').at(-1) ?? '';
+  return name === '' ? '' : `./${name.replace(/[^\w.~%-]/g, encodeURIComponent)}/`;
+}
+
+export function outside(path: string, target: string): Response {
+  return refusal(404, 'NOT_FOUND', `the console has the path ${path}, and the request is for ${target.split('?')[0]}`);
+}
+
+export function bodyIsGone(): Response {
+  const message = 'the application has read the body of the request; mount the console before the code that reads it';
+  return refusal(500, 'INTERNAL_SERVER_ERROR', message);
+}
+
+export function refusal(status: number, code: string, error: string): Response {
+  const headers = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
+  return Response.json({ error, code }, { status, headers });
+}

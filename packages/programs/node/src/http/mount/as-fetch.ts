@@ -1,0 +1,18 @@
+/** The mounted console for a `Request`. */
+import { answerIfAdmitted, below, bodyIsGone, linkPrefixOf, outside } from './admission.ts';
+import type { Mount } from './mount-point.ts';
+
+export function serveAsFetch<AppRequest extends Request>(
+  mount: Mount<AppRequest>,
+  request: AppRequest,
+): Promise<Response> {
+  return answerIfAdmitted(mount, request, () => {
+    const { pathname, search, host } = new URL(request.url);
+    const url = below(mount.path ?? '', pathname + search);
+    if (url === undefined) return outside(mount.path ?? '', pathname);
+    if (request.bodyUsed) return bodyIsGone();
+    const { method, body, signal } = request;
+    const headers = { host, ...Object.fromEntries(request.headers) };
+    return { method, url, headers, body: body ?? [], linkPrefix: linkPrefixOf(pathname), signal };
+  });
+}

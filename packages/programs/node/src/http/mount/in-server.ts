@@ -1,0 +1,80 @@
+/** The mounted console for a request of Node's HTTP server, which the middleware of Express may have seen before. */
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import { answerIfAdmitted, below, bodyIsGone, linkPrefixOf, outside, refusal } from './admission.ts';
+import type { AdmittedRequest, Mount } from './mount-point.ts';
+
+/** Express removes the path of `app.use` from `url`. Its parsers set `body`, and those of NestJS can keep `rawBody`. */
+type AppMessage = IncomingMessage & {
+  readonly originalUrl?: string;
+  readonly body?: unknown;
+  readonly rawBody?: unknown;
+};
+
+export async function serveInServer<AppRequest>(
+  mount: Mount<AppRequest>,
+  request: AppRequest & AppMessage,
+  response: ServerResponse,
+  next: (() => void) | undefined,
+): Promise<void> {
+  const { method = 'GET', url: given = '/', originalUrl: target = given } = request;
+  const url = mount.path === undefined ? given : below(mount.path, target);
+  if (url === undefined && next !== undefined) {
+    next();
+    return;
+  }
+  const gone = new AbortController();
+  response.once('close', () => gone.abort());
+  if (response.destroyed) return;
+  const answer = await answerIfAdmitted(mount, request, () => {
+    if (url === undefined) return outside(mount.path ?? '', target);
+    const content = contentOf(request);
+    if ('status' in content) return content;
+    return { method, url, ...content, linkPrefix: linkPrefixOf(target), signal: gone.signal };
+  });
+  await write(answer, response);
+}
+
+function contentOf(request: AppMessage): Pick<AdmittedRequest, 'headers' | 'body'> | Response {
+  const headers: Record<string, string> = {};
+  // HTTP/2 has the host in a pseudo header.
+  for (const [name, value] of Object.entries({ host: request.headers[':authority'] ?? '', ...request.headers }))
+    if (!name.startsWith(':')) headers[name] = String(value);
+  // The routes can refuse a body before its end, and that response needs the connection.
+  if (!request.readableDidRead) return { headers, body: request.iterator({ destroyOnReturn: false }) };
+  const bytes = bytesOfParsed(request.rawBody ?? request.body);
+  if (!Buffer.isBuffer(bytes)) return bytes;
+  const { 'content-encoding': _inflated, 'transfer-encoding': _complete, ...kept } = headers;
+  return { headers: { ...kept, 'content-length': String(bytes.length) }, body: [bytes] };
+}
+
+/** Refuses a number that the parser may have rounded, such as the id 9007199254740993 in the data of a job. */
+function bytesOfParsed(body: unknown): Buffer | Response {
+  if (body === undefined) return bodyIsGone();
+  if (Buffer.isBuffer(body)) return body;
+  if (typeof body === 'string') return Buffer.from(body);
+  let largest = 0;
+  const text = JSON.stringify(body, (_name, value: unknown) => {
+    if (typeof value === 'number') largest = Math.max(largest, Math.abs(value));
+    return value;
+  });
+  const message =
+    "the body has a number that is too large for the application's JSON parser; write it as a string, or mount the console before that parser";
+  return largest > Number.MAX_SAFE_INTEGER ? refusal(400, 'BAD_REQUEST', message) : Buffer.from(text);
+}
+
+async function write({ status, headers, body }: Response, response: ServerResponse): Promise<void> {
+  // `admit` may have answered itself, for example with a redirect to the login page.
+  if (response.headersSent) return body?.cancel();
+  response.statusCode = status;
+  for (const [name, value] of headers) {
+    // The application may have set a cookie of its own.
+    if (name === 'set-cookie') response.appendHeader(name, value);
+    else response.setHeader(name, value);
+  }
+  // `server.close` ends only idle connections, and the console would keep polling on this one.
+  const { server } = response.req.socket as { readonly server?: Server };
+  if (server?.listening === false) response.shouldKeepAlive = false;
+  // After a failure, the connection is closed, so the client cannot take a part of the response for all of it.
+  await pipeline(body ?? [], response).catch(() => undefined);
+}
