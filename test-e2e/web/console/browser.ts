@@ -21,11 +21,14 @@ new MutationObserver((changes) => {
     for (const node of addedNodes) if (node.className === 'toast') toasts.push(node.textContent);
 }).observe(document, { childList: true, subtree: true });`;
 
-/** It resolves no names, so nothing leaves this machine. */
-export async function launchBrowser(): Promise<Browser> {
+/** It resolves only `secureHost`, to this machine, and accepts any certificate for it. So nothing leaves this machine. */
+export async function launchBrowser(secureHost?: string): Promise<Browser> {
   const { chromium } = await import('playwright-core');
   const executablePath = (await runToEnd(['sh', '-c', 'command -v chromium'])).stdout.trim();
-  return chromium.launch({ executablePath, args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
+  const [rule, flags] =
+    secureHost === undefined ? ['', []] : [`MAP ${secureHost} 127.0.0.1, `, ['--ignore-certificate-errors']];
+  const args = [`--host-resolver-rules=${rule}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`, ...flags];
+  return chromium.launch({ executablePath, args });
 }
 
 /** Waits until `read` returns this value. It may fail meanwhile, as while a page loads again. */
