@@ -41,6 +41,7 @@ import { filesOf, page, read, root, table } from './documents/markdown.ts';
 import { copiedTypes, restTypes } from './documents/rest-types.ts';
 import { rightsDocument } from './documents/rights.ts';
 import { membersDocument } from './documents/sdk-members.ts';
+import { optionsDocument } from './documents/sdk-options.ts';
 
 const check = process.argv.includes('--check');
 let stale = 0;
@@ -78,6 +79,7 @@ write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());
 write('docs/reference/connect.md', connectDocument());
 write('docs/reference/combinations.md', combinationsDocument());
+write('docs/reference/sdk-options.md', optionsDocument());
 write('docs/reference/streams-api.md', streamsDocument());
 for (const path of filesOf('README.md', 'docs/index.md', 'docs/guides/*.md', 'docs/reference/*.md'))
   write(path, withSamples(read(path)));
@@ -177,7 +179,7 @@ function errorsDocument(): string {
 function streamsDocument(): string {
   return membersDocument({
     title: 'Operators and options of Streams',
-    lead: "This page lists the methods and options of `ottla/streams`. Start with the guide [Stream processing](../guides/streams.md). A `?` marks what is optional. A `Duration` is a number of milliseconds or text such as `'5s'`, and a `ByteSize` is a number of bytes or text such as `'64MB'`. `ClientOptions` are those of [every client](../guides/client.md).",
+    lead: "This page lists the methods and options of `ottla/streams`. Start with the guide [Stream processing](../guides/streams.md). A `?` marks what is optional. A `Duration` is a number of milliseconds or text such as `'5s'`, and a `ByteSize` is a number of bytes or text such as `'64MB'`. `ClientOptions` are those of [every client](sdk-options.md#clientoptions).",
     entry: 'packages/sdk/streams/src/public.ts',
     sections: {
       Operators: ['Topology', 'Stream', 'GroupedStream', 'WindowedStream', 'Table', 'GroupedTable'],

@@ -60,7 +60,7 @@ function rowOf(owner: string, overloads: readonly Member[]): string[] {
 }
 
 /** A method with the names of its parameters, or a property with its type. `Time` and `Size` also accept text, such as `'5s'`. */
-function signatureOf(member: Member): string {
+export function signatureOf(member: Member): string {
   const nameAndMark = ({ name, questionToken, initializer }: Partial<ts.ParameterDeclaration>): string =>
     `${name?.getText() ?? ''}${(questionToken ?? initializer) === undefined ? '' : '?'}`;
   const parametersOf = ({ parameters }: ts.SignatureDeclaration): string =>
@@ -69,13 +69,27 @@ function signatureOf(member: Member): string {
   const { type, questionToken } = member as ts.PropertySignature;
   const name = `${nameOf(member)}${questionToken === undefined ? '' : '?'}`;
   if (type === undefined) return name;
-  if (ts.isFunctionTypeNode(type)) return `${name}: ${parametersOf(type)} => …`;
-  const text = type.getText().replace(/\s+/g, ' ').replaceAll('readonly ', '');
-  return `${name}: ${text.replace(/\bTime\b/g, 'Duration').replace(/\bSize\b/g, 'ByteSize')}`;
+  const parts = ts.isUnionTypeNode(type) ? [...type.types] : [type];
+  const texts = parts
+    .filter(({ kind }) => questionToken === undefined || kind !== ts.SyntaxKind.UndefinedKeyword)
+    .map((part) => (ts.isParenthesizedTypeNode(part) ? part.type : part))
+    .map((part) => (ts.isFunctionTypeNode(part) ? `${parametersOf(part)} => …` : typeText(part)));
+  // A size whose released type was `Time` keeps it, but takes no duration.
+  return `${name}: ${texts.join(' | ').replace('Duration | ByteSize', 'ByteSize')}`;
+}
+
+export function typeText(type: ts.Node): string {
+  const text = type
+    .getText()
+    .replace(/\/\*.*?\*\//gs, '')
+    .replace(/\s+/g, ' ')
+    .replaceAll('readonly ', '')
+    .replace(/(?<=<) | (?=>)/g, '');
+  return text.replace(/\bTime\b/g, 'Duration').replace(/\bSize\b/g, 'ByteSize');
 }
 
 /** Without tags such as `@example`. */
-function commentOf(node: ts.Node): string {
+export function commentOf(node: ts.Node): string {
   const comment = ts.getJSDocCommentsAndTags(node).find(ts.isJSDoc)?.getText() ?? '';
   return sentencesOf(comment.replace(/\* @example.*/s, '').replace(/^ *\*\n/gm, ''));
 }

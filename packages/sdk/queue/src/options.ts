@@ -110,8 +110,8 @@ export interface JobOptions {
   /** A name that tells the handler what kind of job this is. */
   readonly name?: string | undefined;
   /**
-   * A job runs before all ready jobs with a lower priority, but never before an earlier job with the same key. Default:
-   * 'normal'.
+   * A job runs before all ready jobs with a lower priority, but never before an earlier job with the same key. From the
+   * highest: 'urgent', 'high', 'normal', 'low' or 'background'. Default: 'normal'.
    */
   readonly priority?: Priority | undefined;
   /** Overrides the queue's `attempts`. */

@@ -2,10 +2,13 @@
 import { OttlaClientError } from '@ottla/client-core';
 import type { SchemaType } from '@ottla/schema-formats';
 
-/** A schema that another one uses. `name` is an Avro name, the address in a `$ref`, or the path of an import. */
+/** A schema that another one uses. */
 export interface SchemaReference {
+  /** An Avro name, the address in a `$ref`, or the path of an import. */
   readonly name: string;
+  /** The subject under which the schema is registered. */
   readonly subject: string;
+  /** Its version in that subject. */
   readonly version: number;
 }
 
@@ -20,7 +23,9 @@ export interface Schema {
 
 /** The ids that identify a schema in records. Older registries have no GUIDs. */
 export interface SchemaId {
+  /** The id in this registry. */
   readonly id: number;
+  /** A hash of the schema, which stays the same after an import. */
   readonly guid?: string | undefined;
 }
 

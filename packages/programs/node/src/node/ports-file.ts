@@ -6,8 +6,11 @@ import { writeFileAtomically } from '@ottla/raft-node';
 export interface NodePorts {
   /** 0 if the node is no broker, because it has no Kafka listener. */
   readonly kafka: number;
+  /** For the SDKs and the `ottla` command. */
   readonly grpc: number;
+  /** For the other nodes. */
   readonly peer: number;
+  /** For the console, the REST API and the schema registry. */
   readonly http: number;
 }
 
