@@ -420,12 +420,12 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
   },
 ];
 
-/** The rows of the README, beside the worst load. Each label gets a title that needs no heading above it. */
+/** The rows of the README, beside the worst rates. Each label gets a title that needs no heading above it. */
 export const headlines: Readonly<Record<string, string>> = {
   'processing with an empty handler, both sync': 'processing jobs, both sync',
-  'adding one job at a time, both sync': 'adding one job at a time, both sync',
   'idle node: memory': 'server memory with 30 idle queues',
   'Java producer, 100 partitions, both sync': 'Java producer, 100 partitions, both sync',
   'production cluster: CPU per record': 'CPU per record, three secured nodes',
   'failover after a leader is killed': 'failover after a leader is killed',
+  'count by page and minute: rate on a backlog': 'Streams: windowed count',
 };

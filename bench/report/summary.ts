@@ -50,19 +50,22 @@ export function summaryPage(sections: readonly Section[]): string {
   ]);
 }
 
-/** Replaces the first table below the heading "Figures". The worst load is chosen here, so a new measurement cannot hide it. */
+/** Replaces the first table below the heading "Figures". The worst rates are chosen here, so a new measurement cannot hide them. */
 export function withHeadlines(readme: string, sections: readonly Section[]): string {
   const rows = comparisonGroups.flatMap(({ peerName, rows: all }) =>
     all.flatMap((row) => rowOf(row, sections) ?? []).map((row) => ({ ...row, peerName })),
   );
-  const [worst] = rows
-    .filter(({ unit, section }) => unit.endsWith('/s') && section.name.startsWith('kafka'))
-    .sort((one, other) => Number.parseFloat(one.ratio) - Number.parseFloat(other.ratio));
+  const worst = ['Kafka', 'BullMQ'].flatMap((peer) =>
+    rows
+      .filter(({ unit, peerName }) => unit.endsWith('/s') && peerName === peer)
+      .sort((one, other) => Number.parseFloat(one.ratio) - Number.parseFloat(other.ratio))
+      .slice(0, 1),
+  );
   const shown = [
     ...Object.entries(headlines).flatMap(([label, title]) =>
-      rows.filter((row) => row.label === label && row !== worst).map((row) => cellsOf({ ...row, label: title })),
+      rows.filter((row) => row.label === label && !worst.includes(row)).map((row) => cellsOf({ ...row, label: title })),
     ),
-    ...(worst === undefined ? [] : [cellsOf({ ...worst, label: `worst load: ${worst.label}` })]),
+    ...worst.map((row) => cellsOf({ ...row, label: `worst rate against ${row.peerName}: ${row.label}` })),
   ];
   const table = /(?<=^## Figures\n[^|#]*)^(\|.*\n)+/m;
   if (!table.test(readme)) throw new Error('README.md needs a table below the heading "Figures"');

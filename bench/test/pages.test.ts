@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { readOptions } from '../lib/options.ts';
 import { comparisonGroups, headlines } from '../report/comparisons.ts';
+import { readSection } from '../report/documents.ts';
 import type { Section } from '../report/section.ts';
 import { publishedSets } from '../report/sets.ts';
 import { missingRows, summaryPage, withHeadlines } from '../report/summary.ts';
@@ -57,20 +58,33 @@ test('the README has the titles of its rows, and a rate of records can be the wo
   expect(written.match(/(?<=^\| )\w.*?(?= \|)/gm)).toEqual([
     'Java producer, 100 partitions, both sync',
     'CPU per record, three secured nodes',
-    'worst load: production cluster: highest sustained rate',
+    'worst rate against Kafka: production cluster: highest sustained rate',
   ]);
 });
 
 test.each([
   [
     '0.400',
-    ['Java producer, 100 partitions, both sync', 'worst load: generator writes 16 KiB batches, 100 partitions'],
+    [
+      'Java producer, 100 partitions, both sync',
+      'worst rate against Kafka: generator writes 16 KiB batches, 100 partitions',
+    ],
   ],
-  ['0.900', ['worst load: Java producer, 100 partitions, both sync']],
+  ['0.900', ['worst rate against Kafka: Java producer, 100 partitions, both sync']],
 ])('the README shows the worst load once if the generator reaches %s', (ratio, labels) => {
   const section = smallBatches({ 'cheap writers, defaults': ratio, 'Java producer, both synced': '0.500' });
 
   expect(withHeadlines(readme, [section]).match(/(?<=^\| )\w.*?(?= \|)/gm)).toEqual(labels);
+});
+
+test('the README has the worst rate against BullMQ too', () => {
+  const stored = [readSection('queues')!];
+
+  const written = withHeadlines(readme, stored);
+
+  const ratiosIn = (text: string, row: RegExp) => [...text.matchAll(row)].map(([, ratio]) => Number(ratio));
+  const jobs = ratiosIn(summaryPage(stored), /jobs\/s \| ([\d.]+) /g);
+  expect(ratiosIn(written, /worst rate against BullMQ.*jobs\/s \| ([\d.]+) /g)).toEqual([Math.min(...jobs)]);
 });
 
 test('a ratio is the quotient of the figures beside it, with the range of the pairs', () => {
