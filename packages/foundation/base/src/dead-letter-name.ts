@@ -4,3 +4,8 @@
 export function deadLetterTopicOf(group: string): string {
   return `dlq.${group.replace(/[^\w.-]/g, '-')}`.slice(0, 249);
 }
+
+/** The topic in which a queue with steps has the journals of its jobs. */
+export function journalTopicOf(queue: string): string {
+  return `${queue}.steps`;
+}

@@ -1,6 +1,7 @@
 /** Deletes a queue: its group with its configs, and the topics that belong to it alone. */
-import { counted, deadLetterTopicOf, messageOf } from '@ottla/base';
+import { counted, deadLetterTopicOf, journalTopicOf, messageOf, queueOptionTable } from '@ottla/base';
 import { markOutcomeUnknown, RequestFailedError } from '@ottla/client-core';
+import { describeConfigs } from './configs.ts';
 import type { AdminContext } from './context.ts';
 import { kafkaErrorOf } from './error-kinds.ts';
 import { deleteGroups, describeGroups, listGroups } from './groups.ts';
@@ -24,6 +25,7 @@ export interface QueueDeletion {
 interface DescribedQueue extends Readonly<Record<'ready' | 'active' | 'delayed' | 'blocked', number>> {
   readonly topic: string;
   readonly deadLetterTopic: string | undefined;
+  readonly hasSteps?: boolean | undefined;
 }
 
 const refusal = (message: string): Error => new RequestFailedError(message, { outcome: 'definitelyFailed' });
@@ -43,12 +45,18 @@ export async function planDeletion(
   queues: readonly DescribedQueue[],
   workers: number,
 ): Promise<QueueDeletion> {
-  const ownNames = [group, deadLetterTopicOf(group)];
-  const named = new Set(queues.flatMap(({ topic, deadLetterTopic = topic }) => [topic, deadLetterTopic]));
+  const journals = (await hasJournal(context, group, queues)) ? [journalTopicOf(group)] : [];
+  const ownNames = [group, deadLetterTopicOf(group), ...journals];
+  const named = new Set([
+    ...queues.flatMap(({ topic, deadLetterTopic = topic }) => [topic, deadLetterTopic]),
+    ...journals,
+  ]);
   const { topics, hidden } = await findTopics(context, new Set([...ownNames, ...named]));
   // A group "audit" on the topic "orders" only reads what others write, and producers leave no trace that could be checked.
   const own = topics.filter((topic) => named.has(topic) && ownNames.includes(topic));
   const users = await otherUsers(context, group, own);
+  // The jobs of a topic that stays would repeat their steps.
+  if (users.has(group)) for (const journal of journals) users.set(journal, `topic ${group}`);
   const keptTopics = topics.flatMap((topic) => {
     if (!named.has(topic)) return { topic, reason: 'the queue does not use it now' };
     if (!own.includes(topic)) return { topic, reason: 'it is not named after the group' };
@@ -61,6 +69,16 @@ export async function planDeletion(
     deletedTopics: own.filter((topic) => !users.has(topic)),
     keptTopics: [...keptTopics, ...hidden.map((topic) => ({ topic, reason: 'you may not see whether it exists' }))],
   };
+}
+
+/** After an interrupted deletion, the topic of the jobs is gone, and only the configs of the group tell of the journal. */
+async function hasJournal(context: AdminContext, group: string, queues: readonly DescribedQueue[]): Promise<boolean> {
+  if (queues.length > 0) return queues.some(({ hasSteps }) => hasSteps === true);
+  const configs = await describeConfigs(context, { type: 'group', name: group }, []).catch((error: unknown) => {
+    if (kafkaErrorOf(error) === 'GROUP_AUTHORIZATION_FAILED') return [];
+    throw error;
+  });
+  return configs.some(({ name, value }) => name === queueOptionTable.hasSteps.config && value === 'true');
 }
 
 /**
@@ -76,7 +94,11 @@ export async function performDeletion(context: AdminContext, plan: QueueDeletion
     );
   const letters = deadLetterTopicOf(group);
   if (deletedTopics.includes(group)) await deleteTopics(context, [group]);
-  await deleteGroups(context, [group]).catch((error: unknown) => {
+  const deleteJournalAndGroup = async (): Promise<void> => {
+    if (deletedTopics.includes(journalTopicOf(group))) await deleteTopics(context, [journalTopicOf(group)]);
+    await deleteGroups(context, [group]);
+  };
+  await deleteJournalAndGroup().catch((error: unknown) => {
     throw deletedTopics.includes(group) ? markOutcomeUnknown(error) : error;
   });
   if (!deletedTopics.includes(letters)) return;

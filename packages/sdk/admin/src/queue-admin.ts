@@ -86,6 +86,8 @@ export interface QueueDescription extends QueueCounts {
   readonly paused: boolean;
   /** A job waits for the earlier ones with its key. */
   readonly ordersByKey?: boolean | undefined;
+  /** True for a queue with the option `steps`, and otherwise missing. */
+  readonly hasSteps?: boolean | undefined;
   readonly deadLetterTopic: string | undefined;
   /**
    * Whether dead-letter records expire because of a default retention, rather than one that is set on the dead-letter
@@ -148,7 +150,7 @@ export class QueueAdmin {
 
   /**
    * Deletes a queue that has no workers: its group and options, and the topics `GROUP` and `dlq.GROUP` with all their
-   * jobs and schedules. A topic is kept if it has another name, or if another group or application uses it.
+   * jobs and schedules, and the journal `GROUP.steps` of a queue with steps. A topic is kept if it has another name, or if another group or application uses it.
    * `validateOnly` only returns what would be deleted.
    *
    * @example
@@ -255,6 +257,7 @@ function described({
   deadLetterTopic,
   deadLettersExpire,
   ordersByKey,
+  hasSteps,
   partitions,
 }: WireQueue): QueueDescription {
   // A partition with an error has only zeros.
@@ -268,6 +271,7 @@ function described({
     deadLetterTopic: deadLetterTopic === '' ? undefined : deadLetterTopic,
     deadLettersExpire,
     ordersByKey,
+    ...(hasSteps === true && { hasSteps }),
     ready: sum('ready'),
     active: sum('active'),
     delayed: sum('delayed'),

@@ -43,3 +43,19 @@ export class JobFailedError extends OttlaClientError<'jobFailed'> {
     this.state = state;
   }
 }
+
+/**
+ * Thrown into the handler of a job if a step has failed its last attempt, or if one of its children has failed. The `cause` has
+ * the name, message and stack trace of the original error, but not its class. Unless you catch it, the job fails permanently.
+ */
+export class StepFailedError extends PortableError {
+  static override readonly ottlaName: string = 'StepFailedError';
+  override readonly name: string = 'StepFailedError';
+  /** The name of the step. */
+  readonly step: string;
+
+  constructor(step: string, cause: Error) {
+    super(`step ${step} has failed: ${cause.message}`, { cause });
+    this.step = step;
+  }
+}

@@ -16,13 +16,14 @@ import {
   resolveWriteLimits,
   type SharingClient,
   timeoutArgument,
+  type UnlessMocked,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import type { Consumer, ConsumerOptions } from '@ottla/consumer';
 import type { Coordination } from '@ottla/coordination';
 import type { KeyedTopic, KeyedTopicOptions } from '@ottla/keys';
 import type { Producer, ProducerOptions, Transaction, TransactionPool } from '@ottla/producer';
-import type { Queue, QueueOptions, QueueTopic } from '@ottla/queue';
+import type { Queue, QueueOptions, QueueTopic, StepQueue, StepQueueOptions } from '@ottla/queue';
 import { type KeyToken, type KeyTokenOptions, KeyTokens } from './key-tokens.ts';
 import { closeMsDefault } from './limits.ts';
 import { load } from './modules.ts';
@@ -103,19 +104,37 @@ export class Client implements SharingClient {
   }
 
   /**
+   * Creates a queue whose jobs have steps: they can sleep, and wait for signals and other jobs.
+   *
+   * @example
+   * const trials = await client.queue<string>('trials', { steps: true });
+   * trials.work(async (job) => {
+   *   await job.sleep('trial', '14d');
+   *   await job.step('remind', () => console.log(job.data));
+   * });
+   */
+  queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key, Mock = never>(
+    topic: string | QueueTopic<Data, Key, Received, ReceivedKey>,
+    options: PartOptions<StepQueueOptions> & { readonly steps: true },
+  ): Promise<UnlessMocked<StepQueue<Data, Key, Received, ReceivedKey>, Mock>>;
+  /**
    * Creates a job queue from a topic name or a typed topic.
    *
    * @example
    * const emails = await client.queue<{ to: string }>('emails', { attempts: 3 });
    * await emails.add({ to: 'ada@example.com' });
    */
-  async queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key>(
+  queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key>(
     topic: string | QueueTopic<Data, Key, Received, ReceivedKey>,
+    options?: PartOptions<QueueOptions<Duration>>,
+  ): Promise<Queue<Data, Key, Received, ReceivedKey>>;
+  async queue(
+    topic: string | QueueTopic<unknown, unknown, unknown, unknown>,
     options: PartOptions<QueueOptions<Duration>> = {},
-  ): Promise<Queue<Data, Key, Received, ReceivedKey>> {
+  ): Promise<unknown> {
     const own = this.#forPart(options);
-    const { Queue } = await load.queue();
-    return new Queue(topic, own);
+    const { Queue, StepQueue } = await load.queue();
+    return own.steps === true ? new StepQueue(topic, { ...own, steps: true }) : new Queue(topic, own);
   }
 
   /**

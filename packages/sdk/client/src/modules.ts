@@ -30,6 +30,7 @@ export const load: Modules = {
 /** For virtual time, which would run on by an amount that differs each time while a file is read. */
 export async function loadAll(): Promise<void> {
   await Promise.all(Object.values({ ...load }).map((one) => one()));
+  await (await load.queue()).loadSteps();
 }
 
 /** A second `import` of a module may also take turns of the event loop. */

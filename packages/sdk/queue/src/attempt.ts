@@ -43,6 +43,8 @@ export interface AttemptHost {
   timedOut(job: HeldJob, handling: Promise<unknown>): void;
   /** Sends a progress or a checkpoint. */
   send(job: HeldJob, verdict: WorkVerdict, details: OutcomeDetails): void;
+  /** Stores the outcome of a child where its parent looks for it. */
+  tellParent(job: HeldJob, failure: string | undefined): Promise<void>;
   reportStall(job: HeldJob): void;
   report(error: unknown, job: HeldJob | undefined): void;
 }
@@ -52,7 +54,25 @@ const noRetry = -1;
 const needsLevel = 'needs feature level 10; raise it with "ottla cluster upgrade --execute"';
 
 /** Never rejects. Without schemas the handler begins during this call, so the worker sees how long it blocks. */
-export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void> {
+export function runAttempt(host: AttemptHost, job: HeldJob): Promise<void> {
+  return job.headers[jobHeaders.parent] === undefined ? runHandler(host, job) : runChild(host, job);
+}
+
+/** A child tells its parent before it ends. If its worker dies in between, the child runs again, and tells it once more. */
+async function runChild(host: AttemptHost, job: HeldJob): Promise<void> {
+  let ending = undefined as
+    | { readonly verdict: WorkVerdict; readonly details?: OutcomeDetails | undefined }
+    | undefined;
+  await runHandler({ ...host, finish: (_, verdict, details) => (ending = { verdict, details }) }, job);
+  if (ending === undefined) return;
+  const { verdict, details } = ending;
+  const failure = job.lock.isCancelled === true ? 'it was cancelled' : job.isDead ? (details?.reason ?? '') : undefined;
+  if (isLocked(job) && (failure !== undefined || verdict === WorkVerdict.accept))
+    await host.tellParent(job, failure).catch((error: unknown) => host.report(error, undefined));
+  host.finish(job, verdict, details);
+}
+
+async function runHandler(host: AttemptHost, job: HeldJob): Promise<void> {
   const { topic } = host;
   const record = job.lock.record as BatchRecord;
   try {
@@ -65,7 +85,9 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
     job.progress = (value) => reportProgress(host, job, value);
     job.saveCheckpoint = (value) => saveCheckpoint(host, job, value);
     if (job.lock.state !== undefined) resume(host, job, job.lock.state);
-    accept(host, job, await callHandler(host, job));
+    const result = await callHandler(host, job);
+    if (job.lock.waitMs === undefined) accept(host, job, result);
+    else postpone(host, job, job.lock.waitMs);
   } catch (thrown) {
     // A handler that follows its signal throws, and that is no failure.
     if (job.lock.isCancelled === true) host.finish(job, WorkVerdict.release);
@@ -150,12 +172,16 @@ function warnUnlessEnded({ platform, topic }: AttemptHost, job: HeldJob, handlin
   );
 }
 
+function postpone(host: AttemptHost, job: HeldJob, delayMs: number): void {
+  reportExpiry(host, job, delayMs);
+  host.finish(job, WorkVerdict.postpone, { delayMs });
+}
+
 /** Reports the error, and sends the outcome that follows from it. */
 function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
   const postponedMs = postponementMsOf(thrown);
   if (postponedMs !== undefined && job.lock.group.readsOptions) {
-    reportExpiry(host, job, postponedMs);
-    host.finish(job, WorkVerdict.postpone, { delayMs: postponedMs });
+    postpone(host, job, postponedMs);
     return;
   }
   const error =

@@ -19,6 +19,17 @@ export function checkNewJobs(jobs: readonly object[]): void {
       );
 }
 
+/** To a node, a job that sleeps between two steps has not started. So it would replace that job halfway, or drop the newer one. */
+export function refuseReplacing(
+  queue: string,
+  { debounce, keepOneMore }: Pick<AddOptions, 'debounce' | 'keepOneMore'>,
+): void {
+  if (debounce === undefined && keepOneMore !== true) return;
+  throw new InvalidOptionError(
+    `${debounce === undefined ? 'keepOneMore' : 'debounce'} does not work in queue ${queue}, because its jobs have steps; use the option in a queue without steps, whose handler adds the job to this one`,
+  );
+}
+
 export function checkScheduleTimes(times: object): void {
   objectArgument('times', times, "an object, for example { cron: '0 3 * * *' }");
   rejectUnknownOptions(times, {

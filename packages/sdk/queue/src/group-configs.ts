@@ -16,6 +16,7 @@ import {
 } from '@ottla/client-core';
 import type { Duration } from './duration.ts';
 import { keepConfigs, keepTopicConfigs, type TopicRetention } from './keep.ts';
+import { stepStallsDefault } from './limits.ts';
 import { given, type QueueOptions, type RateLimit } from './options.ts';
 
 type Configs = Readonly<Record<string, string>>;
@@ -31,13 +32,14 @@ export function groupConfigsOf(
 ): Record<'chosen' | 'defaults', Configs> & { readonly topics: Readonly<Record<string, TopicRetention>> } {
   return {
     chosen: chosenConfigs(options),
-    defaults: defaultConfigs(group),
+    defaults: defaultConfigs(group, chosenConfigs(options)),
     topics: keepTopicConfigs(group, options.keep),
   };
 }
 
 export const orderConfig: string = table.ordersByKey.config;
 export const maxActiveConfig: string = table.activeMax.config;
+export const stepsConfig: string = table.hasSteps.config;
 export const deadLetterConfig: string = table.deadLetterTopic.config;
 
 /** The configs that every queue needs. */
@@ -50,9 +52,10 @@ export const baseConfigs: Readonly<Record<string, string>> = {
 };
 
 /** The configs that a worker sets if the group has no value for them. */
-export function defaultConfigs(group: string): Record<string, string> {
+export function defaultConfigs(group: string, chosen: Configs = {}): Record<string, string> {
   return {
     ...baseConfigs,
+    ...(chosen[stepsConfig] === 'true' && { [table.stallsMax.config]: String(stepStallsDefault) }),
     [orderConfig]: 'true',
     [table.backoffType.config]: 'exponential',
     [table.backoffMs.config]: '1000',

@@ -1,4 +1,4 @@
-import { messageOf } from '@ottla/base';
+import { messageOf, type TopicLife } from '@ottla/base';
 import { type ClientPlatform, InvalidStateError, missingCodecOf, type TracedSpan } from '@ottla/client-core';
 import {
   type BatchRecord,
@@ -127,6 +127,8 @@ export interface JobLock extends LockTimes {
     WorkResponse,
     'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers' | 'stallsMax' | 'prefetchMax'
   >;
+  /** The incarnation of the topic from which the job comes. */
+  readonly life?: TopicLife | undefined;
   /** Set if the job has stalled or has a checkpoint. */
   state?: WorkState | undefined;
   /** Set by the first `saveCheckpoint`. */
@@ -150,6 +152,8 @@ export interface JobLock extends LockTimes {
   ownOutcome?: HandlerOutcome;
   /** The handler's return value, for `onCompleted`. */
   result?: unknown;
+  /** Set by the handler of a job with steps, which then returns. To a trace, a wait must not look like a failure. */
+  waitMs?: number;
   /** Set if the outcome is `postpone`. */
   postponedMs?: number;
   /** Set when a traced handler begins. */
@@ -184,12 +188,12 @@ export function lockTimesOf(fromMs: number, { lockMs, lockGraceMs = 0 }: LockDur
 /** One job for each acquired offset. */
 export function jobsOf(
   response: WorkResponse,
-  delivery: WorkDelivery & { readonly idOf: (offset: number) => string },
+  delivery: WorkDelivery & { readonly idOf: (offset: number) => string; readonly life?: TopicLife | undefined },
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
   const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, prefetchMax } = response;
-  const { partition, batches, ranges, failures, states, idOf, holdsUpOthers = false } = delivery;
+  const { partition, batches, ranges, failures, states, idOf, life, holdsUpOthers = false } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
   const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, prefetchMax };
@@ -205,6 +209,7 @@ export function jobsOf(
       receivedMs,
       readyMs: receivedMs,
       group,
+      life,
       holdsUpOthers,
       lockMs,
       renewAtMs,

@@ -33,6 +33,7 @@ export {
   RequestFailedError,
   RetryLaterError,
   SerializationError,
+  StepFailedError,
   serdes,
   TimedOutError,
 } from '@ottla/client-core';
@@ -42,6 +43,7 @@ export type { QueueEvent, QueueListener } from './event-feed.ts';
 export { groupConfigsOf } from './group-configs.ts';
 export type { BatchHandler, BatchJob, Job, JobHandler, Priority } from './job.ts';
 export type { JobInfo, QueueTopic } from './job-codec.ts';
+export { journalTopicConfigs } from './journal-topic.ts';
 export type { KeepLimit, KeepOptions, TopicRetention } from './keep.ts';
 export type {
   AddManyOptions,
@@ -56,6 +58,22 @@ export type {
 } from './options.ts';
 export { Queue } from './queue.ts';
 export type { RequeuedJob } from './requeue.ts';
+export type {
+  ChildrenOptions,
+  JsonOf,
+  Signal,
+  SignalOptions,
+  StepContext,
+  StepHandler,
+  StepInfo,
+  StepJob,
+  StepJobInfo,
+  StepOptions,
+  StepQueueOptions,
+  StepWorkOptions,
+  WaitForOptions,
+} from './step-job.ts';
+export { loadSteps, StepQueue } from './step-queue.ts';
 export type { StopReason, UntilEmptyOptions } from './until-empty.ts';
 export type { BatchOptions } from './work-settings.ts';
 export type { Worker } from './worker.ts';

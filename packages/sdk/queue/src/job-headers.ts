@@ -35,7 +35,11 @@ export const jobHeaders = {
   attempts: 'ottla-attempts',
   backoff: 'ottla-backoff',
   timeoutMs: 'ottla-timeout-ms',
+  parent: 'ottla-parent',
 } as const;
+
+/** The field of a child's options with its header `parent`. Applications cannot set that header, so they do not pass it on by mistake. */
+export const parentKey: unique symbol = Symbol('parent');
 
 /** Whether the job has an option that a cluster below feature level 10 would ignore. */
 export function needsJobOptions({ priority, customId, attempts, backoff }: AddOptions<unknown, AnyHeaders>): boolean {
@@ -48,6 +52,8 @@ export function headersOf(
   dueMs: number | undefined,
 ): [string, HeaderValue][] {
   const own = optionHeadersOf(options, dueMs);
+  const parent = (options as { readonly [parentKey]?: string })[parentKey];
+  if (parent !== undefined) own.push([jobHeaders.parent, parent]);
   if (options.headers === undefined) return own;
   return [...headerEntries(options.headers).filter(([header]) => isPassedOn(header, options)), ...own];
 }
@@ -102,7 +108,7 @@ export const idHeaders: readonly string[] = [
 function isPassedOn(header: string, options: AddOptions<unknown, AnyHeaders>): boolean {
   // Nodes and workers ignore the options of a record with this header, because it marks a dead letter.
   if (header === '__dlq.errors.topic') return !needsJobOptions(options) && options.timeout === undefined;
-  return !idHeaders.includes(header);
+  return !idHeaders.includes(header) && header !== jobHeaders.parent;
 }
 
 /** The header that says what happens to jobs with one id. `debounce` includes the effect of `keepOneMore`. */

@@ -133,7 +133,12 @@ export class LeaderStreams implements WorkStreamEvents {
     for (const problem of response.problems) this.#events.problem(errorOfItem(problem, `queue ${this.#start.topic}`));
     for (const delivery of response.deliveries) {
       const idOf = (offset: number): string => this.#events.idOf(this.#life as TopicLife, delivery.partition, offset);
-      const jobs = jobsOf(response, { ...delivery, idOf }, stream.lockedAtMs(response), this.#connection.platform);
+      const jobs = jobsOf(
+        response,
+        { ...delivery, idOf, life: this.#life },
+        stream.lockedAtMs(response),
+        this.#connection.platform,
+      );
       stream.received += jobs.length;
       if (stream.isFenced(delivery.partition, delivery.leaderEpoch)) continue;
       this.#fenceOthers(stream, delivery);

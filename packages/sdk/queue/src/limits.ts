@@ -67,3 +67,24 @@ export const requeueMarginMs = 600_000;
 export const missingCodecDelayMs = 5_000;
 /** Calls of `onCompleted` that may run beyond a worker's concurrency. Above, it starts no job until some have ended. */
 export const completionCallsMax = 100;
+/** Bytes of the JSON of a step's result, a signal's value or a child's result. Above, the step or the child fails, and `signal` rejects. */
+export const stepValueBytesMax = 900_000;
+/** Characters of the name of a step or a signal, and of a signal's id. Above, the job fails permanently, and `signal` rejects. */
+export const stepNameCharsMax = 256;
+/** The journal of one job. A step has one entry for each attempt, and a wait up to three. Above, the job fails permanently at its next step. */
+export const journalMax: Readonly<Record<'entries' | 'chars', number>> = { entries: 20_000, chars: 64_000_000 };
+/** Characters of the signals and the results of children of one job. Above, the job fails permanently. */
+export const inboxCharsMax = 256_000_000;
+/** Jobs in one call of `children`, and names in one call of `waitFor`. Above, the job fails permanently. */
+export const awaitedMax: Readonly<Record<'children' | 'signals', number>> = { children: 10_000, signals: 100 };
+/** The default of `maxStalls` in a queue with steps. A run that lasts for weeks meets many deployments. */
+export const stepStallsDefault = 25;
+/**
+ * Milliseconds after which a waiting job looks for messages that have not woken it. A parent looks after as long as it has waited, within
+ * these bounds. While one of its steps runs, a job cannot be woken, and looks after `whileRunning`.
+ */
+export const inboxCheckMs = { min: 10_000, max: 3_600_000, whileRunning: 1_000 } as const;
+/** Milliseconds for which a worker postpones a job with steps: if its journal is out of reach or has changed, and if its version is newer. */
+export const stepPostponementMs = { journal: 200, version: 5_000 } as const;
+/** Milliseconds between two deletions of the journals of jobs that their topic has deleted. */
+export const journalSweepMs = 3_600_000;

@@ -26,7 +26,7 @@ export function warnOfOptions(logger: Logger, group: string, chosen: Configs, st
 
 /** Somebody who removes `maxActive: 1` from the code expects the limit to end. */
 function unpassedOptions(group: string, chosen: Configs, inForce: Configs): string[] {
-  const defaults = defaultConfigs(group);
+  const defaults = defaultConfigs(group, inForce);
   return [...queueOptions].flatMap(([config, option]) => {
     const value = inForce[config];
     if (value === undefined || config in chosen || value === (defaults[config] ?? String(option.value.default)))

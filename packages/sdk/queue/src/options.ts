@@ -95,6 +95,11 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
    */
   readonly fair?: boolean | undefined;
   /**
+   * Whether jobs have steps, and can sleep and wait for signals and children. With true, `client.queue` returns a `StepQueue`.
+   * Default: false.
+   */
+  readonly steps?: boolean | undefined;
+  /**
    * How long to keep completed and dead jobs, and how many.
    *
    * @example

@@ -2,6 +2,7 @@
 import {
   type ClientOptions,
   clientOptionNames,
+  InvalidOptionError,
   integerOption,
   objectArgument,
   resolveWriteLimits,
@@ -43,6 +44,10 @@ export function resolveQueueSettings<Data, Key, Received, ReceivedKey>(
     addTimeout = addMsDefault,
     uniqueIds = false,
   } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
+  if (options.steps === true && group !== name)
+    throw new InvalidOptionError(
+      `a queue with steps has one journal for each job, so its group must have its name; leave out group: '${group}'`,
+    );
   return {
     topic,
     group: textArgument('group', group),

@@ -34,7 +34,7 @@ import {
 } from '@ottla/client-core';
 import type { Receipt, RecordMetadata } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
-import { checkNewJobs, warnIfNameComesFirst } from './call-checks.ts';
+import { checkNewJobs, refuseReplacing, warnIfNameComesFirst } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
 import { deleteQueue } from './delete-queue.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
@@ -52,6 +52,7 @@ import {
 } from './job-codec.ts';
 import { JobResults } from './job-results.ts';
 import { JobSender } from './job-sender.ts';
+import type { Journals } from './journal/journals.ts';
 import { closeMs } from './limits.ts';
 import {
   type AddManyOptions,
@@ -67,6 +68,7 @@ import {
 } from './options.ts';
 import { OutboxJobs } from './outbox-jobs.ts';
 import { deleteSchedule, putSchedule } from './put-schedule.ts';
+import { hasStepsKey, loadJournals, queueParts } from './queue-parts.ts';
 import { resolveQueueSettings } from './queue-settings.ts';
 import { type RequeuedJob, requeue } from './requeue.ts';
 import { SetUp } from './set-up.ts';
@@ -89,6 +91,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #topic: AnyTopic;
   readonly #addTimeoutMs: number;
   readonly #hasUniqueIds: boolean;
+  readonly #hasSteps: boolean;
   readonly #client: ClientOptions<Duration>;
   readonly #platform: ClientPlatform;
   readonly #admin: Admin;
@@ -103,6 +106,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #guard: CallGuard;
   /** Resolves when topic and group exist. */
   #jobsPrepared: Promise<void> | undefined;
+  /** Set once a job with steps, or a child of one, has needed them. */
+  #journals: Promise<Journals> | undefined;
   #closing: Promise<void> | undefined;
   #isClosed = false;
 
@@ -110,6 +115,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   constructor(topic: string | QueueTopic<Data, Key, Received, ReceivedKey>, options: QueueOptions<Duration> = {}) {
     const settings = resolveQueueSettings(topic, options);
     const { group, partitions, chosen, uniqueIds, addTimeoutMs: timeoutMs } = settings;
+    this.#hasSteps = options.steps === true;
+    if (this.#hasSteps && !(hasStepsKey in new.target))
+      throw new InvalidOptionError(
+        'a Queue has no steps; use new StepQueue(name), or client.queue(name, { steps: true })',
+      );
     this.name = settings.topic.name;
     this.group = group;
     this.#topic = settings.topic;
@@ -147,6 +157,21 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       published,
     });
     this.#leaveClient = closeWithClient(options, 'queue', this);
+    if (!this.#hasSteps) return;
+    queueParts.set(this, {
+      client: this.#client,
+      platform: this.#platform,
+      guard: this.#guard,
+      journals: () => this.#openJournals(),
+      withJob: (id, callOptions, use) => this.#withJob(id, callOptions, use),
+      startWorker: (work) => this.#startWorker(work),
+    });
+  }
+
+  #openJournals(): Promise<Journals> {
+    const parts = { client: this.#client, platform: this.#platform, admin: this.#admin, sender: this.#sender };
+    this.#journals ??= loadJournals().then(({ Journals }) => new Journals({ ...parts, timeoutMs: this.#addTimeoutMs }));
+    return this.#journals;
   }
 
   /** Adds the job if the PostgreSQL transaction commits. The job has no id until then, so this resolves with its `customId`, if any. */
@@ -172,6 +197,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError('add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     warnIfNameComesFirst(this.#platform.logger, this.name, data, options);
+    if (this.#hasSteps) refuseReplacing(this.name, options);
     if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
     return await this.#add(data, options);
   }
@@ -204,6 +230,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError(
         'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
+    if (this.#hasSteps) refuseReplacing(this.name, options);
     // This rejects an empty `db`.
     this.#outbox.takes(options);
     const { signal } = options;
@@ -232,6 +259,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);
     const jobs = withCommonOptions(given, options);
+    if (this.#hasSteps) for (const job of jobs) refuseReplacing(this.name, job);
     if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
     const { transaction, signal } = options;
@@ -270,6 +298,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     handler: BatchHandler<Received, ReceivedKey, Result>,
     options: BatchOptions<Received, ReceivedKey, Result | undefined>,
   ): Worker {
+    if (this.#hasSteps) throw new InvalidOptionError('jobs with steps cannot run in batches; use work');
     return this.#startWorker(batchSettingsOf(this.#platform.logger, handler, options));
   }
 
@@ -284,7 +313,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       checkConcurrency: (count) => this.#setUp.checkConcurrency(count * settings.size),
       setUp: () => this.#setUp.forWorking(settings.concurrency * settings.size),
       describe: () => this.#admin.queues.describeTopic(this.group, this.name),
-      closed: () => this.#workers.delete(worker),
+      tellParent: async (job, failure) => (await this.#openJournals()).tellParent(this, job, failure),
+      closed: () => {
+        this.#workers.delete(worker);
+        settings.onClosed?.();
+      },
     });
     this.#workers.add(worker);
     return worker;
@@ -528,6 +561,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#feed.close();
     await this.#guard.settled(Math.max(0, deadlineMs - clock.monotonicMs()));
     await this.#sender.close(Math.max(0, deadlineMs - clock.monotonicMs()));
+    if (this.#journals !== undefined) await (await this.#journals).close();
     await this.#admin.close(0);
     this.#leaveClient();
   }

@@ -40,7 +40,12 @@ export async function requeue(
   validateOnly: boolean,
   signal: AbortSignal | undefined,
 ): Promise<RequeuedJob[]> {
-  const { partitions, ordersByKey } = await parts.admin.queues.describeTopic(parts.group, parts.topic);
+  const { partitions, ordersByKey, hasSteps } = await parts.admin.queues.describeTopic(parts.group, parts.topic);
+  if (hasSteps === true)
+    throw new RequestFailedError(
+      `no job of ${parts.topic} was moved, because a job with steps would repeat them under a new id; give jobs that wait long their own queue`,
+      { outcome: 'definitelyFailed' },
+    );
   const obstacle = partitions.find(({ error }) => error !== undefined)?.error ?? (await otherGroupProblem(parts));
   if (obstacle !== undefined)
     throw new RequestFailedError(`no job of ${parts.topic} was moved: ${obstacle}`, { outcome: 'definitelyFailed' });

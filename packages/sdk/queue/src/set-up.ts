@@ -9,7 +9,15 @@ import {
   TimedOutError,
   within,
 } from '@ottla/client-core';
-import { baseConfigs, deadLetterConfig, defaultConfigs, maxActiveConfig, orderConfig } from './group-configs.ts';
+import {
+  baseConfigs,
+  deadLetterConfig,
+  defaultConfigs,
+  maxActiveConfig,
+  orderConfig,
+  stepsConfig,
+} from './group-configs.ts';
+import { ensureJournalTopic } from './journal-topic.ts';
 import { ownValues, setRetention, type TopicRetention } from './keep.ts';
 import { activeJobsMax } from './limits.ts';
 import { warnOfOptions } from './option-warnings.ts';
@@ -157,7 +165,7 @@ export class SetUp {
     this.#hasWorker = true;
     const settingUp = this.retry(async () => {
       await this.#ensureTopic();
-      const defaults = defaultConfigs(group);
+      const defaults = defaultConfigs(group, chosen);
       try {
         const configs = await this.#configure(defaults, chosen);
         await this.#allowConcurrency(concurrency, configs);
@@ -361,13 +369,16 @@ export class SetUp {
     if (deadLetterTopic !== '') await this.#ensureDeadLetterTopic(deadLetterTopic);
     const lettersTopic = wanted[deadLetterConfig] ?? '';
     if (lettersTopic !== '' && deadLetterConfig in defaults) await this.#keepDeadLetters(lettersTopic);
+    // A process that only adds or reads may have no right on the journal, and does not need it once the group has the option.
+    if (wanted[stepsConfig] === 'true' && (own.get(stepsConfig) !== 'true' || this.#isStepsWorker))
+      await ensureJournalTopic(admin, group);
     if (changed.length > 0)
       await admin.alterConfigs(
         resource,
         changed.map(([name, value]) => ({ name, operation: 'set', value })),
       );
     // Another service, or the file of `ottla apply`, may have chosen the stored value.
-    const replaced = changed.filter(([name]) => own.has(name) && own.get(name) !== defaultConfigs(group)[name]);
+    const replaced = changed.filter(([name]) => own.has(name) && own.get(name) !== defaultConfigs(group, wanted)[name]);
     if (replaced.length > 0)
       this.#parts.platform.logger.warn('queue.option.replaced', {
         group,
@@ -375,6 +386,10 @@ export class SetUp {
         hint: 'the options of this worker apply to the whole group; if the change is not intended, set them in one place only',
       });
     return described;
+  }
+
+  get #isStepsWorker(): boolean {
+    return this.#hasWorker && this.#parts.chosen[stepsConfig] === 'true';
   }
 
   async #ensureDeadLetterTopic(name: string): Promise<void> {

@@ -1,13 +1,12 @@
 import { type ClientOptions, type Duration, placeAttributes, Tracing } from '@ottla/client-core';
 import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
-import type { JobHandler } from './job.ts';
 
 interface Handling {
   readonly client: ClientOptions<Duration>;
   readonly topic: { readonly name: string };
   readonly group: string;
-  readonly handler: JobHandler<unknown, unknown>;
+  readonly handler: (job: HeldJob) => unknown;
 }
 
 /** With the option `openTelemetry`, each attempt has a span below the one that has added its job, and its outcome one below that. */

@@ -12,6 +12,7 @@ import {
 } from '@ottla/client-core';
 import { BatchRunner } from './batch.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
+import type { HeldJob } from './held-job.ts';
 import type { BatchHandler, JobHandler } from './job.ts';
 import { activeJobsMax, batchWaitMs, timeoutMsMax } from './limits.ts';
 import { type WorkOptions, workOptionNames } from './options.ts';
@@ -37,7 +38,7 @@ export interface WorkSettings {
   readonly concurrency: number;
   /** Of an attempt. Infinity: none. */
   readonly timeoutMs: number;
-  readonly handler: JobHandler<unknown, unknown>;
+  readonly handler: (job: HeldJob) => unknown;
   readonly onError: WorkOptions<unknown, unknown>['onError'];
   readonly onCompleted: WorkOptions<unknown, unknown>['onCompleted'];
   readonly onStalled: WorkOptions<unknown, unknown>['onStalled'];
@@ -46,6 +47,8 @@ export interface WorkSettings {
   readonly size: number;
   readonly waitMs: number;
   readonly batches?: BatchRunner;
+  /** Called when the worker has closed. */
+  readonly onClosed?: () => void;
 }
 
 const batchOptionNames: KnownOptions<BatchOptions> = {

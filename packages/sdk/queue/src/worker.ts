@@ -43,6 +43,7 @@ interface WorkerParts extends WorkSettings {
   readonly setUp: () => Promise<string[]>;
   /** Warns if the group cannot have so many active jobs. */
   readonly checkConcurrency: (concurrency: number) => void;
+  readonly tellParent: AttemptHost['tellParent'];
   readonly closed: () => void;
 }
 
@@ -112,6 +113,7 @@ export class Worker {
       timedOut: (job, handling) => this.#overdue.add(job, handling),
       keepsResults: () => this.#streams?.keepsResults === true,
       send: (job, verdict, details) => this.#streams?.send(job, verdict, details),
+      tellParent: parts.tellParent,
       reportStall: (job) => reportStall(this.#reportParts, job),
       report: (error, job) => this.#report(error, job),
     };

@@ -22,6 +22,8 @@ export interface ShareRules extends QueueRules, ShareTimes {
   readonly allowsRenewal: boolean;
   /** Empty: none. */
   readonly deadLetterTopic: string;
+  /** It applies only to the topic with the name of the group. */
+  readonly hasSteps: boolean;
   readonly copiesDeadRecords: boolean;
 }
 
@@ -98,6 +100,7 @@ function resolve(
     isolation: value(configs.isolation) === 'read_committed' ? 'readCommitted' : 'readUncommitted',
     allowsRenewal: value(configs.allowsRenewal),
     deadLetterTopic: value(configs.deadLetterTopic),
+    hasSteps: value(configs.hasSteps),
     copiesDeadRecords: value(configs.copiesDeadRecords),
   };
 }

@@ -39,13 +39,14 @@ export async function describeQueues(
       asked.push({ address: { groupId, topicId, partition, owner: owners[partition] ?? '' }, results });
       byLeader.set(leader, asked);
     }
-    const { isPaused: paused, deadLetterTopic, ordersByKey } = shareRulesOf(context, groupId);
+    const { isPaused: paused, deadLetterTopic, ordersByKey, hasSteps } = shareRulesOf(context, groupId);
     return [
       {
         groupId,
         topic: topic.name,
         workers: members,
         ordersByKey,
+        hasSteps: hasSteps && topic.name === groupId ? true : undefined,
         paused,
         deadLetterTopic,
         deadLettersExpire: deadLettersExpire(context, deadLetterTopic),

@@ -126,7 +126,9 @@ async function pinnedRecords(host: SessionHost, queue: LedQueue): Promise<QueueP
   // A copy has the key of its job, so compaction would delete the original even if the leader drops the copy.
   const obstacle = compacted
     ? `the topic is compacted, and a copy could delete a waiting job with the same key; run "ottla config set topic ${topic.name} cleanup.policy=delete" first`
-    : limit && moveObstacles[limit];
+    : queue.rules.hasSteps
+      ? `a job with steps would repeat them under a new id; give jobs that wait long their own queue, or ${tiersRemedy}`
+      : limit && moveObstacles[limit];
   return {
     jobId: jobIdOf(lifeOf(topic), partition.index, startOffset),
     bytes,

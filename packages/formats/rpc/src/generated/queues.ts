@@ -1285,6 +1285,8 @@ export interface QueueDescription {
   readonly deadLettersExpire?: boolean | undefined;
   /** A record waits for the earlier ones with its key. */
   readonly ordersByKey?: boolean | undefined;
+  /** Set if the jobs have steps, whose journal is the topic with this name and ".steps". */
+  readonly hasSteps?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link QueueDescription}. */
@@ -1294,6 +1296,10 @@ export const QueueDescription: MessageCodec<QueueDescription> = {
 };
 
 export function writeQueueDescription(writer: ProtoWriter, message: QueueDescription): void {
+  if (message.hasSteps !== undefined) {
+    writer.bool(message.hasSteps);
+    writer.tag(72);
+  }
   if (message.ordersByKey !== undefined) {
     writer.bool(message.ordersByKey);
     writer.tag(64);
@@ -1339,6 +1345,7 @@ export function readQueueDescription(reader: ProtoReader): QueueDescription {
   const partitions: QueuePartition[] = [];
   let deadLettersExpire: boolean | undefined;
   let ordersByKey: boolean | undefined;
+  let hasSteps: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1370,11 +1377,14 @@ export function readQueueDescription(reader: ProtoReader): QueueDescription {
       case 64:
         ordersByKey = reader.bool();
         break;
+      case 72:
+        hasSteps = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, workers, paused, deadLetterTopic, partitions, deadLettersExpire, ordersByKey };
+  return { groupId, topic, workers, paused, deadLetterTopic, partitions, deadLettersExpire, ordersByKey, hasSteps };
 }
 
 /** The message QueuePartition. */

@@ -79,6 +79,7 @@ const capabilities = {
   jobKeeping: { level: 14, words: 'Limits for kept jobs and stored durations of attempts' },
   jobCheckpoints: { level: 14, words: 'Checkpoints of jobs' },
   jobSharing: { level: 14, words: 'Fair queues and limits on the active jobs of a whole queue' },
+  jobSteps: { level: 15, words: 'Jobs with steps' },
   jobTimes: { level: 15, words: 'Stored times at which jobs have died or become ready again' },
 } as const;
 

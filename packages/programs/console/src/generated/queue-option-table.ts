@@ -152,6 +152,14 @@ export const queueOptionTable = {
     documentation:
       'Whether the keys that have records ready for a share group take turns, within each partition and priority. If false, the oldest record is delivered first.',
   },
+  hasSteps: {
+    name: 'steps',
+    config: 'share.steps.enable',
+    value: { kind: 'boolean', default: false },
+    capability: 'jobSteps',
+    documentation:
+      'Whether the jobs of the topic with the name of a share group have steps. Their journal is the topic with that name and ".steps", which is deleted with the queue. Such jobs cannot be moved to new ids.',
+  },
   resultsMs: {
     name: 'keep.completed.age',
     config: 'share.results.window.ms',

@@ -1,0 +1,86 @@
+/** The journals that one `Queue` uses: its own, and those of the parents of its jobs. */
+import { wait } from '@ottla/base';
+import { InvalidStateError, reasonOf } from '@ottla/client-core';
+import { type Transaction, TransactionPool } from '@ottla/producer';
+import type { HeldJob } from '../held-job.ts';
+import { jobHeaders } from '../job-headers.ts';
+import { isLocked } from '../job-phase.ts';
+import { stepPostponementMs } from '../limits.ts';
+import { type EncodedMessage, jsonOfValue, withValue } from '../step-values.ts';
+import type { ParentHeader } from './entries.ts';
+import { isTransient, Journal, type JournalParts } from './journal.ts';
+
+type Transactions = Pick<TransactionPool, 'transaction'>;
+
+export class Journals {
+  readonly parts: JournalParts;
+  readonly #byQueue = new Map<string, Journal>();
+  #pool: TransactionPool | undefined;
+
+  constructor(parts: JournalParts) {
+    this.parts = parts;
+  }
+
+  of(queue: string): Journal {
+    const journal = this.#byQueue.get(queue) ?? new Journal(this.parts, queue);
+    this.#byQueue.set(queue, journal);
+    return journal;
+  }
+
+  /** In the pool of the `Client` if there is one, because that has the prefix for which the user has rights. */
+  transaction<Result>(work: (transaction: Transaction) => Promise<Result>): Promise<Result> {
+    const { client } = this.parts;
+    const pool = (client.client as Transactions | undefined) ?? (this.#pool ??= new TransactionPool(client));
+    return pool.transaction(work);
+  }
+
+  /** Outlasts an outage while the child is locked, because nothing else may have its result. */
+  async tellParent(
+    queue: { readonly name: string; readonly group: string },
+    job: HeldJob,
+    failure: string | undefined,
+  ): Promise<void> {
+    const [parent, runId, subject, group] = parentOf(job) ?? [];
+    if (parent === undefined || runId === undefined || subject === undefined || group !== queue.group) return;
+    const message = childMessageOf(subject, failure, job.lock.result);
+    while (isLocked(job)) {
+      try {
+        await this.of(parent).post(runId, message);
+        return;
+      } catch (cause) {
+        if (!isTransient(cause))
+          throw new InvalidStateError(
+            `job ${job.id} of ${queue.name} cannot tell its outcome to its parent ${runId} in ${parent}, which finds it within an hour if ${queue.name} has keep.completed: ${reasonOf(cause)}`,
+            { cause },
+          );
+      }
+      await wait(this.parts.platform.timers, stepPostponementMs.journal);
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#pool?.close(0), ...[...this.#byQueue.values()].map((journal) => journal.close())]);
+  }
+}
+
+/** A result that cannot be stored counts as a failure for the parent. */
+export function childMessageOf(subject: string, failure: string | undefined, result?: unknown): EncodedMessage {
+  if (failure !== undefined) return { subject, json: JSON.stringify({ subject, error: failure }) };
+  try {
+    return { subject, json: withValue({ subject }, jsonOfValue('its result', result)) };
+  } catch (error) {
+    return childMessageOf(subject, reasonOf(error));
+  }
+}
+
+/** Undefined for a dead letter, and for a header of another producer that has another form. */
+function parentOf(job: HeldJob): ParentHeader | undefined {
+  try {
+    const header: unknown = JSON.parse(job.options[jobHeaders.parent] ?? 'null');
+    const isValid = Array.isArray(header) && header.every((part) => typeof part === 'string');
+    return isValid ? (header as unknown as ParentHeader) : undefined;
+  } catch {
+    // The header is no JSON, so no job waits for this one.
+    return undefined;
+  }
+}

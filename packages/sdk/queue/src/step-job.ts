@@ -1,0 +1,177 @@
+/** Jobs with steps, as applications see them. */
+import type { AbortOptions, AnyHeaders, Backoff } from '@ottla/client-core';
+import type { Duration } from './duration.ts';
+import type { Job } from './job.ts';
+import type { JobInfo } from './job-codec.ts';
+import type { NewJob, QueueOptions, WorkOptions } from './options.ts';
+import type { Queue } from './queue.ts';
+
+/** The options of a queue with steps. Its share group always has its name, and `maxStalls` is 25 by default. */
+export interface StepQueueOptions extends Omit<QueueOptions<Duration>, 'group' | 'steps'> {
+  readonly steps?: true | undefined;
+}
+
+/** The type of a value after `JSON.stringify` and `JSON.parse`: a `Date` becomes a string, and methods are left out. */
+export type JsonOf<Value> = unknown extends Value
+  ? Value
+  : Value extends { toJSON(): infer Json }
+    ? JsonOf<Json>
+    : // biome-ignore lint/suspicious/noConfusingVoidType: a step without a result returns void
+      Value extends string | number | boolean | null | undefined | void
+      ? Value
+      : Value extends bigint
+        ? never
+        : Value extends symbol | ((...parameters: never[]) => unknown)
+          ? undefined
+          : Value extends ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>
+            ? Record<string, never>
+            : Value extends readonly unknown[]
+              ? { [Index in keyof Value]: NullIfMissing<JsonOf<Value[Index]>> }
+              : { [Name in keyof Value as JsonName<Name, Value[Name]>]: JsonOf<Value[Name]> };
+
+type NullIfMissing<Item> = Item extends undefined ? null : Item;
+type JsonName<Name, Field> = Name extends symbol
+  ? never
+  : unknown extends Field
+    ? Name
+    : [Field] extends [(...parameters: never[]) => unknown]
+      ? never
+      : Name;
+
+/** What the function of a step gets. */
+export interface StepContext {
+  /** The same for each attempt of this step of this job, and different for all others. Pass it to services that take such a key. */
+  readonly idempotencyKey: string;
+  /** The attempt number of this step, starting at 1. */
+  readonly attempt: number;
+}
+
+/** The options of `job.step`. */
+export interface StepOptions {
+  /** The maximum number of attempts for this step, from 1 to 255. They do not count for the job. Default: 3. */
+  readonly attempts?: number | undefined;
+  /** The delay between these attempts. Default: exponential, starting at 1 s. */
+  readonly backoff?: Backoff | undefined;
+}
+
+/** The options of `job.waitFor`. */
+export interface WaitForOptions {
+  /** The names of the signals, of which the first to arrive ends the wait. Default: the name of the step. */
+  readonly signals?: readonly string[] | undefined;
+  /** How long to wait, up to a year. Default: no limit. */
+  readonly timeout?: Duration | undefined;
+}
+
+/** A signal that a job has received. */
+export interface Signal<Value = unknown> {
+  readonly name: string;
+  /** The value that was passed to `queue.signal`. */
+  readonly value: Value;
+}
+
+/** The options of `queue.signal`. */
+export interface SignalOptions extends AbortOptions {
+  /** A job gets only the first signal with this id and name, so you can repeat the call after an error. Default: none. */
+  readonly id?: string | undefined;
+}
+
+/** The options of `job.children`. */
+export interface ChildrenOptions {
+  /** Whether the call resolves like `Promise.allSettled`, instead of throwing if a child has failed. Default: false. */
+  readonly allSettled?: boolean | undefined;
+}
+
+/**
+ * A job in a queue with steps. Its handler starts from the top after each wait or crash, and the calls that have ended return their
+ * stored outcomes. So do all I/O inside of steps, and give each call a name that is unique in the job. `saveCheckpoint` rejects.
+ */
+export interface StepJob<Data = unknown, Key = string | null> extends Job<Data, Key> {
+  /** The `version` of the worker that has begun this job. */
+  readonly version: number;
+  /**
+   * Runs the function, and stores its result as JSON of up to 900 KB. The function runs again only if it throws, or if the worker dies
+   * before the result is stored. After the last attempt or a `RejectJobError`, the call throws a `StepFailedError`.
+   */
+  readonly step: <Value>(
+    name: string,
+    run: (context: StepContext) => Value,
+    options?: StepOptions,
+  ) => Promise<JsonOf<Awaited<Value>>>;
+  /** Waits for up to a year, or until a time, without holding a worker. */
+  readonly sleep: (name: string, duration: Duration | Date) => Promise<void>;
+  /** Waits for a signal from `queue.signal`, which may also have been sent earlier. Resolves with undefined after the `timeout`. */
+  readonly waitFor: {
+    <Value = unknown>(
+      name: string,
+      options?: WaitForOptions & { readonly timeout?: undefined },
+    ): Promise<Signal<JsonOf<Value>>>;
+    <Value = unknown>(name: string, options: WaitForOptions): Promise<Signal<JsonOf<Value>> | undefined>;
+  };
+  /**
+   * Adds up to 10,000 jobs to any queue, exactly once, and waits until all have ended. Resolves with their results in the order of the
+   * jobs, or throws a `StepFailedError` if one has failed.
+   */
+  readonly children: {
+    <ChildData, ChildKey, Received, ReceivedKey, Result>(
+      name: string,
+      queue: Queue<ChildData, ChildKey, Received, ReceivedKey, Result>,
+      jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>, AnyHeaders>[],
+      options?: { readonly allSettled?: false | undefined },
+    ): Promise<JsonOf<Result>[]>;
+    <ChildData, ChildKey, Received, ReceivedKey, Result>(
+      name: string,
+      queue: Queue<ChildData, ChildKey, Received, ReceivedKey, Result>,
+      jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>, AnyHeaders>[],
+      options: ChildrenOptions & { readonly allSettled: true },
+    ): Promise<PromiseSettledResult<JsonOf<Result>>[]>;
+  };
+}
+
+/** Processes a job with steps. Returning completes the job, with the return value as its result. */
+export type StepHandler<Data = unknown, Key = string | null, Result = unknown> = (
+  job: StepJob<Data, Key>,
+) => Result | PromiseLike<Result>;
+
+/** The options of `work` in a queue with steps. `timeout` limits the time between two waits. */
+export interface StepWorkOptions<Data = unknown, Key = string | null, Result = unknown>
+  extends WorkOptions<Data, Key, Result> {
+  /**
+   * Raise it if a change of the handler does not fit the jobs that have begun, and branch on `job.version`. A worker leaves a job alone
+   * once a worker with a higher version has stored a step of it. Default: 1.
+   */
+  readonly version?: number | undefined;
+}
+
+/** A call of `step`, `sleep`, `waitFor` or `children`. A step is listed once its first attempt has ended. */
+export interface StepInfo {
+  readonly name: string;
+  readonly kind: 'step' | 'sleep' | 'waitFor' | 'children';
+  /** A step that is 'waiting' waits for its next attempt. Only `waitFor` can be 'timedOut'. */
+  readonly state: 'waiting' | 'completed' | 'failed' | 'timedOut';
+  readonly startedAt: Date;
+  readonly finishedAt?: Date | undefined;
+  /** The end of the sleep, the timeout or the backoff, while the call waits. */
+  readonly until?: Date | undefined;
+  /** For a step: the attempts that have ended. */
+  readonly attempts?: number | undefined;
+  /** The result of a step, or the `Signal` that has ended a wait. */
+  readonly result?: unknown;
+  /** The message of the last error, unless the call has completed. */
+  readonly error?: string | undefined;
+  /** The stack trace of that error. */
+  readonly stack?: string | undefined;
+  /** For `waitFor`: the names of its signals. */
+  readonly signals?: readonly string[] | undefined;
+  /** For `children`: their queue and ids, and how many of them are known to have ended. */
+  readonly children?: { readonly queue: string; readonly ids: readonly string[]; readonly ended: number } | undefined;
+}
+
+/** A job with its state and its steps. */
+export interface StepJobInfo<Data = unknown, Key = string | null, Result = unknown> extends JobInfo<Data, Key, Result> {
+  /** In the order of their first entries in the journal. */
+  readonly steps: readonly StepInfo[];
+  /** The `version` of the worker that has begun the job. Undefined without steps. */
+  readonly version: number | undefined;
+  /** For a delayed job that waits in its steps: the words that follow "waits for", such as 'the signal approved'. */
+  readonly waitsInSteps: string | undefined;
+}

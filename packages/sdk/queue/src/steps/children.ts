@@ -1,0 +1,93 @@
+/** Adds the children of a job, and finds those that have ended without telling it. */
+import type { JobStatus } from '@ottla/admin';
+import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
+import type { HeldJob } from '../held-job.ts';
+import { parentKey } from '../job-headers.ts';
+import type { Begun, ParentHeader } from '../journal/entries.ts';
+import { childMessageOf, type Journals } from '../journal/journals.ts';
+import { childSubject } from '../step-values.ts';
+import type { ChildrenCall } from './calls.ts';
+import type { RunLog } from './run-log.ts';
+
+interface Parent {
+  readonly journals: Journals;
+  readonly queue: string;
+  readonly job: HeldJob;
+  readonly log: RunLog;
+}
+
+const unfinished: readonly string[] = ['ready', 'active', 'delayed', 'blocked'];
+/** The children that are looked up at once, after one of them has ended without a report. */
+const lookupsMax = 100;
+
+/** One transaction has the children and the entry with their ids. So neither a crash nor a second worker adds them twice. */
+export async function addChildren(parent: Parent, call: ChildrenCall, nowMs: number): Promise<void> {
+  const { name, kind, queue, jobs } = call;
+  const { log } = parent;
+  const begun = (ids: readonly string[]): Begun => {
+    const children = { queue: queue.name, group: queue.group, ids };
+    return { type: 'begun', name, kind, startedMs: nowMs, children };
+  };
+  if (jobs.length === 0) {
+    log.write(begun([]));
+    return;
+  }
+  if (queue.name === parent.queue) await refuseDeadlock(parent, call);
+  const marked = jobs.map((job, index) => {
+    const header: ParentHeader = [parent.queue, log.runId, childSubject(name, index), queue.group];
+    return { ...job, [parentKey]: JSON.stringify(header) };
+  });
+  await log.writeWith(parent.journals, async (transaction) =>
+    begun(await queue.addMany(marked, { transaction, ids: true })),
+  );
+}
+
+/** A waiting job keeps its key and its `customId`. A child that needs one of them would wait for its parent forever. */
+async function refuseDeadlock({ job, queue: name }: Parent, { queue, jobs }: ChildrenCall): Promise<void> {
+  if (job.customId !== undefined && jobs.some(({ customId }) => customId === job.customId))
+    throw new InvalidOptionError(
+      'a child has the queue and the customId of its parent, so it would be dropped as a duplicate',
+    );
+  const key = JSON.stringify(job.key ?? null);
+  const sharesKey = key !== 'null' && jobs.some((child) => JSON.stringify(child.key) === key);
+  if (sharesKey && (await queue.describe()).ordersByKey === true)
+    throw new InvalidOptionError(
+      `a child has the key of its parent, and would wait behind it in queue ${name} forever; give the child another key or queue, or set orderByKey: false`,
+    );
+}
+
+/**
+ * Stores the outcomes of children that could not report, from this one downwards: those that were cancelled while they waited, duplicates,
+ * and the jobs of older workers. Resolves with whether it has found any.
+ */
+export async function findSilentChildren(parent: Parent, name: string, child: number): Promise<boolean> {
+  const { log } = parent;
+  const children = log.state.begun(name)?.children as NonNullable<Begun['children']>;
+  const jobs = parent.journals.parts.admin.queues.jobs(children.group, children.queue);
+  const find = async (index: number): Promise<boolean> => {
+    let job: JobStatus | undefined;
+    for (let id = children.ids[index]; id !== undefined; id = job?.duplicateOf)
+      job = await jobs.get(id, { record: false }).catch(noneIfDeleted);
+    if (job !== undefined && unfinished.includes(job.state)) return false;
+    const message = childMessageOf(childSubject(name, index), failureOf(job, children.queue), job?.result);
+    await log.journal.store(log.runId, [message]);
+    return true;
+  };
+  if (!(await find(child))) return false;
+  const missing = log.state.childOutcomes(name).flatMap((outcome, index) => (outcome || index === child ? [] : index));
+  await Promise.all(missing.slice(-lookupsMax).map(find));
+  return true;
+}
+
+function failureOf(job: JobStatus | undefined, queue: string): string | undefined {
+  if (job?.state === 'completed') return job.error;
+  if (job?.state === 'cancelled') return 'it was cancelled';
+  if (job !== undefined && job.state !== 'finished' && job.state !== 'duplicate') return job.error ?? 'it has failed';
+  return `it has ended without telling its parent, and its outcome is unknown; it may have been cancelled, a duplicate, or run by an older worker. Give queue ${queue} the option keep.completed`;
+}
+
+function noneIfDeleted(error: unknown): undefined {
+  const code = error instanceof OttlaClientError ? error.kafkaError : undefined;
+  if (code === 'UNKNOWN_TOPIC_OR_PARTITION' || code === 'GROUP_ID_NOT_FOUND') return undefined;
+  throw error;
+}

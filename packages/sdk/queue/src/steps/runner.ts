@@ -1,0 +1,114 @@
+/** Turns the handler of a queue with steps into that of an ordinary worker. */
+import {
+  type ClientOptions,
+  type ClientPlatform,
+  type Duration,
+  detach,
+  InvalidStateError,
+  OttlaClientError,
+  RejectJobError,
+  Tracing,
+  warnOnce,
+} from '@ottla/client-core';
+import type { HeldJob } from '../held-job.ts';
+import { isTransient } from '../journal/journal.ts';
+import type { Journals } from '../journal/journals.ts';
+import { stepPostponementMs } from '../limits.ts';
+import { runIdOf } from '../step-values.ts';
+import type { WorkSettings } from '../work-settings.ts';
+import { type ReportParts, report } from '../worker-report.ts';
+import { RunLog } from './run-log.ts';
+import { sweepRegularly } from './sweep.ts';
+import { type Ending, Turn } from './turn.ts';
+
+interface RunnerParts {
+  readonly client: ClientOptions<Duration>;
+  readonly platform: ClientPlatform;
+  readonly journals: Journals;
+  readonly queue: string;
+  readonly settings: WorkSettings;
+  readonly version: number;
+  /** Aborted when the worker has closed. */
+  readonly closed: AbortSignal;
+}
+
+interface Runner extends RunnerParts {
+  readonly tracing: Tracing | undefined;
+  readonly reportParts: ReportParts;
+}
+
+const refuseCheckpoint = (): Promise<void> =>
+  Promise.reject(new InvalidStateError('a job with steps has no checkpoint; return the value from a step instead'));
+
+/** Returns the handler for the worker. Until that closes, it also deletes the journals of old jobs. */
+export function startRunner(parts: RunnerParts): (job: HeldJob) => Promise<unknown> {
+  const { client, platform, journals, queue, settings, closed } = parts;
+  const reportParts = { ...settings, logger: platform.logger, timers: platform.timers, queue, workerName: '' };
+  const runner = { ...parts, reportParts, tracing: Tracing.of(client, queue) };
+  detach(
+    platform.timers,
+    sweepRegularly(journals, queue, closed, (error) => report(reportParts, error, undefined)),
+  );
+  return async (job) => {
+    const ending = await runTurn(runner, job).catch((fault: unknown): Ending => ({ fault }));
+    if ('result' in ending) return ending.result;
+    if ('thrown' in ending) throw ending.thrown;
+    job.lock.waitMs = 'waitMs' in ending ? ending.waitMs : postponementAfter(runner, ending.fault);
+    return undefined;
+  };
+}
+
+async function runTurn(runner: Runner, job: HeldJob): Promise<Ending> {
+  const { platform, journals, queue, tracing, version } = runner;
+  const { saveCheckpoint } = job;
+  let savedLength = Number(job.checkpoint ?? 0);
+  const log = new RunLog(journals.of(queue), runIdOf(job.lock.life, job.id), version);
+  const { size, versions } = log.state;
+  const saveLength = async (): Promise<void> => {
+    if (savedLength === size.entries) return;
+    savedLength = size.entries;
+    // A partition has room for only so many checkpoints, and a job runs correctly without one.
+    await saveCheckpoint(savedLength).catch(() => undefined);
+    job.checkpoint = undefined;
+  };
+  await log.readJournal();
+  if (size.entries < savedLength) {
+    const message = `topic ${log.journal.topic} has lost ${savedLength - size.entries} of the job's ${savedLength} entries, for example by a restore; a redrive repeats the lost steps`;
+    await saveLength();
+    return { thrown: new RejectJobError(message) };
+  }
+  if (versions.highest > version) {
+    warnOnce(platform.logger, 'queue.version.outdated', queue, () => ({
+      queue,
+      advice: `job ${job.id} needs a worker with version ${versions.highest}, and this one has ${version}; that is normal during a deployment. After a rollback, keep the higher version`,
+    }));
+    return { waitMs: stepPostponementMs.version };
+  }
+  const inboxMs = log.state.usesInbox ? platform.clock.wallMs() : -Infinity;
+  if (log.state.usesInbox) await log.readInbox();
+  const reportAttempt = (error: unknown): void => report(runner.reportParts, error, job);
+  const turn = new Turn({ platform, journals, tracing, queue, job, log, saveLength, reportAttempt }, inboxMs);
+  Object.assign(job, turn.calls, {
+    version: versions.first ?? version,
+    checkpoint: undefined,
+    saveCheckpoint: refuseCheckpoint,
+  });
+  return turn.run(() => runner.settings.handler(job));
+}
+
+/** An outage, or a second worker with the same job, must not use up the job's attempts. Any other fault is thrown, and fails the attempt. */
+function postponementAfter(runner: Runner, fault: unknown): number {
+  const codes = [fault, (fault as Partial<Error> | undefined)?.cause].map((error) =>
+    error instanceof OttlaClientError ? (error as OttlaClientError).code : undefined,
+  );
+  if (codes.includes('conflict') || codes.includes('closed')) return stepPostponementMs.journal;
+  if (!isTransient(fault) && !isTransient((fault as Partial<Error> | undefined)?.cause) && !codes.some(isRepeatable))
+    throw fault;
+  report(runner.reportParts, fault, undefined);
+  return stepPostponementMs.journal;
+}
+
+/** The next delivery reads the journal again, and has a new transaction. */
+function isRepeatable(code: string | undefined): boolean {
+  return code === 'offsetOutOfRange' || code === 'transactionFailed' || code === 'bufferFull';
+}
