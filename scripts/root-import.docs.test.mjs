@@ -58,6 +58,7 @@ test('an editor strikes out every value except those of the client and of embedd
     .filter(({ reportsDeprecated }) => reportsDeprecated)
     .map(({ start, length }) => text.slice(start, start + length));
 
-  const current = [...Object.keys(await load('client')), 'NodeError', 'ottlaVersion', 'startCluster', 'startNode'];
+  const ofNodes = ['NodeError', 'consoleFetchHandler', 'consoleHandler', 'ottlaVersion', 'startCluster', 'startNode'];
+  const current = [...Object.keys(await load('client')), ...ofNodes];
   expect(names.filter((name) => !struck.includes(name))).toEqual(current.sort());
 });
