@@ -34,6 +34,7 @@ export * from './memory/joined.ts';
 export * from './message-text.ts';
 export * from './murmur2.ts';
 export * from './name-of-value.ts';
+export * from './node-address-file.ts';
 export * from './offset-map.ts';
 export * from './pace.ts';
 export * from './parse-time.ts';

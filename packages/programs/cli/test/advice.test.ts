@@ -24,6 +24,6 @@ it.each(['status', 'doctor', 'topic list', 'topic describe orders', 'consume ord
 
     expect([code, err]).toEqual([1, expect.stringContaining(`port ${port} of localhost; run "ottla start"`)]);
     expect(err).toContain('a node with --join and "ottla demo" print theirs');
-    expect(err).toContain(`embedded node needs the option "ports: { grpc: ${port} }"`);
+    expect(err).toContain('For an embedded node, give its directory in --data-dir');
   },
 );

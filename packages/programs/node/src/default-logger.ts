@@ -3,7 +3,7 @@ import { createConsoleLogger, isError, type LogFields, type Logger, silentLogger
 import { nodeClock } from '@ottla/platform-node';
 
 /** Work that has failed and is retried, such as a compaction, is only a warning. A start that waits would look like a hang. */
-const printedWarnings = /[._]failed$|^directory\.waiting$/;
+const printedWarnings = /^(?!audit\.).*[._]failed$|^directory\.waiting$/;
 
 export function createDefaultLogger(): Logger {
   const printer = createConsoleLogger({ nowMs: () => nodeClock.monotonicMs(), print: (line) => console.warn(line) });

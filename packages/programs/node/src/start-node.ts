@@ -29,6 +29,7 @@ import {
   type PrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { removeAddressFile, writeAddressFile } from './address-file.ts';
 import { startAndApply } from './apply-option.ts';
 import { createDefaultLogger } from './default-logger.ts';
 import { HoldingsFile, takeHoldings } from './holdings/holdings-file.ts';
@@ -52,7 +53,7 @@ import { RestartNeeded } from './node/restart-needed.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
 import { httpAddressOf, OwnClients } from './own-clients.ts';
-import { ownNetwork } from './own-network.ts';
+import { OwnNetwork } from './own-network.ts';
 import { checkRealTimers } from './real-timers.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { sendingSecret } from './security/host-secret.ts';
@@ -254,8 +255,10 @@ async function startMeasured(
     };
     if (watchesVolumes && choice.isEmbedded === true) await hideFromGit(platform, directory);
     const options = { settings, directory, lock, onFailure, watch, tls, hostSecret, schemaWorkers };
+    const network = new OwnNetwork(settings, platform.timers);
     state.node = await assembleNode(platform, {
       ...options,
+      ownRpc: network.memory,
       watchesVolumes,
       rpcToOtherSite: wrapped.rpc,
       ignoredVariables: choice.ignoredVariables,
@@ -279,6 +282,7 @@ async function startMeasured(
       tls,
       directories,
       lock,
+      network,
       holdings: choice.memory === false ? new HoldingsFile(wrapped, directory, isSessionOpen) : undefined,
     });
   } catch (error) {
@@ -315,6 +319,7 @@ async function handleOf(
     readonly directory: string;
     readonly directories: DirectoryWatch;
     readonly lock: DirectoryLock;
+    readonly network: OwnNetwork;
     readonly holdings: HoldingsFile | undefined;
     readonly failed: Promise<Error>;
     readonly metrics: PrometheusMetrics;
@@ -330,16 +335,19 @@ async function handleOf(
     peer: node.peer.port,
     http: http.port,
   };
+  const isOnDisk = context.holdings !== undefined;
+  if (isOnDisk) await writeAddressFile(directory, settings, ports, platform.logger);
   await writePortsFile(platform.files, directory, ports);
   if (node.hasCreatedCluster)
     platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });
   platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
   const clients = new OwnClients();
-  const aroundRpc = ownNetwork(node, settings, context.holdings);
   const stopOnce = async (): Promise<void> => {
     context.lock.markStopping?.();
     await clients.close();
     await context.holdings?.close();
+    // After a first stop or a loss, the directory may belong to another node.
+    if (isOnDisk && !state.isStopping && state.failure === undefined) await removeAddressFile(directory);
     state.isStopping = true;
     metrics.close();
     context.tls?.close();
@@ -358,7 +366,11 @@ async function handleOf(
     remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...(node.remarks ?? [])],
     hasCreatedCluster: node.hasCreatedCluster,
     failed,
-    connect: (options) => clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options }),
+    connect: (options) => {
+      const parts = { node, holdings: context.holdings, keepsSocket: options?.platform !== undefined };
+      const aroundRpc: ConnectOptions['aroundRpc'] = (rpc) => context.network.around(rpc, parts);
+      return clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options });
+    },
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
   };

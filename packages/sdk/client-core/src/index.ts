@@ -42,6 +42,7 @@ export * from './outbox.ts';
 export * from './platform.ts';
 export * from './profile.ts';
 export * from './retry/retry-plan.ts';
+export * from './running-node.ts';
 export * from './send-http.ts';
 export * from './serialization/copy-bytes.ts';
 export * from './serialization/serdes.ts';

@@ -5,7 +5,9 @@ import {
   bootstrapServersOf,
   ConnectionFailedError,
   defaultClientPlatform,
+  findRunningNode,
   flagOption,
+  InvalidOptionError,
   isLoginRefused,
   objectArgument,
   type Profile,
@@ -63,10 +65,9 @@ export async function connect(options: ConnectOptions<ByteSize> = {}): Promise<C
         ' (give connect the option sasl, or set OTTLA_PROFILE, or OTTLA_SASL_USERNAME and OTTLA_SASL_PASSWORD)';
     if (!(error instanceof ConnectionFailedError)) throw error;
     const servers = bootstrapServersOf(all).map(addressText).join(', ');
-    throw new ConnectionFailedError(
-      `cannot connect to ${servers} (bootstrapServers, OTTLA_BOOTSTRAP_SERVER): ${error.message}`,
-      { cause: error },
-    );
+    const source =
+      options.dataDir === undefined ? 'bootstrapServers, OTTLA_BOOTSTRAP_SERVER' : `the node in ${options.dataDir}`;
+    throw new ConnectionFailedError(`cannot connect to ${servers} (${source}): ${error.message}`, { cause: error });
   }
 }
 
@@ -78,11 +79,14 @@ async function connectionOf(options: ConnectOptions<ByteSize>): Promise<NewClien
     path === undefined ? {} : readProfile(path, variables, { yaml: await import('yaml'), subject: 'the profile' });
   const { saslPasswordFile: _file, ...withoutPassword } = stored;
   const profile: Profile = { ...(env['OTTLA_SASL_PASSWORD'] ? withoutPassword : stored), ...variables };
-  const bootstrapServers = options.bootstrapServers ?? profile.bootstrapServer;
+  if (options.dataDir !== undefined && options.bootstrapServers !== undefined)
+    throw new InvalidOptionError('give either dataDir or bootstrapServers; node.connect() needs neither');
+  const running = options.dataDir === undefined ? undefined : findRunningNode(textArgument('dataDir', options.dataDir));
+  const bootstrapServers = options.bootstrapServers ?? running?.grpcBootstrap ?? profile.bootstrapServer;
   const nameOf = (name: string): string => (path === undefined ? variableOf(name) : `${name} (${variableOf(name)})`);
   return {
     ...(bootstrapServers === undefined ? {} : { bootstrapServers }),
-    httpUrl: options.httpUrl ?? profile.httpUrl,
+    httpUrl: options.httpUrl ?? running?.httpUrl ?? profile.httpUrl,
     tls: options.tls ?? tlsOfProfile(profile, env),
     sasl: options.sasl ?? saslOfProfile(profile, env, nameOf),
   };

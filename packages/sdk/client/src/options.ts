@@ -46,6 +46,11 @@ export interface NewClientOptions<Size extends ByteSize = number>
  */
 export interface ConnectOptions<Size extends ByteSize = number> extends NewClientOptions<Size> {
   /**
+   * Connects to the node that is running in this data directory on this machine, instead of to `bootstrapServers`. It never starts a
+   * node. The address is read once, so give the node fixed `ports` if the client must outlive its restarts.
+   */
+  readonly dataDir?: string | undefined;
+  /**
    * The path of a profile file, such as the one that `ottla security init` writes. Default: `OTTLA_PROFILE`, or none.
    */
   readonly profile?: string | undefined;
@@ -75,6 +80,7 @@ export const newClientOptionNames: KnownOptions<NewClientOptions<ByteSize>> = {
   of: 'new Client',
   names: { ...commonNames, ...writeLimitNames, httpUrl: true, transactions: true },
   advice: {
+    dataDir: 'only connect finds a node by its directory',
     profile: 'only connect reads a profile',
     groupId: 'give it to client.consumer',
     maxBlockMs: ofProducers,
@@ -86,7 +92,7 @@ export const newClientOptionNames: KnownOptions<NewClientOptions<ByteSize>> = {
 export const connectOptionNames: KnownOptions<Omit<ConnectOptions<ByteSize>, 'aroundRpc'>> = {
   ...newClientOptionNames,
   of: 'connect',
-  names: { ...newClientOptionNames.names, profile: true, env: true, lazy: true, signal: true },
+  names: { ...newClientOptionNames.names, dataDir: true, profile: true, env: true, lazy: true, signal: true },
 };
 
 /** Whole URLs without a final slash. Throws an `InvalidOptionError`. */

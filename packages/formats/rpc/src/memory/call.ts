@@ -164,7 +164,8 @@ export class MemoryCall<Request, Response> {
     this.#over = true;
     this.#deadline?.cancel();
     this.#up.cut();
-    this.#down.cut();
+    // A node counts the memory of a delivery until it is released, so each aborted call would shrink its budget for good.
+    for (const released of this.#down.cut()) released();
     this.#setting.over();
   }
 

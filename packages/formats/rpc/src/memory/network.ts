@@ -13,10 +13,12 @@ const firstFreePort = 40_000;
 /** The ports that the network uses. */
 export interface MemoryRpcOptions {
   readonly timers: Timers;
+  /** The address that servers see as that of all clients. Default: `memory`. */
+  readonly peerHost?: string;
 }
 
 /** Creates an independent network. Its servers and channels find each other by host and port. */
-export function createMemoryRpc({ timers }: MemoryRpcOptions): RpcNetwork {
+export function createMemoryRpc({ timers, peerHost = 'memory' }: MemoryRpcOptions): RpcNetwork {
   const servers = new Map<string, MemoryServer>();
   let nextPort = firstFreePort;
   let nextPeer = 1;
@@ -34,7 +36,7 @@ export function createMemoryRpc({ timers }: MemoryRpcOptions): RpcNetwork {
       return Promise.resolve(server);
     },
     channel: (options) => {
-      const peer = `memory:${nextPeer++}`;
+      const peer = `${peerHost}:${nextPeer++}`;
       return new MemoryChannel({ timers, peer, find: () => servers.get(`${options.host}:${options.port}`) }, options);
     },
   };

@@ -36,8 +36,7 @@ export class Pipe {
   }
 
   /**
-   * Pooled memory is read when the message is taken, and released afterwards. If the pipe is cut before, it is not
-   * released.
+   * Pooled memory is read when the message is taken, and released afterwards.
    */
   write(message: Uint8Array | MessageParts, released?: () => void): boolean {
     if (this.#state !== 'open') return false;
@@ -61,9 +60,10 @@ export class Pipe {
     this.#wake();
   }
 
-  cut(): void {
-    this.#queue.length = 0;
+  /** Drops the unread messages. Returns their `released` callbacks, without calling them. */
+  cut(): (() => void)[] {
     this.#state = 'done';
+    return this.#queue.splice(0).flatMap(({ released }) => released ?? []);
   }
 
   /** Passes on the messages that the reader accepts. */

@@ -1,8 +1,11 @@
 /** Options and output functions that all client commands share. */
 
 import { Admin } from '@ottla/admin';
+import { findRunningNode } from '@ottla/client-core';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { pathOption } from '../input/home-path.ts';
 import { printJson, printLines, printTable } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
 import { type SecurityFlags, securityOptionsOf, withSecurityFlags } from './security-flags.ts';
 
 export { counted } from '@ottla/base';
@@ -24,7 +27,21 @@ export function clientCommand(command: Command): Command {
         .env('OTTLA_BOOTSTRAP_SERVER')
         .argParser(serversFrom),
     )
-    .option('--json', 'print the output as JSON');
+    .option('--data-dir <directory>', 'use the node that is running in this directory', pathOption('--data-dir'))
+    .option('--json', 'print the output as JSON')
+    .hook('preAction', () => applyDataDirectory(command));
+}
+
+/** `OTTLA_DATA_DIR` is not read, because it is a setting of nodes, which the image always sets. */
+function applyDataDirectory(command: Command): void {
+  const { dataDir } = command.opts<{ readonly dataDir?: string }>();
+  if (dataDir === undefined) return;
+  if (command.getOptionValueSource('bootstrapServer') === 'cli')
+    throw new UsageError('give either --data-dir or --bootstrap-server');
+  const { grpcBootstrap, httpUrl } = findRunningNode(dataDir);
+  command.setOptionValueWithSource('bootstrapServer', grpcBootstrap, 'implied');
+  if (command.getOptionValueSource('registryUrl') !== 'cli')
+    command.setOptionValueWithSource('registryUrl', httpUrl, 'implied');
 }
 
 /** A number without a host would be parsed as a host name. */

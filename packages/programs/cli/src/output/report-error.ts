@@ -24,6 +24,6 @@ function withStartAdvice(message: string, servers: string): string {
   if (port === undefined || !servers.split(',').some((server) => server.trim().endsWith(`:${port}`))) return message;
   return message.replace(
     closedLocalPort,
-    `no node listens on port ${port} of localhost; run "ottla start" and wait until it is ready. If a node runs already, give its gRPC address in --bootstrap-server; a node with --join and "ottla demo" print theirs when they start. An embedded node needs the option "ports: { grpc: ${port} }"`,
+    `no node listens on port ${port} of localhost; run "ottla start" and wait until it is ready. If a node runs already, give its gRPC address in --bootstrap-server; a node with --join and "ottla demo" print theirs when they start. For an embedded node, give its directory in --data-dir`,
   );
 }

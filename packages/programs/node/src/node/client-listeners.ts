@@ -46,6 +46,8 @@ export interface ListeningNode {
   readonly metadata: MetadataService;
   readonly tls: NodeTls | undefined;
   readonly behalf: BehalfServer;
+  /** Gets a twin of the inter-broker gRPC listener, with the same address. */
+  readonly ownRpc: Platform['rpc'] | undefined;
   readonly version: string;
   readonly nodeId: number;
   /** Gets each call of another site that does not have the secret of this cluster's pair. */
@@ -91,7 +93,7 @@ export interface OpenListener {
 /** All gRPC listeners have the same services. */
 async function openGrpcListeners(
   platform: Platform,
-  { settings, broker, metadata, behalf, version, nodeId, tls, onUnknownSite }: ListeningNode,
+  { settings, broker, metadata, behalf, version, nodeId, tls, ownRpc, onUnknownSite }: ListeningNode,
   undo: Undo,
 ): Promise<readonly [OpenListener, ...OpenListener[]]> {
   const { services, admission, metrics } = broker;
@@ -122,12 +124,22 @@ async function openGrpcListeners(
         securityProtocol,
       );
     const login = usesSasl(securityProtocol) ? { guardReflection: behindLogin, requiresLogin: true } : {};
+    const methods = behindListener(
+      [...registrations, ...otherSiteRegistrations(services, onUnknownSite)],
+      name,
+      securityProtocol,
+    );
     const server = await platform.rpc.listen(
       { host, port, ...options, ...login, tls: tls?.server('grpc', securityProtocol) },
-      behindListener([...registrations, ...otherSiteRegistrations(services, onUnknownSite)], name, securityProtocol),
+      methods,
     );
     servers.push(server);
-    return { listener, address: server.address };
+    const opened = { listener, address: server.address };
+    if (ownRpc !== undefined && isInterBroker(opened))
+      servers.push(
+        await ownRpc.listen({ ...options, host, port: server.address.port, healthAndReflection: false }, methods),
+      );
+    return opened;
   };
   const [first, ...others] = settings.listeners.grpc;
   const opened: [OpenListener, ...OpenListener[]] = [await open(first)];

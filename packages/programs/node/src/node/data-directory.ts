@@ -82,8 +82,8 @@ export function explainedToApplication(error: unknown): unknown {
   if (!(error instanceof NodeError) || error.code !== 'dataDirectoryInUse') return error;
   const { path, holder = 'another process' } = error.cause as FileSystemError;
   const advice = holder.startsWith('this process')
-    ? 'call startNode only once, and keep its promise on globalThis if a hot reload runs your module again'
-    : 'only one process can run its node, so stop that one first. For several processes, as in the cluster mode of PM2, run "ottla start" separately, and call connect() in each';
+    ? 'call startNode only once, and keep its promise on globalThis if a hot reload runs your module again. Elsewhere, connect({ dataDir }) finds the running node'
+    : 'only one process can run its node. To use that node from a script, call connect({ dataDir }) instead of startNode, or give a command --data-dir. Otherwise stop that process first. For several processes, as in the cluster mode of PM2, run "ottla start" separately, and call connect() in each';
   const message = `the data directory ${path} is in use by ${holder}; ${advice}`;
   return new NodeError('dataDirectoryInUse', message, { cause: error.cause });
 }
@@ -95,7 +95,7 @@ function explained(error: FileSystemError, directory: string): NodeError {
       const holder = error.holder === undefined ? 'another process' : error.holder;
       return new NodeError(
         'dataDirectoryInUse',
-        `the data directory ${directory} is in use by ${holder}; stop that node first, or name another directory with --data-dir`,
+        `the data directory ${directory} is in use by ${holder}; stop that node first, or name another directory with --data-dir. Other commands reach the running node with the same --data-dir, and programs with connect({ dataDir })`,
         options,
       );
     }

@@ -9,6 +9,7 @@ it('an embedded node prints errors and failed work once, and no other events', (
 
   logger.info('node.ready');
   logger.warn('security.open');
+  logger.warn('audit.login_failed');
   logger.warn('log.compaction_failed', { reason: 'no worker' });
   logger.warn('log.compaction_failed', { reason: 'no worker' });
   logger.error('log.failed', { error: new Error('EIO') });

@@ -33,6 +33,7 @@ export async function serve({ platform, options, watch, undo }: Start, node: Nod
     nodeId,
     behalf,
     tls: options.tls,
+    ownRpc: options.ownRpc,
     version: ottlaVersion,
   };
   const clients = await openClientListeners(platform, { ...listening, onUnknownSite }, undo);

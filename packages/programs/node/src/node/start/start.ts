@@ -29,6 +29,8 @@ export interface AssembleOptions {
   readonly hostSecret?: string | undefined;
   /** The network without the certificate and the secret that the platform adds for peers. */
   readonly rpcToOtherSite?: Platform['rpc'];
+  /** The network in memory on which the node's own clients call it. */
+  readonly ownRpc?: Platform['rpc'] | undefined;
   /** Without them, the node accepts no schemas. They are closed when it stops. */
   readonly schemaWorkers?: SchemaThreads | undefined;
   /** Set on real disks, which other programs can fill. */

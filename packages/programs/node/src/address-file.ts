@@ -1,0 +1,35 @@
+/** Writes the file through which `connect({ dataDir })` and `--data-dir` find this node. */
+import { rm, stat, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { hostAndPort, type Logger, messageOf, type NodeAddressFile, nodeAddressPath, usesTls } from '@ottla/base';
+import type { NodePorts } from './node/ports-file.ts';
+import { httpAddressOf } from './own-clients.ts';
+import { interBrokerListener, isWildcard } from './settings/client-listeners.ts';
+import type { NodeSettings } from './settings/node-settings.ts';
+
+/** Never rejects, because a node must also start on a full volume. */
+export async function writeAddressFile(
+  directory: string,
+  { listeners, security, host }: NodeSettings,
+  ports: NodePorts,
+  logger: Logger,
+): Promise<void> {
+  const grpcHost = interBrokerListener(listeners.grpc).host;
+  try {
+    const address: NodeAddressFile = {
+      grpcBootstrap: hostAndPort(isWildcard(grpcHost) ? '127.0.0.1' : grpcHost, ports.grpc),
+      httpUrl: `${usesTls(security.http) ? 'https' : 'http'}://${httpAddressOf({ host, ports })}`,
+      pid: process.pid,
+      hostname: hostname(),
+      lockInode: String((await stat(`${directory}/lock`, { bigint: true })).ino),
+    };
+    await writeFile(`${directory}/${nodeAddressPath}`, JSON.stringify(address));
+  } catch (error) {
+    logger.warn('address.write_failed', { directory, reason: messageOf(error) });
+  }
+}
+
+/** Call it while the directory is still locked. On a volume that has failed, the file stays as after a kill. */
+export function removeAddressFile(directory: string): Promise<void> {
+  return rm(`${directory}/${nodeAddressPath}`, { force: true }).catch(() => undefined);
+}
