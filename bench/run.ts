@@ -27,6 +27,7 @@ import { soakPartsScenario } from './scenarios/soak-parts.ts';
 import { standbyScenario } from './scenarios/standby.ts';
 import { startScenario } from './scenarios/start.ts';
 import { tiersScenario } from './scenarios/tiers.ts';
+import { embeddedScenario } from './small-application/embedded.ts';
 import { smallApplicationScenario } from './small-application/small-application.ts';
 import { streamKeysScenario, streamsScenario } from './streams/streams.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
@@ -61,6 +62,7 @@ const scenarios: readonly Scenario[] = [
   standbyScenario,
   queuesScenario,
   smallApplicationScenario,
+  embeddedScenario,
   tiersScenario,
   soakPartsScenario,
 ];

@@ -89,6 +89,10 @@ function smallApplication(label: string, row: string, unit: string): Comparison 
   };
 }
 
+function embedded(label: string, row: string, unit: string): Comparison {
+  return { ...smallApplication(label, row, unit), scenario: 'embedded' };
+}
+
 function liveTraffic(load: string): Comparison[] {
   return ['eachBatch', 'runInBatches'].map((call) => ({
     label: `\`${call}\`, ${load}`,
@@ -348,6 +352,18 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
       smallApplication('three idle nodes: CPU', 'idle CPU, three nodes', '% of a core'),
       smallApplication('`counts()` of all 30 queues', 'counts of all queues', 'ms'),
       smallApplication('from `add` to the handler, with jobs 25 ms apart', 'from add to handler', 'ms'),
+    ],
+  },
+  {
+    heading: 'An embedded node',
+    text:
+      'The application has 30 queues with workers, and [runs the node itself](../guides/embedding.md). BullMQ has a Redis on the same machine. ' +
+      'Both sync each write. Higher is better for the rate, and lower for the times.',
+    peerName: 'BullMQ',
+    rows: [
+      embedded('embedded: each `add` awaits the one before', 'single adds', 'jobs/s'),
+      embedded('embedded: from `add` to the handler', 'from add to handler', 'ms'),
+      embedded('embedded: `counts()` of all 30 queues', 'counts of all queues', 'ms'),
     ],
   },
   {

@@ -150,6 +150,14 @@ export const publishedSets: readonly PublishedSet[] = [
     seconds: 140,
   },
   {
+    name: 'embedded',
+    question: 'How fast are the single calls of an application with an embedded node?',
+    scenario: ['embedded'],
+    sizes: ['--pairs', '5'],
+    needs: ['redis'],
+    seconds: 55,
+  },
+  {
     name: 'sdk',
     question: 'How does the SDK compare with the Kafka clients for Node?',
     scenario: ['sdk', '--only', '1024 B'],

@@ -21,7 +21,7 @@ interface JobQueue {
   counts(): Promise<unknown>;
 }
 
-const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
+export const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
 
 export async function withOttla<Result>(
   { nodes, queues }: { readonly nodes: number; readonly queues: number },
@@ -66,7 +66,7 @@ export async function withBullMq<Result>(
   });
 }
 
-async function applicationOf(
+export async function applicationOf(
   pids: readonly number[],
   count: number,
   open: (name: string, handler: () => Promise<void>) => Promise<JobQueue>,

@@ -13,10 +13,10 @@ const sizes = {
   usual: { warmJobs: 3_000, jobs: 60, counts: 10, settleMs: 45_000, idleMs: 30_000 },
   quick: { warmJobs: 30, jobs: 3, counts: 1, settleMs: 0, idleMs: 500 },
 };
-const fewQueues = 30;
+export const fewQueues = 30;
 const manyQueues = 300;
 /** Between two timed calls, so that all threads have gone to sleep, as they do in an application with little traffic. */
-const pauseMs = 25;
+export const pauseMs = 25;
 
 type Size = (typeof sizes)['usual'];
 
@@ -145,7 +145,7 @@ function startMeter({ pids }: Application): () => Record<'wakeUps' | 'cpu' | 'me
   };
 }
 
-function measuresOf({ name, unit, ottla, bullMq, wanted, wantedRatio }: Compared): Measure[] {
+export function measuresOf({ name, unit, ottla, bullMq, wanted, wantedRatio }: Compared): Measure[] {
   return [
     { name: `${name}, Ottla`, unit, value: spreadOf(ottla), ...(wanted && { wanted }) },
     { name: `${name}, BullMQ`, unit, value: spreadOf(bullMq) },
