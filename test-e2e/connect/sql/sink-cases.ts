@@ -118,6 +118,15 @@ export const sinkCases: Cases = {
     // MySQL would get no text for statements that had stayed prepared.
     await write(31);
     deepStrictEqual(sent.match(/insert into \S+offsets/g)?.length, 2);
+
+    sink.append(Array.from({ length: 5000 }, (_, id) => ({ topic: 't0', key: { id }, value: { topicCount: 1 } })));
+    await sink.deliver();
+    await sink.flush();
+    sent = '';
+    await write(31);
+    deepStrictEqual(sent.match(/\bcommit\b/g), null, 'after a full batch, the sink reads on during a commit');
+    await sink.flush();
+    deepStrictEqual(sent.match(/\bcommit\b/g), ['commit']);
   },
 
   'sink: a dry run names a missing key column, and changes no table': async (trial) => {

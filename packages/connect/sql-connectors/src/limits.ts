@@ -52,6 +52,9 @@ export const recentShapesMax = 4;
 export const encodedRowsPerTurn = 500;
 /** A sink waits for the commit of a batch with at most these bytes and less than half of `batch.size`. Otherwise it reads on meanwhile. */
 export const smallBatchBytesMax: number = 256 * 1024;
+
+/** For this many batches after a full one, a sink assumes a backlog, and reads on during the commit of a small batch too. */
+export const batchesOfBacklog = 6;
 /** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */
 export const writesWithoutCopy = 20;
 /** A sink with `auto.migrate` waits this long for the lock of a table that it alters. Then the records of that table wait. */

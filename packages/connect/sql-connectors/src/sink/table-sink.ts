@@ -13,7 +13,7 @@ import {
   warn,
 } from '@ottla/connect';
 import { bytesOf, fullName } from '../database.ts';
-import { encodedRowsPerTurn, smallBatchBytesMax } from '../limits.ts';
+import { batchesOfBacklog, encodedRowsPerTurn, smallBatchBytesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { Migrations } from './migrations.ts';
 import { type Offsets, offsetsTableOf, TakenOverError } from './offsets.ts';
@@ -53,6 +53,7 @@ export class TableSink implements SinkTask {
   readonly #resumed = new Set<string>();
   /** The transaction of the last batch. Unless that is small, it runs while the next batch is decoded. */
   #writing: Promise<void> = Promise.resolve();
+  #batchesSinceFull = Infinity;
 
   constructor(config: SinkConfig, writer: Writer, offsets: Offsets, context: SinkContext) {
     this.batchRecordsMax = config['batch.size'];
@@ -106,7 +107,9 @@ export class TableSink implements SinkTask {
         await new Promise<void>((resolve) => this.#context.timers.soon(resolve));
     }
     // A batch that is taken during a short transaction would be small too, and would only wait for its end.
-    await (this.#isSmall(this.#batch) ? this.#drain() : this.#send());
+    // On a backlog, the next batch may be full: the merge of partitions cuts some short while it waits for a fetch.
+    this.#batchesSinceFull = records.length >= this.batchRecordsMax ? 0 : this.#batchesSinceFull + 1;
+    await (this.#batchesSinceFull > batchesOfBacklog && this.#isSmall(this.#batch) ? this.#drain() : this.#send());
   }
 
   flush(): Promise<void> {
