@@ -8,6 +8,7 @@ import type { Queue } from './queue.ts';
 
 /** The options of a queue with steps. Its share group always has its name, and `maxStalls` is 25 by default. */
 export interface StepQueueOptions extends Omit<QueueOptions<Duration>, 'group' | 'steps'> {
+  /** `client.queue` needs it, and `new StepQueue` does not. */
   readonly steps?: true | undefined;
 }
 
