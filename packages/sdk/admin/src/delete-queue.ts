@@ -8,6 +8,7 @@ import { deleteGroups, describeGroups, listGroups } from './groups.ts';
 import { deleteTopics, describeTopics } from './topics.ts';
 import { titleOfUse } from './uses/consequences.ts';
 import { listUses } from './uses/list-uses.ts';
+import type { TopicUse } from './uses/use-types.ts';
 
 /** The result of deleting a queue. */
 export interface QueueDeletion {
@@ -151,8 +152,11 @@ async function otherUsers(
     for (const { topic } of [...reader.offsets, ...reader.members.flatMap(({ partitions }) => partitions)])
       users.set(topic, `consumer group ${groupId}`);
   }
-  for (const use of declared.uses)
-    if (use.kind !== 'schedule' && !(use.kind === 'queue' && use.name === group)) users.set(use.topic, titleOfUse(use));
+  const isOwn = ({ kind, name, topic }: TopicUse): boolean =>
+    kind === 'schedule' ||
+    (kind === 'queue' && name === group) ||
+    (kind === 'keyIndex' && topic === journalTopicOf(group));
+  for (const use of declared.uses) if (!isOwn(use)) users.set(use.topic, titleOfUse(use));
   return users;
 }
 

@@ -133,7 +133,7 @@ export interface JobLock extends LockTimes {
   state?: WorkState | undefined;
   /** Set by the first `saveCheckpoint`. */
   saves?: CheckpointSaves;
-  /** The attempt has saved another checkpoint than the one that it got. */
+  /** The attempt has saved another checkpoint than the one that it got, or has run a step. */
   hasAdvanced?: boolean;
   /** At the time of the delivery, other jobs were waiting for the end of one of its jobs. */
   readonly holdsUpOthers: boolean;

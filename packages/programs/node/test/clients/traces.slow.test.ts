@@ -4,7 +4,7 @@ import { Admin } from '@ottla/admin';
 import { silentLogger } from '@ottla/base';
 import { Consumer, type ConsumerOptions, serdes } from '@ottla/consumer';
 import { Producer, type ProducerOptions } from '@ottla/producer';
-import { Queue } from '@ottla/queue';
+import { loadSteps, Queue, StepQueue } from '@ottla/queue';
 import { Streams, type StreamsOptions, Topology } from '@ottla/streams';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
@@ -290,6 +290,25 @@ test('a transaction is the parent of its sends and jobs, and shows an abort', as
 });
 
 describe('a queue', () => {
+  test('has a span for each attempt at a step, none for a replay, and no error for a wait', async () => {
+    await loadSteps();
+    const parts = kept(new Queue<string>('parts', traced()));
+    const queue = kept(new StepQueue<string>('runs', traced()));
+    parts.work(() => undefined);
+    queue.work(async (job) => {
+      await job.step('pay', ({ attempt }) => (attempt === 1 ? Promise.reject(new TypeError('busy')) : mark('paid')));
+      await job.children('ship', parts, [{ data: '' }]);
+    });
+
+    await request('order', () => queue.add(''));
+    await advance(5_000);
+
+    const run = 'order > send runs > process runs';
+    expect(pathsTo('step pay')).toEqual([`${run} > step pay (TypeError)`, `${run} > step pay`]);
+    expect(pathsTo('paid')).toEqual([`${run} > step pay > paid`]);
+    expect(pathsTo('process parts')).toEqual([`${run} > transaction > send parts > process parts`]);
+  });
+
   test('keeps the trace of each job over a delay, retries, its dead letter and a redrive', async () => {
     const queue = kept(new Queue<string>('jobs', { ...traced(), attempts: 2, backoff: { delay: '1s' } }));
     let isBroken = true;

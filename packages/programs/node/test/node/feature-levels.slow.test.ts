@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { encodeRecords, metadataLevel } from '@ottla/metadata-core';
 import { Producer } from '@ottla/producer';
-import { type Job, Queue } from '@ottla/queue';
+import { type Job, Queue, StepQueue } from '@ottla/queue';
 import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { restoreSnapshot, snapshotWriter, startNode } from '../../src/index.ts';
@@ -224,6 +224,19 @@ test('maxActive and fair are refused at level 13, and accepted after the upgrade
 
   await plain.setMaxActive(3);
   expect(await fair.counts()).toMatchObject({ ready: 0 });
+});
+
+test('steps are refused at level 14, and accepted after the upgrade', async () => {
+  const dataDir = join(root, 'level-14-steps');
+  await restoreOld(dataDir, 14);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using queue = new StepQueue('runs', { bootstrapServers: node.grpcBootstrap });
+
+  await expect(queue.counts()).rejects.toThrow('Jobs with steps need level 15');
+  await admin.raiseFeatureLevels();
+
+  expect(await queue.counts()).toMatchObject({ hasSteps: true });
 });
 
 test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {

@@ -10,7 +10,7 @@ import {
   resolveClientOptions,
   serdes,
 } from '@ottla/client-core';
-import { Queue } from '@ottla/queue';
+import { Queue, StepQueue } from '@ottla/queue';
 import { destinationsMax, stepMsMax } from './limits.ts';
 import { contentOf, type Row, type RowRecord } from './row.ts';
 
@@ -70,7 +70,9 @@ export class Destinations {
   #queueOf(name: string, options: object): object {
     const id = `${name} ${JSON.stringify(options)}`;
     const topic = { name, key: serdes.bytes, value: serdes.bytes };
-    const queue = this.#queues.get(id) ?? new Queue(topic, { ...options, ...this.#options, addTimeout: stepMsMax });
+    const all = { ...options, ...this.#options, addTimeout: stepMsMax };
+    const hasSteps = 'steps' in options && options.steps === true;
+    const queue = this.#queues.get(id) ?? (hasSteps ? new StepQueue(topic, all) : new Queue(topic, all));
     this.#queues.set(id, queue);
     return queue;
   }

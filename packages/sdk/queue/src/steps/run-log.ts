@@ -94,18 +94,26 @@ export class RunLog {
   /** Stores the entry that `work` returns together with the records that it writes, or neither. */
   async writeWith(journals: Journals, work: (transaction: Transaction) => Promise<NewEntry>): Promise<void> {
     let value = '';
+    let refusal = undefined as Error | undefined;
+    const append = async (transaction: Transaction): Promise<Position> => {
+      value = JSON.stringify({ ...(await work(transaction)), version: this.#version });
+      return this.journal.append(this.runId, [value], this.#lastEntry, transaction);
+    };
     this.#batch = undefined;
     this.#inOrder(() =>
-      journals.transaction(async (transaction) => {
-        value = JSON.stringify({ ...(await work(transaction)), version: this.#version });
-        return this.journal.append(this.runId, [value], this.#lastEntry, transaction);
+      journals.transaction(append).catch((error: unknown) => {
+        if (value !== '') throw error;
+        // The journal is untouched, so the steps that still run can store their results.
+        refusal = error as Error;
+        return this.#lastEntry;
       }),
     );
     await this.stored;
+    if (refusal !== undefined) throw refusal;
     this.state.apply(JSON.parse(value) as Entry, value.length);
   }
 
-  #inOrder(append: () => Promise<Position>): void {
+  #inOrder(append: () => Promise<Position | undefined>): void {
     this.#writing = this.#writing.then(async () => {
       this.#lastEntry = await append();
     });

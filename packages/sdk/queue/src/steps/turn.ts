@@ -281,6 +281,7 @@ export class Turn {
     try {
       const result = await this.#traced(call, { idempotencyKey: `${queue}/${log.runId}/${name}`, attempt: number });
       hasReturned = true;
+      job.lock.hasAdvanced = true;
       const done = {
         type: 'done',
         name,

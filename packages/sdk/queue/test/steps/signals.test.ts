@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { advance, settle, sleep, stop } from '../virtual-queues.ts';
+import { FrozenProcess } from './frozen-process.ts';
 import { begin, dayMs, hourMs, range, skip, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
 beforeEach(() => startWithSteps());
@@ -26,7 +27,7 @@ test('no wake-up is lost, at whichever moment of the parking the signal comes', 
   const { queue, errors } = working<number>(async (job) => (await job.waitFor('go')).value, {}, { concurrency: 100 });
   await advance(2_000);
   const race = async (number: number): Promise<unknown> => {
-    await sleep(100 * number);
+    await sleep(30 * number);
     const id = await queue.add(number);
     await sleep(number / 2);
     await queue.signal(id, 'go', number);
@@ -35,6 +36,24 @@ test('no wake-up is lost, at whichever moment of the parking the signal comes', 
 
   expect(await settle(Promise.all(range(80).map(race)))).toEqual(range(80));
   expect(errors).toEqual([]);
+});
+
+test('a signal wakes a job that has had its last look at the inbox, and is not postponed yet', async () => {
+  const sender = stepQueueOf();
+  for (let writes = 1; writes <= 4; writes += 1) {
+    const process = new FrozenProcess(writes);
+    const worker = stepQueueOf({ platform: process.platform }).work((job) => job.waitFor('go'));
+    const id = await begin(sender, '');
+    expect(process.stoppedAt).toBeDefined();
+
+    const sending = sender.signal(id, 'go');
+    await advance(500);
+    process.continue();
+
+    await settle(sending);
+    expect(await settle(sender.result(id, { timeout: '2s' }))).toEqual({ name: 'go' });
+    await settle(worker.close());
+  }
 });
 
 test('a wait that has timed out stays so, and the late signal goes to the next wait', async () => {

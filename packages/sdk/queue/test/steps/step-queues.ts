@@ -6,7 +6,7 @@ import {
   type StepQueueOptions,
   type StepWorkOptions,
 } from '../../src/index.ts';
-import { advance, cluster, connection, kept, settle, start } from '../virtual-queues.ts';
+import { admin, advance, cluster, connection, kept, settle, start } from '../virtual-queues.ts';
 
 export const hourMs = 3_600_000;
 export const dayMs: number = 24 * hourMs;
@@ -49,4 +49,20 @@ export async function begin<Data>(queue: StepQueue<Data>, data: Data, customId?:
 export async function skip(ms: number): Promise<void> {
   await cluster.clock.jump(ms);
   await advance(2_000);
+}
+
+export async function journalRecords(): Promise<number> {
+  const partitions = [{ topic: 'runs.steps', partition: 0 }];
+  const [start, end] = await settle(
+    Promise.all([admin.listOffsets(partitions, 'earliest'), admin.listOffsets(partitions, 'latest')]),
+  );
+  return Number(end[0]?.offset) - Number(start[0]?.offset);
+}
+
+/** A jump moves no timers, so a new worker does the sweep that the hourly one would. */
+export async function workAfter(days: number, queue: StepQueue<string>, handler: StepHandler<string>): Promise<void> {
+  await cluster.clock.jump(days * dayMs);
+  const worker = queue.work(handler, { onError: () => undefined });
+  await advance(11_000);
+  await settle(worker.close());
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { RejectJobError, RetryLaterError, StepFailedError } from '../../src/index.ts';
+import { RejectJobError, RetryLaterError, StepFailedError, type StepHandler } from '../../src/index.ts';
 import { admin, advance, nowMs, settle, sleep, stop } from '../virtual-queues.ts';
+import { FrozenProcess } from './frozen-process.ts';
 import { begin, dayMs, hourMs, range, run, skip, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
 beforeEach(() => startWithSteps());
@@ -122,6 +123,33 @@ describe('a replay', () => {
     }
     expect(new Set(keys).size).toBe(2);
   });
+});
+
+test.each([
+  ['before it stores a result', 1, ['paused a', 'other a', 'other b']],
+  ['between two steps', Infinity, ['paused a', 'other b']],
+] as const)('a worker that pauses beyond its lock %s starts no further step', async (_, writes, expected) => {
+  const ran: string[] = [];
+  const process = new FrozenProcess(writes);
+  const handlerOf =
+    (worker: string): StepHandler<string> =>
+    async (job) => {
+      await job.step('a', () => ran.push(`${worker} a`));
+      if (worker === 'paused') await process.stop();
+      await job.step('b', () => ran.push(`${worker} b`));
+      return worker;
+    };
+  const queue = stepQueueOf({ lockDuration: '1s', attempts: 1 });
+  stepQueueOf({ platform: process.platform }).work(handlerOf('paused'), { onError: () => undefined });
+  const id = await begin(queue, '');
+  queue.work(handlerOf('other'));
+  expect(await settle(queue.result(id))).toBe('other');
+
+  process.continue();
+  await advance(2_000);
+
+  expect(ran).toEqual(expected);
+  expect((await settle(queue.getJob(id)))?.steps.map(({ result }) => result)).toEqual([ran.length - 1, ran.length]);
 });
 
 describe('a step that throws', () => {
