@@ -14,7 +14,7 @@ export function findRunningNode(dataDir: string): Pick<NodeAddressFile, 'grpcBoo
   const found = readAddress(directory);
   if (found !== undefined && found.hostname !== hostname())
     throw new ConnectionFailedError(
-      `the node of ${directory} was started on the host or container ${found.hostname}; connect from there, or give the node's address instead of its directory`,
+      `the node of ${directory} was started on the host or container ${found.hostname}; connect from there, or give the node's address instead of its directory. If this machine has changed its name, restart the node`,
     );
   if (found !== undefined && found.lockInode === lockInodeOf(directory) && isAlive(found.pid)) return found;
   throw new ConnectionFailedError(

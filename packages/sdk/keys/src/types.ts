@@ -119,7 +119,7 @@ export type Decide<Value, Headers extends AnyHeaders = HeadersInput> = (
 export interface NewKeyRecord<Value, Headers extends AnyHeaders = HeadersInput> {
   /** The record's value. Null means no value, which deletes the key in a compacted topic. */
   readonly value: Value | null;
-  /** An object, a list of `[name, value]` pairs, or the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
+  /** An object, a list of `[name, value]` pairs, or, in a call of `append`, the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
   readonly headers?: Headers;
   /** Milliseconds since 1970. Default: the broker's time. */
   readonly timestamp?: number;

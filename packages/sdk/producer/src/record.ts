@@ -17,7 +17,7 @@ export interface ProducerRecord<Key, Value, Headers extends AnyHeaders = Headers
   readonly value: Value | null;
   /** The partition to write to. Default: the partitioner chooses one. */
   readonly partition?: number;
-  /** An object, a list of `[name, value]` pairs, or the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
+  /** An object, a list of `[name, value]` pairs, or, in a call of `send`, the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
   readonly headers?: Headers;
   /** Milliseconds since 1970. Default: the current time. */
   readonly timestamp?: number;

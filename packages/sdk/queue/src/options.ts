@@ -165,7 +165,7 @@ export interface AddOptions<Key = string, Headers extends AnyHeaders = TextHeade
   readonly delay?: Duration | undefined;
   /** Like `delay`, but as a point in time. */
   readonly at?: Date | number | undefined;
-  /** Headers of the job's record. You can pass those of a record that was read, or of another job; its `customId` is left out. */
+  /** Headers of the job's record. A call of `add` also takes those of a record that was read, or of another job; its `customId` is left out. */
   readonly headers?: Headers | undefined;
   /**
    * Adds the job only if this transaction commits. The transaction's producer must use the default serializers, and you
