@@ -88,3 +88,6 @@ export const inboxCheckMs = { min: 10_000, max: 3_600_000, whileRunning: 1_000 }
 export const stepPostponementMs = { journal: 200, version: 5_000 } as const;
 /** Milliseconds between two deletions of the journals of jobs that their topic has deleted. */
 export const journalSweepMs = 3_600_000;
+
+/** Milliseconds for which a journal keeps its entries after it or its queue's topic was replaced, so that the other one can be restored too. */
+export const replacedJournalKeptMs: number = 7 * 24 * 3_600_000;

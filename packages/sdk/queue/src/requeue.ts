@@ -177,6 +177,8 @@ async function move(
   if (state !== 'delayed') return { id, keptBecause: 'it is no longer delayed' };
   if (isDueSoon(clock, until)) return { id, keptBecause: dueSoon };
   if (record === undefined || until === undefined) return { id, keptBecause: 'its record cannot be read' };
+  if (record.headers.some(({ key }) => key === jobHeaders.parent))
+    return { id, keptBecause: 'a job with steps waits for it, and knows it by its id' };
   const { partition, offset } = positionOf(id);
   const headers = record.headers
     .filter(({ key }) => key === jobHeaders.customId || (key !== jobHeaders.dueMs && !idHeaders.includes(key)))

@@ -168,6 +168,7 @@ export class SetUp {
       const defaults = defaultConfigs(group, chosen);
       try {
         const configs = await this.#configure(defaults, chosen);
+        this.#checkSteps(configs);
         await this.#allowConcurrency(concurrency, configs);
         await this.#checkOtherQueues(configs);
         await this.#setRetentions(configs);
@@ -198,6 +199,14 @@ export class SetUp {
       ...this.#parts,
       chosen: Object.fromEntries(Object.entries(chosen).filter(([name]) => name !== maxActiveConfig)),
     };
+  }
+
+  /** A worker without steps would run a resumed job from its start, and repeat what its steps have done. */
+  #checkSteps(configs: readonly ConfigDescription[]): void {
+    if (!this.#isStepsWorker && ownValues(configs)[stepsConfig] === 'true')
+      throw new InvalidOptionError(
+        `the jobs of queue ${this.#parts.topic} have steps, so its workers need the option steps: true`,
+      );
   }
 
   async #checkPartitionsFor(maxActive: number): Promise<void> {

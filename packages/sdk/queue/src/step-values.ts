@@ -19,6 +19,7 @@ export interface EncodedMessage {
 
 export const signalSubject = (name: string): string => `signal ${name}`;
 export const childSubject = (step: string, index: number): string => `child ${index} ${step}`;
+export const isChildSubject = (subject: string): boolean => subject.startsWith('child ');
 
 /**
  * The id of a job with the incarnation of its topic. A topic that is created again has the same offsets, and its job 0-0 must not find the

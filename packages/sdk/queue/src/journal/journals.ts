@@ -6,7 +6,7 @@ import type { HeldJob } from '../held-job.ts';
 import { jobHeaders } from '../job-headers.ts';
 import { isLocked } from '../job-phase.ts';
 import { stepPostponementMs } from '../limits.ts';
-import { type EncodedMessage, jsonOfValue, withValue } from '../step-values.ts';
+import { type EncodedMessage, isChildSubject, jsonOfValue, withValue } from '../step-values.ts';
 import type { ParentHeader } from './entries.ts';
 import { isTransient, Journal, type JournalParts } from './journal.ts';
 
@@ -42,6 +42,8 @@ export class Journals {
   ): Promise<void> {
     const [parent, runId, subject, group] = parentOf(job) ?? [];
     if (parent === undefined || runId === undefined || subject === undefined || group !== queue.group) return;
+    // Anyone who may add a job can set the header, and must not send signals with the rights of this worker.
+    if (!isChildSubject(subject)) return;
     const message = childMessageOf(subject, failure, job.lock.result);
     while (isLocked(job)) {
       try {

@@ -53,7 +53,7 @@ export function startRunner(parts: RunnerParts): (job: HeldJob) => Promise<unkno
     const ending = await runTurn(runner, job).catch((fault: unknown): Ending => ({ fault }));
     if ('result' in ending) return ending.result;
     if ('thrown' in ending) throw ending.thrown;
-    job.lock.waitMs = 'waitMs' in ending ? ending.waitMs : postponementAfter(runner, ending.fault);
+    job.lock.waitMs = 'waitMs' in ending ? ending.waitMs : postponementAfter(runner, job, ending.fault);
     return undefined;
   };
 }
@@ -97,18 +97,19 @@ async function runTurn(runner: Runner, job: HeldJob): Promise<Ending> {
 }
 
 /** An outage, or a second worker with the same job, must not use up the job's attempts. Any other fault is thrown, and fails the attempt. */
-function postponementAfter(runner: Runner, fault: unknown): number {
+function postponementAfter(runner: Runner, job: HeldJob, fault: unknown): number {
   const codes = [fault, (fault as Partial<Error> | undefined)?.cause].map((error) =>
     error instanceof OttlaClientError ? (error as OttlaClientError).code : undefined,
   );
-  if (codes.includes('conflict') || codes.includes('closed')) return stepPostponementMs.journal;
+  if (codes.includes('conflict') || (codes.includes('closed') && job.isWorkerClosing))
+    return stepPostponementMs.journal;
   if (!isTransient(fault) && !isTransient((fault as Partial<Error> | undefined)?.cause) && !codes.some(isRepeatable))
     throw fault;
   report(runner.reportParts, fault, undefined);
   return stepPostponementMs.journal;
 }
 
-/** The next delivery reads the journal again, and has a new transaction. */
+/** The next delivery reads the journal again, and has a new transaction. It may go to a worker whose children's queue is open. */
 function isRepeatable(code: string | undefined): boolean {
-  return code === 'offsetOutOfRange' || code === 'transactionFailed' || code === 'bufferFull';
+  return code === 'closed' || code === 'offsetOutOfRange' || code === 'transactionFailed' || code === 'bufferFull';
 }

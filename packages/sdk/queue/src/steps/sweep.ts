@@ -9,7 +9,7 @@ import { InvalidStateError, OttlaClientError, reasonOf } from '@ottla/client-cor
 import { isTransient } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
 import { offsetsOf } from '../journal-topic.ts';
-import { journalSweepMs } from '../limits.ts';
+import { journalSweepMs, replacedJournalKeptMs } from '../limits.ts';
 
 interface Mark {
   readonly atMs: number;
@@ -61,9 +61,12 @@ async function sweep(journals: Journals, queue: string): Promise<void> {
   await journal.append(marksKey, [JSON.stringify(mark)], last);
   const jobStarts = await offsetsOf(admin, queue, 'earliest');
   let passed: Mark | undefined;
+  let keptMs = 0;
   for await (const { value } of journal.read(marksKey)) {
     const stored = JSON.parse(value) as Mark;
-    if (stored.lives !== lives) continue;
+    // A queue that was deleted by mistake is soon created again, empty. Its restored jobs will need their steps.
+    if (stored.lives !== lives) keptMs = replacedJournalKeptMs;
+    if (stored.lives !== lives || (keptMs > 0 && atMs - stored.atMs < keptMs)) continue;
     if (stored.jobEnds.some((end, partition) => end > (jobStarts[partition] ?? 0))) break;
     passed = stored;
   }

@@ -36,6 +36,7 @@ import {
   waitForCall,
 } from './calls.ts';
 import { addChildren, findSilentChildren } from './children.ts';
+import { OpenWaits } from './open-waits.ts';
 import type { RunLog } from './run-log.ts';
 import type { Outcome } from './run-state.ts';
 
@@ -66,12 +67,18 @@ interface Pending {
   readonly reject: (error: unknown) => void;
 }
 
+const nestedCallMessage =
+  'a step cannot call step, sleep, waitFor or children; make these calls in the handler, one after another';
+
 export class Turn {
   readonly #parts: TurnParts;
   readonly #names = new Set<string>();
   /** The calls with an outcome, the next one last. The handler gets an outcome only when it is stored. */
   readonly #ready: (Pending & Outcome & { readonly stored: Promise<void> | undefined })[] = [];
   readonly #waiting = new Map<Pending, Wait>();
+  readonly #openWaits = new OpenWaits();
+  /** Whether the synchronous start of a step's function is running. */
+  #isInStep = false;
   /** The number of calls that run, read or write. */
   #busy = 0;
   /** The failures that the handler has got since its last call. */
@@ -138,6 +145,7 @@ export class Turn {
     const next = this.#ready.pop();
     await next?.stored;
     if (next === undefined || (this.#ending as Ending | undefined) !== undefined) return;
+    this.#openWaits.end(next.call);
     try {
       next.resolve(resultOf(this.#parts.log.state, next.call, next.entry));
     } catch (error) {
@@ -153,6 +161,8 @@ export class Turn {
 
   #call(name: string, callOf: () => Call): Promise<unknown> {
     const promise = new Promise((resolve, reject) => {
+      // A refusal would leave this promise pending, and with it the outer step, for which the turn waits.
+      if (this.#isInStep) throw new RejectJobError(nestedCallMessage);
       if (this.#ending !== undefined) return;
       try {
         nameArgument('its name', name);
@@ -185,6 +195,7 @@ export class Turn {
       throw new InvalidOptionError(
         `it calls ${kind}, but the job has stored it as ${storedKind}; give it another name`,
       );
+    this.#openWaits.begin(pending.call);
     if (outcome === undefined) this.#advance(pending);
     else this.#offer(pending, outcome);
   }
@@ -307,10 +318,18 @@ export class Turn {
 
   #traced({ name, run }: StepCall, context: StepContext): unknown {
     const { tracing } = this.#parts;
-    if (tracing === undefined) return run(context);
+    const start = (): unknown => {
+      this.#isInStep = true;
+      try {
+        return run(context);
+      } finally {
+        this.#isInStep = false;
+      }
+    };
+    if (tracing === undefined) return start();
     const span = tracing.startInternal(`step ${name}`, tracing.active);
     span.set({ 'ottla.step.name': name, 'ottla.step.attempt': context.attempt });
-    return span.run(() => run(context));
+    return span.run(start);
   }
 
   /** While a step runs, the job cannot be postponed. So this worker ends its sleeps, and looks for its messages. */

@@ -1,6 +1,8 @@
+import { Producer } from '@ottla/producer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Queue, RejectJobError } from '../../src/index.ts';
-import { advance, connection, endOffset, kept, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
+import { runIdOf } from '../../src/step-values.ts';
+import { admin, advance, connection, endOffset, kept, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
 import { begin, hourMs, range, run, skip, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
 beforeEach(() => startWithSteps());
@@ -128,4 +130,19 @@ test('neither another group nor a job with the headers of a child reports for it
   const { queue } = working((job) => job.children('parts', parts, jobsOf([''])));
 
   expect(await run(queue, '')).toEqual(['own']);
+});
+
+test('a forged header of a child sends no signal', async () => {
+  const parts = queueOf();
+  const done: string[] = [];
+  parts.work((job) => void done.push(job.id));
+  const { queue } = working((job) => job.waitFor('approved'));
+  const id = await begin(queue, '');
+  const runId = runIdOf(await settle(admin.queues.jobs('runs', 'runs').life()), id);
+  const headers = { 'ottla-parent': JSON.stringify(['runs', runId, 'signal approved', 'jobs']) };
+
+  await settle(kept(new Producer(connection())).send({ topic: 'jobs', value: '""', headers }));
+  await advance(3_000);
+
+  expect([done.length, (await settle(queue.getJob(id)))?.state]).toEqual([1, 'delayed']);
 });

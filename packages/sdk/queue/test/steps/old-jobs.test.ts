@@ -76,6 +76,23 @@ test.each(['sleeps', 'dies'])(
   },
 );
 
+test('a journal outlives its queue by a week if the queue is created again, so that a restore finds the steps', async () => {
+  const handler: StepHandler<string> = (job) => Promise.all(range(100).map((index) => job.step(`${index}`, () => 1)));
+  const first = stepQueueOf();
+  await settle(first.add(''));
+  await workAfter(0, first, handler);
+  await settle(first.close());
+  await settle(admin.deleteTopics(['runs']));
+  await advance(2_000);
+  const queue = stepQueueOf();
+
+  for (const days of [1, 6]) await workAfter(days, queue, handler);
+  expect(await journalRecords()).toBeGreaterThan(100);
+  await workAfter(2, queue, handler);
+
+  expect(await journalRecords()).toBeLessThan(5);
+});
+
 test('deleting a queue deletes its journal, also if an earlier deletion has stopped after the jobs', async () => {
   for (const deletedTopics of [['runs', 'dlq.runs', 'runs.steps'], ['runs.steps']]) {
     const queue = stepQueueOf();

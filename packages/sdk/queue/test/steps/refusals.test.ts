@@ -59,6 +59,33 @@ test('a mistake of a handler ends its job at once, past its catch, and keeps the
   }
 });
 
+test('a wait is refused if one that has lost a race would take its signal', async () => {
+  const { queue } = working(async (job) => {
+    await Promise.race([job.waitFor('approved'), job.sleep('remind', '1s')]);
+    return job.waitFor('again', { signals: ['approved'] });
+  });
+
+  await expect(run(queue, '')).rejects.toThrow('the earlier call approved still waits for the signal approved');
+});
+
+test('a call at the start of a step fails that step, and holds no worker', async () => {
+  const { queue } = working((job) => job.step('outer', () => job.sleep('inner', '3d')));
+
+  await expect(run(queue, '')).rejects.toThrow('a step cannot call step, sleep, waitFor or children');
+});
+
+test('a worker without steps gets no job of a queue with steps', async () => {
+  await settle(stepQueueOf().add(''));
+  const seen: unknown[] = [];
+
+  queueOf({}, 'runs').work((job) => void seen.push(job.id), {
+    onError: (error) => seen.push((error as Error).message),
+  });
+  await advance(3_000);
+
+  expect([...new Set(seen)]).toEqual([expect.stringContaining('its workers need the option steps: true')]);
+});
+
 test('a child may have the key of its parent if keys have no order', async () => {
   const queue = stepQueueOf({ orderByKey: false });
   queue.work((job) => (job.data === 'child' ? 7 : job.children('a', queue, [{ data: 'child', key: job.key }])));
