@@ -73,6 +73,7 @@ class ReadServer implements RequestServer<ReadKeyRequest> {
       recordsMax,
       maxWaitMs,
       readsCommitted: !request.readUncommitted,
+      confirmsLeader: request.confirmLeader,
       transaction: request.transaction,
     };
     const waiting = maxWaitMs > 0 ? new AbortController() : undefined;

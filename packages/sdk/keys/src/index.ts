@@ -26,4 +26,5 @@ export {
 } from '@ottla/client-core';
 export * from './key-pages.ts';
 export * from './keyed-topic.ts';
+export { confirmedReadsKey } from './options.ts';
 export type * from './types.ts';

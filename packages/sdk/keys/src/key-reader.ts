@@ -20,6 +20,8 @@ export type PageRange = Partial<
   Pick<ReadKeyRequest, 'startOffset' | 'endOffset' | 'backwards' | 'maxRecords' | 'maxWaitMs' | 'transaction'>
 >;
 
+type ReadMode = Pick<ReadKeyRequest, 'readUncommitted' | 'confirmLeader'>;
+
 /** A response, and the life of its positions. */
 export interface ReadPage extends ReadKeyResponse {
   readonly life: TopicLife;
@@ -42,7 +44,7 @@ export class KeyReader {
   readonly link: TopicLink;
   readonly guard: PositionGuard;
   readonly #partitioner: KeyedTopicOptions<unknown, Duration>['partitioner'];
-  readonly #readUncommitted: boolean;
+  readonly #mode: ReadMode;
   /** The partitions in which keys were last seen, the least recent one first. */
   readonly #located = new Map<string, number>();
   /** The start of each partition at its last warning. */
@@ -52,12 +54,12 @@ export class KeyReader {
     link: TopicLink,
     guard: PositionGuard,
     partitioner: KeyedTopicOptions<unknown, Duration>['partitioner'],
-    readUncommitted: boolean,
+    mode: ReadMode,
   ) {
     this.link = link;
     this.guard = guard;
     this.#partitioner = partitioner;
-    this.#readUncommitted = readUncommitted;
+    this.#mode = mode;
   }
 
   /** `rangeIn` is called for each attempt, because the topic may be replaced between two. */
@@ -70,7 +72,7 @@ export class KeyReader {
         backwards: false,
         maxRecords: 0,
         maxWaitMs: 0,
-        readUncommitted: this.#readUncommitted,
+        ...this.#mode,
         ...rangeIn(life),
       };
       const response = await this.link.send({

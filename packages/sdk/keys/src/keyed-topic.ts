@@ -31,6 +31,7 @@ import { KeyTurn } from './key-turn.ts';
 import {
   appendNames,
   checkAppend,
+  confirmedReadsKey,
   deduplicateMsOf,
   followNames,
   historyNames,
@@ -92,7 +93,10 @@ export class KeyedTopic<Value = unknown> {
     this.#link = new TopicLink(topic, connection, timeoutMs);
     const guard = new PositionGuard(topic, platform.logger, onAmbiguousPosition);
     this.#readsUncommitted = isolationLevel === 'read_uncommitted';
-    this.#reader = new KeyReader(this.#link, guard, partitioner, this.#readsUncommitted);
+    this.#reader = new KeyReader(this.#link, guard, partitioner, {
+      readUncommitted: this.#readsUncommitted,
+      ...(confirmedReadsKey in options && { confirmLeader: true }),
+    });
     this.#appender = new Appender(this.#link, guard);
   }
 

@@ -20,6 +20,9 @@ import type {
 } from './types.ts';
 
 const event = 'keys.option.unknown';
+/** An internal option of `KeyedTopic`: no read comes from a leader that has been replaced. It needs feature level 15. */
+export const confirmedReadsKey: unique symbol = Symbol('confirmedReads');
+
 export const optionNames: KnownOptions<KeyedTopicOptions<unknown>> = {
   event,
   of: 'new KeyedTopic',

@@ -8,12 +8,17 @@ export let cluster: Awaited<ReturnType<typeof startVirtual>>;
 export let admin: Admin;
 const clients: { close(timeoutMs?: number): Promise<void> }[] = [];
 
-function startVirtual(brokers: number, settings: Readonly<Record<string, string>>) {
-  return startCluster({ brokers, clock: 'virtual', settings: { 'offsets.topic.num.partitions': '2', ...settings } });
+function startVirtual(brokers: number, settings: Readonly<Record<string, string>>, seed: number) {
+  return startCluster({
+    brokers,
+    clock: 'virtual',
+    seed,
+    settings: { 'offsets.topic.num.partitions': '2', ...settings },
+  });
 }
 
-export async function start(brokers = 1, settings: Readonly<Record<string, string>> = {}): Promise<void> {
-  cluster = await startVirtual(brokers, settings);
+export async function start(brokers = 1, settings: Readonly<Record<string, string>> = {}, seed = 1): Promise<void> {
+  cluster = await startVirtual(brokers, settings, seed);
   admin = kept(new Admin(connection()));
 }
 

@@ -60,6 +60,8 @@ export class KeysService {
         const { indexed, waiters } = await this.#replicaFor(caller, 'read', target);
         const { partition } = indexed;
         if (request.startOffset > partition.log.endOffset) await this.#refuseFutureOffset(partition);
+        if (request.confirmsLeader === true && !(await this.#stillLeads(partition, partition.leaderEpoch)))
+          throw new KeyRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         const index = await indexed.caughtUp();
         const page = await this.#inTurn(index, () => readKey(index, request));
         if (page.records.length > 0 || clock.monotonicMs() >= untilMs || signal?.aborted === true)

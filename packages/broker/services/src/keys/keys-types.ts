@@ -23,6 +23,8 @@ export interface KeyPartition {
 
 export interface KeyReadRequest extends KeyRead {
   readonly maxWaitMs: number;
+  /** A leader that is cut off learns of its successor only after a few seconds. With this, it returns no page meanwhile. */
+  readonly confirmsLeader?: boolean | undefined;
 }
 
 export interface KeyFailure {

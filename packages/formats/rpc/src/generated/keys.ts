@@ -99,6 +99,11 @@ export interface ReadKeyRequest {
   readonly maxWaitMs: number;
   /** The records of this open transaction count as committed. */
   readonly transaction?: KeyTransaction | undefined;
+  /**
+   * The node first confirms with the metadata leader that it still leads the partition, so the page has every record that was acknowledged
+   * before the request. Nodes before feature level 15 ignore it.
+   */
+  readonly confirmLeader?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link ReadKeyRequest}. */
@@ -109,6 +114,10 @@ export const ReadKeyRequest: MessageCodec<ReadKeyRequest> = {
 };
 
 export function writeReadKeyRequest(writer: ProtoWriter, message: ReadKeyRequest): void {
+  if (message.confirmLeader !== undefined) {
+    writer.bool(message.confirmLeader);
+    writer.tag(88);
+  }
   if (message.transaction !== undefined) {
     const mark10 = writer.written;
     writeKeyTransaction(writer, message.transaction);
@@ -172,6 +181,7 @@ export function readReadKeyRequest(reader: ProtoReader): ReadKeyRequest {
   let readUncommitted: boolean = false;
   let maxWaitMs: number = 0;
   let transaction: KeyTransaction | undefined;
+  let confirmLeader: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -211,11 +221,14 @@ export function readReadKeyRequest(reader: ProtoReader): ReadKeyRequest {
         reader.leave(outer);
         break;
       }
+      case 88:
+        confirmLeader = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { correlationId, target, key, startOffset, endOffset, backwards, maxRecords, readUncommitted, maxWaitMs, transaction };
+  return { correlationId, target, key, startOffset, endOffset, backwards, maxRecords, readUncommitted, maxWaitMs, transaction, confirmLeader };
 }
 
 /** A transaction of the service Transactions. */

@@ -2,7 +2,7 @@
 import type { Admin, JobAdmin } from '@ottla/admin';
 import { doubledMs, journalTopicOf, nextTurn, wait } from '@ottla/base';
 import { type ClientOptions, type ClientPlatform, type Duration, OttlaClientError, serdes } from '@ottla/client-core';
-import { type Appended, KeyedTopic, type KeyRecord } from '@ottla/keys';
+import { type Appended, confirmedReadsKey, KeyedTopic, type KeyRecord } from '@ottla/keys';
 import type { Producer, Transaction } from '@ottla/producer';
 import { partitionCountAgeMsMax, stepValueBytesMax } from '../limits.ts';
 import type { EncodedMessage } from '../step-values.ts';
@@ -45,6 +45,8 @@ export class Journal {
       serde: serdes.string as never,
       partitioner: partitionOf,
       timeoutMs: parts.timeoutMs,
+      // After an outdated read, a worker would repeat a stored step, and a sender or a worker would miss the other's record.
+      ...{ [confirmedReadsKey]: true },
     });
   }
 
