@@ -245,7 +245,10 @@ const furtherParts = [
   suites('shares', 'applications/queues/share-java applications/queues/share-failover applications/queues/share-go', {
     needs: 'kafka go',
   }),
-  suites('queues', 'applications/queues/queue-crashes applications/queues/queue-delays'),
+  suites(
+    'queues',
+    'applications/queues/queue-crashes applications/queues/queue-delays applications/queues/step-crashes',
+  ),
   suites('single-attempts', 'applications/queues/single-attempts', { needs: 'nginx' }),
   suites('outbox', 'applications/outbox/outbox', { needs: 'databases' }),
   suites('beside-bullmq', 'applications/beside-bullmq/', { needs: 'redis', uses: waiting }),
