@@ -155,7 +155,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['embedded'],
     sizes: ['--pairs', '5'],
     needs: ['redis'],
-    seconds: 55,
+    seconds: 65,
   },
   {
     name: 'sdk',

@@ -11,8 +11,8 @@ import type { ApplicationCall, Backend } from './embedded-application.ts';
 import { fewQueues, measuresOf, pauseMs } from './small-application.ts';
 
 const sizes = {
-  usual: { warmJobs: 3_000, adds: 1_000, jobs: 60, counts: 20 },
-  quick: { warmJobs: 30, adds: 10, jobs: 3, counts: 1 },
+  usual: { warmJobs: 3_000, warmCounts: 200, warmAdds: 8_000, adds: 1_000, jobs: 60, counts: 20 },
+  quick: { warmJobs: 30, warmCounts: 1, warmAdds: 10, adds: 10, jobs: 3, counts: 1 },
 };
 const program = 'small-application/embedded-application.ts';
 
@@ -42,9 +42,12 @@ function withApplication<Result>(
   backend: Backend,
   use: (application: Program) => Promise<Result>,
 ): Promise<Result> {
-  const { warmJobs } = sizes[options.quick ? 'quick' : 'usual'];
+  const { warmJobs, warmCounts, warmAdds } = sizes[options.quick ? 'quick' : 'usual'];
   return withProgram(program, async (application) => {
     await application.call({ kind: 'open', backend, queues: fewQueues, warmJobs } satisfies ApplicationCall);
+    // V8 optimizes a function only after thousands of calls. The jobs above use other paths than adds without a worker.
+    await application.call({ kind: 'adds', count: warmAdds } satisfies ApplicationCall);
+    await application.call({ kind: 'countAll', count: warmCounts, pauseMs: 0 } satisfies ApplicationCall);
     return use(application);
   });
 }
