@@ -29,6 +29,7 @@ import { startScenario } from './scenarios/start.ts';
 import { tiersScenario } from './scenarios/tiers.ts';
 import { embeddedScenario } from './small-application/embedded.ts';
 import { smallApplicationScenario } from './small-application/small-application.ts';
+import { stepsScenario } from './steps/steps.ts';
 import { streamKeysScenario, streamsScenario } from './streams/streams.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { commitSdkScenario } from './versus/commit-sdk.ts';
@@ -61,6 +62,7 @@ const scenarios: readonly Scenario[] = [
   mirrorScenario,
   standbyScenario,
   queuesScenario,
+  stepsScenario,
   smallApplicationScenario,
   embeddedScenario,
   tiersScenario,

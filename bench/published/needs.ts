@@ -17,6 +17,7 @@ import { asError } from '../lib/as-error.ts';
 import { findFleet } from '../many-services/fleet.ts';
 import { findNats } from '../peers/nats-stream.ts';
 import type { Need } from '../report/sets.ts';
+import { installDbos } from '../steps/workflows.ts';
 import { findJavaClient } from '../versus/java-client.ts';
 import { findOpenLoop } from '../versus/open-loop-client.ts';
 
@@ -38,6 +39,7 @@ const finders: Readonly<Record<Need, () => Promise<Found<string>>>> = {
   mirrorMaker: () => findMirrorMaker(console.log),
   debezium: () => findDebezium(console.log),
   postgres: () => Promise.resolve(findPostgres()),
+  dbos: async () => ({ found: (await installDbos()).folder }),
   seaweedFs: findSeaweedFs,
 };
 

@@ -78,6 +78,22 @@ function jobs(label: string, row: string, redis: '' | 'synced ' = '', unit = 'jo
   };
 }
 
+function steps(peer: string): Comparison[] {
+  const rows = [
+    { label: 'runs of five steps, 100 at a time', row: 'runs of five steps', unit: 'runs/s' },
+    { label: 'time of one step', row: 'one step', unit: 'ms' },
+    { label: 'time of a run with 1,000 children', row: '1,000 children', unit: 'ms' },
+  ];
+  return rows.map(({ label, row, unit }) => ({
+    label: `${label}, beside ${peer}`,
+    scenario: 'steps',
+    unit,
+    ottla: measure(`${row}, Ottla`),
+    peer: measure(`${row}, ${peer}`),
+    ratio: measure(`${row}, Ottla to ${peer}`),
+  }));
+}
+
 function smallApplication(label: string, row: string, unit: string): Comparison {
   return {
     label,
@@ -335,6 +351,18 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
       jobs('adding on 50 connections', '50 adders with a connection each', 'synced '),
       jobs('time from an add to the handler', 'time from add to handler', 'synced ', 'ms'),
     ],
+  },
+  {
+    heading: 'Jobs with steps',
+    text: 'In BullMQ, each step is a job in a flow. Steps and children do no work, and return 100 bytes. Both servers sync each write. For times, lower is better.',
+    peerName: 'BullMQ',
+    rows: steps('BullMQ'),
+  },
+  {
+    heading: 'Workflows beside DBOS',
+    text: 'The same runs as workflows of DBOS, in the process that starts them. PostgreSQL syncs each commit.',
+    peerName: 'DBOS',
+    rows: steps('DBOS'),
   },
   {
     heading: 'A small application',

@@ -16,6 +16,7 @@ export type Need =
   | 'mirrorMaker'
   | 'debezium'
   | 'postgres'
+  | 'dbos'
   | 'seaweedFs';
 
 export interface PublishedSet {
@@ -140,6 +141,14 @@ export const publishedSets: readonly PublishedSet[] = [
     sizes: threePairs,
     needs: ['redis'],
     seconds: 151,
+  },
+  {
+    name: 'steps',
+    question: 'How fast are jobs with steps and with children?',
+    scenario: ['steps'],
+    sizes: threePairs,
+    needs: ['redis', 'postgres', 'dbos'],
+    seconds: 80,
   },
   {
     name: 'small-application',

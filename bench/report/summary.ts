@@ -31,7 +31,7 @@ export function summaryPage(sections: readonly Section[]): string {
   const used = [...new Set(allRows(sections).map(({ section }) => section))];
   return page([
     '# Performance',
-    `This page compares Ottla with ${distinct(used.map(({ peer }) => peer))}, on ${distinct(used.map(({ machine }) => machine.replace(/, v[\d.]+$/, '')))}. ` +
+    `This page compares Ottla with ${distinct(used.flatMap(({ peer }) => peer?.split(' and ')))}, on ${distinct(used.map(({ machine }) => machine.replace(/, v[\d.]+$/, '')))}. ` +
       'The first number of the machine counts its cores. The [list of all sets](#all-sets) has the Node version of each, and also leads to figures of the SDK, a standby, sizing and tiered storage.',
     '## Method',
     method,
