@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 import { clientLlmsText } from './documents/llms.mjs';
 import { writeBundle } from './package-bundle.mjs';
+import { nativeCodecs } from './package-traces.mjs';
 import { npm, root, run } from './run.mjs';
 
 const leftOut = ['index', 'streams', 'connect'];
@@ -15,8 +16,6 @@ const entries = Object.keys(entryPoints).filter((file) => 'name' in entryPoints[
 
 /** The build fails if the clients import another package. */
 const imported = ['@bufbuild/protobuf', '@grpc/grpc-js', 're2js', 'yaml'];
-/** These are loaded by name at their first use, which the build does not see. */
-const native = ['@node-rs/crc32', '@toondepauw/node-zstd', 'lz4-napi', 'snappy'];
 const peers = ['@nestjs/common', '@nestjs/core', '@opentelemetry/api'];
 
 const [destination = root, ...excess] = process.argv.slice(2);
@@ -63,7 +62,8 @@ function clientManifest(whole) {
     repository: whole.repository,
     typesVersions: { '*': pick(whole.typesVersions['*'], entries) },
     exports: { '.': exported['./client'], ...exported, './package.json': './package.json' },
-    dependencies: pick(whole.dependencies, [...imported, ...native]),
+    imports: whole.imports,
+    dependencies: pick(whole.dependencies, [...imported, ...nativeCodecs]),
     peerDependencies: pick(whole.peerDependencies, peers),
     peerDependenciesMeta: pick(whole.peerDependenciesMeta, peers),
   };

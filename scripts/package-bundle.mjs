@@ -4,6 +4,7 @@ import { isBuiltin } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { writeCommonJs } from './package-commonjs.mjs';
 import { directImports } from './package-direct-imports.mjs';
+import { writeTraces } from './package-traces.mjs';
 import { writePackageTypes } from './package-types.mjs';
 import { root } from './run.mjs';
 
@@ -47,6 +48,7 @@ export async function writeBundle(distribution, entryPoints, manifest) {
   copyFileSync(join(root, 'scripts/package/grpc.cjs'), join(distribution, 'grpc.cjs'));
   await writePackageTypes(join(distribution, 'types'), entryPoints);
   await writeCommonJs(distribution, entryPoints, metafile);
+  writeTraces(distribution, metafile);
   removeDocComments(distribution);
   return true;
 }

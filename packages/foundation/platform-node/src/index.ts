@@ -2,6 +2,7 @@ export * from './bytes/node-byte-network.ts';
 export * from './cgroups.ts';
 export * from './checksum/node-crc32c.ts';
 export * from './clock.ts';
+export { missingNativeModules } from './compression/native-module.ts';
 export * from './compression/node-compression.ts';
 export * from './files/node-file-system.ts';
 export * from './files/system-calls.ts';

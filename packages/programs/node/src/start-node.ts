@@ -39,6 +39,7 @@ import { HttpSecurity } from './http/http-security.ts';
 import { mountPointKey } from './http/mount/mount-point.ts';
 import { joinedSettings } from './joined-settings.ts';
 import { createMemoryDisk, type MemoryDisk } from './memory-disk.ts';
+import { warnOfMissingFiles } from './missing-files.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
 import { explainedToApplication, takeDataDirectoryWhenFree } from './node/data-directory.ts';
@@ -129,6 +130,11 @@ export interface Node {
    * syncs, closes. May be called more than once.
    */
   stop(): Promise<void>;
+  /**
+   * Says that `stop` will follow, so that a new node in the same directory waits instead of failing. Call it if your shutdown has
+   * slow steps before `stop`.
+   */
+  announceStop?(): void;
   /** Same as `stop`, for `await using node = await startNode(…)`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -138,6 +144,7 @@ export async function startNode(options: StartNodeOptions): Promise<Node> {
   checkOptions(options);
   const plain = withPlainSettings(options);
   await checkRealTimers();
+  await warnOfMissingFiles();
   const start = (defaults: readonly SettingSource[]): Promise<Node> =>
     startNodeWith(resolveNodeSettings([sourceOf(plain), ...defaults]), {
       memory: options.memory === true,
@@ -372,6 +379,7 @@ async function handleOf(
       return clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options });
     },
     stop: stopOnce,
+    announceStop: () => context.lock.markStopping?.(),
     [Symbol.asyncDispose]: stopOnce,
   };
   return Object.assign(handle, { [mountPointKey]: state.httpApi });

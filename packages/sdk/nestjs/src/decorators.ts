@@ -28,6 +28,9 @@ const declared = weakMapOfAllCopies<object, Declarations>('nestDeclarations');
 /** `@Inject(JOB_REF)` gives the job to a request-scoped provider. */
 export const JOB_REF: string = REQUEST;
 
+/** `@Inject(NODE_REF)` gives the `node` of `QueueModule.forRoot`, for example to mount its console. */
+export const NODE_REF: string = 'OttlaNode';
+
 /** The token of a registered queue, for `inject`, `app.get` and `overrideProvider`. */
 export function getQueueToken(name: string): string {
   return `OttlaQueue_${textArgument('the name of the queue', name)}`;

@@ -2,6 +2,7 @@ export {
   getQueueToken,
   InjectQueue,
   JOB_REF,
+  NODE_REF,
   OnQueueEvent,
   OnWorkerEvent,
   Processor,

@@ -45,7 +45,9 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
 
   /** Event methods use other providers too, so the shutdown waits for them within the same time. */
   async onModuleDestroy(): Promise<void> {
-    const { closeTimeoutMs, defaults } = this.#registry;
+    const { closeTimeoutMs, defaults, node } = this.#registry;
+    // `nest start --watch` starts the next process while the jobs of this one are still running.
+    node?.announceStop?.();
     const { clock, timers } = platformOf(defaults);
     const deadlineMs = clock.monotonicMs() + closeTimeoutMs;
     await Promise.all(this.#workers.map((worker) => worker.close(closeTimeoutMs)));

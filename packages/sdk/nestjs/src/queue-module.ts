@@ -3,7 +3,7 @@ import { type DynamicModule, type FactoryProvider, Global, Module, type ModuleMe
 import { ModuleRef, ModulesContainer } from '@nestjs/core';
 import { Client } from '@ottla/client';
 import { type Duration, InvalidOptionError } from '@ottla/client-core';
-import { getQueueToken } from './decorators.ts';
+import { getQueueToken, NODE_REF } from './decorators.ts';
 import { ProcessorRunner } from './processor-runner.ts';
 import { type QueueModuleOptions, QueueRegistry, type RegisterQueueOptions } from './queue-registry.ts';
 
@@ -100,8 +100,9 @@ Module({
       useFactory: createRegistry,
     },
     { provide: Client, inject: [QueueRegistry], useFactory: ({ client }: QueueRegistry) => client },
+    { provide: NODE_REF, inject: [QueueRegistry], useFactory: ({ node }: QueueRegistry) => node },
   ],
-  exports: [QueueRegistry, Client],
+  exports: [QueueRegistry, Client, NODE_REF],
 })(QueueRegistryModule);
 
 function createRegistry(

@@ -17,6 +17,7 @@ import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
 /** The part of a `Node` from `startNode` that the module uses. */
 export interface OwnedNode {
   connect(): Promise<Client>;
+  announceStop?(): void;
   stop(): Promise<void>;
 }
 
@@ -62,7 +63,7 @@ export class QueueRegistry implements OnApplicationShutdown {
   readonly closeTimeoutMs: number;
   readonly defaults: QueueOptions<Duration>;
   readonly client: Client;
-  readonly #node: OwnedNode | undefined;
+  readonly node: OwnedNode | undefined;
   readonly #queues = new Map<string, { readonly queue: AnyQueue; readonly options: RegisterQueueOptions<Duration> }>();
 
   /** Nest calls no hooks after a failed start, so a failure here stops the node. */
@@ -94,7 +95,7 @@ export class QueueRegistry implements OnApplicationShutdown {
     this.hasWorkers = flagOption('workers', workers);
     this.closeTimeoutMs = durationOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
     this.defaults = defaults;
-    this.#node = node;
+    this.node = node;
     const common = Object.entries(withClientDefaults(defaults)).filter(
       ([name]) => name in clientOptionNames.names || name in writeLimitNames,
     );
@@ -121,7 +122,7 @@ export class QueueRegistry implements OnApplicationShutdown {
     await this.client
       .close(this.closeTimeoutMs)
       .finally(() => Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs))))
-      .finally(() => this.#node?.stop());
+      .finally(() => this.node?.stop());
   }
 
   /** A queue with an address or login of its own cannot share the connections. */

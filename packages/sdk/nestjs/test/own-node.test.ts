@@ -4,7 +4,7 @@ import { NestFactory } from '@nestjs/core';
 import { startNode } from '@ottla/node';
 import type { Job, Queue } from '@ottla/queue';
 import { expect, test } from 'vitest';
-import { getQueueToken, Processor, QueueModule, type QueueModuleOptions, WorkerHost } from '../src/index.ts';
+import { getQueueToken, NODE_REF, Processor, QueueModule, type QueueModuleOptions, WorkerHost } from '../src/index.ts';
 
 function boot(options: QueueModuleOptions, providers: Provider[] = []): Promise<INestApplicationContext> {
   @Module({ imports: [QueueModule.forRoot(options), QueueModule.registerQueue({ name: 'jobs' })], providers })
@@ -30,6 +30,7 @@ test('the module runs jobs on its node, and stops the node after the last hook h
   const queue = app.get<Queue<number>>(getQueueToken('jobs'));
 
   expect(await queue.result(await queue.add(21))).toBe(42);
+  expect(app.get(NODE_REF)).toBe(node);
   await app.close();
 
   expect(added).toHaveLength(1);

@@ -15,8 +15,22 @@ export function lazily<Value>(make: () => Value): () => Value {
   };
 }
 
+const nativeModules = ['@node-rs/crc32', '@toondepauw/node-zstd', 'lz4-napi', 'snappy'] as const;
+
+/** The native modules that are not installed. It loads none. */
+export function missingNativeModules(): string[] {
+  return nativeModules.filter((name) => {
+    try {
+      require.resolve(name);
+      return false;
+    } catch {
+      return true;
+    }
+  });
+}
+
 /** Loads a native module. Throws a `CompressionError` (`unsupported`) if the module has no binary for this machine. */
-export function requireNative(name: string): unknown {
+export function requireNative(name: (typeof nativeModules)[number]): unknown {
   try {
     return require(name);
   } catch (thrown) {
