@@ -92,6 +92,15 @@ async function linksOf(send: Send, target: string): Promise<string[]> {
   return [...page.matchAll(/(?:src|href)="(.*?)"/g)].map(([, link = '']) => new URL(link, origin + target).pathname);
 }
 
+test('a Response has no compressed body, because Next.js would remove its Content-Encoding', async () => {
+  const send = await asFetch(admitAll);
+  const icon = (await linksOf(send, path)).find((link) => link.endsWith('.svg')) ?? '';
+
+  const response = await send(icon, { headers: { 'accept-encoding': 'gzip' } });
+
+  expect(await response.text()).toContain('<svg');
+});
+
 describe.each([
   ['consoleHandler', inServer],
   ['consoleFetchHandler', asFetch],

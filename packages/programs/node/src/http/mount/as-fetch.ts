@@ -12,7 +12,8 @@ export function serveAsFetch<AppRequest extends Request>(
     if (url === undefined) return outside(mount.path ?? '', pathname);
     if (request.bodyUsed) return bodyIsGone();
     const { method, body, signal } = request;
-    const headers = { host, ...Object.fromEntries(request.headers) };
+    // Next.js removes `Content-Encoding` from a response, so a browser would get compressed scripts as text.
+    const headers = { host, ...Object.fromEntries(request.headers), 'accept-encoding': 'identity' };
     return { method, url, headers, body: body ?? [], linkPrefix: linkPrefixOf(pathname), signal };
   });
 }
