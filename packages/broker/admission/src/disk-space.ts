@@ -91,7 +91,8 @@ export class DiskSpace {
     const isShort = this.#freeBytes >= 0 && this.#freeBytes < neededBytes;
     this.#refusal = isShort
       ? `the volume of ${logDirectory} has ${inMebibytes(this.#freeBytes)} MiB free, and writes need ${inMebibytes(neededBytes)} MiB: ` +
-        'delete records or topics, shorten the retention, or enlarge the volume'
+        'delete records or topics, shorten the retention, or enlarge the volume. ' +
+        "Finished jobs stay on disk for seven days, unless their queue has an option such as keep: { completed: '10m' }"
       : undefined;
     if (isShort === wasRefusing) return;
     this.#options.changed();

@@ -23,6 +23,7 @@ test('with too little free space, clients can read and delete, but not write', a
 
   expect(refused.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   expect(refused.errorMessage).toMatch(/^the volume of \/data.* has 0.4 MiB free, and writes need 0.5 MiB: delete/);
+  expect(refused.errorMessage).toContain('keep: { completed');
   expect(read.responses[0]?.partitions[0]?.records?.length).toBeGreaterThan(0);
   expect(deleted[0]?.error).toBe(ErrorCode.NONE);
   expect(node.logger.events.some(({ event }) => event === 'disk.space.low')).toBe(true);

@@ -20,3 +20,15 @@ test.each([
   expect(await leader.platform.time.settle(sending)).toMatchObject(expected);
   expect(leader.logs).toEqual([['a']]);
 });
+
+test('a batch that fails because another one has given up names the last response that it got', async () => {
+  const leader = new VirtualLeader(2);
+  await leader.listen();
+  leader.batchOutcome = () => ErrorCode.KAFKA_STORAGE_ERROR;
+  const producer = new Producer({ bootstrapServers: `n:${leader.port}`, platform: leader.platform });
+
+  const sending = [0, 1].map((partition) => producer.send({ topic: 't', partition, value: 'a' }).catch(String));
+
+  const named: unknown = expect.stringContaining('scripted');
+  expect(await leader.platform.time.settle(Promise.all(sending))).toEqual([named, named]);
+});

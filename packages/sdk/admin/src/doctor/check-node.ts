@@ -101,7 +101,7 @@ function checkSpace(node: number, { disk }: NodeExamination): Finding {
   const found = `${inGibibytes(freeBytes)} of ${inGibibytes(volumeBytes)} GiB at ${directory}`;
   if (freeBytes >= 2 * minFreeBytes) return fine(check, node, found);
   const remedy =
-    'delete records or topics (admin.deleteRecords, ottla topic delete), shorten the retention, delete files of other programs, or enlarge the volume';
+    'delete records or topics (admin.deleteRecords, ottla topic delete), shorten the retention (for a queue, with keep.completed), delete files of other programs, or enlarge the volume';
   const isShort = freeBytes < minFreeBytes;
   const effect = isShort ? 'clients cannot write' : `below ${inGibibytes(minFreeBytes)} GiB clients cannot write`;
   return { level: isShort ? 'problem' : 'warning', check, node, found: `${found}; ${effect}`, remedy };

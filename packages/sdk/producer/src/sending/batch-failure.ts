@@ -14,8 +14,8 @@ import {
 } from '@ottla/client-core';
 import type { PendingBatch } from '../batching/pending-batch.ts';
 
-export function lostAnswer(): Failure {
-  return { kind: 'call', error: new RpcError('internal', 'the response is incomplete'), sent: true };
+export function lostAnswer(reason = 'the response is incomplete'): Failure {
+  return { kind: 'call', error: new RpcError('internal', reason), sent: true };
 }
 
 export function place(batch: PendingBatch): { readonly topic: string; readonly partition: number } {

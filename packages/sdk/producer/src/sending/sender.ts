@@ -381,7 +381,9 @@ export class Sender {
     batch.producer = undefined;
     if (!batch.mayHaveTakenEffect) return;
     const reason = 'a response was lost, and the producer had to start a new epoch';
-    this.#fail(queue, batch, failureError(lostAnswer(), reason, { ...place(batch), outcome: 'unknown' }));
+    // When a full disk makes one batch fail, those behind it end here, and must name the disk too.
+    const failure = lostAnswer(batch.lastFailure?.reason);
+    this.#fail(queue, batch, failureError(failure, reason, { ...place(batch), outcome: 'unknown' }));
   }
 
   #failAll(error: OttlaClientError): void {
