@@ -24,7 +24,7 @@ export default {
         ...[/^@ottla\//, /hono/, '@peculiar/x509', 'cron-parser', 'level', 'lmdb', 'pino', 're2js'],
         ...[/^csv-/, 'hyparquet-writer', 'openid-client', 'pg-copy-streams', /^react(-dom)?$/, '@tanstack/react-query'],
       ],
-      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', 'examples/**/*.ts'],
+      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', 'examples/**/*.ts', '!examples/frameworks/**'],
       project: ['scripts/**/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/**/*.ts'],
     },
     'packages/*/*': { project },

@@ -256,6 +256,7 @@ const furtherParts = [
   suites('transfers', 'applications/keys/transfers applications/keys/transfers-upgrade', { needs: 'releases' }),
   suites('combinations', 'applications/combinations/', { needs: 'releases databases', uses: waiting }),
   suites('nestjs', 'applications/nestjs/'),
+  suites('frameworks', 'applications/frameworks/', { needs: 'browser' }),
   suites('nextjs', 'applications/nextjs/', { needs: 'databases' }),
   ...['wine', 'qemu'].map((name) => suites(name, `deploy/platforms/${name}`, { needs: name, uses: computing })),
   underWindowsRules(),

@@ -99,11 +99,11 @@ function samplesOf(page: string): Sample[] {
 }
 
 /**
- * Vitest runs samples that are tests, and end-to-end suites those that need PostgreSQL or Next.js. Commands run if all of them are
+ * Vitest runs samples that are tests, and end-to-end suites those that need PostgreSQL or a framework. Commands run if all of them are
  * clients of one node, and a POSIX shell exists.
  */
 function isRunHere({ language, file, code }: Sample): boolean {
-  if (file.startsWith('examples/nextjs/')) return false;
+  if (/^examples\/(nextjs|frameworks)\//.test(file)) return false;
   if (language === 'ts') return !file.endsWith('.test.ts') && !code.includes("from 'pg'");
   // An indented line continues a command, unless it follows a pipe and so starts another one.
   const lines = code
