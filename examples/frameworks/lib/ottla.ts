@@ -1,8 +1,11 @@
+import { isAbsolute } from 'node:path';
 import { type Client, type Node, startNode } from 'ottla';
 
 async function start(): Promise<{ node: Node; client: Client }> {
-  const dataDir = process.env.NODE_ENV === 'development' ? 'ottla-data' : process.env.DATA_DIR;
-  if (!dataDir) throw new Error('set DATA_DIR to an absolute path outside the build');
+  const isDevelopment = process.env.NODE_ENV === 'development';
+  const dataDir = isDevelopment ? 'ottla-data' : process.env.DATA_DIR;
+  if (!dataDir || (!isDevelopment && !isAbsolute(dataDir)))
+    throw new Error('set DATA_DIR to an absolute path outside the build');
   const node = await startNode({ dataDir });
   void node.failed.then(exit);
   return { node, client: await node.connect() };
