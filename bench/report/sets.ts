@@ -108,7 +108,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: [...oneNode, 'isolation'],
     sizes: threePairs,
     needs: ['kafka'],
-    seconds: 214,
+    seconds: 182,
   },
   {
     name: 'isolation',
@@ -148,7 +148,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['steps'],
     sizes: threePairs,
     needs: ['redis', 'postgres', 'dbos'],
-    seconds: 80,
+    seconds: 90,
   },
   {
     name: 'small-application',
