@@ -431,6 +431,9 @@ function platformFor(
 const optionNames = ['dataDir', 'memory', 'ports', 'host', 'settings', 'security', 'logger', 'apply'];
 
 function checkOptions(options: StartNodeOptions): void {
+  // A caller in JavaScript may pass nothing, or only a path.
+  if (typeof options !== 'object' || (options as unknown) === null)
+    throw new NodeError('invalidSettings', "startNode needs options, for example { dataDir: 'ottla-data' }");
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
   if (unknown !== undefined) {
     throw new NodeError(

@@ -71,14 +71,16 @@ const defaultBackoff = resolveBackoff({});
 
 export function stepCall(name: string, run: StepCall['run'], options?: StepOptions): StepCall {
   if (typeof run !== 'function')
-    throw new InvalidOptionError('it needs a function, as in job.step(name, () => fetch(url)), and no promise');
+    throw new InvalidOptionError('it needs a function, as in job.step(name, () => sendEmail(to)), and no promise');
   const { attempts = 3, backoff } = optionsOf('step', options, { attempts: true, backoff: true });
   const settings = backoff === undefined ? defaultBackoff : resolveBackoff(backoff);
   return { kind: 'step', name, run, attempts: Number(checkAttempts(attempts)), backoff: settings };
 }
 
 export function sleepCall(name: string, duration: Duration | Date, nowMs: number): Call {
-  const time = (duration as Partial<Date> | undefined)?.getTime?.();
+  // A `Date` that a step has returned comes back as its JSON.
+  const date = typeof duration === 'string' && /^\d{4}-\d\d-\d\dT.*Z$/.test(duration) ? new Date(duration) : duration;
+  const time = (date as Partial<Date> | undefined)?.getTime?.();
   const untilMs = nowMs + delayMsOf('its duration', time === undefined ? (duration as Duration) : time - nowMs);
   return { kind: 'sleep', name, signals: undefined, untilMs };
 }
@@ -157,7 +159,7 @@ function moveOfChildren(state: RunState, { name, kind, allSettled }: ChildrenCal
   const [first] = failed;
   if (first === undefined) return done;
   const others = failed.length > 1 ? ` (${failed.length} of ${outcomes.length} children have failed)` : '';
-  const message = `job ${children?.ids[first]} of ${children?.queue}: ${outcomes[first]?.error}${others}`;
+  const message = `job ${children?.ids[first]} of ${children?.queue}: ${outcomes[first]?.error}${others}; redrive that job before its parent`;
   return { ...done, error: { name: 'JobFailedError', message } };
 }
 

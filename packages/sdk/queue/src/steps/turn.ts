@@ -15,6 +15,7 @@ import {
   SerializationError,
   StepFailedError,
   type Tracing,
+  warnOnce,
 } from '@ottla/client-core';
 import type { HeldJob } from '../held-job.ts';
 import { isLocked } from '../job-phase.ts';
@@ -36,7 +37,7 @@ import {
   waitForCall,
 } from './calls.ts';
 import { addChildren, findSilentChildren } from './children.ts';
-import { OpenWaits } from './open-waits.ts';
+import { OpenCalls } from './open-calls.ts';
 import type { RunLog } from './run-log.ts';
 import type { Outcome } from './run-state.ts';
 
@@ -76,7 +77,7 @@ export class Turn {
   /** The calls with an outcome, the next one last. The handler gets an outcome only when it is stored. */
   readonly #ready: (Pending & Outcome & { readonly stored: Promise<void> | undefined })[] = [];
   readonly #waiting = new Map<Pending, Wait>();
-  readonly #openWaits = new OpenWaits();
+  readonly #openCalls = new OpenCalls();
   /** Whether the synchronous start of a step's function is running. */
   #isInStep = false;
   /** The number of calls that run, read or write. */
@@ -114,7 +115,10 @@ export class Turn {
   async run(handler: () => unknown): Promise<Ending> {
     const { platform, log } = this.#parts;
     const handling = new Promise((resolve) => resolve(handler())).then(
-      (result) => this.#end({ result }),
+      (result) => {
+        this.#warnOfOpenCalls();
+        this.#end({ result });
+      },
       (thrown: unknown) => this.#end({ thrown }),
     );
     detach(platform.timers, handling);
@@ -145,13 +149,24 @@ export class Turn {
     const next = this.#ready.pop();
     await next?.stored;
     if (next === undefined || (this.#ending as Ending | undefined) !== undefined) return;
-    this.#openWaits.end(next.call);
+    this.#openCalls.end(next.call);
     try {
       next.resolve(resultOf(this.#parts.log.state, next.call, next.entry));
     } catch (error) {
       this.#unanswered.add(next.call.name);
       next.reject(error);
     }
+  }
+
+  /** A forgotten `await` would otherwise complete the job without its retries, waits and further steps, and without a word. */
+  #warnOfOpenCalls(): void {
+    const { platform, queue, job } = this.#parts;
+    const name = this.#openCalls.first;
+    if (name === undefined || this.#ending !== undefined) return;
+    warnOnce(platform.logger, 'queue.step.not_awaited', queue, () => ({
+      queue,
+      advice: `the handler of job ${job.id} returned before its call ${name} had ended, so nothing after that call runs; await each call, unless it has lost a Promise.race`,
+    }));
   }
 
   #end(ending: Ending): void {
@@ -195,7 +210,7 @@ export class Turn {
       throw new InvalidOptionError(
         `it calls ${kind}, but the job has stored it as ${storedKind}; give it another name`,
       );
-    this.#openWaits.begin(pending.call);
+    this.#openCalls.begin(pending.call);
     if (outcome === undefined) this.#advance(pending);
     else this.#offer(pending, outcome);
   }

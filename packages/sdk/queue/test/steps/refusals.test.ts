@@ -1,6 +1,18 @@
+import { silentLogger } from '@ottla/base';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Queue, type StepJob, StepQueue } from '../../src/index.ts';
-import { admin, advance, connection, endOffset, kept, queueOf, setConfig, settle, stop } from '../virtual-queues.ts';
+import {
+  admin,
+  advance,
+  connection,
+  endOffset,
+  kept,
+  nowMs,
+  queueOf,
+  setConfig,
+  settle,
+  stop,
+} from '../virtual-queues.ts';
 import { begin, range, run, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
 beforeEach(() => startWithSteps());
@@ -66,6 +78,25 @@ test('a wait is refused if one that has lost a race would take its signal', asyn
   });
 
   await expect(run(queue, '')).rejects.toThrow('the earlier call approved still waits for the signal approved');
+});
+
+test('a handler that returns before one of its calls has ended gets a warning', async () => {
+  const warnings: unknown[] = [];
+  const logger = { ...silentLogger, warn: (...event: unknown[]) => void warnings.push(event) };
+  const { queue } = working(
+    async (job) => {
+      await job.sleep('until', await job.step('time', () => new Date(nowMs() + 2_000)));
+      if (job.data === 'forgets') void job.waitFor('approved');
+    },
+    { logger },
+  );
+
+  await run(queue, 'awaits');
+  expect(warnings).toEqual([]);
+  await run(queue, 'forgets');
+
+  const advice = expect.stringContaining('before its call approved had ended') as string;
+  expect(warnings).toEqual([['queue.step.not_awaited', { queue: 'runs', advice }]]);
 });
 
 test('a call at the start of a step fails that step, and holds no worker', async () => {
