@@ -18,6 +18,12 @@ const server = createServer((_request, response) => {
   );
 });
 
+function shutDown(): void {
+  node.announceStop?.();
+  server.close(() => void node.stop());
+  // A response that never ends, such as an event stream, would keep the server open.
+  setTimeout(() => server.closeAllConnections(), 5000).unref();
+}
 // Not `once`: under a file watcher, Ctrl-C arrives twice, and the second signal would end the process.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => server.close(() => void node.stop()));
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, shutDown);
 server.listen(3000, () => console.log(`console: http://127.0.0.1:${node.ports.http}/`));

@@ -15,6 +15,8 @@ export async function startWorkers(): Promise<void> {
   emails.work((job) => sendEmail(job.data));
   await emails.schedule('digest', { cron: '0 7 * * *' }, 'team@example.com');
 
+  const admin = await client.admin();
+  await admin.createTopics([{ name: 'visits' }], { ifNotExists: true });
   const visits = await client.consumer({
     groupId: 'statistics',
     autoOffsetReset: 'earliest',

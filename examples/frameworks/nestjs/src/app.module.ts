@@ -19,6 +19,8 @@ class Background {
 
   async onApplicationBootstrap(): Promise<void> {
     await this.emails.schedule('digest', { cron: '0 7 * * *' }, 'team@example.com');
+    const admin = await this.client.admin();
+    await admin.createTopics([{ name: 'visits' }], { ifNotExists: true });
     const visits = await this.client.consumer({
       groupId: 'statistics',
       autoOffsetReset: 'earliest',

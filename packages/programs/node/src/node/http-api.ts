@@ -95,7 +95,8 @@ export class HttpApi implements MountPoint {
   }
 
   admitFailed(error: unknown): void {
-    this.#log.warn('admit', 'console.admit.failed', { reason: messageOf(error) });
+    const reason = messageOf(error);
+    this.#log.warn(`admit ${reason}`, 'console.admit.failed', { reason });
   }
 
   /** A supervisor has the connection, and calls this and the next three methods in place of `answer`. */

@@ -130,6 +130,7 @@ describe.each([
     }
 
     expect(warnings).toContainEqual(['console.admit.failed', { reason: 'the secret session store is down' }]);
+    expect(warnings).toContainEqual(['console.admit.failed', { reason: expect.stringContaining('true or false') }]);
     expect((await (await mount(async () => true))(`${path}/api/v1/topics`)).status).toBe(200);
   });
 

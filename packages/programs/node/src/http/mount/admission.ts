@@ -10,7 +10,11 @@ export async function answerIfAdmitted<AppRequest>(
 ): Promise<Response> {
   // Not 401, for which the console would show the node's login form.
   try {
-    if ((await admit(request)) !== true)
+    const answer: unknown = await admit(request);
+    // For a user object or a cookie, the other message would send a user who is logged in to the login.
+    if (answer && answer !== true)
+      throw new TypeError(`admit must return true or false, and has returned a value of type ${typeof answer}`);
+    if (answer !== true)
       return refusal(403, 'FORBIDDEN', 'log in to the application as a user who may use the console');
   } catch (error) {
     point.admitFailed(error);
