@@ -203,6 +203,7 @@ const tour = {
   'queues/emails?state=completed': /messageId/,
   'queues/emails?state=dead': 'is not an address',
   'queues/emails/configs': 'backoff.delay',
+  'queues/refunds?job=order-1002': 'the signal approved',
   schedules: 'daily-offers',
   schemas: 'AVRO',
   'schemas/orders-value?compare=1': '"city"',

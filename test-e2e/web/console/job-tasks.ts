@@ -1,7 +1,7 @@
 /** The lists of jobs in the console, and the options of schedules. These tasks need no earlier ones. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { type Job, Queue, RejectJobError } from '@ottla/queue';
+import { type Job, journalTopicConfigs, Queue, RejectJobError, StepQueue } from '@ottla/queue';
 import { until } from './browser.ts';
 import { markup, type Scene, type Tasks } from './stage.ts';
 
@@ -21,6 +21,37 @@ export const jobTasks: Tasks = {
     } finally {
       await queue.close(0);
     }
+  },
+
+  'a job shows its steps and what it waits for': async ({ visitor, admin, client, inspect }) => {
+    await admin.createTopics([
+      { name: 'returns', replicationFactor: 2 },
+      { name: 'returns.steps', replicationFactor: 2, configs: journalTopicConfigs },
+      { name: 'dlq.returns', replicationFactor: 2, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
+    ]);
+    await using queue = new StepQueue<string>('returns', client);
+    queue.work(async (job) => {
+      await job.step(markup, () => ({ label: '<b>R-7</b>' }));
+      await job.step('insure', () => Promise.reject(new RejectJobError(markup))).catch(() => undefined);
+      await job.waitFor('approved', { signals: ['<i>yes</i>'], timeout: '3d' });
+    });
+    const id = await queue.add('kettle');
+    await until('the wait', async () => (await queue.getJob(id))?.waitsInSteps, 'the signal <i>yes</i>');
+
+    await visitor.open(`queues/returns?job=${id}`);
+
+    await visitor.seesRows('steps', [0, 1], [`${markup} completed`, 'insure failed', 'approved waiting']);
+    for (const text of ['the signal <i>yes</i>', '<b>R-7</b>']) await visitor.sees(text);
+    assert.equal(await visitor.page.locator(':is(main, dialog) :is(img, b, i)').count(), 0);
+    await inspect('steps of a job');
+    await visitor.press('Close');
+    await queue.close();
+    await visitor.submit('Delete queue', { 'Type returns to confirm': 'returns' }, 'Deleted queue returns.');
+    await until(
+      'the journal',
+      async () => (await admin.listTopics()).some(({ name }) => name === 'returns.steps'),
+      false,
+    );
   },
 
   'a queue is deleted with its topic': async ({ visitor, admin }) => {

@@ -1,5 +1,5 @@
 /** Values of configs between the form that people write (`7d`) and the canonical form (`604800000`). */
-import { formatSetting, parseTypedSetting, type SettingDeclaration } from '@ottla/base';
+import { formatSetting, parseTypedSetting, queueOptionTable, type SettingDeclaration } from '@ottla/base';
 import { brokerConfigsByName, groupConfigsByName, topicConfigsByName } from '@ottla/metadata-core';
 import type { Values } from './model.ts';
 
@@ -13,6 +13,7 @@ export const declarations: Readonly<Record<ConfigOwner, ReadonlyMap<string, Sett
 
 export const keyIndexConfig = 'key.index.enable';
 export const deadLetterConfig = 'errors.deadletterqueue.topic.name';
+export const stepsConfig: string = queueOptionTable.hasSteps.config;
 export const takesDeadLettersConfig = 'errors.deadletterqueue.group.enable';
 
 /** The configs with which `ottla/queue` creates its two topics. A test compares them. */

@@ -14,6 +14,7 @@ import {
   isTemporary,
   limitText,
   queueTopicConfigs,
+  stepsConfig,
 } from './configs.ts';
 import { type QueueState, type Section, sections, type Values } from './model.ts';
 import { aclKey, aclOwner, isInScope, quotaKey, quotaOwner, scheduleName } from './names.ts';
@@ -131,7 +132,11 @@ async function exportQueues(admin: Admin, queues: readonly QueueState[]): Promis
     const topics = queues.filter(({ group }) => group === name).map(({ topic }) => topic);
     return {
       topic: topics.length === 1 ? topics[0] : topics,
-      ...configsEntry('group', configs, groupConfigsOf(name).defaults),
+      ...configsEntry(
+        'group',
+        configs,
+        groupConfigsOf(name, configs[stepsConfig] === 'true' ? { steps: true } : {}).defaults,
+      ),
     };
   });
 }

@@ -30,3 +30,5 @@ export const permissionsRefreshMs = 30_000;
 export const sortedRefreshMs = 10_000;
 /** Pairs of lines that a comparison tries. Above: all lines between the common start and end count as changed. */
 export const diffPairsMax = 4_000_000;
+/** The children of a step that get a link. The others are only counted. */
+export const linkedChildrenMax = 10;

@@ -89,3 +89,5 @@ export const connectAnswerMsMax = 60_000;
 export const connectProbeMsMax = 3_000;
 /** Milliseconds for which requests go to the same Connect worker, while it answers. Then the workers are tried again. */
 export const connectWorkerKeptMs = 60_000;
+/** Characters of the results of a job's steps in one response. A result that does not fit is left out, and its step says so. */
+export const stepResultCharsMax = 250_000;

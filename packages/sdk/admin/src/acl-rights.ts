@@ -1,4 +1,5 @@
-import { deadLetterTopicOf } from '@ottla/base';
+import { deadLetterTopicOf, journalTopicOf } from '@ottla/base';
+import { InvalidOptionError } from '@ottla/client-core';
 import type { Acl, AclOperation, AclResourceType } from './acl-types.ts';
 
 type Target = Pick<Acl, 'resourceType' | 'resourceName' | 'pattern'>;
@@ -75,17 +76,49 @@ const queueRoles: Readonly<Record<'adder' | 'worker' | 'watcher', Role>> = {
   watcher: { topic: ['read'], group: ['describe', 'describeConfigs'], subject: ['read'] },
 };
 
-/** The rights of a role on the queues of these topics. Without a group among the targets, each group has the name of its topic. */
-function ofQueues(role: keyof typeof queueRoles, targets: readonly Target[]): (Target & Pick<Acl, 'operation'>)[] {
+/** On the journal of a queue with steps. A signal needs `write` and `read`. A worker deletes the steps of old jobs. */
+const journalRoles: Readonly<Record<keyof typeof queueRoles, readonly AclOperation[]>> = {
+  adder: ['write'],
+  worker: ['read', 'write', 'create', 'delete', 'describeConfigs'],
+  watcher: ['read'],
+};
+
+/** The default ids of `client.transaction`. A worker adds children in a transaction. */
+const pooledIds: Target = { resourceType: 'transactionalId', resourceName: 'ottla-tx-', pattern: 'prefixed' };
+
+/**
+ * The rights of a role on the queues of these topics. Without a group among the targets, each group has the name of its topic. With
+ * `steps`, it throws an `InvalidOptionError` for a prefix or `*`.
+ */
+function ofQueues(
+  role: keyof typeof queueRoles,
+  targets: readonly Target[],
+  options: { readonly steps?: boolean | undefined } = {},
+): (Target & Pick<Acl, 'operation'>)[] {
   const topics = targets.filter(({ resourceType }) => resourceType === 'topic');
   const named = targets.filter(({ resourceType }) => resourceType === 'group');
   const groups = named.length > 0 ? named : topics.map((topic): Target => ({ ...topic, resourceType: 'group' }));
   const rights = [...topics, ...groups, ...topics.flatMap(subjectsOf)].flatMap((target) =>
     (queueRoles[role][target.resourceType] ?? []).map((operation) => ({ ...target, operation })),
   );
-  return role === 'worker'
-    ? [...rights, ...groups.map((group) => ({ ...deadLettersOf(group), operation: 'create' as const }))]
-    : rights;
+  if (role === 'worker')
+    rights.push(...groups.map((group) => ({ ...deadLettersOf(group), operation: 'create' as const })));
+  if (options.steps !== true) return rights;
+  for (const journal of topics.map(journalOf))
+    rights.push(...journalRoles[role].map((operation) => ({ ...journal, operation })));
+  // Each process checks that the group has the option `steps`, and warns if it cannot.
+  if (role === 'adder') rights.push(...groups.map((group) => ({ ...group, operation: 'describeConfigs' as const })));
+  if (role === 'worker' && topics.length > 0) rights.push({ ...pooledIds, operation: 'write' });
+  return rights;
+}
+
+/** No rule selects only the journals among the topics with a prefix, so a worker could write to and delete all of these. */
+function journalOf(topic: Target): Target {
+  if (topic.pattern === 'prefixed' || topic.resourceName === '*')
+    throw new InvalidOptionError(
+      'the roles for steps need the name of each queue, because a prefix or * would also cover topics that are no journals',
+    );
+  return { ...topic, resourceName: journalTopicOf(topic.resourceName) };
 }
 
 /** The default topic for the dead letters of a group. */

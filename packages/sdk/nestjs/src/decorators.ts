@@ -2,13 +2,14 @@
 import { Inject, Injectable, type ScopeOptions } from '@nestjs/common';
 import { REQUEST } from '@nestjs/core';
 import { InvalidOptionError, textArgument, weakMapOfAllCopies, wordArgument } from '@ottla/client-core';
-import type { QueueEvent, WorkOptions } from '@ottla/queue';
+import type { QueueEvent, StepWorkOptions, WorkOptions } from '@ottla/queue';
 
 const workerEvents = ['active', 'completed', 'failed', 'stalled', 'error'] as const;
 const queueEvents = ['completed', 'failed', 'cancelled', 'duplicate', 'progress', 'missed'] as const;
 
 export type WorkerEvent = (typeof workerEvents)[number];
-export type ProcessorOptions = Omit<WorkOptions, 'onError'>;
+/** `version` is for a queue with steps. */
+export type ProcessorOptions = Omit<WorkOptions, 'onError'> & Pick<StepWorkOptions, 'version'>;
 
 export interface EventMethod {
   readonly event: WorkerEvent | QueueEvent['type'];

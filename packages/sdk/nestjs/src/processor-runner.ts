@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { Logger, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { ContextIdFactory, type ModuleRef, type ModulesContainer } from '@nestjs/core';
 import { platformOf } from '@ottla/client-core';
-import { type Job, Queue, type Worker, type WorkOptions } from '@ottla/queue';
+import { type Job, Queue, StepFailedError, type Worker, type WorkOptions } from '@ottla/queue';
 import { type EventMethod, getQueueToken, type WorkerEvent } from './decorators.ts';
 import { type DecoratedProvider, discoverProviders } from './discovery.ts';
 import { handlesSigterm } from './main.ts';
@@ -98,7 +98,8 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
     };
     const options: WorkOptions = { ...provider.processor?.options };
     const onError = (error: unknown, job: Job | undefined): unknown => {
-      const hasFailed = job !== undefined && !ended.has(job);
+      // A step that has attempts left has not failed its job.
+      const hasFailed = job !== undefined && !ended.has(job) && (job.isDead || !(error instanceof StepFailedError));
       if (hasFailed) ended.add(job);
       const hasMethod = hasFailed ? emit('failed', job, error) : emit('error', error, job);
       if (hasMethod || typeof options.onError === 'function') return options.onError?.(error, job);

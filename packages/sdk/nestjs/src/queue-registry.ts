@@ -12,7 +12,7 @@ import {
   withClientDefaults,
   writeLimitNames,
 } from '@ottla/client-core';
-import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
+import { Queue, type QueueOptions, type QueueTopic, StepQueue } from '@ottla/queue';
 
 /** The part of a `Node` from `startNode` that the module uses. */
 export interface OwnedNode {
@@ -56,6 +56,10 @@ export interface RegisterQueueOptions<Time extends Duration = number> extends Qu
 }
 
 type AnyQueue = Queue<never, never, unknown, unknown>;
+
+function newQueue(topic: NonNullable<RegisterQueueOptions['topic']>, options: QueueOptions<Duration>): AnyQueue {
+  return options.steps === true ? new StepQueue(topic, { ...options, steps: true }) : new Queue(topic, options);
+}
 
 /** The queues of one application, one for each name. */
 export class QueueRegistry implements OnApplicationShutdown {
@@ -107,7 +111,7 @@ export class QueueRegistry implements OnApplicationShutdown {
     const { name, topic = name, ...rest } = options;
     // With `bootstrapServers: process.env.UNSET`, the queue would otherwise connect to localhost instead of the cluster of `forRoot`.
     const own = Object.fromEntries(Object.entries<unknown>(rest).filter(([, value]) => value !== undefined));
-    const entry = this.#queues.get(name) ?? { options, queue: new Queue(topic, this.#withDefaults(own)) };
+    const entry = this.#queues.get(name) ?? { options, queue: newQueue(topic, this.#withDefaults(own)) };
     if (!isDeepStrictEqual(entry.options, options))
       throw new InvalidOptionError(
         `queue ${name} is registered twice with different options; give both the same, or register it in one module that has exports: [QueueModule], and import that`,

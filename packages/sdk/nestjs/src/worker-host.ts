@@ -15,6 +15,6 @@ export abstract class WorkerHost {
     );
   }
 
-  /** Returning completes the job, with the value as its result. Throwing fails the attempt. */
+  /** Returning completes the job, with the value as its result. Throwing fails the attempt. In a queue with steps, `job` is a `StepJob`. */
   abstract process(job: Job<unknown, unknown>): unknown;
 }

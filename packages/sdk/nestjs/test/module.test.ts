@@ -9,7 +9,15 @@ import {
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Client } from '@ottla/client';
-import { type Job, type JobEvent, type Queue, RetryLaterError } from '@ottla/queue';
+import {
+  type Job,
+  type JobEvent,
+  loadSteps,
+  type Queue,
+  RetryLaterError,
+  type StepJob,
+  type StepQueue,
+} from '@ottla/queue';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { cutting } from '../../queue/test/cut-streams.ts';
 import { advance, collect, connection, queueOf, settle, sleep, start, stop } from '../../queue/test/virtual-queues.ts';
@@ -96,6 +104,36 @@ test('each attempt has one event for its outcome, and an event method that throw
   expect(results).toEqual(['GOOD', undefined]);
   expect(logged).toEqual(['Observed.completed: Error: a bug', expect.stringMatching(/job 0-4 .* is not kept/)]);
   expect(await settle(queue.describe())).toMatchObject({ workers: 1, dead: 2, delayed: 1 });
+});
+
+test('a processor of a queue with steps gets a job with steps, which completes once', async () => {
+  @Processor('jobs', { version: 2 })
+  class Orders extends WorkerHost {
+    async process(job: StepJob<string>): Promise<string> {
+      const charged = await job.step('charge', ({ attempt }) =>
+        attempt === 1 ? Promise.reject(new Error('busy')) : 40,
+      );
+      const { value } = await job.waitFor<string>('approved');
+      return `${job.data} for ${charged.toFixed(2)} by ${value} in version ${job.version}`;
+    }
+    @OnWorkerEvent('completed')
+    @OnWorkerEvent('failed')
+    ended(_job: Job, outcome: unknown): void {
+      seen.push(String(outcome));
+    }
+  }
+  await loadSteps();
+  const queue = (await boot([Orders], {}, [
+    QueueModule.registerQueue({ name: 'jobs', steps: true }),
+  ])) as StepQueue<string>;
+
+  const id = await settle(queue.add('kettle'));
+  await advance(5_000);
+  await settle(queue.signal(id, 'approved', 'ada'));
+  await advance(2_000);
+
+  expect(seen).toEqual(['kettle for 40.00 by ada in version 2']);
+  expect(logged).toEqual([expect.stringContaining('step charge has failed: busy')]);
 });
 
 test('jobs and their events run only between the hooks of other providers, and the last hook can add a job', async () => {

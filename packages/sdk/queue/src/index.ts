@@ -74,6 +74,7 @@ export type {
   WaitForOptions,
 } from './step-job.ts';
 export { loadSteps, StepQueue } from './step-queue.ts';
+export type { StepClients } from './steps/tools.ts';
 export type { StopReason, UntilEmptyOptions } from './until-empty.ts';
 export type { BatchOptions } from './work-settings.ts';
 export type { Worker } from './worker.ts';

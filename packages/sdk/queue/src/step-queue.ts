@@ -96,13 +96,7 @@ export class StepQueue<
     return parts.guard.run({ method: 'signal', names: { id: true } }, options, async (options) => {
       // The caller may change the value as soon as this call returns.
       const message = signalMessageOf(name, value, options, parts.platform.clock.wallMs());
-      return parts.withJob(jobId, options, async (jobs) => {
-        const job = await jobs.get(jobId, { record: false });
-        if (job === undefined || !signalledStates.includes(job.state)) return false;
-        const runId = runIdOf(jobs.knownLife, job.id);
-        await (await parts.journals()).of(this.name).post(runId, message);
-        return true;
-      });
+      return parts.withJob(jobId, options, async () => (await parts.journals()).of(this.name).signal(jobId, message));
     });
   }
 
@@ -121,5 +115,3 @@ export class StepQueue<
     });
   }
 }
-
-const signalledStates: readonly string[] = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'];

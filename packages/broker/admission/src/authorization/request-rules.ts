@@ -205,7 +205,10 @@ export const grpcRules: RequestRules = {
   },
   'Jobs/GetJob': watches,
   'Jobs/ListJobs': watches,
-  'Jobs/ChangeJob': commits,
+  'Jobs/ChangeJob': {
+    ...commits,
+    note: 'To promote a job with steps, `write` on its journal and `describe` on the group can replace `read` on the group.',
+  },
   'Jobs/DrainJobs': commits,
   'Jobs/RemoveDeadJobs': commits,
   'Jobs/ChangeJobsByState': commits,

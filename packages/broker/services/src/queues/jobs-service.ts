@@ -1,4 +1,4 @@
-import { describeError, ErrorCode, nextTurn, outcome, type ProtocolOutcome } from '@ottla/base';
+import { describeError, ErrorCode, journalTopicOf, nextTurn, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { hasCapability, levelProblem, topicByName } from '@ottla/metadata-core';
 import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
@@ -21,6 +21,7 @@ import {
   type ReadJobEventsRequest,
   type ReadJobEventsResponse,
 } from '@ottla/rpc';
+import { shareRulesOf } from '../groups/share-rules.ts';
 import { jobResponseBytesMax, listedJobs, queueMeasureMsMax } from '../limits.ts';
 import { momentOf } from './context.ts';
 import { detailsOf, isInOpenTransaction, readDetails, readUnsortedDetails } from './job-details.ts';
@@ -174,7 +175,8 @@ export class JobsService {
   async change(caller: Caller, request: ChangeJobRequest): Promise<Submitted<ChangeJobResponse>> {
     const action = (['cancel', 'promote', 'freeId'] as const).find((one) => JobChange[one] === request.change);
     if (action === undefined) return refused(ErrorCode.INVALID_REQUEST, 'The request names no change.');
-    const call = await this.#open(caller, request.queue, 'change');
+    const wakes = action === 'promote' && this.#writesJournal(caller, request.queue);
+    const call = await this.#open(caller, request.queue, wakes ? 'look' : 'change');
     if ('ok' in call) return call;
     const { queue } = call;
     const found = await this.#find(call, request);
@@ -274,6 +276,16 @@ export class JobsService {
     return refused(
       ErrorCode.INVALID_CONFIG,
       `Group ${queue.address.groupId} keeps no results and events. Give the queue keep: { completed: '1h' } or the option keepResults, or set share.results.window.ms of the group.`,
+    );
+  }
+
+  /** The sender of a signal promotes its job. It must not need `read` on the group for that, with which it could drain the queue. */
+  #writesJournal(caller: Caller, name: JobPartition | undefined): boolean {
+    const { groupId = '', topic } = name ?? {};
+    return (
+      groupId === topic &&
+      shareRulesOf(this.#host, groupId).hasSteps &&
+      this.#host.admission.permits(caller, 'write', { kind: 'topic', name: journalTopicOf(topic) })
     );
   }
 

@@ -1,5 +1,5 @@
 /** Lists what depends on a topic. Only stream applications and connectors declare their uses; all others follow from existing state. */
-import { ErrorCode, outcome, type ProtocolOutcome, succeeded, type TopicId } from '@ottla/base';
+import { ErrorCode, journalTopicOf, outcome, type ProtocolOutcome, succeeded, type TopicId } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import {
   hasCapability,
@@ -145,6 +145,8 @@ export class UsesService {
       if (topic === undefined) continue;
       groups.add(groupId);
       yield { topic, kind: 'queue', name: groupId, role: 'reads' };
+      if (topic === groupId && shareRulesOf(this.#context, groupId).hasSteps)
+        yield { topic: journalTopicOf(topic), kind: 'queue', name: groupId, role: 'owns' };
     }
     for (const name of groups) {
       const topic = shareRulesOf(this.#context, name).deadLetterTopic;

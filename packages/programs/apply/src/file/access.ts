@@ -1,5 +1,6 @@
 /** Reads ACLs and quotas. Their keys follow the flags of `ottla acl` and `ottla quota`. */
 import { type Acl, type AclOperation, type AclResourceType, aclRights } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
 import { aclTextCharsMax, knownQuotas, quotaNameCharsMax, quotaValueProblem } from '@ottla/metadata-core';
 import type { WantedAcl, WantedQuota } from '../model.ts';
 import type { Field } from './field.ts';
@@ -21,6 +22,7 @@ export function readAcls(field: Field, isAddress: (host: string) => boolean): Wa
   const fields = field.fields('an ACL', [
     'principal',
     'role',
+    'steps',
     'operations',
     'prefix',
     'deny',
@@ -40,9 +42,12 @@ export function readAcls(field: Field, isAddress: (host: string) => boolean): Wa
   if (targets.length === 0) field.refuse('an ACL needs a resource, such as "topic: orders" or "cluster: true"');
   if ((fields.role ?? fields.operations) === undefined) field.refuse('an ACL needs "operations" or a "role"');
   const named = fields.operations?.oneOrMore().flatMap((item) => item.word(operations) ?? []) ?? [];
+  const steps = fields.steps?.flag() === true;
+  if (steps && fields.role?.oneOrMore().some((role) => isQueueRole(role.text())) !== true)
+    fields.steps?.refuse('"steps" extends the roles of a queue; add the role adder, worker or watcher');
   const rights = [
     ...targets.flatMap((target) => rightsOn(target, named)),
-    ...(fields.role?.oneOrMore().flatMap((role) => rightsOfRole(role, targets)) ?? []),
+    ...(fields.role?.oneOrMore().flatMap((role) => rightsOfRole(role, targets, steps)) ?? []),
   ];
   const unused = targets.find(({ resourceType }) => !rights.some((right) => right.resourceType === resourceType));
   if (unused !== undefined)
@@ -71,10 +76,21 @@ function readTargets(resourceType: AclResourceType, field: Field | undefined, pa
   return field.oneOrMore().map((item) => ({ resourceType, resourceName: item.text(aclTextCharsMax), pattern }));
 }
 
-function rightsOfRole(field: Field, targets: readonly Target[]): Right[] {
+function isQueueRole(role: string): role is 'adder' | 'worker' | 'watcher' {
+  return role === 'adder' || role === 'worker' || role === 'watcher';
+}
+
+function rightsOfRole(field: Field, targets: readonly Target[], steps: boolean): Right[] {
   const role = field.word(['producer', 'consumer', 'adder', 'worker', 'watcher', 'viewer', 'operator']);
   if (role === undefined) return [];
-  if (role === 'adder' || role === 'worker' || role === 'watcher') return aclRights.ofQueues(role, targets);
+  if (isQueueRole(role)) {
+    try {
+      return aclRights.ofQueues(role, targets, { steps });
+    } catch (error) {
+      field.refuse(messageOf(error));
+      return aclRights.ofQueues(role, targets);
+    }
+  }
   return [...targets, ...targets.flatMap(aclRights.subjectsOf)].flatMap((target) =>
     rightsOn(target, aclRights.roles[role][target.resourceType] ?? []),
   );

@@ -17,7 +17,7 @@ import {
   unknownConfigAdvice,
 } from '@ottla/metadata-core';
 import { groupConfigsOf } from '@ottla/queue';
-import { type ConfigOwner, deadLetterConfig, declarations } from '../configs.ts';
+import { type ConfigOwner, deadLetterConfig, declarations, stepsConfig } from '../configs.ts';
 import type { WantedQueue, WantedResource, WantedTopic, WantedValues } from '../model.ts';
 import type { Field } from './field.ts';
 
@@ -80,7 +80,10 @@ export function readQueue(field: Field): WantedQueue {
   const deadLetterTopic = all[deadLetterConfig] ?? '';
   if (deadLetterTopic !== '') checkedTopic(options.deadLetterTopic ?? field, deadLetterTopic);
   const topics = topic?.oneOrMore().map((item) => checkedTopic(item)) ?? [checkedTopic(field, name)];
-  const { defaults } = groupConfigsOf(name);
+  const steps = all[stepsConfig] === 'true';
+  if (steps && !topics.includes(name))
+    topic?.refuse(`a queue with steps needs the topic with its own name; remove "topic", or rename the queue`);
+  const { defaults } = groupConfigsOf(name, steps ? { steps } : {});
   return { name, line, topics: [...new Set(topics)], configs: all, defaults, topicConfigs };
 }
 

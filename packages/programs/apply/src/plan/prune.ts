@@ -68,7 +68,9 @@ function* pruneTopics(
       (one) => one.topic === topic || (one.deadLetterTopic === topic && !replanned.has(one.group)),
     );
     // The index and the schedules are parts of the topic, and go with it.
-    const user = state.uses.find((use) => use.topic === topic && !['keyIndex', 'schedule', 'queue'].includes(use.kind));
+    const user = state.uses.find(
+      (use) => use.topic === topic && (use.role === 'owns' || !['keyIndex', 'schedule', 'queue'].includes(use.kind)),
+    );
     const stays = `topic ${topic} is not in the file, but stays`;
     if (queue !== undefined)
       yield { note: `${stays}, because queue ${queue.group} uses it; "ottla topic delete" deletes it` };

@@ -1,5 +1,7 @@
 /** Plans the objects that have configs: brokers, topics, groups and queues. */
 import type { ConfigChange } from '@ottla/admin';
+import { journalTopicOf } from '@ottla/base';
+import { journalTopicConfigs } from '@ottla/queue';
 import {
   type ConfigOwner,
   configText,
@@ -8,6 +10,7 @@ import {
   isTemporary,
   keyIndexConfig,
   queueTopicConfigs,
+  stepsConfig,
   takesDeadLettersConfig,
 } from '../configs.ts';
 import type {
@@ -51,6 +54,7 @@ export function* planResources(file: ClusterFile, state: ClusterState): Generato
     yield* planQueue(queue, state);
     yield* checkDeadLetters(queue, topics, state);
     yield* checkMaxActive(queue, topics, state);
+    yield* checkJournal(queue, state);
   }
 }
 
@@ -76,6 +80,14 @@ export function topicsOf(
     // As in `ottla/queue`: with one partition, any job can use any slot of `maxActive`.
     const size = maxActiveOf(queue) > 0 && { partitions: 1 };
     for (const topic of queue.topics) need(topic, queue.line, { ...size, configs: queueTopicConfigs });
+    if (hasSteps(queue, state)) {
+      const jobs = topics.get(queue.name);
+      const partitions = jobs?.partitions ?? state.topics?.get(queue.name)?.partitions ?? jobs?.initial.partitions;
+      need(journalTopicOf(queue.name), queue.line, {
+        ...(partitions !== undefined && { partitions }),
+        configs: journalTopicConfigs,
+      });
+    }
     const name = deadLetterTopicOf(queue, state);
     const namesRetention = Object.keys(topics.get(name)?.configs ?? {}).some((config) => config in endlessRetention);
     const configs = { ...deadLetterTopicConfigs, ...(!namesRetention && endlessRetention) };
@@ -100,6 +112,9 @@ export function topicsOf(
 export function deadLetterTopicOf(queue: WantedQueue, state: Groups): string {
   return configsAfter(queue, state)[deadLetterConfig] ?? '';
 }
+
+/** After the plan. */
+const hasSteps = (queue: WantedQueue, state: Groups): boolean => configsAfter(queue, state)[stepsConfig] === 'true';
 
 function getsDeadLetterTopic(queue: WantedQueue, state: Groups): boolean {
   return isNew(queue, state) || deadLetterTopicOf(queue, state) !== state.groups.get(queue.name)?.[deadLetterConfig];
@@ -191,7 +206,9 @@ function* planTopic(topic: NeededTopic, present: TopicState): Generator<PlanItem
   if (steps.length > 0) yield { action: 'update', kind: 'topic', name, line, fields, steps };
   const isKept = [keyIndexConfig, takesDeadLettersConfig].some((config) => present.configs[config] === 'true');
   const initial = isKept ? { ...initialConfigs, ...endlessRetention } : initialConfigs;
-  const chosen = lastingNames(present.configs).filter((config) => present.configs[config] !== initial[config]);
+  const chosen = lastingNames(present.configs).filter(
+    (config) => present.configs[config] !== (topic.initial.configs[config] ?? initial[config]),
+  );
   yield* omissionNote(`topic ${name}`, chosen, configs);
 }
 
@@ -244,6 +261,20 @@ function* checkMaxActive(
         message: `queue ${queue.name} has maxActive ${maxActive}, but each of the ${partitions} partitions of ${topic} needs a share of it; raise it to at least ${partitions}`,
       };
   }
+}
+
+/** Workers delete records from the journal, so a queue must not adopt the topic of another application. */
+function* checkJournal(queue: WantedQueue, state: ClusterState): Generator<PlanItem> {
+  const { name, line } = queue;
+  const journal = journalTopicOf(name);
+  const present = state.topics.get(journal);
+  if (present === undefined || !hasSteps(queue, state) || state.groups.get(name)?.[stepsConfig] === 'true') return;
+  // An interrupted run may have created it.
+  if (Object.entries(journalTopicConfigs).every(([config, value]) => present.configs[config] === value)) return;
+  yield {
+    line,
+    message: `queue ${name} cannot have steps, because it needs topic ${journal}, which exists and is no journal; choose another name for the queue`,
+  };
 }
 
 function* checkDeadLetters(

@@ -23,6 +23,7 @@ export interface AclFlags
   readonly adder?: boolean;
   readonly worker?: boolean;
   readonly watcher?: boolean;
+  readonly steps?: boolean;
   readonly deny?: boolean;
   readonly host?: readonly string[];
 }
@@ -63,6 +64,7 @@ export function rightOptions(command: Command): Command {
     .option('--adder', 'permission to add jobs to the queue on --topic')
     .option('--worker', 'permission to set up the queue on --topic, and to run and change its jobs')
     .option('--watcher', 'permission to view the counts, jobs and results of the queue on --topic')
+    .option('--steps', 'with --adder, --worker or --watcher: also the permissions for a queue with steps')
     .option('--operation <name>', `comma-separated operations: ${operations.map(dashed).join(', ')}`, operationsFrom)
     .option('--host <address>', 'apply only to clients that connect from this IP address', hostsFrom);
 }
@@ -112,7 +114,10 @@ export function checkNames(targets: readonly Target[]): void {
 
 /** Whether the flags name operations. */
 export function hasOperations(flags: AclFlags): boolean {
-  return [...plainRoles, ...queueRoles].some((role) => flags[role] === true) || flags.operation !== undefined;
+  return (
+    [...plainRoles, ...queueRoles].some((role) => flags[role] === true) ||
+    (flags.operation ?? flags.steps) !== undefined
+  );
 }
 
 /** `--viewer --producer` without a topic must not allow writing to all topics. */
@@ -127,9 +132,11 @@ export function rightsOf(flags: AclFlags): readonly Right[] {
   if (targets.length === 0) throw new UsageError('name a resource, for example with --topic, --group or --cluster');
   if (!hasOperations(flags))
     throw new UsageError('choose the rights: --producer, --consumer, --viewer, --operator or --operation');
+  if (flags.steps === true && !queueRoles.some((role) => flags[role] === true))
+    throw new UsageError('--steps extends the roles of a queue; add --adder, --worker or --watcher');
   const chosen = plainRoles.filter((role) => flags[role] === true).map((role) => roles[role]);
   const ofRoles = (type: AclResourceType): readonly AclOperation[] => chosen.flatMap((role) => role[type] ?? []);
-  const ofQueues = queueRoles.flatMap((role) => (flags[role] === true ? aclRights.ofQueues(role, targets) : []));
+  const ofQueues = queueRoles.flatMap((role) => (flags[role] === true ? aclRights.ofQueues(role, targets, flags) : []));
   const rights = targets.flatMap((target) => {
     const possible = operationsOf[target.resourceType];
     const named = (flags.operation ?? []).filter((one) => one === 'all' || possible.includes(one));

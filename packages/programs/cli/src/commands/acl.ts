@@ -169,7 +169,8 @@ async function withoutKeptRoles(
   if (others.length === queueRoles.length || principal === undefined || flags.operation !== undefined) return filters;
   const held = new Set((await admin.acls.list({ principal, permission: permissionOf(flags) })).map(rightKey));
   const kept = others
-    .map((role) => aclRights.ofQueues(role, targetsOf(flags)).map(rightKey))
+    .flatMap((role) => [false, flags.steps].map((steps) => aclRights.ofQueues(role, targetsOf(flags), { steps })))
+    .map((rights) => rights.map(rightKey))
     .filter((keys) => keys.every((key) => held.has(key)))
     .flat();
   return filters.filter((one) => !kept.includes(rightKey(one)));

@@ -1,4 +1,4 @@
-/** `ottla queue jobs, job, cancel, promote, drain, remove-dead`. */
+/** `ottla queue jobs, job, cancel, promote, drain, remove-dead, signal`. */
 import {
   type DrainableJobState,
   drainableJobStates,
@@ -9,12 +9,14 @@ import {
   listableJobStates,
   type QueueDescription,
 } from '@ottla/admin';
+import type { StepInfo } from '@ottla/queue';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { detailsOf, type ShownSteps, type SignalFlags, sendSignal, stepsOf } from './queue-steps.ts';
 
 interface JobFlags extends ClientFlags {
   readonly topic?: string;
@@ -58,8 +60,12 @@ export function addJobCommands(queue: Command): void {
     .action(list);
   command(
     'job <group> <id>',
-    'show one job, with its failed attempts and stack trace; <id> is a job id such as 0-42, or a customId',
+    'show one job, with its steps, failed attempts and stack trace; <id> is a job id such as 0-42, or a customId',
   ).action(show);
+  clientCommand(queue.command('signal <group> <id> <name>').description('send a signal to a job with steps'))
+    .option('--value <json>', 'the value of the signal')
+    .option('--id <id>', 'the job gets only the first signal with this id and name, so you can repeat the command')
+    .action(signal);
   command('cancel <group> <id>', 'cancel a ready, delayed, blocked or dead job')
     .option(
       '--active',
@@ -175,13 +181,43 @@ function defaultStates({ newest, lastFinished }: ListFlags): readonly ListableJo
 }
 
 async function show(group: string, id: string, flags: JobFlags): Promise<void> {
-  const job = await withJobs(group, flags, (jobs) => existing(jobs, group, id));
+  const [job, run] = await withJobs(group, flags, async (jobs, { hasSteps }): Promise<[JobDescription, ShownSteps]> => {
+    const found = await existing(jobs, group, id);
+    // The checkpoint of a job with steps is the length of its journal.
+    return hasSteps === true ? [{ ...found, checkpoint: undefined }, await stepsOf(flags, group, found)] : [found, {}];
+  });
   const { stack: _stack, failures: _failures, ...brief } = job;
-  const fields = Object.entries<unknown>({ ...jsonOf(brief), waitsFor: job.waitsFor && jobWaitReasons[job.waitsFor] });
+  const { steps = [], waitsInSteps, ...aboutSteps } = run;
+  const fields = Object.entries<unknown>({
+    ...jsonOf(brief),
+    waitsFor: job.waitsFor && jobWaitReasons[job.waitsFor],
+    // The delay of such a job ends at its next look at its signals, and its steps show how long it really waits.
+    ...(waitsInSteps !== undefined && { waitsFor: waitsInSteps, until: undefined }),
+    ...aboutSteps,
+  });
   const lines = fields.flatMap(([name, value]) =>
     value === undefined || value === null ? [] : [`${name.padEnd(12)} ${lineOf(value)}`],
   );
-  say(flags, [...lines, ...failureLines(job)], jsonOf(job));
+  say(flags, [...lines, ...failureLines(job)], { ...jsonOf(job), ...run });
+  if (flags.json === true || steps.length === 0) return;
+  printLines('');
+  print<StepInfo>(flags, steps, {
+    step: ({ name }) => oneLine(name),
+    kind: ({ kind }) => kind,
+    state: ({ state }) => (state === 'timedOut' ? 'timed out' : state),
+    started: ({ startedAt }) => startedAt.toISOString(),
+    took: ({ startedAt, finishedAt }) => spanText(startedAt, finishedAt),
+    details: (step) => oneLine(detailsOf(step), 100),
+  });
+}
+
+async function signal(group: string, id: string, name: string, flags: SignalFlags): Promise<void> {
+  await withAdmin(flags, async (admin) => {
+    if (await sendSignal(admin, group, id, name, flags)) return;
+    const { state } = await existing(admin.queues.jobs(group, group), group, id);
+    throw new Error(`job ${id} is ${state}, so it takes no more signals`);
+  });
+  say(flags, `sent signal ${name} to job ${id} of ${group}`, { group, id, name, signalled: true });
 }
 
 function failureLines({ failures = [], stack }: JobDescription): string[] {
@@ -198,10 +234,11 @@ function failureLines({ failures = [], stack }: JobDescription): string[] {
 async function change(action: 'cancel' | 'promote', group: string, id: string, flags: ChangeFlags): Promise<void> {
   const [done, states] =
     action === 'cancel' ? ['cancelled', 'ready, delayed, blocked or dead'] : ['promoted', 'delayed'];
-  await withJobs(group, flags, async (jobs) => {
+  await withJobs(group, flags, async (jobs, { hasSteps }) => {
     if (await (action === 'cancel' ? jobs.cancel(id, { active: flags.active }) : jobs.promote(id))) {
       if (flags.active === true && (await jobs.get(id, { record: false }))?.state === 'active')
         notice(`job ${id} stays active until its handler stops`);
+      if (action === 'promote' && hasSteps === true) notice('a job that waits in a step continues to wait');
       return;
     }
     const { state } = await existing(jobs, group, id);
@@ -282,6 +319,6 @@ function lineOf(value: unknown): string {
   return typeof value === 'string' ? value.replace(/\p{Cc}+/gu, ' ') : JSON.stringify(value);
 }
 
-function oneLine(text: string): string {
-  return lineOf(text.length > 60 ? `${text.slice(0, 59)}…` : text);
+function oneLine(text: string, charsMax = 60): string {
+  return lineOf(text.length > charsMax ? `${text.slice(0, charsMax - 1)}…` : text);
 }

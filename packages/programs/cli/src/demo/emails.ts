@@ -4,7 +4,7 @@ import { silentLogger } from '@ottla/base';
 import { type Job, type NewJob, Queue, RejectJobError } from '@ottla/queue';
 
 interface Email {
-  readonly kind: 'confirmation' | 'review' | 'offers';
+  readonly kind: 'confirmation' | 'review' | 'offers' | 'label';
   readonly to: string;
   readonly order?: number;
 }
@@ -15,6 +15,7 @@ interface Ordered {
 }
 
 export interface Emails {
+  readonly queue: Queue<Email>;
   /** Adds the emails for these orders. */
   confirm(orders: readonly Ordered[]): Promise<void>;
   start(): Promise<void>;
@@ -34,6 +35,7 @@ export function createEmails(client: { readonly bootstrapServers: string }): Ema
     logger: silentLogger,
   });
   return {
+    queue,
     confirm: (orders) => queue.addMany(orders.flatMap(jobsOf)),
     start: async () => {
       await queue.schedule('daily-offers', { cron: '0 9 * * *' }, { kind: 'offers', to: 'customers@example.com' });

@@ -1,4 +1,4 @@
-/** The programs of the demo's shop: a checkout that writes orders, a stream application, a queue of emails, and a group that is too slow. */
+/** The programs of the demo's shop: a checkout that writes orders, a stream application, queues of emails and refunds, and a group that is too slow. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@ottla/admin';
 import { messageOf, silentLogger } from '@ottla/base';
@@ -8,6 +8,7 @@ import { avro, defineTopic, SchemaRegistry } from '@ottla/schemas';
 import { jsonTopic, Streams, Topology } from '@ottla/streams';
 import { notice } from '../output/print.ts';
 import { createEmails, type Emails } from './emails.ts';
+import { createRefunds } from './refunds.ts';
 
 /** Registers what ends a part. */
 export type Defer = (undo: () => Promise<unknown>) => void;
@@ -64,8 +65,15 @@ export async function openShop(client: Client, registry: string, defer: Defer): 
   });
   const emails = createEmails(client);
   defer(() => emails.close());
+  const refunds = createRefunds(client, emails);
+  defer(() => refunds.close());
   await startCheckout(client, registry, emails, defer);
-  await Promise.all([startRevenue(client, registry, defer), startInvoices(client, defer), emails.start()]);
+  await Promise.all([
+    startRevenue(client, registry, defer),
+    startInvoices(client, defer),
+    emails.start(),
+    refunds.start(),
+  ]);
 }
 
 /** About twenty orders a second, in waves. */

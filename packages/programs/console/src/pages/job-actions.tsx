@@ -10,6 +10,7 @@ import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
 export interface QueueName {
   readonly group: string;
   readonly topic: string;
+  readonly hasSteps?: boolean | undefined;
 }
 
 export type Job = RestAnswer<'getJob'>;

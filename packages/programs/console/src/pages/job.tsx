@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { go, link, linkWith } from '../address.ts';
-import { useApi } from '../api.ts';
+import { path, useApi } from '../api.ts';
 import { keyOf } from '../records/record.ts';
 import { Headers } from '../records/record-table.tsx';
 import { visible } from '../text/bytes.ts';
@@ -15,6 +15,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Facts } from '../ui/page.tsx';
 import { Badge, Loaded, Notice, type Tone } from '../ui/states.tsx';
 import { type Job, JobActions, type JobProps, jobTarget, type QueueName } from './job-actions.tsx';
+import { type JobSteps, Steps } from './job-steps.tsx';
 
 const stateTones: Partial<Record<Job['state'], Tone>> = {
   active: 'accent',
@@ -51,14 +52,18 @@ export function JobDrawer({ queue, id }: { readonly queue: QueueName; readonly i
 
 function JobDetails({ queue, job }: JobProps): ReactNode {
   const { id, state, record, duplicateOf } = job;
+  const hasSteps = queue.hasSteps === true;
+  const run = useApi<JobSteps>(hasSteps ? path`api/v1/queues/${queue.group}/jobs/${id}/steps` : undefined);
+  // The delay of such a job ends at its next look at its signals, and its steps show how long it really waits.
+  const waitsInSteps = state === 'delayed' ? run.data?.waitsInSteps : undefined;
   const facts = Object.entries<ReactNode>({
     Id: id,
     'Custom id': job.customId && visible(job.customId),
     Name: job.name && visible(job.name),
     Priority: visible(job.priority),
     Stalls: job.stalls,
-    'Waits for': job.waitsForText,
-    [untilTitle(state)]: job.untilMs && second(job.untilMs),
+    'Waits for': waitsInSteps === undefined ? job.waitsForText : visible(waitsInSteps),
+    [untilTitle(state)]: waitsInSteps === undefined ? job.untilMs && second(job.untilMs) : undefined,
     'Last error': job.error && visible(job.error),
     'Duplicate of': duplicateOf && <a href={linkWith({ job: duplicateOf })}>{duplicateOf}</a>,
     [zoned('Added')]: job.addedMs && second(job.addedMs),
@@ -78,12 +83,15 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
           <JobActions queue={queue} job={job} />
         </div>
       </div>
-      <Timeline job={job} />
+      {hasSteps && <Loaded query={run}>{({ steps }) => <Steps steps={steps} />}</Loaded>}
+      {(!hasSteps || job.failures !== undefined) && <Timeline job={job} />}
       {job.failuresOmitted !== undefined && <Notice>{sentence(job.failuresOmitted)}</Notice>}
       {job.stack !== undefined && <StackTrace stack={job.stack} />}
       <Facts look="lines" of={Object.fromEntries(facts.filter(([, value]) => value !== undefined))} />
       {job.progress !== undefined && <DataView title="Progress" data={{ value: JSON.stringify(job.progress) }} />}
-      {job.checkpoint !== undefined && <DataView title="Checkpoint" data={{ value: JSON.stringify(job.checkpoint) }} />}
+      {job.checkpoint !== undefined && !hasSteps && (
+        <DataView title="Checkpoint" data={{ value: JSON.stringify(job.checkpoint) }} />
+      )}
       {job.result !== undefined && <DataView title="Result" data={{ value: JSON.stringify(job.result) }} />}
       {record === undefined ? (
         <Notice>The topic does not have the record of this job any more, or cannot read it.</Notice>

@@ -216,7 +216,7 @@ function DeleteQueue({ group }: { readonly group: string }): ReactNode {
       look="danger"
       title={`Delete queue ${group}`}
       submit="Delete"
-      loss={`This deletes the queue's options and job states. It also deletes the topic named ${group} and its default dead-letter topic, with all their jobs and schedules, unless another group or application uses them.`}
+      loss={`This deletes the queue's options and job states. It also deletes the topic named ${group}, its default dead-letter topic and its journal of steps, if it has one, with all their jobs and schedules, unless another group or application uses them.`}
       confirmWith={group}
       run={run}
     />

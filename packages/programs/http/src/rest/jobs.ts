@@ -91,16 +91,7 @@ const getJob: Operation = {
   rights: ['describe group', 'read topic'],
   summary: 'Describes the job with this partition and offset, such as `0-42`, or with this `customId`.',
   answer: job,
-  run: async (call) => {
-    const found = await jobsOf(call).get(call.param('job'));
-    if (found === undefined)
-      throw new HttpError(
-        404,
-        (await jobsOf(call).whyGone(call.param('job'))) ??
-          `queue ${call.param('queue')} has no job ${call.param('job')}`,
-      );
-    return jobJson(found);
-  },
+  run: async (call) => jobJson(await existingJob(jobsOf(call), call.param('queue'), call.param('job'))),
 };
 
 const cancelJob: Operation = {
@@ -141,6 +132,12 @@ const drainJobs: Operation = {
 };
 
 export const jobOperations: readonly Operation[] = [listJobs, getJob, cancelJob, promoteJob, drainJobs];
+
+export async function existingJob(jobs: JobAdmin, queue: string, id: string): Promise<JobDescription> {
+  const job = await jobs.get(id);
+  if (job === undefined) throw new HttpError(404, (await jobs.whyGone(id)) ?? `queue ${queue} has no job ${id}`);
+  return job;
+}
 
 function jobsOf({ c, param }: Call<unknown>): JobAdmin {
   return c.var.clients.admin.queues.jobs(param('queue'), param('topic'));

@@ -32,6 +32,7 @@ const queues = members({
       paused: flag(),
       'deadLetterTopic?': text(),
       'ordersByKey?': flag('A job waits for the earlier ones with its key.'),
+      'hasSteps?': flag('True for a queue whose jobs have steps.'),
       'deadLettersExpire?': flag('The topic for dead letters deletes them, by a retention that is not its own.'),
       ...counts,
       partitions: list(

@@ -14,6 +14,7 @@ import { coordinationOperations } from './coordination.ts';
 import { encodeValue } from './decoding.ts';
 import { followKey, issueKeyToken } from './follow-key.ts';
 import { groupOperations } from './groups.ts';
+import { jobStepOperations } from './job-steps.ts';
 import { jobOperations } from './jobs.ts';
 import { jsonBytes, jsonText } from './json-text.ts';
 import { keyRecordOperations } from './key-records.ts';
@@ -44,6 +45,7 @@ export const restOperations: readonly Operation[] = [
   ...groupOperations,
   ...queueOperations,
   ...jobOperations,
+  ...jobStepOperations,
   ...clusterOperations,
   ...balancerOperations,
   ...mirrorOperations,

@@ -6,6 +6,7 @@ import { Admin } from '@ottla/admin';
 import { Coordination, type Session } from '@ottla/coordination';
 import { createHttpRoutes, httpRules, type NodeAccess } from '@ottla/http';
 import { Producer } from '@ottla/producer';
+import { StepQueue } from '@ottla/queue';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
 import { parameters, samples, schema } from './route-samples.ts';
@@ -71,12 +72,13 @@ const probes = Object.entries(httpRules)
       body,
       query = '',
       topic = 't',
+      queue = 'q',
       permitted = /^20\d (?!.*AUTHORIZATION_FAILED)/s,
     } = samples[title] ?? samples[name] ?? {};
     const path = (): string =>
       (variant === undefined ? pattern : pattern.replace(/\/:\w+\?$/, '')).replace(
         /:(\w+)(\{.*?\})?\??/g,
-        (_, parameter: string) => ({ ...parameters, topic, guid, session: `${session.id}` })[parameter]!,
+        (_, parameter: string) => ({ ...parameters, topic, queue, guid, session: `${session.id}` })[parameter]!,
       );
     const turn = method === 'DELETE' ? 1000 - pattern.length : 0;
     return { ...rule, title, name, turn, permitted, send: (user: User) => send(user, method, path() + query, body) };
@@ -98,6 +100,8 @@ async function furnish(): Promise<void> {
   expect(answers.filter((answer) => !answer.startsWith('200'))).toEqual([]);
   await Promise.all([coordination.put('/k', 'secret'), session.lock('l'), session.campaign('e')]);
   await admin.queues.create('q', 't');
+  await using runs = new StepQueue('runs', { bootstrapServers: node.grpcBootstrap, ...node.security!.clientOptions });
+  await runs.add('secret');
   await admin.schedules.put({ topic: 't', name: 'n', everyMs: 86_400_000, value: 'secret' });
   await admin.users.create('carol', 'password of carol');
   await (await producer.beginTransaction()).send({ topic: 't', value: 'open' });

@@ -9,7 +9,7 @@ import { request } from 'node:http';
 import { Admin } from '@ottla/admin';
 import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
-import { Queue } from '@ottla/queue';
+import { Queue, StepQueue } from '@ottla/queue';
 import { type Load, largeSchema, loads } from './route-loads.ts';
 import { parameters, samples, schema } from './route-samples.ts';
 
@@ -120,6 +120,7 @@ async function furnish(client: { readonly bootstrapServers: string }): Promise<v
     Array.from({ length: 1_001 }, (_, index) => ({ data: 'x'.repeat(index < 1_000 ? 2_000 : 900_000) })),
   );
   await queue.close();
+  await furnishSteps(client);
   const daily = { topic: 't', everyMs: 86_400_000, value: 'x'.repeat(1_000) };
   await inGroups(200, (index) => admin.schedules.put({ ...daily, name: index === 0 ? 'n' : `n${index}` }));
   // An array of 900,000 integers in MessagePack.
@@ -127,6 +128,19 @@ async function furnish(client: { readonly bootstrapServers: string }): Promise<v
   await prepare('POST', '/api/v1/topics/packed/records', { value: packed.toString('base64'), valueEncoding: 'base64' });
   await (await producer.beginTransaction()).send({ topic: 'open', value: 'open' });
   Object.assign(values, { session: `${session.id}`, guid: await furnishRegistry() });
+}
+
+/** A job whose journal has 36 MB. It waits for a signal that no request sends. */
+async function furnishSteps(client: { readonly bootstrapServers: string }): Promise<void> {
+  await using queue = new StepQueue('runs', client);
+  await queue.add('large');
+  await new Promise<void>((resolve) => {
+    queue.work(async (job) => {
+      for (let index = 0; index < 40; index += 1) await job.step(`step ${index}`, () => 'x'.repeat(890_000));
+      resolve();
+      await job.waitFor('never');
+    });
+  });
 }
 
 /** Resolves with the GUID of the schema of many subjects. */
@@ -153,8 +167,8 @@ async function spent(): Promise<{ readonly holdMs: number; readonly heapBytes: n
 function sendAll(name: string, load: Load): Promise<string[]> {
   const { path, body, count } = load;
   const [method = '', pattern = ''] = name.split(' ');
-  const { query = '', body: sample, topic = 't' } = samples[name] ?? {};
-  const named: Record<string, string> = { ...values, topic: load.topic ?? topic };
+  const { query = '', body: sample, topic = 't', queue = 'q' } = samples[name] ?? {};
+  const named: Record<string, string> = { ...values, queue, topic: load.topic ?? topic };
   const target = path ?? pattern.replace(/:(\w+)\??/g, (_, parameter: string) => named[parameter]!) + query;
   const bodies = Array.from({ length: count }, (_, number) => body?.(number) ?? JSON.stringify(sample));
   return Promise.all(bodies.map((text) => send(method, target, text)));

@@ -1,6 +1,7 @@
 import { Admin } from '@ottla/admin';
 import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
+import { StepQueue } from '@ottla/queue';
 import { describe, expect, it } from 'vitest';
 import { startNode } from '../../src/index.ts';
 import { describeConsoleRoutes } from './console-routes.ts';
@@ -346,6 +347,17 @@ describe('administration over HTTP', () => {
     expect(await preview('30d')).toEqual({ consequences: [] });
     expect(await refusal('GET', '/topics/misspelt/uses', undefined)).toMatch(/404/);
     await ok('DELETE', '/topics/used');
+  });
+
+  it('lists the steps of a job, and sends it a signal', async () => {
+    await using queue = new StepQueue('runs', { bootstrapServers: cluster.grpcBootstrap });
+    queue.work((job) => job.step('charge', () => 40).then(() => job.waitFor('approved', { timeout: '3d' })));
+    const job = `/queues/runs/jobs/${await queue.add('kettle')}`;
+
+    await expect.poll(async () => (await ok('GET', `${job}/steps`))['steps'], { timeout: 20_000 }).toHaveLength(2);
+    expect(await ok('POST', `${job}/signals`, { name: 'approved' })).toEqual({ signalled: true });
+    await queue.close();
+    await ok('DELETE', '/queues/runs');
   });
 
   it('creates, changes and deletes a topic', async () => {

@@ -140,6 +140,12 @@ const written: Readonly<Record<string, readonly Load[]>> = {
   'POST /api/v1/queues/:queue/topics/:topic/jobs/:job/cancel': [many],
   'POST /api/v1/queues/:queue/topics/:topic/jobs/:job/promote': [many],
   'POST /api/v1/queues/:queue/topics/:topic/drain': [many, at('/api/v1/queues/w/topics/todo/drain', 2)],
+  'GET /api/v1/queues/:queue/jobs/:job/steps': [{ count: 4 }],
+  'POST /api/v1/queues/:queue/jobs/:job/signals': [
+    many,
+    { body: once(() => ({ name: 'go', value: long.slice(0, 890_000) })), count: 20 },
+    refused(400, () => `{"name":"go","value":${emptyRows()}}`),
+  ],
   'GET /api/v1/schedules': [{ count: 20 }],
   'PUT /api/v1/topics/:topic/schedules/:schedule': [
     single,

@@ -6,6 +6,8 @@ export interface RouteSample {
   readonly query?: string;
   /** Replaces the usual topic. */
   readonly topic?: string;
+  /** Replaces the usual queue. */
+  readonly queue?: string;
   /** The response to a user with the rights, if the route cannot succeed on a single cluster. */
   readonly permitted?: RegExp;
 }
@@ -61,6 +63,8 @@ export const samples: Readonly<Record<string, RouteSample>> = {
   'POST /api/v1/queues/:queue/redrive': { body: { topic: 't' } },
   'GET /api/v1/queues/:queue/topics/:topic/jobs': { query: '?state=ready' },
   'POST /api/v1/queues/:queue/topics/:topic/drain': { body: {} },
+  'GET /api/v1/queues/:queue/jobs/:job/steps': { queue: 'runs' },
+  'POST /api/v1/queues/:queue/jobs/:job/signals': { queue: 'runs', body: { name: 'go' } },
   'PUT /api/v1/topics/:topic/schedules/:schedule': { body: { everyMs: 86_400_000, value: 'new' } },
   'GET /api/v1/key': { query: '?path=/k' },
   'PUT /api/v1/key': { body: { path: '/k', value: 'new' } },

@@ -46,7 +46,7 @@ type Sentences = Readonly<Partial<Record<Effect, string>>>;
 function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
   switch (kind) {
     case 'queue':
-      return role === 'reads' ? ofJobs : ofDeadLetters;
+      return { reads: ofJobs, writes: ofDeadLetters, owns: ofJournal(name || 'QUEUE') }[role];
     case 'schedule':
       return ofSchedule;
     case 'keyIndex':
@@ -94,6 +94,18 @@ const ofDeadLetters: Sentences = {
   compact: 'keeps only the last dead letter of each key',
   refuseDeadLetters: 'can write no more dead letters',
 };
+
+function ofJournal(queue: string): Sentences {
+  const repeats = 'and its unfinished jobs fail or repeat them';
+  return {
+    delete: `loses the stored steps and signals, ${repeats}; "ottla queue delete ${queue}" deletes the whole queue`,
+    replace: `loses the steps and signals from after the point, ${repeats}`,
+    deleteRecords: `loses the steps in these records, ${repeats}`,
+    expire: `loses the steps that retention deletes, ${repeats}; its workers delete the steps of old jobs themselves`,
+    compact: `loses all steps but the last of each job, ${repeats}`,
+    dropIndex: 'can neither read nor store steps',
+  };
+}
 
 const ofSchedule: Sentences = {
   delete: 'is deleted too',

@@ -5,7 +5,7 @@ import { type ClientOptions, type ClientPlatform, type Duration, OttlaClientErro
 import { type Appended, confirmedReadsKey, KeyedTopic, type KeyRecord } from '@ottla/keys';
 import type { Producer, Transaction } from '@ottla/producer';
 import { partitionCountAgeMsMax, stepValueBytesMax } from '../limits.ts';
-import type { EncodedMessage } from '../step-values.ts';
+import { type EncodedMessage, runIdOf } from '../step-values.ts';
 import type { Entry } from './entries.ts';
 
 export interface JournalParts {
@@ -26,6 +26,7 @@ interface Post {
   bytes: number;
 }
 
+const signalledStates: readonly string[] = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'];
 const encoder = new TextEncoder();
 
 export class Journal {
@@ -85,6 +86,14 @@ export class Journal {
     post.messages.push(message);
     post.bytes += bytes;
     return post.sent;
+  }
+
+  /** Like `post`, for the job with this id or `customId`. Resolves with false if it is unknown or has finished. */
+  async signal(jobId: string, message: EncodedMessage): Promise<boolean> {
+    const job = await this.#jobs.get(jobId, { record: false });
+    if (job === undefined || !signalledStates.includes(job.state)) return false;
+    await this.post(runIdOf(this.#jobs.knownLife, job.id), message);
+    return true;
   }
 
   async #sendSoon(runId: string, messages: readonly EncodedMessage[]): Promise<void> {

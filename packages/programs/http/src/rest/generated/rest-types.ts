@@ -524,6 +524,8 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly deadLetterTopic?: string | UnsetAnswer;
         /** A job waits for the earlier ones with its key. */
         readonly ordersByKey?: boolean | UnsetAnswer;
+        /** True for a queue whose jobs have steps. */
+        readonly hasSteps?: boolean | UnsetAnswer;
         /** The topic for dead letters deletes them, by a retention that is not its own. */
         readonly deadLettersExpire?: boolean | UnsetAnswer;
         /** Waiting for a worker. Jobs that the leader has not read yet count as ready. */
@@ -997,6 +999,45 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       } | UnsetAnswer;
     };
   };
+  readonly getJobSteps: {
+    readonly input: Record<string, never>;
+    readonly answer: {
+      readonly steps: ReadonlyArray<{
+        readonly name: string;
+        readonly kind: 'step' | 'sleep' | 'waitFor' | 'children';
+        /** A step that is `waiting` waits for its next attempt. */
+        readonly state: 'waiting' | 'completed' | 'failed' | 'timedOut';
+        /** Milliseconds since 1970. */
+        readonly startedMs: number;
+        /** Milliseconds since 1970. */
+        readonly finishedMs?: number | UnsetAnswer;
+        /** The end of the sleep, the timeout or the backoff. Milliseconds since 1970. */
+        readonly untilMs?: number | UnsetAnswer;
+        /** The attempts that have ended. */
+        readonly attempts?: number | UnsetAnswer;
+        /** Any JSON: the result of a step, or the name and value of the signal that ended a wait. */
+        readonly result?: unknown | UnsetAnswer;
+        /** The result is too large for this response. `getJob` of the SDK returns it. */
+        readonly resultOmitted?: boolean | UnsetAnswer;
+        /** Of the last failed attempt. */
+        readonly error?: string | UnsetAnswer;
+        /** The stack trace of that error. */
+        readonly stack?: string | UnsetAnswer;
+        /** The signals that end this wait. */
+        readonly signals?: ReadonlyArray<string> | UnsetAnswer;
+        readonly children?: {
+          readonly queue: string;
+          readonly ids: ReadonlyArray<string>;
+          /** How many are known to have ended. */
+          readonly ended: number;
+        } | UnsetAnswer;
+      }>;
+      /** The `version` of the worker that has begun the job. */
+      readonly version?: number | UnsetAnswer;
+      /** For a delayed job that waits in its steps: the words that follow "waits for". */
+      readonly waitsInSteps?: string | UnsetAnswer;
+    };
+  };
   readonly getKey: {
     readonly input: {
       readonly path: string;
@@ -1311,6 +1352,8 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly deadLetterTopic?: string | UnsetAnswer;
         /** A job waits for the earlier ones with its key. */
         readonly ordersByKey?: boolean | UnsetAnswer;
+        /** True for a queue whose jobs have steps. */
+        readonly hasSteps?: boolean | UnsetAnswer;
         /** The topic for dead letters deletes them, by a retention that is not its own. */
         readonly deadLettersExpire?: boolean | UnsetAnswer;
         /** Waiting for a worker. Jobs that the leader has not read yet count as ready. */
@@ -1818,6 +1861,19 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly newOffset: number;
         readonly newLag: number;
       }>;
+    };
+  };
+  readonly signalJob: {
+    readonly input: {
+      readonly name: string;
+      /** Any JSON, up to 900 KB. */
+      readonly value?: unknown | UnsetInput;
+      /** The job gets only the first signal with this id and name, so the request can be repeated. */
+      readonly id?: string | UnsetInput;
+    };
+    readonly answer: {
+      /** False if the job has finished, or if there is none. */
+      readonly signalled: boolean;
     };
   };
   readonly switchSites: {

@@ -1,0 +1,74 @@
+/** The steps in `ottla queue job`, and `ottla queue signal`. */
+import type { Admin, JobStatus } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
+import type { StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, clientOptionsOf, counted, withAdmin } from './client-options.ts';
+
+export interface SignalFlags extends ClientFlags {
+  readonly value?: string;
+  readonly id?: string;
+}
+
+/** `stepsOmitted` says why the journal could not be read. */
+export type ShownSteps = Partial<Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps'>> & {
+  readonly stepsOmitted?: string;
+};
+
+const loadStepTools = async () => (await import('@ottla/queue')).loadSteps();
+
+/** A user without the permission for the journal still sees the rest of the job. */
+export function stepsOf(flags: ClientFlags, queue: string, job: JobStatus): Promise<ShownSteps> {
+  return withAdmin(flags, (admin) =>
+    withClients(flags, admin, async (clients) => {
+      const { steps, version, waitsInSteps } = await (await loadStepTools()).stepsOfJob(clients, queue, job);
+      return { steps, version, waitsInSteps };
+    }),
+  ).catch((error: unknown) => ({ stepsOmitted: messageOf(error) }));
+}
+
+/** Resolves with false if the job has finished, or if there is none. */
+export function sendSignal(
+  admin: Admin,
+  queue: string,
+  jobId: string,
+  name: string,
+  flags: SignalFlags,
+): Promise<boolean> {
+  const signal = { name, value: flags.value === undefined ? undefined : parsedValue(flags.value), id: flags.id };
+  return withClients(flags, admin, async (clients) => (await loadStepTools()).signalJob(clients, queue, jobId, signal));
+}
+
+function parsedValue(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new UsageError(`--value is not JSON (${messageOf(error)}); a text needs its own quotes, as in '"yes"'`);
+  }
+}
+
+async function withClients<Result>(
+  flags: ClientFlags,
+  admin: Admin,
+  use: (clients: StepClients) => Promise<Result>,
+): Promise<Result> {
+  const options = clientOptionsOf(flags);
+  const producer = new (await import('@ottla/producer')).Producer(options);
+  try {
+    return await use({ options, admin, producer });
+  } finally {
+    await producer.close(0);
+  }
+}
+
+/** What a step waits for, or how it has ended. */
+export function detailsOf({ state, attempts = 1, until, signals, children, error, result }: StepInfo): string {
+  const parts = [
+    state !== 'completed' && signals !== undefined && `signal ${signals.join(' or ')}`,
+    children !== undefined && `${children.ended} of ${counted(children.ids.length, 'job')} in ${children.queue} ended`,
+    attempts > 1 && counted(attempts, 'attempt'),
+    until !== undefined && `until ${until.toISOString()}`,
+    error ?? (result !== undefined && JSON.stringify(result)),
+  ];
+  return parts.filter((part) => part !== false).join('; ') || '-';
+}

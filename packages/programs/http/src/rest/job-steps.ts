@@ -1,0 +1,88 @@
+/** The jobs of a queue with steps. Its group and its topic have the same name, so the paths name only the queue. */
+import { journalTopicOf } from '@ottla/base';
+import { HttpError } from '@ottla/http-guards';
+import { stepResultCharsMax } from '../limits.ts';
+import { existingJob } from './jobs.ts';
+import { choice, flag, integer, list, members, type Operation, text } from './operation.ts';
+
+/** Only a cluster with such a queue needs that code. */
+const loadStepTools = async () => (await import('@ottla/queue')).loadSteps();
+
+const step = members({
+  name: text(),
+  kind: choice(['step', 'sleep', 'waitFor', 'children']),
+  state: choice(['waiting', 'completed', 'failed', 'timedOut'], 'A step that is `waiting` waits for its next attempt.'),
+  startedMs: integer('Milliseconds since 1970.'),
+  'finishedMs?': integer('Milliseconds since 1970.'),
+  'untilMs?': integer('The end of the sleep, the timeout or the backoff. Milliseconds since 1970.'),
+  'attempts?': integer('The attempts that have ended.'),
+  'result?': { description: 'Any JSON: the result of a step, or the name and value of the signal that ended a wait.' },
+  'resultOmitted?': flag('The result is too large for this response. `getJob` of the SDK returns it.'),
+  'error?': text('Of the last failed attempt.'),
+  'stack?': text('The stack trace of that error.'),
+  'signals?': list(text(), 'The signals that end this wait.'),
+  'children?': members({ queue: text(), ids: list(text()), ended: integer('How many are known to have ended.') }),
+});
+
+const getJobSteps: Operation = {
+  id: 'getJobSteps',
+  method: 'get',
+  path: '/queues/{queue}/jobs/{job}/steps',
+  rights: ['describe group', 'read topic'],
+  rightsNote: "For both the queue's topic and its journal.",
+  summary: 'Lists the steps of a job in a queue with steps. A step is listed once its first attempt has ended.',
+  answer: members({
+    steps: list(step),
+    'version?': integer('The `version` of the worker that has begun the job.'),
+    'waitsInSteps?': text('For a delayed job that waits in its steps: the words that follow "waits for".'),
+  }),
+  run: async ({ c, param }) => {
+    const { clients } = c.var;
+    const queue = param('queue');
+    const job = await existingJob(clients.admin.queues.jobs(queue, queue), queue, param('job'));
+    const { requireSteps, stepsOfJob } = await loadStepTools();
+    await requireSteps(clients.admin, queue);
+    const { steps, omittedResults, ...run } = await stepsOfJob(clients, queue, job, stepResultCharsMax);
+    return {
+      ...run,
+      steps: steps.map(({ startedAt, finishedAt, until, ...rest }) => ({
+        ...rest,
+        startedMs: startedAt.getTime(),
+        finishedMs: finishedAt?.getTime(),
+        untilMs: until?.getTime(),
+        resultOmitted: omittedResults.has(rest.name) || undefined,
+      })),
+    };
+  },
+};
+
+const sendSignal: Operation = {
+  id: 'signalJob',
+  method: 'post',
+  path: '/queues/{queue}/jobs/{job}/signals',
+  rights: ['describe group', 'read topic', 'write topic'],
+  rightsNote: "`read` on both the queue's topic and its journal, and `write` on the journal.",
+  summary: 'Sends a signal to a job in a queue with steps. The signal is stored until a `waitFor` of that job uses it.',
+  body: members({
+    name: text(),
+    'value?': { description: 'Any JSON, up to 900 KB.' },
+    'id?': text('The job gets only the first signal with this id and name, so the request can be repeated.'),
+  }),
+  answer: members({ signalled: flag('False if the job has finished, or if there is none.') }),
+  run: async ({ c, param, input }) => {
+    const { node, caller, clients } = c.var;
+    const journal = journalTopicOf(param('queue'));
+    // The SDK would first look the job up, and would not refuse a signal for a finished one.
+    const [mayWrite] = await node.permits(caller, ['write'], 'topic', journal);
+    if (mayWrite !== true)
+      throw new HttpError(
+        403,
+        `a signal needs the write permission on topic ${journal}; grant the roles --adder --watcher --steps`,
+        { code: 'TOPIC_AUTHORIZATION_FAILED' },
+      );
+    const { signalJob } = await loadStepTools();
+    return { signalled: await signalJob(clients, param('queue'), param('job'), input) };
+  },
+};
+
+export const jobStepOperations: readonly Operation[] = [getJobSteps, sendSignal];

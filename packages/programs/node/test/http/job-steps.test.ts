@@ -1,0 +1,80 @@
+/** Jobs with steps in the REST API, in the metrics and in the findings of `doctor`. */
+import { Admin } from '@ottla/admin';
+import { loadSteps, StepQueue } from '@ottla/queue';
+import { expect, onTestFinished, test } from 'vitest';
+import { startCluster, startNode } from '../../src/index.ts';
+
+test('the steps of a job are listed, a signal ends its wait, and its journal is deleted with the queue', async () => {
+  await using node = await startNode({ memory: true, settings: { 'offsets.topic.num.partitions': '1' } });
+  const send = async (method: string, path: string, body?: object): Promise<object> => {
+    const request = {
+      method,
+      headers: { 'content-type': 'application/json' },
+      body: body ? JSON.stringify(body) : null,
+    };
+    const response = await fetch(`http://127.0.0.1:${node.ports.http}/api/v1/queues/orders${path}`, request);
+    return { status: response.status, ...((await response.json()) as object) };
+  };
+  await using queue = new StepQueue('orders', { bootstrapServers: node.grpcBootstrap, keep: { completed: '1h' } });
+  const worker = queue.work(async (job) => {
+    await job.step('render', () => 'x'.repeat(300_000));
+    await job.step('charge', () => 40);
+    return (await job.waitFor('approved')).value;
+  });
+  await queue.add('kettle', { customId: 'order/7' });
+  const job = '/jobs/order%2F7';
+
+  await expect
+    .poll(() => send('GET', `${job}/steps`), { timeout: 20_000 })
+    .toMatchObject({
+      waitsInSteps: 'the signal approved',
+      steps: [
+        { name: 'render', resultOmitted: true },
+        { name: 'charge', state: 'completed', result: 40 },
+        { kind: 'waitFor', state: 'waiting' },
+      ],
+    });
+  expect(JSON.stringify(await send('GET', `${job}/steps`)).length).toBeLessThan(1_000);
+  expect(await send('GET', '/jobs/0-9/steps')).toMatchObject({ status: 404 });
+  for (const body of [{ name: '' }, { name: 'approved', value: 'x'.repeat(1_000_000) }])
+    expect(await send('POST', `${job}/signals`, body)).toMatchObject({ status: 400 });
+  const signal = { name: 'approved', value: { by: 'ada' } };
+  expect(await send('POST', `${job}/signals`, signal)).toEqual({ status: 200, signalled: true });
+  expect(await queue.result('order/7', { timeout: '20s' })).toEqual({ by: 'ada' });
+  expect(await send('POST', `${job}/signals`, signal)).toEqual({ status: 200, signalled: false });
+  await worker.close();
+  expect(await send('DELETE', '')).toMatchObject({ deletedTopics: expect.arrayContaining(['orders.steps']) });
+});
+
+// KEDA scales on `ready` and `active`. The alert and `doctor` read `oldestReadyMs`.
+test('a job that waits in its steps is not overdue, and its age begins when it is woken', async () => {
+  await loadSteps();
+  const cluster = await startCluster({ brokers: 1, clock: 'virtual' });
+  const { clock, clientPlatform: platform } = cluster;
+  const connection = { bootstrapServers: cluster.grpcBootstrap, platform };
+  const admin = new Admin(connection);
+  const queue = new StepQueue<string>('trials', connection);
+  onTestFinished(async () => {
+    await clock.settle(Promise.all([admin.close(), queue.close()]));
+    await cluster.stop();
+  });
+  const worker = queue.work((job) => (job.data === 'sleeps' ? job.sleep('trial', '14d') : job.waitFor('paid')));
+  await clock.settle(queue.addMany([{ data: 'sleeps' }, { data: 'waits' }]));
+  await clock.advance(2_000);
+  await clock.jump(3 * 86_400_000);
+  await clock.advance(15_000);
+  await clock.settle(worker.close());
+  await clock.jump(30 * 60_000);
+  await clock.advance(15_000);
+
+  expect(await clock.settle(queue.describe())).toMatchObject({ ready: 0, active: 0, delayed: 2, oldestReadyMs: 0 });
+  const findings = await clock.settle(admin.diagnose());
+  expect(findings.filter(({ check }) => check === 'queues' || check === 'uses')).toMatchObject([{ level: 'ok' }]);
+
+  await clock.settle(queue.signal('0-1', 'paid'));
+  await clock.advance(5_000);
+
+  const { ready, oldestReadyMs } = await clock.settle(queue.describe());
+  expect(ready).toBe(1);
+  expect(oldestReadyMs).toBeLessThan(60_000);
+});

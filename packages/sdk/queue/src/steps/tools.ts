@@ -1,0 +1,96 @@
+/** Jobs with steps for the command line and the REST API. Unlike a `StepQueue`, these calls set nothing up, and decode no job data. */
+import type { Admin, JobStatus } from '@ottla/admin';
+import { type ClientOptions, InvalidOptionError, platformOf } from '@ottla/client-core';
+import type { KeyRecord } from '@ottla/keys';
+import type { Producer } from '@ottla/producer';
+import type { Entry, Message } from '../journal/entries.ts';
+import { Journal, type JournalParts, type Position } from '../journal/journal.ts';
+import { addMsDefault } from '../limits.ts';
+import type { StepJobInfo } from '../step-job.ts';
+import { runIdOf, signalMessageOf } from '../step-values.ts';
+import { describeRun } from './describe-run.ts';
+
+/** The caller closes them. Only a signal uses the producer. */
+export interface StepClients {
+  readonly options: ClientOptions;
+  readonly admin: Admin;
+  readonly producer: Producer;
+}
+
+interface JobSteps extends Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps'> {
+  /** The names of the steps whose results were left out. */
+  readonly omittedResults: ReadonlySet<string>;
+}
+
+/** The queue must have steps. A result is left out if it does not fit into `resultCharsMax` beside the earlier ones. */
+export async function stepsOfJob(
+  clients: StepClients,
+  queue: string,
+  job: Pick<JobStatus, 'id' | 'state'>,
+  resultCharsMax: number = Infinity,
+): Promise<JobSteps> {
+  const runId = runIdOf(await clients.admin.queues.jobs(queue, queue).life(), job.id);
+  const journal = new BriefJournal(partsOf(clients), queue, resultCharsMax);
+  try {
+    return { ...(await describeRun(journal, runId, job.state)), omittedResults: journal.omittedResults };
+  } finally {
+    await journal.close();
+  }
+}
+
+/** Like `StepQueue.signal`. */
+export async function signalJob(
+  clients: StepClients,
+  queue: string,
+  jobId: string,
+  signal: { readonly name: string; readonly value?: unknown; readonly id?: string | undefined },
+): Promise<boolean> {
+  const parts = partsOf(clients);
+  const message = signalMessageOf(signal.name, signal.value, signal, parts.platform.clock.wallMs());
+  await requireSteps(clients.admin, queue);
+  const journal = new Journal(parts, queue);
+  try {
+    return await journal.signal(jobId, message);
+  } finally {
+    await journal.close();
+  }
+}
+
+/** Without this check, a signal could end up in another application's topic with the name of a journal. */
+export async function requireSteps(admin: Admin, queue: string): Promise<void> {
+  if ((await admin.queues.describeTopic(queue, queue)).hasSteps !== true)
+    throw new InvalidOptionError(`queue ${queue} has no steps; its workers need the option steps: true`);
+}
+
+function partsOf(clients: StepClients): JournalParts {
+  const { options: client, admin } = clients;
+  return { client, platform: platformOf(client), admin, sender: clients, timeoutMs: addMsDefault };
+}
+
+/** Drops the values that nobody will see while it reads them. One job can have more of them than a node has memory. */
+class BriefJournal extends Journal {
+  readonly omittedResults = new Set<string>();
+  #roomChars: number;
+
+  constructor(parts: JournalParts, queue: string, resultCharsMax: number) {
+    super(parts, queue);
+    this.#roomChars = resultCharsMax;
+  }
+
+  override async *read(key: string, after?: Position): AsyncIterable<KeyRecord<string>> {
+    for await (const record of super.read(key, after))
+      yield { ...record, value: JSON.stringify(this.#shortened(JSON.parse(record.value) as Entry | Message[])) };
+  }
+
+  #shortened(stored: Entry | Message[]): Entry | Message[] {
+    if (Array.isArray(stored)) return stored.map((message) => ({ ...message, value: undefined }));
+    if (stored.type !== 'done' || stored.value === undefined) return stored;
+    const chars = JSON.stringify(stored.value).length;
+    if (chars <= this.#roomChars) {
+      this.#roomChars -= chars;
+      return stored;
+    }
+    this.omittedResults.add(stored.name);
+    return { ...stored, value: undefined };
+  }
+}
