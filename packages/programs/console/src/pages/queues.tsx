@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 import { go, link, useAddress } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
+import { journalTopicOf } from '../generated/dead-letter-name.ts';
 import type { RestAnswer, RestInput } from '../rest-types.ts';
 import { count, counted, duration, sentence, unknown } from '../text/format.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
@@ -216,7 +217,7 @@ function DeleteQueue({ group }: { readonly group: string }): ReactNode {
       look="danger"
       title={`Delete queue ${group}`}
       submit="Delete"
-      loss={`This deletes the queue's options and job states. It also deletes the topic named ${group}, its default dead-letter topic and its journal of steps, if it has one, with all their jobs and schedules, unless another group or application uses them.`}
+      loss={`This deletes the queue's options and job states. It also deletes the topic named ${group}, its default dead-letter topic and, if it has steps, ${journalTopicOf(group)}, with all their jobs and schedules, unless another group or application uses them.`}
       confirmWith={group}
       run={run}
     />
