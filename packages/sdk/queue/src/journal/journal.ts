@@ -91,6 +91,8 @@ export class Journal {
   /** Like `post`, for the job with this id or `customId`. Resolves with false if it is unknown or has finished. */
   async signal(jobId: string, message: EncodedMessage): Promise<boolean> {
     const job = await this.#jobs.get(jobId, { record: false });
+    // A repeated `add` returns the id of the duplicate.
+    if (job?.duplicateOf !== undefined) return this.signal(job.duplicateOf, message);
     if (job === undefined || !signalledStates.includes(job.state)) return false;
     await this.post(runIdOf(this.#jobs.knownLife, job.id), message);
     return true;

@@ -119,3 +119,12 @@ test('a signal reaches a job while one of its steps runs', async () => {
   await settle(queue.result(id));
   expect(events).toEqual(['signal', 'step']);
 });
+
+test('a signal for the id of a duplicate reaches the job that waits', async () => {
+  const { queue } = working(async (job) => (await job.waitFor('go')).value);
+  const id = await begin(queue, '', 'order-7');
+  const duplicate = await begin(queue, '', 'order-7');
+
+  expect([duplicate === id, await settle(queue.signal(duplicate, 'go', 7))]).toEqual([false, true]);
+  expect(await settle(queue.result(id, { timeout: '5s' }))).toBe(7);
+});
