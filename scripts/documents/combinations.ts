@@ -24,6 +24,8 @@ const legend = [
   ],
   ['no topic', 'Not applicable: locks and coordination keys are stored in the metadata, not in a topic.'],
   ['no helper topic', 'Not applicable: Ottla does not create a separate topic for this application.'],
+  ['no journal', 'Not applicable: only a queue with steps has a journal.'],
+  ['new feature', 'Not applicable: the previous release cannot run this application.'],
 ];
 
 export function combinationsDocument(): string {

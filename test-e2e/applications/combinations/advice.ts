@@ -91,6 +91,16 @@ export const advice: Readonly<Record<string, Advice>> = {
     message: /doctor: .* has lost (\d+) unfinished record/,
     text: '`ottla doctor` and `ottla queue describe` count the unfinished jobs that were deleted. The queue continues.',
   },
+  'copied journal': {
+    verdict: 'stopped',
+    message: /cannot have steps.*run "ottla (config set group [^"]+)"/,
+    text: 'A mirror copies the journal, but not the `steps` option of its queue. Run the `ottla config set group` command from the error. Jobs that you add again start at their first step.',
+  },
+  'lost steps': {
+    verdict: 'named',
+    message: /queue \w+ loses the [^;]*its unfinished jobs fail or repeat them/,
+    text: 'A waiting job that has lost steps becomes dead when it next runs. Promote all delayed jobs to find these at once, and then redrive the dead ones, which repeats their lost steps and children. Send lost signals again. A worker creates a missing journal at its start.',
+  },
   'deleted schedule': {
     verdict: 'named',
     message: /schedule digest is deleted too/,

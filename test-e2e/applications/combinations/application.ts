@@ -12,6 +12,10 @@ export interface Application {
   readonly topic?: string;
   /** A topic that a part of Ottla has created for it. */
   readonly helperTopic?: string;
+  /** The topic with the steps of its jobs. */
+  readonly journalTopic?: string;
+  /** The last release lacks a feature that it needs. */
+  readonly isUnreleased?: boolean;
   /** The commands that create its topics. The first one is for `topic`. */
   readonly setUp: readonly string[];
   readonly needsDatabase?: boolean;

@@ -8,9 +8,11 @@ import { findEarlierVersion } from '../../support/programs/earlier-version.ts';
 import { findPostgres, Postgres } from '../../support/programs/postgres.ts';
 import { firstSeed, isSmall, sized } from '../../support/settings.ts';
 import { test } from '../../support/test.ts';
+import type { Application } from './application.ts';
 import { applications } from './applications/index.ts';
+import { steps as withSteps } from './applications/steps.ts';
 import { operations } from './operations/index.ts';
-import { whyImpossible } from './operations/operation.ts';
+import { type Operation, whyImpossible } from './operations/operation.ts';
 import { pairName, readOutcomes, writeOutcome } from './outcomes.ts';
 import { type Case, modes, runCase } from './run-case.ts';
 import { loadVersion, presentVersion, type Version } from './world/version.ts';
@@ -71,20 +73,27 @@ function* pairs(): Generator<[string, Case]> {
       }
 }
 
+/** Jobs with steps have further operations, and so their own sequences. */
 function* sequences(): Generator<[string, Case]> {
+  const others = applications.filter((application) => application !== withSteps);
+  const common = operations.filter(({ target }) => target !== 'journalTopic');
   for (let seed = firstSeed; seed < firstSeed + sized(35, 1); seed += 1) {
-    const chance = createSeededRandomness(seed);
-    const application = applications[seed % applications.length]!;
-    const steps: Case['steps'][number][] = [];
-    while (steps.length < 3) {
-      const operation = chance.pick(operations);
-      const isPossible =
-        whyImpossible(application, operation) === undefined && (operation.needsRelease !== true || steps.length === 0);
-      if (isPossible) steps.push({ operation, mode: chance.pick(modes) });
-    }
-    const name = `seed ${seed} of ${application.name} (${steps.map(({ operation }) => operation.name).join(' + ')})`;
-    yield [name, { application, steps, nodes: chance.pick([1, 1, 1, 3]), seed }];
+    yield sequence(`seed ${seed}`, seed, others[seed % others.length]!, common);
+    if (seed % others.length === 0) yield sequence(`steps with seed ${seed}`, seed, withSteps, operations);
   }
+}
+
+function sequence(label: string, seed: number, application: Application, drawn: readonly Operation[]): [string, Case] {
+  const chance = createSeededRandomness(seed);
+  const steps: Case['steps'][number][] = [];
+  while (steps.length < 3) {
+    const operation = chance.pick(drawn);
+    const isPossible =
+      whyImpossible(application, operation) === undefined && (operation.needsRelease !== true || steps.length === 0);
+    if (isPossible) steps.push({ operation, mode: chance.pick(modes) });
+  }
+  const name = `${label} of ${application.name} (${steps.map(({ operation }) => operation.name).join(' + ')})`;
+  return [name, { application, steps, nodes: chance.pick([1, 1, 1, 3]), seed }];
 }
 
 function expectOutcomeOfTable(pair: string, followed: readonly string[], hasRealServer: boolean, hint: string): void {

@@ -11,7 +11,7 @@ export interface Operation {
   /** For the manual. */
   readonly description: string;
   /** What it is applied to. Default: the cluster. */
-  readonly target?: 'topic' | 'helperTopic';
+  readonly target?: 'topic' | 'helperTopic' | 'journalTopic';
   /** Settings of the nodes, without which it is not possible. */
   readonly settings?: Readonly<Record<string, string>>;
   /** The cluster must begin with the last release, so it can only be the first of a sequence. */
@@ -32,8 +32,10 @@ export interface Step {
 export const withBackup: Readonly<Record<string, string>> = { 'backup.enable': 'true' };
 
 /** Why the pair cannot occur, if so. */
-export function whyImpossible(application: Application, { target }: Operation): string | undefined {
+export function whyImpossible(application: Application, { target, needsRelease }: Operation): string | undefined {
+  if (needsRelease === true && application.isUnreleased === true) return 'new feature';
   if (target === undefined || application[target] !== undefined) return undefined;
+  if (target === 'journalTopic') return 'no journal';
   return application.topic === undefined ? 'no topic' : 'no helper topic';
 }
 

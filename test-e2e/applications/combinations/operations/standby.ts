@@ -94,7 +94,7 @@ async function losePrimary(trial: Trial, { first, second, begin }: Sites): Promi
     second.kill();
   };
   await Promise.all([trial.work(), cutOff()]);
-  if (['group', 'queue'].includes(application.name))
+  if (['group', 'queue', 'steps'].includes(application.name))
     for (const input of ledger.inputs.slice(finished)) input.timesMax += 1;
   const point = ledger.point();
   await trial.work();

@@ -1,5 +1,6 @@
 /** The forms of `ottla topic restore`. */
 import { ok } from 'node:assert/strict';
+import type { Trial } from '../trial.ts';
 import { dayMs, minuteMs } from '../world/world.ts';
 import { keepPoint, type Operation, withBackup } from './operation.ts';
 
@@ -68,7 +69,42 @@ export const topicRestores: readonly Operation[] = [
       );
     },
   },
+  {
+    name: 'replace journal',
+    description:
+      'Take a recovery point, let the application keep working, then run `topic restore --replace` for only the journal of its queue.',
+    target: 'journalTopic',
+    settings: withBackup,
+    run: async (trial, { topic, label, begin }) => {
+      await keepPoint(trial, label);
+      await trial.work();
+      await begin();
+      await insist(trial, `topic restore ${topic} --point ${label} --replace`);
+    },
+  },
+  {
+    name: 'replace queue and journal',
+    description:
+      'Take a recovery point, and let the application keep working. Then stop it, and run `topic restore --replace --groups` for its queue and for the journal.',
+    target: 'journalTopic',
+    settings: withBackup,
+    run: async (trial, { topic, label, begin }) => {
+      const point = await keepPoint(trial, label);
+      await trial.work();
+      await begin();
+      await trial.stop();
+      for (const name of [trial.application.topic, topic])
+        await insist(trial, `topic restore ${name} --point ${label} --replace --groups`);
+      trial.ledger.returnTo(point, 'removed');
+    },
+  },
 ];
+
+/** Repeats the command with `--force` if the topic has an owner. */
+function insist(trial: Trial, line: string): Promise<unknown> {
+  trial.remedies = { 'owned topic': () => trial.ottla(`${line} --force`) };
+  return trial.attempt(line);
+}
 
 function replacement(name: string, flags: string): Operation {
   return {

@@ -19,7 +19,7 @@ export const topicOperations: readonly Operation[] = [
   {
     name: 'delete helper topic',
     description:
-      "Run `topic delete` on a dead-letter topic, a changelog topic, the topic with a source connector's offsets, or `ottla-outbox`.",
+      "Run `topic delete` on a dead-letter topic, the journal of a queue, a changelog topic, the topic with a source connector's offsets, or `ottla-outbox`.",
     target: 'helperTopic',
     run: async (trial, { topic, begin }) => {
       await begin();
