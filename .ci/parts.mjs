@@ -249,6 +249,7 @@ const furtherParts = [
     'queues',
     'applications/queues/queue-crashes applications/queues/queue-delays applications/queues/step-crashes',
   ),
+  suites('sleeping-runs', 'applications/queues/step-sleeps'),
   suites('single-attempts', 'applications/queues/single-attempts', { needs: 'nginx' }),
   suites('outbox', 'applications/outbox/outbox', { needs: 'databases' }),
   suites('beside-bullmq', 'applications/beside-bullmq/', { needs: 'redis', uses: waiting }),
