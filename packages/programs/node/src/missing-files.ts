@@ -6,7 +6,7 @@ import { httpEntry, workerEntry } from './worker-entry.ts';
 
 const remedy =
   "Keep the package ottla out of the bundle, and deploy it with its dependencies. In Next.js, set serverExternalPackages: ['ottla']. " +
-  'See docs/guides/embedding-frameworks.md';
+  'See "ottla manual other-builds"';
 
 /** Emits a warning of the process, which is printed whatever logger the node has. */
 export async function warnOfMissingFiles(): Promise<void> {
