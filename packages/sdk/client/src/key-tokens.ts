@@ -13,7 +13,6 @@ import {
   OttlaClientError,
   RequestFailedError,
   retryPauseMs,
-  sendHttp,
   shown,
   textArgument,
   tlsRequestOptions,
@@ -103,7 +102,7 @@ export class KeyTokens {
     const authorization = await Promise.resolve(header).catch((thrown: unknown) => {
       throw errorOfRpc(asRpcError(thrown), about);
     });
-    const request = sendHttp({
+    const request = this.#firstResponse.send({
       server,
       method: 'POST',
       path: `${server.pathname.replace(/\/$/, '')}/api/v1/topics/${encodeURIComponent(topic)}/key/tokens`,
@@ -112,7 +111,7 @@ export class KeyTokens {
       timeoutMs,
       tls: this.#tls ? tlsRequestOptions(this.#tls) : undefined,
     });
-    const { status, text } = await this.#firstResponse.watch(server, request).catch((cause: unknown) => {
+    const { status, text } = await request.catch((cause: unknown) => {
       throw new ConnectionFailedError(
         `${about}: ${server.origin} cannot be reached (${messageOf(cause)}); ${portHint}`,
         { cause },

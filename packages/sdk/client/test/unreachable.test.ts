@@ -85,15 +85,36 @@ test('followKey keeps the contract', async () => {
   expectClientError(await failureOf(followKey({ ...options, urls: [] }).next()));
 });
 
-test.each([
+const httpCalls = [
   ['the registry', (url: string) => new schemas.SchemaRegistry({ url, logger, retries: 0 }).subjects()],
   ['keyToken', (httpUrl: string) => kept(new Client({ ...offline(), httpUrl })).keyToken('orders', { key: 'a' })],
-])('a silent port of %s is named while the call still waits', async (_name, call) => {
+] as const;
+
+test.each(httpCalls)('a silent port of %s is named while the call still waits', async (_name, call) => {
   const sockets: Socket[] = [];
   const url = `http://${await wrongPort((socket) => sockets.push(socket))}`;
 
   void failureOf(call(url));
 
   await expect.poll(() => logged.join()).toContain(`"address":"${url}","reason":"no response"`);
+  for (const socket of sockets) socket.destroy();
+});
+
+test('a slow first response of an HTTP port is not called unreachable', async () => {
+  const sockets: Socket[] = [];
+  const refusal = 'HTTP/1.1 404 Not Found\r\nconnection: close\r\n\r\n';
+  const slow = await wrongPort((socket) => {
+    sockets.push(socket);
+    socket.once('data', (bytes) => bytes.includes('/livez') && socket.end(refusal));
+  });
+  const silent = await wrongPort((socket) => sockets.push(socket));
+
+  for (const [, call] of httpCalls) void failureOf(call(`http://${slow}`));
+  await expect.poll(() => sockets.length).toBeGreaterThanOrEqual(httpCalls.length);
+  // The warning for this later call shows that the time for the others has passed.
+  void failureOf(httpCalls[0][1](`http://${silent}`));
+
+  await expect.poll(() => logged.join()).toContain(silent);
+  expect(logged.join()).not.toContain(slow);
   for (const socket of sockets) socket.destroy();
 });

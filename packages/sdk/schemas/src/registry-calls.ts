@@ -20,7 +20,6 @@ import {
   platformOf,
   resolveClientOptions,
   retryPauseMs,
-  sendHttp,
   tlsRequestOptions,
   warnOfUnknownOptions,
   withClientDefaults,
@@ -149,7 +148,7 @@ export class RegistryCalls {
       ...(authorization && { authorization }),
       ...(this.#asksForPrimary && { 'ottla-primary-only': '1' }),
     };
-    const request = sendHttp({
+    const request = this.#firstResponse.send({
       server: url,
       method,
       path: url.pathname.replace(/\/$/, '') + path,
@@ -158,7 +157,7 @@ export class RegistryCalls {
       timeoutMs: this.#settings.requestTimeoutMs,
       tls: this.#tls && tlsRequestOptions(this.#tls),
     });
-    const { status, text } = await this.#firstResponse.watch(url, request).catch((cause: unknown) => {
+    const { status, text } = await request.catch((cause: unknown) => {
       throw unreachable(url, cause);
     });
     const json = jsonOf(text);
