@@ -42,13 +42,13 @@ describe('an example', () => {
     expect(files.filter((name) => /from '@ottla\//.test(readFileSync(`${root}examples/${name}`, 'utf8')))).toEqual([]);
   });
 
-  it('the shop passes its test, and has fewer than 150 lines with it', async () => {
+  it('the shop passes its test, and has fewer than 400 lines with it', async () => {
     const texts = readdirSync(`${root}examples/shop`).map((name) =>
       readFileSync(`${root}examples/shop/${name}`, 'utf8'),
     );
     const test = new URL('shop/test.ts', import.meta.url);
 
-    expect(texts.join('').split('\n').length).toBeLessThan(150);
+    expect(texts.join('').split('\n').length).toBeLessThan(400);
     expect(await run(test, ['--import', 'tsx', fileURLToPath(test)])).toMatch(/pass 1\n[^]*fail 0\n/);
   });
 

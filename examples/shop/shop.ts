@@ -4,17 +4,34 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { connect } from 'ottla';
+import { connect, consoleHandler } from 'ottla';
+import { openDatabase } from './database.ts';
+import { startEmbedded } from './embedded.ts';
+import { runReport } from './report.ts';
+import { type OrderEvent, runShipping } from './shipping.ts';
 
-const client = await connect({ transactions: { transactionalIdPrefix: 'shop-' } });
-const orders = await client.keyedTopic<'placed' | 'paid' | 'receipt sent'>('shop.orders');
+const port = Number(process.env['PORT'] ?? 3000);
+const dataDir = process.env['DATA_DIR'] ?? 'ottla-data';
+const pool = process.env['PGHOST'] === undefined ? undefined : openDatabase();
+const embedded = process.env['OTTLA_BOOTSTRAP_SERVER'] === undefined ? await startEmbedded(dataDir, port) : undefined;
+const options = { transactions: { transactionalIdPrefix: 'shop-' } };
+const client = await (embedded?.node.connect(options) ?? connect(options));
+const orders = await client.keyedTopic<OrderEvent>('shop.orders');
 const receipts = await client.queue<string>('shop.receipts');
 
 // A job can run again after a crash. A real shop gives its mail service the id of the order, against duplicates.
-receipts.work(async ({ data: id }) => {
-  console.log(`receipt for ${id}`);
-  await orders.update(id, (history) => (history.at(-1)?.value === 'paid' ? [{ value: 'receipt sent' }] : []));
-});
+receipts.work(
+  async ({ data: id }) => {
+    console.log(`receipt for ${id}`);
+    await orders.update(id, () => [{ value: 'receipt sent' }], { id: 'receipt' });
+  },
+  { concurrency: 50 },
+);
+
+// If one of these fails for good, the unhandled rejection ends the process, and its manager restarts it.
+if (pool !== undefined) await client.outbox({ pool });
+void runShipping(client, orders, pool);
+if (pool !== undefined) void runReport(client, `${dataDir}/report`);
 
 async function place(): Promise<string> {
   const id = randomUUID(); // Only its buyer knows it. A real shop also checks the session.
@@ -22,11 +39,10 @@ async function place(): Promise<string> {
   return id;
 }
 
-function pay(id: string): Promise<string> {
+function pay(id: string, country: string): Promise<string> {
+  const payment = { value: 'paid', headers: { country } } as const;
   return client.transaction(async (transaction) => {
-    const paid = await orders.update(id, (history) => (history.length === 1 ? [{ value: 'paid' }] : []), {
-      transaction,
-    });
+    const paid = await orders.update(id, (history) => (history.length === 1 ? [payment] : []), { transaction });
     if (paid === undefined) return 'nothing to pay';
     await receipts.add(id, { transaction });
     return 'paid';
@@ -44,14 +60,18 @@ const page = `<!doctype html><h1>…</h1><button>pay</button><script type="modul
 </script>`;
 
 async function respond(method = '', url = ''): Promise<[type: string, body: string]> {
-  const [, action, id = ''] = url.split('/');
+  const [, action, id = '', country = 'PT'] = url.split('/');
   if (method === 'POST' && action === 'orders') return ['plain', await place()];
-  if (method === 'POST' && action === 'pay') return ['plain', await pay(id)];
+  if (method === 'POST' && action === 'pay') return ['plain', await pay(id, country)];
   if (action === 'token') return ['plain', (await client.keyToken('shop.orders', { key: id })).token];
   return action === 'ottla.js' ? ['javascript', script] : ['html', page];
 }
 
+// Only this machine reaches the server. A real shop admits the sessions of its staff.
+const serveConsole = embedded && consoleHandler(embedded.node, { path: '/console', admit: () => true });
+
 const server = createServer((request, response) => {
+  if (serveConsole !== undefined && request.url?.startsWith('/console')) return void serveConsole(request, response);
   respond(request.method, request.url).then(
     ([type, body]) => response.setHeader('content-type', `text/${type}; charset=utf-8`).end(body),
     (error: unknown) => {
@@ -60,6 +80,18 @@ const server = createServer((request, response) => {
     },
   );
 });
-await once(server.listen(Number(process.env['PORT'] ?? 3000), '127.0.0.1'), 'listening');
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => server.close(() => client.close()));
-console.log(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+await once(server.listen(port, '127.0.0.1'), 'listening');
+
+// `docker stop` kills a process after 10 seconds.
+async function stop(): Promise<void> {
+  if (!server.listening) return;
+  setTimeout(() => server.closeAllConnections(), 2_000).unref();
+  await once(server.close(), 'close');
+  await client.close('6s');
+  await pool?.end();
+  await embedded?.stop();
+}
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void stop());
+
+const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+console.log(embedded === undefined ? address : `${address}\n${address}/console`);

@@ -1,0 +1,12 @@
+connector.class: postgres-source
+database.hostname: ${env:PGHOST}
+database.port: ${env:PGPORT}
+database.user: ${env:PGUSER}
+database.password: ${env:PGPASSWORD}
+database.dbname: ${env:PGDATABASE}
+table.include.list: public.sales
+publication.name: shop
+publication.autocreate.mode: disabled
+topic.prefix: shop
+key.converter.schemas.enable: false
+value.converter.schemas.enable: false
