@@ -256,6 +256,8 @@ const furtherParts = [
   suites('keys', 'applications/keys/keys'),
   suites('transfers', 'applications/keys/transfers applications/keys/transfers-upgrade', { needs: 'releases' }),
   suites('combinations', 'applications/combinations/', { needs: 'releases databases', uses: waiting }),
+  // It accepts no warning in a healthy minute, and a busy machine causes true ones.
+  suites('bad-hour', 'applications/bad-hour/', { needs: 'databases', uses: alone }),
   suites('nestjs', 'applications/nestjs/'),
   suites('frameworks', 'applications/frameworks/', { needs: 'browser' }),
   suites('nextjs', 'applications/nextjs/', { needs: 'databases' }),

@@ -6,6 +6,7 @@ const prefix = 'OTTLA_E2E_';
 const variables: Readonly<Record<string, readonly [form: RegExp, meaning: string] | undefined>> = {
   SIZE: [/^(small|full)$/, 'small or full'],
   SCALE: [/^(?=.*[1-9])\d+(\.\d+)?$/, 'a number above 0, such as 5 or 0.1'],
+  MINUTES: [/^(?=.*[1-9])\d+(\.\d+)?$/, 'a number above 0, such as 60'],
   SEED: [/^\d{1,15}$/, 'a whole number'],
   STRICT: [/^[01]$/, '1 or 0'],
   NODES: [/^(containers|processes)$/, 'containers or processes'],
@@ -49,6 +50,9 @@ export const isStrict: boolean = process.env['OTTLA_E2E_STRICT'] === '1';
 
 /** The factor for the main amount of a suite. */
 export const scale: number = Number(process.env['OTTLA_E2E_SCALE'] ?? 1);
+
+/** How long the traffic of `bad-hour` lasts. */
+export const minutes: number = Number(process.env['OTTLA_E2E_MINUTES'] ?? 10);
 
 /** The seed of random choices. A suite that needs several takes the following ones. */
 export const firstSeed: number = Number(process.env['OTTLA_E2E_SEED'] ?? 1);

@@ -1,0 +1,99 @@
+/** What an operator's monitoring collects during the run: the report, the resources of each process, and the logs of the nodes. */
+import { readdirSync } from 'node:fs';
+import type { RunningNode } from '../../support/node-process.ts';
+import { childrenOf, residentBytesOf } from '../../support/process-stat.ts';
+import type { Session } from '../../support/programs/postgres.ts';
+import { sleep } from '../../support/wait.ts';
+import type { Stage, Warning } from './stage.ts';
+
+const reportPollMs = 200;
+const samplePauseMs = 5_000;
+
+export interface Sample {
+  readonly atMs: number;
+  readonly mebibytes: number;
+  readonly descriptors: number;
+}
+
+export class Watch {
+  /** For each country, when the report first counted its 1st, 2nd, … sale. */
+  readonly reportedMs = new Map<string, number[]>();
+  /** By the id of the process. The figures include its children. */
+  readonly lives = new Map<number, { readonly name: string; readonly samples: Sample[] }>();
+  readonly #stage: Stage;
+  readonly #nodes = new Map<RunningNode, string>();
+  /** `output()` has only the end of a log, so its lines are collected on the way. */
+  readonly #nodeLines = new Map<string, Warning>();
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    let session: Session | undefined;
+    let sampledMs = 0;
+    while (!signal.aborted) {
+      await sleep(reportPollMs);
+      try {
+        session ??= await this.#stage.postgres.session();
+        for (const { country, sales } of await session.query<ReportRow>('select * from report')) {
+          const times = this.reportedMs.get(country) ?? [];
+          while (times.length < Number(sales)) times.push(Date.now());
+          this.reportedMs.set(country, times);
+        }
+      } catch {
+        // PostgreSQL is restarting.
+        session = undefined;
+      }
+      if (Date.now() < sampledMs + samplePauseMs) continue;
+      sampledMs = Date.now();
+      this.#sample();
+      this.#readNodeLogs();
+    }
+    await session?.close();
+  }
+
+  /** Those of all processes, in the order of time. */
+  warnings(): Warning[] {
+    this.#readNodeLogs();
+    return [...this.#stage.warnings, ...this.#nodeLines.values()].sort((one, other) => one.atMs - other.atMs);
+  }
+
+  #readNodeLogs(): void {
+    for (const { id, node } of this.#stage.cluster.members) if (node !== undefined) this.#nodes.set(node, `node ${id}`);
+    for (const [node, source] of this.#nodes)
+      for (const [text, time] of node.output().matchAll(/^\{"level":"(?:warn|error)","time":"([^"]+)".*\}$/gm))
+        this.#nodeLines.set(source + text, { source, text, atMs: Date.parse(time!) });
+  }
+
+  #sample(): void {
+    const { cluster, shops, connect } = this.#stage;
+    const nodes = cluster.members.map(({ id, node }) => ({ name: `node ${id}`, pid: node?.pid }));
+    for (const { name, pid } of [...nodes, ...shops, connect]) {
+      if (pid === undefined) continue;
+      const family = [pid, ...childrenOf(pid)];
+      const sum = (of: (pid: number) => number): number => family.reduce((total, each) => total + of(each), 0);
+      const life = this.lives.get(pid) ?? { name, samples: [] };
+      life.samples.push({
+        atMs: Date.now(),
+        mebibytes: sum(residentBytesOf) / 2 ** 20,
+        descriptors: sum(descriptorsOf),
+      });
+      this.lives.set(pid, life);
+    }
+  }
+}
+
+export interface ReportRow {
+  readonly country: string;
+  readonly sales: string;
+}
+
+function descriptorsOf(pid: number): number {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).length;
+  } catch {
+    // The process has just ended.
+    return 0;
+  }
+}
