@@ -135,7 +135,11 @@ class Member {
 }
 
 /** Two members with one partition each. */
-async function startGroup(options: Options = {}, brokers = 1, further: Record<string, string> = {}): Promise<[Member, Member]> {
+async function startGroup(
+  options: Options = {},
+  brokers = 1,
+  further: Record<string, string> = {},
+): Promise<[Member, Member]> {
   const settings = { 'offsets.topic.num.partitions': '1', ...further };
   cluster = await startCluster({ brokers, clock: 'virtual', settings });
   const admin = new Admin(online());
