@@ -61,7 +61,7 @@ test('no run is lost, no stored step runs again and no child is added twice whil
     expect(repeats, 'the faults have interrupted steps').toBeGreaterThan(0);
   } finally {
     state.isOver = true;
-    await Promise.all(workers.map((worker) => worker.kill('SIGKILL') && once(worker, 'close')));
+    await Promise.all(workers.filter((worker) => worker.kill('SIGKILL')).map((worker) => once(worker, 'close')));
   }
 });
 
@@ -74,7 +74,10 @@ async function addRuns(runs: StepQueue<number>, state: { readonly isOver: boolea
     await runs.signal(id, 'go', run);
     return id;
   };
-  for (; !state.isOver; await sleep(50)) begun.push(begin(begun.length));
+  while (!state.isOver) {
+    begun.push(begin(begun.length));
+    await sleep(50);
+  }
   return Promise.all(begun);
 }
 
