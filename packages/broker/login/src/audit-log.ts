@@ -2,7 +2,7 @@
  * The audit log: logins, refusals and administrative changes, as events `audit.*` of the node's log. Each kind has its
  * own limit, so a flood of refusals cannot displace a change.
  */
-import { type LogFields, type Platform, printable, type Timer } from '@ottla/base';
+import { connectRestClientId, type LogFields, type Platform, printable, type Timer } from '@ottla/base';
 import { auditEventsPerSecondMax, auditRepeatMs, auditTextCharsMax } from './limits.ts';
 import type { Client } from './login-types.ts';
 import type { Caller, Operation, Principal, Resource } from './principal.ts';
@@ -40,17 +40,26 @@ export class AuditLog {
     this.#merged('login_failed', 'warn', { remote: host, listener, ...failure });
   }
 
-  /** A request has no credentials. Over HTTP that is no failed login: browsers and the console send them only after a challenge. */
-  loginMissing({ host, listener }: Client, reason: string): void {
+  /**
+   * A request has no credentials. Over HTTP that is no failed login: browsers and the console send them only after a challenge. A Connect
+   * worker passes such requests on, and makes its own to learn whether the cluster needs logins.
+   */
+  loginMissing({ host, listener, clientId }: Client, reason: string): void {
     const fields = { remote: host, listener, reason };
-    if (listener === 'http') this.#merged('login_required', 'info', fields);
+    if (listener === 'http' || clientId === connectRestClientId) this.#merged('login_required', 'info', fields);
     else this.#merged('login_failed', 'warn', fields);
   }
 
-  /** The caller lacks a right. A denied description is no warning over HTTP: the console's pages request all that they could show. */
+  /**
+   * The caller lacks a right. A denied description is no warning over HTTP: the console's pages request all that they could show. Nor are
+   * denied configs over gRPC: a queue's worker with the least rights tries to read them at each start, and goes on without them.
+   */
   refused(caller: Caller, { operation, resource }: { operation: Operation; resource: Resource }): void {
-    const level = caller.listener === 'http' && operation.startsWith('describe') ? 'info' : 'warn';
-    this.#merged('refused', level, {
+    const isRoutine =
+      caller.listener === 'http'
+        ? operation.startsWith('describe')
+        : caller.listener === 'grpc' && operation === 'describeConfigs';
+    this.#merged('refused', isRoutine ? 'info' : 'warn', {
       ...who(caller),
       operation,
       resourceType: resource.kind,

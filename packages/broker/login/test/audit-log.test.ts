@@ -54,5 +54,24 @@ test("the console's requests before a login, and its denied descriptions, are lo
   expect([events[0]?.event, events[4]?.event]).toEqual(['audit.login_required', 'audit.login_failed']);
   const levels = events.map(({ level }) => level);
   expect(levels.slice(0, 4)).toEqual(['info', 'warn', 'info', 'warn']);
-  expect(levels.slice(4)).toEqual(['warn', 'warn', 'warn', 'warn']);
+  expect(levels.slice(4)).toEqual(['warn', 'warn', 'info', 'warn']);
+});
+
+test("a Connect worker's call without credentials is no failed login, but one with a wrong password is", () => {
+  const { audit, events } = auditLog();
+  const client: Client = {
+    listener: 'grpc',
+    host: 'host',
+    port: 1,
+    security: { protocol: 'SASL_SSL' },
+    clientId: 'ottla-connect-rest',
+  };
+
+  audit.loginMissing(client, 'no login');
+  audit.loginFailed(client, { reason: 'wrong password' });
+
+  expect(events).toMatchObject([
+    { level: 'info', event: 'audit.login_required' },
+    { level: 'warn', event: 'audit.login_failed' },
+  ]);
 });

@@ -3,6 +3,7 @@ export * from './assert.ts';
 export { type BackgroundPorts, backgroundStep } from './background.ts';
 export * from './backoff.ts';
 export * from './budget.ts';
+export * from './connect-rest-id.ts';
 export { createConsoleLogger } from './console-logger.ts';
 export * from './dead-letter-name.ts';
 export * as deadLetters from './dead-letters.ts';

@@ -3,7 +3,7 @@
  * on the keys of its group.
  */
 import { createHash } from 'node:crypto';
-import { silentLogger, ThrottledLog } from '@ottla/base';
+import { connectRestClientId, silentLogger, ThrottledLog } from '@ottla/base';
 import { type ClientOptions, OttlaClientError, type SaslOptions } from '@ottla/client-core';
 import { createPluginContext } from '@ottla/connect';
 import { Coordination } from '@ottla/coordination';
@@ -138,7 +138,7 @@ export class Access {
   }
 
   #newLink(authorization: string | undefined): Link {
-    const client = new Coordination({ ...this.#options, clientId: 'ottla-connect-rest', sasl: loginOf(authorization) });
+    const client = new Coordination({ ...this.#options, clientId: connectRestClientId, sasl: loginOf(authorization) });
     const link = { client, sinceMs: this.#clock.monotonicMs(), requests: 0 };
     this.#links.add(link);
     return link;
