@@ -39,8 +39,9 @@ export class Lane {
       over: () => over(this),
     });
     const deadlineMs = Math.min(probeMsMax, settings.requestTimeoutMs);
+    const metadata = new Map([['ottla-client-id', settings.clientId]]);
     this.probed = channel
-      .unary(clusterService.describeCluster, {}, { deadlineMs })
+      .unary(clusterService.describeCluster, {}, { deadlineMs, metadata })
       .catch((thrown: unknown) => (thrown instanceof RpcError ? thrown : new RpcError('internal', String(thrown))));
   }
 
