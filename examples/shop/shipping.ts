@@ -28,7 +28,7 @@ export async function runShipping(client: Client, orders: KeyedTopic<OrderEvent>
   // A batch can come again after a crash. Only new rows get a job, which commits with them through the outbox.
   async function book(sales: Sale[]): Promise<void> {
     if (pool === undefined) {
-      await shipments.addMany(sales.map((data) => ({ data, customId: data.id })));
+      await shipments.addMany(sales.map((data) => ({ data, customId: data.id, deduplicateFor: '1d' })));
       return;
     }
     await inTransaction(pool, async (db) => {
