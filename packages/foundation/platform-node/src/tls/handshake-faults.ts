@@ -33,8 +33,11 @@ export function serverFault({ error, refusal, servername, own }: FailedHandshake
     return `the client asked for the host ${servername}, but the certificate of this node is for ${hosts}`;
   const distrust = `does not trust the CA of this node (${own.issuer.replaceAll('\n', ', ')})`;
   if (code.includes('UNKNOWN_CA')) return `the client ${distrust}`;
-  const how = code === 'ECONNRESET' ? 'closed the connection during the handshake' : `sent "${reasonOf(error)}"`;
-  return `the client ${how}; probably it ${distrust}, or it used another host than ${hosts}`;
+  const causes = `probably it ${distrust}, or it used another host than ${hosts}`;
+  // A client that is closed right after its start, such as that of a failing connector, looks the same.
+  if (code === 'ECONNRESET')
+    return `the client closed the connection during the handshake; unless it was just stopping, ${causes}`;
+  return `the client sent "${reasonOf(error)}"; ${causes}`;
 }
 
 /** For the error of a client. `trust` is the name of its option for authorities. */
