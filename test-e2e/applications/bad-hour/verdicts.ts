@@ -28,13 +28,17 @@ export interface Span {
   readonly toMs: number;
 }
 
-/** The span of a fault lasts until each order from before its end is through. */
+/**
+ * The span of a fault lasts until each order from before its end is through, and the next one too. After a fault in a pause of the
+ * traffic, only that order shows a sink that its connection is broken. The journeys are sorted by their start.
+ */
 export function spansOf(outages: readonly Outage[], journeys: readonly Journey[], startMs: number): Span[] {
   const spans: Span[] = [];
   let fromMs = startMs;
   for (const { name, beganMs, endedMs } of outages) {
+    const earlier = journeys.filter((journey) => journey.beganMs <= endedMs).length;
     const recoveredMs = journeys
-      .filter((journey) => journey.beganMs <= endedMs)
+      .slice(0, earlier + 1)
       .reduce((latest, journey) => Math.max(latest, doneMsOf(journey)), endedMs);
     expect.soft(recoveredMs - endedMs, `the milliseconds of the recovery from: ${name}`).toBeLessThan(recoveryMsMax);
     if (fromMs < beganMs) spans.push({ fault: undefined, fromMs, toMs: beganMs });

@@ -18,7 +18,7 @@ export interface Sample {
 export class Watch {
   /** For each country, when the report first counted its 1st, 2nd, … sale. */
   readonly reportedMs = new Map<string, number[]>();
-  /** By the id of the process. The figures include its children. */
+  /** By the id of the process. A child has its own entry, because a node starts its HTTP process only at the first request. */
   readonly lives = new Map<number, { readonly name: string; readonly samples: Sample[] }>();
   readonly #stage: Stage;
   readonly #nodes = new Map<RunningNode, string>();
@@ -71,16 +71,15 @@ export class Watch {
     const nodes = cluster.members.map(({ id, node }) => ({ name: `node ${id}`, pid: node?.pid }));
     for (const { name, pid } of [...nodes, ...shops, connect]) {
       if (pid === undefined) continue;
-      const family = [pid, ...childrenOf(pid)];
-      const sum = (of: (pid: number) => number): number => family.reduce((total, each) => total + of(each), 0);
-      const life = this.lives.get(pid) ?? { name, samples: [] };
-      life.samples.push({
-        atMs: Date.now(),
-        mebibytes: sum(residentBytesOf) / 2 ** 20,
-        descriptors: sum(descriptorsOf),
-      });
-      this.lives.set(pid, life);
+      this.#sampleProcess(name, pid);
+      for (const child of childrenOf(pid)) this.#sampleProcess(`child of ${name}`, child);
     }
+  }
+
+  #sampleProcess(name: string, pid: number): void {
+    const life = this.lives.get(pid) ?? { name, samples: [] };
+    life.samples.push({ atMs: Date.now(), mebibytes: residentBytesOf(pid) / 2 ** 20, descriptors: descriptorsOf(pid) });
+    this.lives.set(pid, life);
   }
 }
 
