@@ -33,9 +33,6 @@ export interface QueueModuleOptions<Time extends Duration = number> extends Omit
    * shutdown.
    *
    * @example
-   * import { startNode } from 'ottla';
-   * import { QueueModule } from 'ottla/nestjs';
-   *
    * QueueModule.forRootAsync({ useFactory: async () => ({ node: await startNode({ dataDir: 'ottla-data' }) }) });
    */
   readonly node?: OwnedNode | undefined;
