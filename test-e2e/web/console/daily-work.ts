@@ -44,6 +44,8 @@ export async function dailyWork(browser: Browser): Promise<void> {
     await furnish(admin, producer);
     for (let first = 0; first < jobCount; first += 5_000)
       await queue.addMany(Array.from({ length: 5_000 }, (_, n) => ({ data: { number: first + n } })));
+    // The first step of a node's history is shorter, so its rates would not add up to the totals.
+    await until('the first sample', async () => (await admin.nodes.history()).points.length > 0, true);
     queue.work(sendInvoice, { concurrency: 500, onError: () => undefined });
     const ended = async () =>
       (await admin.queues.describe('invoices')).flatMap((one) => [one.dead, one.ready + one.active + one.delayed]);
@@ -271,6 +273,7 @@ async function seeOptions(visitor: Visitor, admin: Admin): Promise<void> {
     keyRateLimit: rate,
     keyConcurrency: 2,
     fair: true,
+    steps: true,
     keep: { completed: '1h', dead: '1h' },
     deadLetterTopic: 'dead',
   });
