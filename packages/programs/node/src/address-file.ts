@@ -1,7 +1,15 @@
 /** Writes the file through which `connect({ dataDir })` and `--data-dir` find this node. */
-import { rm, stat, writeFile } from 'node:fs/promises';
+import { stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { hostAndPort, type Logger, messageOf, type NodeAddressFile, nodeAddressPath, usesTls } from '@ottla/base';
+import {
+  type FileSystem,
+  hostAndPort,
+  type Logger,
+  messageOf,
+  type NodeAddressFile,
+  nodeAddressPath,
+  usesTls,
+} from '@ottla/base';
 import type { NodePorts } from './node/ports-file.ts';
 import { httpAddressOf } from './own-clients.ts';
 import { interBrokerListener, isWildcard } from './settings/client-listeners.ts';
@@ -29,7 +37,7 @@ export async function writeAddressFile(
   }
 }
 
-/** Call it while the directory is still locked. On a volume that has failed, the file stays as after a kill. */
-export function removeAddressFile(directory: string): Promise<void> {
-  return rm(`${directory}/${nodeAddressPath}`, { force: true }).catch(() => undefined);
+/** Call it while the directory is still locked. The node's `files` leave a copy alone that has replaced it. On a volume that has failed, the file stays as after a kill. */
+export function removeAddressFile(files: FileSystem, directory: string): Promise<void> {
+  return files.remove(`${directory}/${nodeAddressPath}`).catch(() => undefined);
 }

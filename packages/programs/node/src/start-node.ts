@@ -354,7 +354,8 @@ async function handleOf(
     await clients.close();
     await context.holdings?.close();
     // After a first stop or a loss, the directory may belong to another node.
-    if (isOnDisk && !state.isStopping && state.failure === undefined) await removeAddressFile(directory);
+    if (isOnDisk && !state.isStopping && state.failure === undefined)
+      await removeAddressFile(platform.files, directory);
     state.isStopping = true;
     metrics.close();
     context.tls?.close();

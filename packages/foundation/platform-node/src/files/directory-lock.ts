@@ -8,7 +8,7 @@
  * - Its holder may have lost it by reading the file. `lock/holder.json` names that process, and Linux tells whether it still has this file
  *   open for writing. The process id alone proves nothing: a restarted container has the same one, and so has a copy of the directory.
  */
-import { writeFileSync } from 'node:fs';
+import { type BigIntStats, statSync, writeFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import os from 'node:os';
 import {
@@ -64,11 +64,13 @@ async function hold(lock: KernelLock, directory: string, place: string): Promise
     heldHere().delete(place);
   };
   let released: Promise<void> | undefined;
+  const inode = await inodeOf(lockFileIn(place)).catch(() => undefined);
   // The file stays after the release, so a process that was refused just before it still learns that it may try again.
   const markStopping = (): void => {
     try {
-      // Synchronous, so that a start right after the call of `stop` finds it.
-      if (released === undefined) writeFileSync(stoppingFileIn(place), JSON.stringify(holder));
+      // Synchronous, so that a start right after the call of `stop` finds it. A copy that has replaced the directory is not ours.
+      if (released === undefined && inodeText(statSync(lockFileIn(place), { bigint: true })) === inode)
+        writeFileSync(stoppingFileIn(place), JSON.stringify(holder));
     } catch {
       // On a full or lost volume, a successor is refused instead of waiting.
     }
@@ -106,7 +108,10 @@ async function fingerprintOf(place: string): Promise<string | undefined> {
 
 /** No other file gets the same result while this one is open. */
 async function inodeOf(path: string): Promise<string> {
-  const { dev, ino } = await fs.stat(path, { bigint: true });
+  return inodeText(await fs.stat(path, { bigint: true }));
+}
+
+function inodeText({ dev, ino }: BigIntStats): string {
   return `${dev}:${ino}`;
 }
 
