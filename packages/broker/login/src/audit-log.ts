@@ -52,13 +52,13 @@ export class AuditLog {
 
   /**
    * The caller lacks a right. A denied description is no warning over HTTP: the console's pages request all that they could show. Nor are
-   * denied configs over gRPC: a queue's worker with the least rights tries to read them at each start, and goes on without them.
+   * the denied configs of a topic or a group over gRPC: a queue's worker with the least rights tries to read them at each start, and goes on.
    */
   refused(caller: Caller, { operation, resource }: { operation: Operation; resource: Resource }): void {
     const isRoutine =
       caller.listener === 'http'
         ? operation.startsWith('describe')
-        : caller.listener === 'grpc' && operation === 'describeConfigs';
+        : caller.listener === 'grpc' && operation === 'describeConfigs' && ['topic', 'group'].includes(resource.kind);
     this.#merged('refused', isRoutine ? 'info' : 'warn', {
       ...who(caller),
       operation,

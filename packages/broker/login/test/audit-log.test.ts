@@ -57,6 +57,15 @@ test("the console's requests before a login, and its denied descriptions, are lo
   expect(levels.slice(4)).toEqual(['warn', 'warn', 'info', 'warn']);
 });
 
+test("over gRPC, the denied configs of the cluster are a warning, and those of a queue's group are not", () => {
+  const { audit, events } = auditLog();
+
+  for (const kind of ['cluster', 'group'] as const)
+    audit.refused({ ...caller, listener: 'grpc' }, { operation: 'describeConfigs', resource: { kind, name: 'jobs' } });
+
+  expect(events.map(({ level }) => level)).toEqual(['warn', 'info']);
+});
+
 test("a Connect worker's call without credentials is no failed login, but one with a wrong password is", () => {
   const { audit, events } = auditLog();
   const client: Client = {
