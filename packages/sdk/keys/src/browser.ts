@@ -223,10 +223,10 @@ async function* attempt(
       'ottla-token': /^\s*([\w.-]+)\s*$/.exec(progress.token)?.[1] ?? 'invalid',
       ...(cursor === undefined ? {} : { 'last-event-id': cursor }),
     };
-    const slow = setTimeout(() => warnOnce(progress, unreached(url, 'no response')), firstResponseMs);
+    const slow = setTimeout(() => warnOnce(progress, doubt(url, 'has not responded yet')), firstResponseMs);
     const response = await inTime(fetch(url, { headers, credentials: 'omit', signal: request.signal }))
       .catch((cause: unknown) => {
-        throw new Error(unreached(url, String(cause)), { cause });
+        throw new Error(doubt(url, `cannot be reached (${String(cause)})`), { cause });
       })
       .finally(() => clearTimeout(slow));
     const isStream = response.headers.get('content-type')?.startsWith('text/event-stream') === true;
@@ -262,8 +262,8 @@ async function refusalOf(response: Response): Promise<Failure> {
   return { error, code, retriable: status >= 500 || status === 408 || status === 429 };
 }
 
-const unreached = (url: string, reason: string): string =>
-  `${url.replace(/\/api\/v1\/topics\/.*/, '/')} cannot be reached (${reason}); is this the HTTP port of a node (9095 unless set otherwise)?`;
+const doubt = (url: string, problem: string): string =>
+  `${url.replace(/\/api\/v1\/topics\/.*/, '/')} ${problem}; is this the HTTP port of a node (9095 unless set otherwise)?`;
 
 function warnOnce(progress: Progress, reason: string): void {
   if (progress.mayWarn) console.warn(`ottla: followKey keeps trying: ${reason}`);
