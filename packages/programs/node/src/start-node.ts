@@ -5,9 +5,7 @@
 
 import { resolve } from 'node:path';
 import {
-  type DirectoryLock,
   formatSetting,
-  hostAndPort,
   type Logger,
   type Metrics,
   type Platform,
@@ -17,8 +15,6 @@ import {
   silentLogger,
   type Timers,
 } from '@ottla/base';
-import type { ClientProtocol } from '@ottla/broker';
-import type { ByteSize, Client, ConnectOptions } from '@ottla/client';
 import type { SessionId } from '@ottla/metadata-core';
 import {
   createFileSystemWithoutNativeCalls,
@@ -29,38 +25,36 @@ import {
   type PrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
-import { removeAddressFile, writeAddressFile } from './address-file.ts';
 import { startAndApply } from './apply-option.ts';
 import { createDefaultLogger } from './default-logger.ts';
 import { HoldingsFile, takeHoldings } from './holdings/holdings-file.ts';
 import { releaseHoldings } from './holdings/release-holdings.ts';
 import type { HttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
-import { mountPointKey } from './http/mount/mount-point.ts';
 import { joinedSettings } from './joined-settings.ts';
 import { createMemoryDisk, type MemoryDisk } from './memory-disk.ts';
 import { warnOfMissingFiles } from './missing-files.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
-import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
+import { securityWarnings } from './node/cluster-warnings.ts';
 import { explainedToApplication, takeDataDirectoryWhenFree } from './node/data-directory.ts';
 import { DirectoryWatch } from './node/directory-watch.ts';
 import { mustBeOnlyBroker } from './node/further-brokers.ts';
 import { hideFromGit } from './node/git-ignore.ts';
 import { HttpApi } from './node/http-api.ts';
 import { NodeStatus, openHttp } from './node/node-status.ts';
-import { type NodePorts, writePortsFile } from './node/ports-file.ts';
+import type { NodePorts } from './node/ports-file.ts';
 import { makeRoomForStart } from './node/reserve-file.ts';
 import { RestartNeeded } from './node/restart-needed.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
-import { httpAddressOf, OwnClients } from './own-clients.ts';
+import { handleOf } from './node-handle.ts';
 import { OwnNetwork } from './own-network.ts';
 import { checkRealTimers } from './real-timers.ts';
+import type { Node } from './running-node.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { sendingSecret } from './security/host-secret.ts';
 import { type NodeTls, openNodeTls } from './security/node-tls.ts';
-import { type TestSecurity, withTestSecurity } from './security/test-security.ts';
-import { interBrokerListener } from './settings/client-listeners.ts';
+import { withTestSecurity } from './security/test-security.ts';
 import { grantedMemory, withinGrantedMemory } from './settings/memory.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { nodeSettings } from './settings/node-settings.ts';
@@ -68,6 +62,8 @@ import { closedBecause } from './settings/peer-port.ts';
 import { withPlainSettings } from './settings/plain-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 import { workerEntry } from './worker-entry.ts';
+
+export type { Node };
 
 /** The options of `startNode`. Either `dataDir` or `memory` is required. */
 export interface StartNodeOptions {
@@ -90,53 +86,6 @@ export interface StartNodeOptions {
   readonly apply?: string | URL;
   /** Receives the node's log events. Default: errors and failed background work are printed on standard error. */
   readonly logger?: Logger;
-}
-
-/** A running node. */
-export interface Node {
-  /** The ports on which the node listens: `kafka`, `grpc`, `peer` and `http`. */
-  readonly ports: NodePorts;
-  /** The address on which the node listens. */
-  readonly host: string;
-  /** The id of the node within its cluster. */
-  readonly nodeId: number;
-  /** The id of the cluster to which the node belongs. */
-  readonly clusterId: string;
-  /** `host:port` for Kafka clients; empty if the node is not a broker. */
-  readonly kafkaBootstrap: string;
-  /** `host:port` for the SDKs and other gRPC clients. */
-  readonly grpcBootstrap: string;
-  /** Present if you passed the `security` option to `startNode`. */
-  readonly security?: TestSecurity;
-  /** Whether this start has created a new cluster, because the data directory was empty. */
-  readonly hasCreatedCluster?: boolean;
-  /** Remarks for the operator, one sentence each. */
-  readonly remarks: readonly string[];
-  /**
-   * Resolves with the reason if the node fails, for example because of its disk. Never resolves after a normal stop.
-   */
-  readonly failed: Promise<Error>;
-  /**
-   * Creates a client of this node, which `stop` closes for you. It ignores the `OTTLA_*` variables. With `security`, it logs in as the
-   * super user unless you pass `sasl`. In a cluster from `startCluster`, the client stays open until the whole cluster stops.
-   *
-   * @example
-   * const node = await startNode({ dataDir: 'ottla-data' });
-   * const client = await node.connect();
-   */
-  connect(options?: ConnectOptions<ByteSize>): Promise<Client>;
-  /**
-   * Closes the clients from `connect`, which gives their handlers up to 30 seconds. Then stops the node: finishes requests in flight,
-   * syncs, closes. May be called more than once.
-   */
-  stop(): Promise<void>;
-  /**
-   * Says that `stop` will follow, so that a new node in the same directory waits instead of failing. Call it if your shutdown has
-   * slow steps before `stop`.
-   */
-  announceStop?(): void;
-  /** Same as `stop`, for `await using node = await startNode(…)`. */
-  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** Users call it through `lazy-exports.ts`, which has its documentation. */
@@ -316,103 +265,6 @@ async function exposeStatus(
   }
   await mustBeOnlyBroker(node.platform.files, node.directory, node.settings);
   return openHttp(node.settings, status);
-}
-
-async function handleOf(
-  node: AssembledNode,
-  context: {
-    readonly platform: Platform;
-    readonly settings: NodeSettings;
-    readonly directory: string;
-    readonly directories: DirectoryWatch;
-    readonly lock: DirectoryLock;
-    readonly network: OwnNetwork;
-    readonly holdings: HoldingsFile | undefined;
-    readonly failed: Promise<Error>;
-    readonly metrics: PrometheusMetrics;
-    readonly state: NodeStatus;
-    readonly http: HttpListener;
-    readonly tls: NodeTls | undefined;
-  },
-): Promise<Node> {
-  const { platform, settings, directory, failed, metrics, state, http } = context;
-  const ports: NodePorts = {
-    kafka: node.kafka?.port ?? 0,
-    grpc: node.grpc.port,
-    peer: node.peer.port,
-    http: http.port,
-  };
-  const isOnDisk = context.holdings !== undefined;
-  if (isOnDisk) await writeAddressFile(directory, settings, ports, platform.logger);
-  await writePortsFile(platform.files, directory, ports);
-  if (node.hasCreatedCluster)
-    platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });
-  platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
-  const clients = new OwnClients();
-  const stopOnce = async (): Promise<void> => {
-    context.lock.markStopping?.();
-    await clients.close();
-    await context.holdings?.close();
-    // After a first stop or a loss, the directory may belong to another node.
-    if (isOnDisk && !state.isStopping && state.failure === undefined)
-      await removeAddressFile(platform.files, directory);
-    state.isStopping = true;
-    metrics.close();
-    context.tls?.close();
-    await stop(node, { http, api: state.httpApi }, platform).catch((error: unknown) => {
-      // A lost directory cannot be closed cleanly, and `failed` has the reason.
-      if (!context.directories.hasLoss) throw error;
-    });
-  };
-  const handle: Node = {
-    ports,
-    host: settings.host,
-    nodeId: node.identity.nodeId,
-    clusterId: node.identity.clusterId,
-    kafkaBootstrap: node.kafka === undefined ? '' : hostAndPort(hostOf(settings, 'kafka'), ports.kafka),
-    grpcBootstrap: hostAndPort(hostOf(settings, 'grpc'), ports.grpc),
-    remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...(node.remarks ?? [])],
-    hasCreatedCluster: node.hasCreatedCluster,
-    failed,
-    connect: (options) => {
-      const parts = { node, holdings: context.holdings, keepsSocket: options?.platform !== undefined };
-      const aroundRpc: ConnectOptions['aroundRpc'] = (rpc) => context.network.around(rpc, parts);
-      return clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options });
-    },
-    stop: stopOnce,
-    announceStop: () => context.lock.markStopping?.(),
-    [Symbol.asyncDispose]: stopOnce,
-  };
-  return Object.assign(handle, { [mountPointKey]: state.httpApi });
-}
-
-/** `withTestSecurity` sets `security` after the start. */
-function clientOptionsOf(node: Node): ConnectOptions {
-  return {
-    bootstrapServers: node.grpcBootstrap,
-    httpUrl: httpAddressOf(node),
-    env: {},
-    ...node.security?.clientOptions,
-  };
-}
-
-function hostOf({ listeners }: NodeSettings, protocol: ClientProtocol): string {
-  return interBrokerListener(listeners[protocol]).host;
-}
-
-async function stop(
-  node: AssembledNode,
-  { http, api }: { readonly http: HttpListener; readonly api: HttpApi | undefined },
-  { workerPool, logger }: Pick<Platform, 'workerPool' | 'logger'>,
-): Promise<void> {
-  try {
-    await node.stop();
-  } finally {
-    await api?.close();
-    await workerPool.close();
-    await http.close();
-  }
-  logger.info('node.stopped');
 }
 
 function platformFor(

@@ -137,6 +137,18 @@ describe('a start in the directory of a node that is stopping', () => {
     expect(await (await (await second.connect()).queue('emails')).result(id)).toBe('sent');
   });
 
+  it('waits from the announcement of the stop', async () => {
+    const dataDir = await temporaryDirectory();
+    const first = await startNode({ dataDir });
+    const spy = vi.spyOn(console, 'warn').mockImplementation(() => void first.stop());
+    onTestFinished(() => spy.mockRestore());
+
+    first.announceStop?.();
+    await using second = await startNode({ dataDir });
+
+    expect(second.clusterId).toBe(first.clusterId);
+  });
+
   it('fails without a wait once the next node runs there', async () => {
     const dataDir = await temporaryDirectory();
     await (await startNode({ dataDir })).stop();

@@ -1,0 +1,119 @@
+/** What the caller gets of a started node: its addresses, its clients and its stop. */
+import { type DirectoryLock, hostAndPort, type Platform } from '@ottla/base';
+import type { ClientProtocol } from '@ottla/broker';
+import type { ConnectOptions } from '@ottla/client';
+import type { PrometheusMetrics } from '@ottla/platform-node';
+import { removeAddressFile, writeAddressFile } from './address-file.ts';
+import type { HoldingsFile } from './holdings/holdings-file.ts';
+import type { HttpListener } from './http/http-listener.ts';
+import { mountPointKey } from './http/mount/mount-point.ts';
+import type { AssembledNode } from './node/assemble.ts';
+import { singleNodeWarnings } from './node/cluster-warnings.ts';
+import type { DirectoryWatch } from './node/directory-watch.ts';
+import type { HttpApi } from './node/http-api.ts';
+import type { NodeStatus } from './node/node-status.ts';
+import { type NodePorts, writePortsFile } from './node/ports-file.ts';
+import { httpAddressOf, OwnClients } from './own-clients.ts';
+import type { OwnNetwork } from './own-network.ts';
+import type { Node } from './running-node.ts';
+import type { NodeTls } from './security/node-tls.ts';
+import { interBrokerListener } from './settings/client-listeners.ts';
+import type { NodeSettings } from './settings/node-settings.ts';
+
+/** Also writes the files from which tools learn the addresses. */
+export async function handleOf(
+  node: AssembledNode,
+  context: {
+    readonly platform: Platform;
+    readonly settings: NodeSettings;
+    readonly directory: string;
+    readonly directories: DirectoryWatch;
+    readonly lock: DirectoryLock;
+    readonly network: OwnNetwork;
+    readonly holdings: HoldingsFile | undefined;
+    readonly failed: Promise<Error>;
+    readonly metrics: PrometheusMetrics;
+    readonly state: NodeStatus;
+    readonly http: HttpListener;
+    readonly tls: NodeTls | undefined;
+  },
+): Promise<Node> {
+  const { platform, settings, directory, failed, metrics, state, http } = context;
+  const ports: NodePorts = {
+    kafka: node.kafka?.port ?? 0,
+    grpc: node.grpc.port,
+    peer: node.peer.port,
+    http: http.port,
+  };
+  const isOnDisk = context.holdings !== undefined;
+  if (isOnDisk) await writeAddressFile(directory, settings, ports, platform.logger);
+  await writePortsFile(platform.files, directory, ports);
+  if (node.hasCreatedCluster)
+    platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });
+  platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
+  const clients = new OwnClients();
+  const stop = async (): Promise<void> => {
+    context.lock.markStopping?.();
+    await clients.close();
+    await context.holdings?.close();
+    // After a first stop or a loss, the directory may belong to another node.
+    if (isOnDisk && !state.isStopping && state.failure === undefined)
+      await removeAddressFile(platform.files, directory);
+    state.isStopping = true;
+    metrics.close();
+    context.tls?.close();
+    await closeParts(node, { http, api: state.httpApi }, platform).catch((error: unknown) => {
+      // A lost directory cannot be closed cleanly, and `failed` has the reason.
+      if (!context.directories.hasLoss) throw error;
+    });
+  };
+  const handle: Node = {
+    ports,
+    host: settings.host,
+    nodeId: node.identity.nodeId,
+    clusterId: node.identity.clusterId,
+    kafkaBootstrap: node.kafka === undefined ? '' : hostAndPort(hostOf(settings, 'kafka'), ports.kafka),
+    grpcBootstrap: hostAndPort(hostOf(settings, 'grpc'), ports.grpc),
+    remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...(node.remarks ?? [])],
+    hasCreatedCluster: node.hasCreatedCluster,
+    failed,
+    connect: (options) => {
+      const parts = { node, holdings: context.holdings, keepsSocket: options?.platform !== undefined };
+      const aroundRpc: ConnectOptions['aroundRpc'] = (rpc) => context.network.around(rpc, parts);
+      return clients.connect({ ...clientOptionsOf(handle), aroundRpc, ...options });
+    },
+    stop,
+    announceStop: () => context.lock.markStopping?.(),
+    [Symbol.asyncDispose]: stop,
+  };
+  return Object.assign(handle, { [mountPointKey]: state.httpApi });
+}
+
+/** `withTestSecurity` sets `security` after the start. */
+function clientOptionsOf(node: Node): ConnectOptions {
+  return {
+    bootstrapServers: node.grpcBootstrap,
+    httpUrl: httpAddressOf(node),
+    env: {},
+    ...node.security?.clientOptions,
+  };
+}
+
+function hostOf({ listeners }: NodeSettings, protocol: ClientProtocol): string {
+  return interBrokerListener(listeners[protocol]).host;
+}
+
+async function closeParts(
+  node: AssembledNode,
+  { http, api }: { readonly http: HttpListener; readonly api: HttpApi | undefined },
+  { workerPool, logger }: Pick<Platform, 'workerPool' | 'logger'>,
+): Promise<void> {
+  try {
+    await node.stop();
+  } finally {
+    await api?.close();
+    await workerPool.close();
+    await http.close();
+  }
+  logger.info('node.stopped');
+}
