@@ -10,7 +10,7 @@ export async function startEmbedded(dataDir: string, port: number): Promise<{ no
     apply: new URL('cluster.yaml', import.meta.url),
     settings: {
       'http.token.secrets': randomBytes(32).toString('hex'),
-      'http.allowed.origins': `http://127.0.0.1:${port}`,
+      'http.allowed.origins': `http://127.0.0.1:${port},http://localhost:${port}`,
     },
   });
   void node.failed.then((error) => {
@@ -19,17 +19,20 @@ export async function startEmbedded(dataDir: string, port: number): Promise<{ no
   });
   if (process.env['PGHOST'] === undefined) return { node, stop: () => node.stop() };
 
-  const ottla = new URL('packages/programs/cli/bin/ottla.js', import.meta.resolve('ottla/package.json'));
   const flags = ['--bootstrap-server', node.grpcBootstrap, '--log-level', 'warn'];
-  const connectors = fork(ottla, ['connect', 'run', 'capture.yaml', 'sink.yaml', ...flags], {
-    cwd: new URL('.', import.meta.url),
-    execArgv: [],
+  // Detached, so that Ctrl-C reaches only the shop, which then stops its parts in order.
+  const options = { cwd: new URL('.', import.meta.url), execArgv: [], detached: true };
+  const connectors = fork('ottla-child.js', ['connect', 'run', 'capture.yaml', 'sink.yaml', ...flags], options);
+  let isStopping = false;
+  const exited = once(connectors, 'exit').then(() => {
+    if (isStopping) return;
+    console.error('The connectors have ended, so the report would fall behind.');
+    process.exit(1);
   });
-  const exited = once(connectors, 'exit');
-  process.once('exit', () => connectors.kill());
   return {
     node,
     async stop() {
+      isStopping = true;
       connectors.kill();
       await exited;
       await node.stop();

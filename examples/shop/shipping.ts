@@ -10,8 +10,8 @@ interface Sale {
   readonly country: string;
 }
 
-/** Resolves when the client is closed. */
-export async function runShipping(client: Client, orders: KeyedTopic<OrderEvent>, pool?: pg.Pool): Promise<void> {
+/** Both run until the client is closed. */
+export async function startShipping(client: Client, orders: KeyedTopic<OrderEvent>, pool?: pg.Pool): Promise<void> {
   const shipments = await client.queue<Sale>('shop.shipments', { steps: true });
   shipments.work(
     async (job) => {
@@ -51,7 +51,7 @@ export async function runShipping(client: Client, orders: KeyedTopic<OrderEvent>
     valueDeserializer: serdes.json,
   });
   consumer.subscribe(['shop.orders']);
-  await consumer.runInBatches(
+  void consumer.runInBatches(
     async (events) => {
       const sales = events
         .filter(({ value }) => value === 'paid')

@@ -2,13 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { connect, consoleHandler } from 'ottla';
 import { openDatabase } from './database.ts';
 import { startEmbedded } from './embedded.ts';
 import { runReport } from './report.ts';
-import { type OrderEvent, runShipping } from './shipping.ts';
+import { type OrderEvent, startShipping } from './shipping.ts';
 
 const port = Number(process.env['PORT'] ?? 3000);
 const dataDir = process.env['DATA_DIR'] ?? 'ottla-data';
@@ -30,7 +30,7 @@ receipts.work(
 
 // If one of these fails for good, the unhandled rejection ends the process, and its manager restarts it.
 if (pool !== undefined) await client.outbox({ pool });
-void runShipping(client, orders, pool);
+await startShipping(client, orders, pool);
 if (pool !== undefined) void runReport(client, `${dataDir}/report`);
 
 async function place(): Promise<string> {
@@ -67,8 +67,9 @@ async function respond(method = '', url = ''): Promise<[type: string, body: stri
   return action === 'ottla.js' ? ['javascript', script] : ['html', page];
 }
 
-// Only this machine reaches the server. A real shop admits the sessions of its staff.
-const serveConsole = embedded && consoleHandler(embedded.node, { path: '/console', admit: () => true });
+// A real shop admits the sessions of its staff. Without this check, a foreign page could point its own name at 127.0.0.1.
+const admit = ({ headers }: IncomingMessage): boolean => /^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? '');
+const serveConsole = embedded && consoleHandler(embedded.node, { path: '/console', admit });
 
 const server = createServer((request, response) => {
   if (serveConsole !== undefined && request.url?.startsWith('/console')) return void serveConsole(request, response);

@@ -1,5 +1,7 @@
 /** The same shop with its one command, on a node in its own process. */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
 import { expect } from 'vitest';
 import { root } from '../../support/processes.ts';
 import { findPostgres, Postgres } from '../../support/programs/postgres.ts';
@@ -7,43 +9,87 @@ import { test } from '../../support/test.ts';
 import { badCountry } from './buyers.ts';
 import { Service, type Warning } from './stage.ts';
 
-test('the shop runs without a database', ({ folder }) => sellOne({ DATA_DIR: folder }, () => Promise.resolve()));
+test('the shop runs without a database', async ({ folder }) => {
+  await withShop({ DATA_DIR: folder }, async (shop) => {
+    await sellOne(shop);
+    // As after DNS rebinding.
+    const foreign = get(`${shop.url}/console/api/v1/topics`, { headers: { host: 'localhost.example.org' } });
+    const [response] = (await once(foreign, 'response')) as [IncomingMessage];
+    expect(response.resume().statusCode).toBe(403);
+  });
+});
 
-test('the shop keeps its report in a database', async ({ folder, need }) => {
+test('the shop keeps its report in a database, also after a kill', async ({ folder, need }) => {
   const postgres = await Postgres.started(need(findPostgres()), ['wal_level=logical']);
+  const env = { DATA_DIR: folder, ...postgres.env, PGPASSWORD: 'not checked' };
+  const reportHas = (sales: string): Promise<void> =>
+    expect.poll(() => postgres.query('select * from report'), patience).toEqual([{ country: 'CZ', sales }]);
   try {
     await postgres.query(readFileSync(`${root}examples/shop/schema.sql`, 'utf8'));
-    await sellOne({ DATA_DIR: folder, ...postgres.env, PGPASSWORD: 'not checked' }, () =>
-      expect.poll(() => postgres.query('select * from report'), patience).toEqual([{ country: 'CZ', sales: '1' }]),
-    );
+    await withShop(env, async (shop) => {
+      await sellOne(shop);
+      await reportHas('1');
+      // This resolves only when the connectors have closed their output too.
+      await shop.kill();
+      await shop.start();
+      await sellOne(shop);
+      await reportHas('2');
+    });
+    await postgres.query(`select pg_drop_replication_slot('ottla_capture')`);
   } finally {
     await postgres.close();
   }
 });
 
-const patience = { timeout: 40_000 };
-
-/** Pays a good order and a bad one, and finds both in the mounted console. */
-async function sellOne(env: Readonly<Record<string, string>>, check: () => Promise<void>): Promise<void> {
+test('the shop exits if its connectors fail', async ({ folder, need }) => {
+  const postgres = await Postgres.started(need(findPostgres()), ['wal_level=replica']);
   const warnings: Warning[] = [];
+  const shop = shopWith({ DATA_DIR: folder, ...postgres.env, PGPASSWORD: 'not checked' }, warnings);
+  try {
+    await postgres.query(readFileSync(`${root}examples/shop/schema.sql`, 'utf8'));
+    // It may exit before it is ready.
+    await shop.start().catch(() => undefined);
+    await expect.poll(() => shop.pid, patience).toBeUndefined();
+    expect(await shop.stop()).toBe('1');
+    expect(warnings.map(({ text }) => text).join('\n')).toContain('wal_level');
+  } finally {
+    await shop.kill();
+    await postgres.close();
+  }
+});
+
+const patience = { timeout: 60_000 };
+
+type Variables = Readonly<Record<string, string>>;
+
+function shopWith(env: Variables, warnings: Warning[]): Service {
   const parameters = ['--import', 'tsx', 'examples/shop/shop.ts'];
-  const shop = new Service('shop', { folder: root, parameters, env: { ...env, PORT: '0' } }, warnings);
+  return new Service('shop', { folder: root, parameters, env: { ...env, PORT: '0' } }, warnings);
+}
+
+async function withShop(env: Variables, use: (shop: Service) => Promise<void>): Promise<void> {
+  const warnings: Warning[] = [];
+  const shop = shopWith(env, warnings);
   await shop.start();
   try {
-    const call = async (method: string, path: string): Promise<string> =>
-      (await fetch(`${shop.url}${path}`, { method })).text();
-    const recordsOf = (topic: string): Promise<string> => call('GET', `/console/api/v1/topics/${topic}/browse`);
-
-    for (const country of ['CZ', badCountry])
-      expect(await call('POST', `/pay/${await call('POST', '/orders')}/${country}`)).toBe('paid');
-
-    expect(await call('POST', '/token/an-order')).not.toBe('');
-    await expect.poll(() => recordsOf('shop.orders'), patience).toContain('shipped');
-    await expect.poll(() => recordsOf('shop.orders.dead'), patience).toContain(badCountry);
-    await check();
+    await use(shop);
   } finally {
     expect.soft(await shop.stop(), 'the exit of the shop').toBe('0');
     // The connectors print their progress.
     expect.soft(warnings.filter(({ text }) => !text.includes(badCountry) && !text.includes('records/s'))).toEqual([]);
   }
+}
+
+/** Pays a good order and a bad one, and finds both in the mounted console. */
+async function sellOne(shop: Service): Promise<void> {
+  const call = async (method: string, path: string): Promise<string> =>
+    (await fetch(`${shop.url}${path}`, { method })).text();
+  const recordsOf = (topic: string): Promise<string> => call('GET', `/console/api/v1/topics/${topic}/browse`);
+
+  for (const country of ['CZ', badCountry])
+    expect(await call('POST', `/pay/${await call('POST', '/orders')}/${country}`)).toBe('paid');
+
+  expect(await call('POST', '/token/an-order')).not.toBe('');
+  await expect.poll(() => recordsOf('shop.orders'), patience).toContain('shipped');
+  await expect.poll(() => recordsOf('shop.orders.dead'), patience).toContain(badCountry);
 }
