@@ -43,6 +43,7 @@ export async function settleAccounts(stage: Stage, orders: readonly Order[], wat
 
   const histories = await eventsOf(client, 'shop.orders');
   const letters = await eventsOf(client, 'shop.orders.dead');
+  const receiptJobs = [...(await eventsOf(client, 'shop.receipts')).values()].flat();
   const rows = await postgres.query<{ id: string; country: string }>('select * from sales');
   const sales = new Map(rows.map(({ id, country }) => [id, country]));
   const eventOf = (id: string, value: string): Event | undefined =>
@@ -86,6 +87,8 @@ export async function settleAccounts(stage: Stage, orders: readonly Order[], wat
   });
   expect.soft(paid.length - good.length, 'the bad orders').toBeGreaterThan(0);
   expect.soft(wrong.slice(0, 10), `the first of ${wrong.length} orders with a wrong result`).toEqual([]);
+  // The event of a receipt has an id, so a second job would leave no trace in the history.
+  expect.soft(receiptJobs.length, 'the jobs for receipts').toBe(paid.length);
   expect.soft(sales.size, 'the rows in sales').toBe(good.length);
   expect.soft(letters.size, 'the orders with a dead letter').toBe(paid.length - good.length);
   expect.soft(Object.fromEntries(report.map((row) => [row.country, Number(row.sales)])), 'the report').toEqual(counts);

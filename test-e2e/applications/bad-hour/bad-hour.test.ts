@@ -64,7 +64,7 @@ async function runAndJudge(stage: Stage, watch: Watch, ended: AbortSignal): Prom
   console.log(`  ${clock(Date.now() - startMs)} the last buyer has left`);
 
   const journeys = await settleAccounts(stage, buyers.orders, watch);
-  judgeResources(watch);
+  judgeResources(watch, durationMs);
   for (const service of services) expect.soft(await service.stop(), `the exit of ${service.name}`).toBe('0');
   const spans = spansOf(outages, journeys, startMs);
   const failures = buyers.failedRequests.map((failure) => ({ ...failure, source: 'buyer' }));

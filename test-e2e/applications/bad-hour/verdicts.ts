@@ -13,6 +13,8 @@ const healthyDelayMsMax = 10_000;
 /** Heaps and caches fill during this time. */
 const warmUpMs = 120_000;
 const trendMsMin = 180_000;
+/** The timetable of the faults spares these in the second half. */
+const longLived = ['node 3', 'shop 2', 'Connect'];
 
 export interface Outage {
   readonly name: string;
@@ -105,8 +107,9 @@ export function judgeLogs(spans: readonly Span[], warnings: readonly Warning[]):
   expect.soft(warnings.filter(({ text }) => text.includes('client.unreachable')).map(lineOf)).toEqual([]);
 }
 
-/** Compares the first and the last third of each life after its warm-up. */
-export function judgeResources({ lives }: Watch): void {
+/** Compares the first and the last third of each life after its warm-up. A run of `durationMs` must have a long life of each kind. */
+export function judgeResources({ lives }: Watch, durationMs: number): void {
+  const isLong = durationMs >= 2 * (warmUpMs + trendMsMin);
   const rows = [...lives.values()].map(({ name, samples }) => {
     const warm = samples.filter(({ atMs }) => atMs >= samples[0]!.atMs + warmUpMs);
     const isJudged = warm.length > 0 && warm.at(-1)!.atMs - warm[0]!.atMs >= trendMsMin;
@@ -124,6 +127,8 @@ export function judgeResources({ lives }: Watch): void {
     return { process: name, lived, MiB: trendOf('mebibytes', 32), descriptors: trendOf('descriptors', 10), trend };
   });
   console.table(rows);
+  const checked = rows.filter(({ trend }) => trend === 'checked').map((row) => row.process);
+  if (isLong) expect.soft(checked, 'the processes with a trend').toEqual(expect.arrayContaining(longLived));
 }
 
 /** The start-up belongs to the first span. */

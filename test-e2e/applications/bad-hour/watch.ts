@@ -8,6 +8,8 @@ import type { Stage, Warning } from './stage.ts';
 
 const reportPollMs = 200;
 const samplePauseMs = 5_000;
+/** Node's own warnings, such as that about too many listeners, have no time. */
+const warningLine = /^\{"level":"(?:warn|error)","time":"([^"]+)".*\}$|^\(node:\d+\) .*\n/gm;
 
 export interface Sample {
   readonly atMs: number;
@@ -62,8 +64,13 @@ export class Watch {
   #readNodeLogs(): void {
     for (const { id, node } of this.#stage.cluster.members) if (node !== undefined) this.#nodes.set(node, `node ${id}`);
     for (const [node, source] of this.#nodes)
-      for (const [text, time] of node.output().matchAll(/^\{"level":"(?:warn|error)","time":"([^"]+)".*\}$/gm))
-        this.#nodeLines.set(source + text, { source, text, atMs: Date.parse(time!) });
+      for (const [text, time] of node.output().matchAll(warningLine))
+        if (!this.#nodeLines.has(source + text))
+          this.#nodeLines.set(source + text, {
+            source,
+            text,
+            atMs: time === undefined ? Date.now() : Date.parse(time),
+          });
   }
 
   #sample(): void {
