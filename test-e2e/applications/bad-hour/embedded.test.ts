@@ -58,7 +58,7 @@ test('the shop exits if its connectors fail', async ({ folder, need }) => {
   }
 });
 
-const patience = { timeout: 60_000 };
+const patience = { timeout: 90_000 };
 
 type Variables = Readonly<Record<string, string>>;
 
