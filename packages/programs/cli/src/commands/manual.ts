@@ -1,7 +1,7 @@
 /** `ottla manual`: the manual of the installed version. Messages refer to its sections. */
 import { nearestName } from '@ottla/base';
 import type { Command } from 'commander';
-import { searchTopics } from '../manual/search.ts';
+import { searchTopics, topicsWithText } from '../manual/search.ts';
 import { anchorOf, linkedTopic, readTopics, type Topic, topicsNamed } from '../manual/topics.ts';
 import { notice, printJson, printLines, printTable } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
@@ -10,8 +10,8 @@ import { UsageError } from '../usage-error.ts';
 export function addManualCommand(program: Command): void {
   program
     .command('manual')
-    .description('print a page or section of the manual, search its headings, or list its pages')
-    .argument('[topic...]', 'a page, a heading or words to search for, such as runbook, a-lost-node or retry')
+    .description('print a page or section of the manual, search it, or list its pages')
+    .argument('[topic...]', 'a page, a heading or words to search for, such as runbook, retry or fetchMinBytes')
     .option('--json', 'print the output as JSON')
     .action((words: readonly string[], { json = false }: { readonly json?: boolean }) => {
       if (words.length === 0) listPages(json);
@@ -44,7 +44,8 @@ function show(typed: string, json: boolean): void {
     printTopic(found[0], json);
     return;
   }
-  const matches = searchTopics(topics, typed);
+  const titled = searchTopics(topics, typed);
+  const matches = titled.length > 0 ? titled : topicsWithText(topics, typed);
   const missing = `the manual has no page or heading "${typed}"`;
   if (matches.length === 0) throw new UsageError(`${missing}; ${spellingAdvice(topics, typed)}`);
   if (json) throw new UsageError(`${missing}; the best matches are ${matches.map(({ name }) => name).join(', ')}`);

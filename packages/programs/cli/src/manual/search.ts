@@ -1,4 +1,4 @@
-/** Finds pages and sections by the words of their titles, and pages also by their names. */
+/** Finds pages and sections by the words of their titles, pages also by their names, and both by their text. */
 import { manualMatchesMax } from '../limits.ts';
 import type { Topic } from './topics.ts';
 
@@ -27,6 +27,17 @@ export function searchTopics(topics: readonly Topic[], typed: string): readonly 
     .sort((one, other) => other.words - one.words || other.ofPage - one.ofPage)
     .slice(0, manualMatchesMax)
     .map(({ topic }) => topic);
+}
+
+/** The topics that have the text outside of their subsections, for the name of an option, which is in no title. */
+export function topicsWithText(topics: readonly Topic[], typed: string): readonly Topic[] {
+  const wanted = typed.toLowerCase();
+  const found = topics.flatMap((topic, index) => {
+    const next = topic.lines.indexOf(topics[index + 1]?.lines[0] ?? '\n', 1);
+    const text = topic.lines.slice(0, next === -1 ? undefined : next).join('\n');
+    return text.toLowerCase().includes(wanted) ? [topic] : [];
+  });
+  return found.slice(0, manualMatchesMax);
 }
 
 /** The words without their endings: "retry", "retries" and "retrying" are all "retr". "embedded" loses its doubled letter too. */

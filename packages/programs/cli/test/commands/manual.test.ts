@@ -118,6 +118,20 @@ test.each(['sso', 'oidc', 'openid'])('%s finds the page about single sign-on', a
   expect((await ottla('manual', word)).out).toMatch(/^operations\/single-sign-on /m);
 });
 
+test.each(['fetchMinBytes', 'cachebytes'])(
+  '%s, which no heading has, lists the sections that mention it',
+  async (word) => {
+    const { code, out } = await ottla('manual', word);
+
+    const names = out.match(/^\w+\/\S+/gm) ?? [];
+    expect(code).toBe(2);
+    expect(names).toContainEqual(expect.stringMatching(/^reference\/(sdk-options|streams-api)#/));
+    expect(names).not.toContainEqual(expect.stringMatching(/^reference\/(sdk-options|streams-api)$/));
+    for (const name of names)
+      expect((await ottla('manual', name)).out.toLowerCase(), name).toContain(word.toLowerCase());
+  },
+);
+
 test('the heading with the most words comes first, and --json has the matches in its error', async () => {
   const { out } = await ottla('manual', 'how to replace lost machines');
   const { err } = await ottla('manual', 'how to replace lost machines', '--json');
