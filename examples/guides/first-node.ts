@@ -15,6 +15,7 @@ const consumer = await client.consumer({
 consumer.subscribe(['signups']);
 for await (const { value } of consumer) {
   console.log(value, 'signed up');
+  await consumer.commit();
   break;
 }
 

@@ -40,6 +40,8 @@ const references = readdirSync(join(manual, 'docs/reference'))
   .filter((page) => /\/(keyed-topics|rest-api)\.md$/.test(page) || samplesOf(page).some(({ file }) => file !== ''));
 const pages = ['README.md', 'docs/index.md', ...guides.map((name) => `docs/guides/${name}`), ...references];
 const runMsMax = 60_000;
+/** A reader takes a warning for a mistake, except in the samples about a failed job and a late record. */
+const unexplainedWarning = /^ottla: (?!queue\.job\.failed|streams\.record\.late)[a-z]+\.[a-z_.]+ /m;
 
 let node: Node;
 
@@ -73,6 +75,7 @@ it.each(pagesToRun)('the samples of %s run', async (page) => {
     const { printed, complaints, succeeded } = await run(sample);
 
     expect(succeeded, `${sample.code}\n${complaints}${printed}`).toBe(true);
+    if (!isReleased) expect(complaints, sample.code).not.toMatch(unexplainedWarning);
     if (sample.output?.includes('…') === true) expect(printed, sample.code).toMatch(patternOf(sample.output));
     else if (sample.output !== undefined) expect(printed, sample.code).toBe(sample.output);
   }
