@@ -68,7 +68,17 @@ async function addMembers(cluster: KubernetesCluster): Promise<void> {
     const pods = cluster.pods.running();
     return pods.length === 3 && pods.some(({ isReady }) => isReady);
   });
-  await cluster.ottla('cluster', 'members', 'add', '11@ottla-1.ottla-nodes:9094', '12@ottla-2.ottla-nodes:9094');
+  const members = ['11@ottla-1.ottla-nodes:9094', '12@ottla-2.ottla-nodes:9094'];
+  // As the guide advises, because DNS may still have the addresses of the destroyed pods.
+  await cluster.until('the members are added', () =>
+    cluster.ottla('cluster', 'members', 'add', ...members).then(
+      () => true,
+      (error: unknown) => {
+        if (!/did not respond in time|no route to the host/.test(String(error))) throw error;
+        return false;
+      },
+    ),
+  );
 }
 
 /** The address at which the machines reach this process. Connecting a UDP socket sends nothing. */
