@@ -117,6 +117,8 @@ function unreached(about: string, details: string): string {
     .replace(/^No connection established\. Last error: /, '')
     .replace(/ ?Resolution note: ?$/, '')
     .replace(/^(Error|TypeError): /, '')
+    // `GrpcChannel` closes the library's channel if connecting takes too long, as behind a firewall that drops packets.
+    .replace('Channel closed before call started', 'no connection was established in time')
     .replace(/\.$/, '');
   // A failed TLS handshake has its own advice.
   const tls = /TLS with .*?(?=( \(\d{4}-[^)]*\))?$)/.exec(cause)?.[0];

@@ -17,6 +17,13 @@ it.each([
   expect(error.message).toContain(listener);
 });
 
+it('a call that has waited in vain for a connection says so', () => {
+  const details = 'Channel closed before call started';
+  const { message } = errorOf({ code: status.UNAVAILABLE, details, metadata: new Metadata() }, '/ottla.v1.A/B');
+
+  expect(message).toContain('did not reach a node: no connection was established in time; is one running');
+});
+
 it('a refused connection to the gRPC port may be to a node that is starting, so its readiness is named', () => {
   const message = (about: string, details: string): string =>
     errorOf({ code: status.UNAVAILABLE, details, metadata: new Metadata() }, about).message;
