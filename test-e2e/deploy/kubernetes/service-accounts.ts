@@ -41,6 +41,13 @@ export async function runServiceAccounts(
       const user = `k8s:system:serviceaccount:${namespace}:api`;
       await cluster.ottla('acl', 'grant', user, '--operation=all', '--topic=orders');
       await cluster.until('the application runs', () => cluster.pods.named('api').isReady);
+      // For 30 s, DNS may have the address of the Service that the case before this one has deleted.
+      const address = await cluster.kubectl('get', 'service/ottla', '--output=jsonpath={.spec.clusterIP}');
+      const lookUp = `require('node:dns').lookup('ottla.ottla', (_error, found) => console.log(found))`;
+      await cluster.until(
+        'DNS has the new Service',
+        async () => (await cluster.pods.exec('api', 'node', '-e', lookUp)).stdout.trim() === address,
+      );
 
       expectOutput('its own topic', await send(token, 'orders'), 0, /^offset 0$/m);
       expectOutput('another topic', await send(token, 'payroll'), 1, /TOPIC_AUTHORIZATION_FAILED/);
