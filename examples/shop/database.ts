@@ -22,7 +22,7 @@ export async function inTransaction(pool: pg.Pool, work: (db: pg.PoolClient) => 
     await db?.query('rollback').catch(() => 'a lost connection rolls back by itself');
     // The codes of the classes 22 and 23 mean an invalid value and a violated constraint.
     if (cause instanceof pg.DatabaseError && /^2[23]/.test(cause.code ?? '')) throw new RejectJobError(cause.message);
-    // An outage or a missing table is not the fault of the record, so the record waits until someone has mended that.
+    // An outage or a missing table is not the fault of the record, so the record waits until the database works again.
     throw new RetryLaterError('1s', { cause });
   } finally {
     db?.release();

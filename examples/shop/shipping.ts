@@ -10,7 +10,7 @@ interface Sale {
   readonly country: string;
 }
 
-/** Both run until the client is closed. */
+/** The worker and the consumer run until the client is closed. */
 export async function startShipping(client: Client, orders: KeyedTopic<OrderEvent>, pool?: pg.Pool): Promise<void> {
   const shipments = await client.queue<Sale>('shop.shipments', { steps: true });
   shipments.work(

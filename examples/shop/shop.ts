@@ -67,11 +67,13 @@ async function respond(method = '', url = ''): Promise<[type: string, body: stri
   return action === 'ottla.js' ? ['javascript', script] : ['html', page];
 }
 
-// A real shop admits the sessions of its staff. Without this check, a foreign page could point its own name at 127.0.0.1.
+// A real shop checks sessions, and admits only its staff to the console. This one has no login, so it checks the host: a foreign page
+// could point its own name at 127.0.0.1.
 const admit = ({ headers }: IncomingMessage): boolean => /^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? '');
 const serveConsole = embedded && consoleHandler(embedded.node, { path: '/console', admit });
 
 const server = createServer((request, response) => {
+  if (!admit(request)) return void response.writeHead(403).end('This shop answers only at 127.0.0.1 and localhost.');
   if (serveConsole !== undefined && request.url?.startsWith('/console')) return void serveConsole(request, response);
   respond(request.method, request.url).then(
     ([type, body]) => response.setHeader('content-type', `text/${type}; charset=utf-8`).end(body),

@@ -13,9 +13,11 @@ test('the shop runs without a database', async ({ folder }) => {
   await withShop({ DATA_DIR: folder }, async (shop) => {
     await sellOne(shop);
     // As after DNS rebinding.
-    const foreign = get(`${shop.url}/console/api/v1/topics`, { headers: { host: 'localhost.example.org' } });
-    const [response] = (await once(foreign, 'response')) as [IncomingMessage];
-    expect(response.resume().statusCode).toBe(403);
+    for (const path of ['/console/api/v1/topics', '/token/an-order']) {
+      const foreign = get(`${shop.url}${path}`, { headers: { host: 'localhost.example.org' } });
+      const [response] = (await once(foreign, 'response')) as [IncomingMessage];
+      expect(response.resume().statusCode, path).toBe(403);
+    }
   });
 });
 
