@@ -2,7 +2,7 @@
 import { ConnectConfigError } from '@ottla/connect';
 import { type Column, fullName, type Raw, type Table } from '../database.ts';
 import { convertedBytesMax, convertedTextsMax } from '../limits.ts';
-import type { Change } from '../source/change-log.ts';
+import { type Change, resetCommands } from '../source/change-log.ts';
 import type { MySql } from './database.ts';
 import { type RowsEntry, written } from './log-events.ts';
 import { formOf, type Read, readImages, type Text } from './row-images.ts';
@@ -192,6 +192,6 @@ function refuseOldFraction(table: LoggedTable, { code, name }: LoggedColumn, dec
   const isOld = code === codes.oldTime || code === codes.oldDateTime || code === codes.oldTimestamp;
   if (isOld && /\([1-6]\)/.test(declared?.sqlType ?? ''))
     throw new ConnectConfigError(
-      `${fullName(table)}.${name} has an old format. Run ALTER TABLE … FORCE, and delete the connector's offsets.`,
+      `${fullName(table)}.${name} has an old format. Run ALTER TABLE … FORCE, and delete the connector's offsets ${resetCommands}.`,
     );
 }

@@ -50,8 +50,10 @@ export interface Scope {
   readonly omitted: readonly string[];
 }
 
-export const startOver =
-  "Delete the connector's offsets to copy the tables again (ottla connect run --reset-offsets, or on workers ottla connect offsets --reset). If nobody else writes their topics, first set snapshot.vanished.keys to delete. If the cluster was restored, sinks have rows that their topics lack, so run ottla connect rebuild for each table afterwards.";
+/** Follows each advice to delete the offsets of a connector. */
+export const resetCommands = '(ottla connect run --reset-offsets, or on workers ottla connect offsets --reset)';
+
+export const startOver: string = `Delete the connector's offsets to copy the tables again ${resetCommands}. If nobody else writes their topics, first set snapshot.vanished.keys to delete. If the cluster was restored, sinks have rows that their topics lack, so run ottla connect rebuild for each table afterwards.`;
 
 export const verifyAdvice = 'Compare it with its topic by ottla connect verify.';
 

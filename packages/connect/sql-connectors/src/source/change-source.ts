@@ -9,7 +9,14 @@ import type { SourceBatch, SourcePosition, SourceTask } from '@ottla/connect';
 import { fullName, nameKeyOf, type Table, type TableName } from '../database.ts';
 import type { ChangeConfig } from '../settings.ts';
 import { CatalogMonitor } from './catalog-monitor.ts';
-import { type Change, type Gap, type LogPosition, LostHistory, type SnapshotPoint } from './change-log.ts';
+import {
+  type Change,
+  type Gap,
+  type LogPosition,
+  LostHistory,
+  resetCommands,
+  type SnapshotPoint,
+} from './change-log.ts';
 import { heals, healsByDefault, takesSnapshots } from './copy-rules.ts';
 import { Events } from './events.ts';
 import { Joins } from './joins.ts';
@@ -145,7 +152,7 @@ export class ChangeSource implements SourceTask {
       if ((await log.database.describe(table))?.key.length === 0)
         watch.setWarning(
           table,
-          `${fullName(table)} has no key, and the server has changed soon after its snapshot. Its topic may have rows twice. To be sure, delete the topic and the connector's offsets.`,
+          `${fullName(table)} has no key, and the server has changed soon after its snapshot. Its topic may have rows twice. To be sure, delete the topic and the connector's offsets ${resetCommands}.`,
         );
     }
   }

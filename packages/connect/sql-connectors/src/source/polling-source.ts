@@ -13,6 +13,7 @@ import { type CatalogTable, type Column, columnsNamed, type Database, fullName, 
 import { heartbeatsPerCheck } from '../limits.ts';
 import { offsetsTableDefault, type PollingConfig } from '../settings.ts';
 import { Zone } from '../values/zones.ts';
+import { resetCommands } from './change-log.ts';
 import { matcherOf } from './filter.ts';
 import { clashesOf } from './names-check.ts';
 import { eased, type Refusal } from './refusals.ts';
@@ -64,7 +65,7 @@ export class PollingSource implements SourceTask {
     const name = fullName(scan.table);
     // Hidden rows before the position are not read when they become visible, so the warning lasts as long as the position.
     const warning = this.#hidden.has(name)
-      ? `${name} was read under row security, so its topic may lack rows. When the user sees them all, delete the connector's offsets to read it again.`
+      ? `${name} was read under row security, so its topic may lack rows. When the user sees them all, delete the connector's offsets to read it again ${resetCommands}.`
       : stored;
     const offset = warning === undefined ? scan.offset : { ...scan.offset, warning };
     this.#offsets.set(name, offset);

@@ -15,7 +15,7 @@ import {
   type TableName,
 } from '../database.ts';
 import { batchBytesMax, firstChunkRows, vanishedCountsMax } from '../limits.ts';
-import type { ChangeLog } from './change-log.ts';
+import { type ChangeLog, resetCommands } from './change-log.ts';
 import { rowsNeededToDelete, rowsNeededToRetire } from './copy-rules.ts';
 import type { Filter } from './filter.ts';
 import { Sweep, type SweepParts } from './sweep.ts';
@@ -137,7 +137,7 @@ export class Recopy {
     if (!hasOrderedKey(log.database, catalog))
       return this.#set({
         state: 'refused',
-        message: `${shown} has no key that orders its rows. Give it a primary key of numbers, text or times, or delete the connector's offsets to copy all tables again.`,
+        message: `${shown} has no key that orders its rows. Give it a primary key of numbers, text or times, or delete the connector's offsets to copy all tables again ${resetCommands}.`,
       });
     // The last key means nothing in another type, so the copy then begins again.
     const keyTypes = columnsNamed(catalog, catalog.key)
