@@ -19,7 +19,7 @@ const method = [
   '- Both servers run in turn on one machine, after a warm-up, and share its cores with the same clients. Records have 1 KiB, except JSON events, which have about 250 bytes.',
   "- A figure is the median of its runs. A ratio is Ottla's figure divided by the other. The range beside it has the lowest and the highest ratio of a single pair of runs. " +
     '[All tables](tables.md) also give the median of these pairs. If the range includes 1, the runs do not show which server is faster.',
-  '- The machine is virtual, and the speed of its processors and its disk varies. A ratio can leave its range in a later run, and a p99 or the highest ' +
+  '- The machines are virtual, and the speed of their processors and disks varies. A ratio can leave its range in a later run, and a p99 or the highest ' +
     'sustained rate can differ by a factor of two or more. The sets ran at different times, so compare absolute figures only within one row.',
   '- kcat and the Java clients do work for each record, and can be the limit themselves. The *generator* repeats prepared requests, or reads only ' +
     'the headers of batches, so it shows the limit of the broker.',
@@ -32,17 +32,20 @@ export function summaryPage(sections: readonly Section[]): string {
   return page([
     '# Performance',
     `This page compares Ottla with ${distinct(used.flatMap(({ peer }) => peer?.split(' and ')))}, on ${distinct(used.map(({ machine }) => machine.replace(/, v[\d.]+$/, '')))}. ` +
-      'The first number of the machine counts its cores. The [list of all sets](#all-sets) has the Node version of each, and also leads to figures of the SDK, a standby, sizing and tiered storage.',
+      'The first number of a machine counts its cores. The [list of all sets](#all-sets) has the processor and the Node version of each, and also leads to figures of the SDK, a standby, sizing and tiered storage.',
     '## Method',
     method,
     ...comparisonGroups.flatMap((group) => paragraphsOf(group, sections)),
     '## All sets',
     '`npm run bench -- --published` measures them all. [Benchmarks](../../bench/README.md) says what it needs, and has further scenarios.',
     markdownTable(
-      ['question', 'figures', 'commit', 'Node'],
+      ['question', 'figures', 'commit', 'processor', 'Node'],
       publishedSets.map(({ name, question }) => {
         const section = sections.find((stored) => stored.name === name);
-        const origin = section === undefined ? ['not measured', ''] : [section.commit, nodeVersionOf(section)];
+        const origin =
+          section === undefined
+            ? ['not measured', '', '']
+            : [section.commit, processorOf(section), nodeVersionOf(section)];
         return [question, `[${name}](tables.md#${name})`, ...origin];
       }),
     ),
@@ -81,6 +84,10 @@ export function missingRows(section: Section): string[] {
 }
 
 /** The description of a machine ends with it. */
+function processorOf({ machine }: Section): string {
+  return / × ([^,]+),/.exec(machine)?.[1] ?? 'unknown';
+}
+
 function nodeVersionOf({ machine }: Section): string {
   return /v([\d.]+)$/.exec(machine)?.[1] ?? 'unknown';
 }

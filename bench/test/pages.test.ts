@@ -34,10 +34,10 @@ test('a set without figures keeps its heading, which other pages link to', () =>
   expect(summaryPage([])).toContain('[sizing](tables.md#sizing) | not measured');
 });
 
-test('the list of sets has the Node version of each', () => {
+test('the list of sets has the processor and the Node version of each', () => {
   const section = { ...smallBatches({}), commit: 'abc', machine: '2 × EPYC, 24 GiB, Linux 6.1, v24.1.0' };
 
-  expect(summaryPage([section])).toContain('(tables.md#kafka-many-partitions) | abc | 24.1.0 |');
+  expect(summaryPage([section])).toContain('(tables.md#kafka-many-partitions) | abc | EPYC | 24.1.0 |');
 });
 
 test('the README has the titles of its rows, and a rate of records can be the worst load', () => {
