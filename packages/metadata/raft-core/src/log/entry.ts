@@ -36,3 +36,12 @@ export interface MembershipEntry extends Place {
 export function bytesOf(entry: Entry): number {
   return entryOverheadBytes + (entry.kind === 'command' ? entry.bytes.byteLength : 0);
 }
+
+/**
+ * A command is often a view of a socket's chunk or of an encoder's memory. It would keep all 64 KiB of that alive for as long as the log or
+ * the state machine has its few bytes.
+ */
+export function withOwnBytes(entry: Entry): Entry {
+  if (entry.kind !== 'command' || entry.bytes.byteLength === entry.bytes.buffer.byteLength) return entry;
+  return { ...entry, bytes: new Uint8Array(entry.bytes) };
+}

@@ -6,7 +6,7 @@
  */
 import { assert } from '@ottla/base';
 import { type LogIndex, lower, noIndex, noTerm, plus, type Term } from '../ids.ts';
-import { bytesOf, type Entry, type Place } from './entry.ts';
+import { bytesOf, type Entry, type Place, withOwnBytes } from './entry.ts';
 
 export class RaftLog {
   #base: Place;
@@ -88,7 +88,7 @@ export class RaftLog {
   append(entry: Entry): void {
     assert(entry.index === this.lastIndex + 1, 'entries follow one another without a gap');
     assert(entry.term >= this.lastTerm, 'terms in a log never decrease');
-    this.#entries.push(entry);
+    this.#entries.push(withOwnBytes(entry));
     this.#bytes += bytesOf(entry);
   }
 

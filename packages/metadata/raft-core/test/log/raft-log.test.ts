@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { CommandEntry } from '../../src/log/entry.ts';
 import { RaftLog } from '../../src/log/raft-log.ts';
 import { entries, indexOf, place, termOf } from '../cluster/lone-node.ts';
 
@@ -42,6 +43,15 @@ it('has the right number of bytes after all changes', () => {
   log.dropUpTo(indexOf(1));
 
   expect(log.bytes).toBe(logOf(1, 1).bytes);
+});
+
+it('keeps only the bytes of a command that is part of a larger buffer', () => {
+  const chunk = new Uint8Array(65_536).fill(7, 100, 103);
+  const log = new RaftLog();
+  log.append({ ...place(1, 1), kind: 'command', bytes: chunk.subarray(100, 103) });
+
+  const { bytes } = log.entryAt(indexOf(1)) as CommandEntry;
+  expect([[...bytes], bytes.buffer.byteLength]).toEqual([[7, 7, 7], 3]);
 });
 
 it('the search for the last matching entry of two logs never skips it', () => {
