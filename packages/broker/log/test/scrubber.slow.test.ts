@@ -2,6 +2,7 @@
 import type { Offset } from '@ottla/base';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
+import type { DiskPartitionLog } from '../src/disk-partition-log.ts';
 import { batch, directory, Rig } from './rig.ts';
 
 const mebibyte = 1024 * 1024;
@@ -109,4 +110,15 @@ test('a flipped bit in the active segment is found, and appends during its check
   await rig.time.advance(intervalMs);
 
   expect([before, log.damage]).toMatchObject([undefined, { file: segments[3] }]);
+});
+
+test('a pass leaves open only the files that readers had opened', async () => {
+  const { rig, log } = await scrubbed();
+  const { filePool } = (log as DiskPartitionLog).core.shared;
+  await rig.run(filePool.closeIdle());
+  await rig.run(filePool.use(`${directory}/00000000000000000000.log`, () => Promise.resolve()));
+
+  await rig.time.advance(intervalMs + 30_000);
+
+  expect(filePool.openCount).toBe(1);
 });

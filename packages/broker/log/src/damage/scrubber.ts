@@ -67,7 +67,7 @@ export class Scrubber {
     for (const core of this.#rotated(cores())) {
       try {
         for (const segment of this.#rotated(core.segments.all.filter(({ writtenBytes }) => writtenBytes > 0)))
-          await this.#scrub(core, segment);
+          await core.shared.filePool.closingAfter(core.pathOf(segment), () => this.#scrub(core, segment));
       } catch (error) {
         const { topicId, partition } = core.place;
         ports.logger.warn('log.scrub_failed', { topicId, partition, reason: messageOf(error) });

@@ -55,6 +55,13 @@ export class FilePool {
     }
   }
 
+  /** Runs `work`, which reads a file that nobody else may need. Closes the file afterwards, unless it was open before or is in use. */
+  async closingAfter(path: string, work: () => Promise<void>): Promise<void> {
+    const wasOpen = this.#open.has(path);
+    await work();
+    if (!wasOpen && this.#open.get(path)?.users === 0) await this.forget(path);
+  }
+
   /** The file if `lend` may be called for it; a promise while it is being opened. The promise never rejects. */
   lendable(path: string): FileHandle | Promise<void> | undefined {
     const pooled = this.#open.get(path);
