@@ -68,7 +68,7 @@ function statusBytes(pid: number, name: string): number {
   return Number(line?.[1] ?? 0) * 1024;
 }
 
-function readOrNothing(path: string): string {
+export function readOrNothing(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

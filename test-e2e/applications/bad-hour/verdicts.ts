@@ -124,7 +124,8 @@ export function judgeResources({ lives }: Watch, durationMs: number): void {
     };
     const lived = clock(samples.at(-1)!.atMs - samples[0]!.atMs);
     const trend = isJudged ? 'checked' : 'too short';
-    return { process: name, lived, MiB: trendOf('mebibytes', 32), descriptors: trendOf('descriptors', 10), trend };
+    const figures = { MiB: trendOf('mebibytes', 32), descriptors: trendOf('descriptors', 10) };
+    return { process: name, lived, ...figures, trend, 'MiB of state': Math.round(samples.at(-1)!.stateMebibytes) };
   });
   console.table(rows);
   const checked = rows.filter(({ trend }) => trend === 'checked').map((row) => row.process);

@@ -1,7 +1,7 @@
 /** What an operator's monitoring collects during the run: the report, the resources of each process, and the logs of the nodes. */
 import { readdirSync } from 'node:fs';
 import type { RunningNode } from '../../support/node-process.ts';
-import { childrenOf, residentBytesOf } from '../../support/process-stat.ts';
+import { childrenOf, readOrNothing, residentBytesOf } from '../../support/process-stat.ts';
 import type { Session } from '../../support/programs/postgres.ts';
 import { sleep } from '../../support/wait.ts';
 import type { Stage, Warning } from './stage.ts';
@@ -13,7 +13,10 @@ const warningLine = /^\{"level":"(?:warn|error)","time":"([^"]+)".*\}$|^\(node:\
 
 export interface Sample {
   readonly atMs: number;
+  /** The resident memory without `stateMebibytes`. */
   readonly mebibytes: number;
+  /** The pages of a stream's state file that are mapped. They belong to the page cache, and the state grows with each sale. */
+  readonly stateMebibytes: number;
   readonly descriptors: number;
 }
 
@@ -85,7 +88,9 @@ export class Watch {
 
   #sampleProcess(name: string, pid: number): void {
     const life = this.lives.get(pid) ?? { name, samples: [] };
-    life.samples.push({ atMs: Date.now(), mebibytes: residentBytesOf(pid) / 2 ** 20, descriptors: descriptorsOf(pid) });
+    const stateMebibytes = mappedStateBytesOf(pid) / 2 ** 20;
+    const mebibytes = residentBytesOf(pid) / 2 ** 20 - stateMebibytes;
+    life.samples.push({ atMs: Date.now(), mebibytes, stateMebibytes, descriptors: descriptorsOf(pid) });
     this.lives.set(pid, life);
   }
 }
@@ -93,6 +98,11 @@ export class Watch {
 export interface ReportRow {
   readonly country: string;
   readonly sales: string;
+}
+
+function mappedStateBytesOf(pid: number): number {
+  const mappings = readOrNothing(`/proc/${pid}/smaps`).matchAll(/\/state\.mdb\n(?:.*\n)*?Rss:\s+(\d+) kB/g);
+  return [...mappings].reduce((sum, [, kibibytes]) => sum + 1024 * Number(kibibytes), 0);
 }
 
 function descriptorsOf(pid: number): number {
