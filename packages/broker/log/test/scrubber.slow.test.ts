@@ -1,8 +1,8 @@
 /** Scrubbing finds damage that nobody reads, within its rate. */
 import type { Offset } from '@ottla/base';
 import { createSeededRandomness } from '@ottla/testing';
-import { expect, test } from 'vitest';
-import type { DiskPartitionLog } from '../src/disk-partition-log.ts';
+import { assert, expect, test } from 'vitest';
+import { DiskPartitionLog } from '../src/disk-partition-log.ts';
 import { batch, directory, Rig } from './rig.ts';
 
 const mebibyte = 1024 * 1024;
@@ -114,7 +114,8 @@ test('a flipped bit in the active segment is found, and appends during its check
 
 test('a pass leaves open only the files that readers had opened', async () => {
   const { rig, log } = await scrubbed();
-  const { filePool } = (log as DiskPartitionLog).core.shared;
+  assert(log instanceof DiskPartitionLog);
+  const { filePool } = log.core.shared;
   await rig.run(filePool.closeIdle());
   await rig.run(filePool.use(`${directory}/00000000000000000000.log`, () => Promise.resolve()));
 
