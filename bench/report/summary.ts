@@ -83,11 +83,11 @@ export function missingRows(section: Section): string[] {
     .map(({ label }) => label);
 }
 
-/** The description of a machine ends with it. */
 function processorOf({ machine }: Section): string {
   return / × ([^,]+),/.exec(machine)?.[1] ?? 'unknown';
 }
 
+/** The description of a machine ends with it. */
 function nodeVersionOf({ machine }: Section): string {
   return /v([\d.]+)$/.exec(machine)?.[1] ?? 'unknown';
 }

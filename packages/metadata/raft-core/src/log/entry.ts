@@ -38,8 +38,8 @@ export function bytesOf(entry: Entry): number {
 }
 
 /**
- * A command is often a view of a socket's chunk or of an encoder's memory. It would keep all 64 KiB of that alive for as long as the log or
- * the state machine has its few bytes.
+ * A command is often a view of a socket's chunk or of an encoder's buffer. The view would keep all 64 KiB of that buffer alive for as long
+ * as the log or the state machine holds the command.
  */
 export function withOwnBytes(entry: Entry): Entry {
   if (entry.kind !== 'command' || entry.bytes.byteLength === entry.bytes.buffer.byteLength) return entry;
