@@ -28,15 +28,15 @@ export async function runSecure(
   await cluster.kubectl('create', ...secret);
   const files = await cluster.kubectl('describe', 'secret', 'ottla-security');
   expect(files, 'the Secret has the key of the CA').not.toContain('ca.key');
+  const inside: typeof ottla = (...parameters) =>
+    cluster.pods.exec('ottla-0', 'ottla', ...parameters, '--bootstrap-server', 'ottla.ottla:9093');
+  const outside: typeof ottla = (...parameters) => ottla(...parameters, '--bootstrap-server', cluster.bootstrap.grpc);
   const check: Check = async () => {
+    // The kube-proxy of each machine routes a Service only some time after its pods are ready.
+    await expect.poll(() => inside('topic', 'list')).toMatchObject({ code: 0 });
+    await expect.poll(() => outside('topic', 'list', '--profile', directory)).toMatchObject({ code: 0 });
     await cluster.withHttpPort((address) =>
-      checkSecured({
-        directory,
-        inside: (...parameters) =>
-          cluster.pods.exec('ottla-0', 'ottla', ...parameters, '--bootstrap-server', 'ottla.ottla:9093'),
-        outside: (...parameters) => ottla(...parameters, '--bootstrap-server', cluster.bootstrap.grpc),
-        metrics: { address, serverName: 'localhost' },
-      }),
+      checkSecured({ directory, inside, outside, metrics: { address, serverName: 'localhost' } }),
     );
     console.log('  secure: clients inside and outside have logged in');
   };
