@@ -74,7 +74,8 @@ async function addMembers(cluster: KubernetesCluster): Promise<void> {
     cluster.ottla('cluster', 'members', 'add', ...members).then(
       () => true,
       (error: unknown) => {
-        if (!/did not respond in time|no route to the host/.test(String(error))) throw error;
+        if (!/did not respond in time|no route to the host|is still starting, or waits/.test(String(error)))
+          throw error;
         return false;
       },
     ),
