@@ -87,7 +87,7 @@ function processorOf({ machine }: Section): string {
   return / × ([^,]+),/.exec(machine)?.[1] ?? 'unknown';
 }
 
-/** The description of a machine ends with it. */
+/** The description of a machine ends with the version of Node. */
 function nodeVersionOf({ machine }: Section): string {
   return /v([\d.]+)$/.exec(machine)?.[1] ?? 'unknown';
 }
