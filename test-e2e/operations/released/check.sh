@@ -81,13 +81,19 @@ periods_of() { # periods_of STEP DIR
 options_of() { # options_of STEP DIR
   node "$here/options.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
 }
+steps_of() { # steps_of STEP DIR
+  node "$here/steps.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
+}
 sites_of() { # sites_of STEP
   node "$here/sites.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" 127.0.0.1:39693 127.0.0.1:39793
 }
-restored() { # restored DIR: a node that is made from the bucket alone continues too
+restored() { # restored DIR FORMAT: a node that is made from the bucket alone continues too
   node "$project/packages/programs/cli/bin/ottla.js" restore "file://$1/bucket" --data-dir "$1/copy/n1" >"$1/restore.log" 2>&1 ||
     { tail -n 2 "$1/restore.log" >&2; return 1; }
-  start_kind node "$1/copy" && jobs_of continue "$1/copy" && stop TERM
+  start_kind node "$1/copy" && jobs_of continue "$1/copy" && { [ "$2" -lt 10 ] || steps_of continue "$1/copy"; } && stop TERM
+}
+archive() { # archive DIR FILE
+  (cd "$1" && tar --sort=name --exclude=ports.json --exclude=reserve -cJf "$2" -- */)
 }
 contents() { # contents KIND DIR: prints what must equal the stored JSON
   if [ "$1" = streams ]; then node "$here/streams.mjs" continue "$(grpc "$2")" "$2/state"; else node "$here/read.mjs" "$(grpc "$2")"; fi
@@ -95,8 +101,14 @@ contents() { # contents KIND DIR: prints what must equal the stored JSON
 
 if [ -n "$write" ]; then
   mkdir -p "$here/$write"
-  for kind in ${KIND:-clean killed cluster grown host streams sites}; do
+  for kind in ${KIND:-clean killed cluster grown host streams sites embedded}; do
     dir=$work/$kind; mkdir -p "$dir"/n1
+    if [ "$kind" = embedded ]; then
+      # The program kills itself.
+      node "$here/steps.mjs" hold "$dir/n1" || [ $? = 137 ]
+      archive "$dir" "$here/$write/$kind.tar.xz"
+      continue
+    fi
     [[ $kind != cluster && $kind != grown ]] || mkdir "$dir"/n2 "$dir"/n3
     [[ $kind = streams || $kind = sites ]] || mkdir "$dir"/bucket
     start_kind "$kind" "$dir"
@@ -111,11 +123,12 @@ if [ -n "$write" ]; then
       failures_of write "$dir"
       periods_of write "$dir"
       options_of write "$dir"
+      steps_of write "$dir"
       [ "$kind" != grown ] || periods_of grown "$dir"
       jobs_of write "$dir"
     fi
     [[ $kind = killed || $kind = sites ]] && stop KILL || stop TERM
-    (cd "$dir" && tar --sort=name --exclude=ports.json --exclude=reserve -cJf "$here/$write/$kind.tar.xz" -- */)
+    archive "$dir" "$here/$write/$kind.tar.xz"
     # Later builds must continue as the release itself does.
     [ "$kind" != streams ] || { start_kind "$kind" "$dir"; contents "$kind" "$dir" >"$here/$write/$kind.json"; stop TERM; }
   done
@@ -128,14 +141,17 @@ check() { # check ARCHIVE [FOLDER]: without this folder of the archive
   tar -C "$dir" ${2:+--exclude="$2"} -xJf "$1"
   if [ "$kind" = sites ]; then
     if start_kind sites "$dir" && sites_of continue; then echo "$name: whole"; else echo "$name: DIFFERS"; failed=1; fi
-  elif { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
+  elif [ "$kind" = embedded ]; then
+    if node "$here/steps.mjs" release "$dir/n1"; then echo "$name: whole"; else echo "$name: DIFFERS"; failed=1; fi
+  elif { [ ! -d "$dir/bucket" ] || restored "$dir" "${name%/*}"; } &&
     start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
     { [ "$kind" != grown ] || periods_of grown "$dir"; } &&
     { [ "${name%/*}" -lt 8 ] || [ "$kind" = streams ] || periods_of continue "$dir"; } &&
     { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; } &&
     { [ "${name%/*}" -lt 5 ] || [ "$kind" = streams ] || keys_of continue "$dir"; } &&
     { [ "${name%/*}" -lt 7 ] || [ "$kind" = streams ] || failures_of continue "$dir"; } &&
-    { [ "${name%/*}" -lt 9 ] || [ "$kind" = streams ] || options_of continue "$dir"; }; then echo "$name: whole"
+    { [ "${name%/*}" -lt 9 ] || [ "$kind" = streams ] || options_of continue "$dir"; } &&
+    { [ "${name%/*}" -lt 10 ] || [ "$kind" = streams ] || steps_of continue "$dir"; }; then echo "$name: whole"
   else echo "$name: DIFFERS"; head -n 30 "$dir.diff" 2>/dev/null || true; failed=1; fi
   stop TERM
 }

@@ -17,6 +17,7 @@ export const releases = [
   { commit: '135b1ef9', level: 12, replicates: true, hasConnect: true },
   { commit: '3e127945', level: 13, replicates: true, hasConnect: true },
   { commit: '4d33cff7', level: 14, replicates: true, hasConnect: true },
+  { commit: 'fc8a85e4', level: 15, replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */
