@@ -19,7 +19,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund \
  && rm -rf /src/node_modules /root/.npm
 
 FROM ${BASE_IMAGE}
-ARG VERSION=0.10.0
+ARG VERSION=0.11.0
 LABEL org.opencontainers.image.title="Ottla" \
       org.opencontainers.image.description="A Kafka-compatible event log and job queue, written in TypeScript" \
       org.opencontainers.image.licenses="Apache-2.0" \
