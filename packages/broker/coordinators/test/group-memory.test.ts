@@ -1,4 +1,6 @@
 /** The memory of all groups of a node is limited. Groups that exist continue. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { ErrorCode, noTopicId } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { beat, given, joinConsumer } from './consumer-rig.ts';
@@ -54,6 +56,37 @@ test('the memory is the same after a load, and free when the coordinator has mov
   // The group without an assignment has no record yet.
   expect(after).toBeLessThanOrEqual(before);
   expect(used.usedBytes).toBe(0);
+});
+
+test('deleted groups leave no memory behind', () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const rig = new Rig();
+  const heapBytes = (): number => {
+    rig.log.length = 0;
+    rig.replies.clear();
+    collect();
+    return process.memoryUsage().heapUsed;
+  };
+  const before = heapBytes();
+
+  // The groups begin with a join, and have 20 MB of text together.
+  for (let count = 0; count < 500; count += 1) {
+    const groupId = `g${count}`;
+    const offsets = Array.from({ length: 10 }, (_, partition) => ({
+      topic: 't',
+      topicId: noTopicId,
+      partition,
+      offset: 1,
+      leaderEpoch: -1,
+      metadata: Buffer.alloc(4000, 'x').toString(),
+    }));
+    rig.ask('join', joining({ groupId }));
+    expect(rig.ask('commitOffsets', committing({}, { groupId, offsets }))[0]).toBe(ErrorCode.NONE);
+    expect(rig.ask('delete', { groupId })).toBe(ErrorCode.NONE);
+  }
+
+  expect(heapBytes() - before).toBeLessThan(5_000_000);
 });
 
 const full = ErrorCode.GROUP_MAX_SIZE_REACHED;

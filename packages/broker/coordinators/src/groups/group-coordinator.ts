@@ -4,7 +4,7 @@
  */
 
 import { ErrorCode } from '@ottla/base';
-import { groupIdCharsMax, lateTimerMsMin, offsetsExaminedPerStepMax, unstoredGroupsMax } from '../limits.ts';
+import { groupIdCharsMax, lateTimerMsMin, offsetsExaminedPerStepMax } from '../limits.ts';
 import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, TransactionEnd } from '../machine.ts';
 import { ClassicGroup } from './classic/classic-group.ts';
 import { join } from './classic/joining.ts';
@@ -46,8 +46,6 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   readonly #groups: GroupTable;
   readonly #offsetKeys = new OffsetKeys();
   readonly #transactions = new OpenTransactions();
-  /** Groups that had no record when they were created, the oldest first. */
-  readonly #unstored = new Set<Group>();
   readonly #settings: GroupSettings;
   readonly #newId: () => string;
   readonly #topics: TopicsView;
@@ -220,7 +218,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       turn.refuseJoin(input.to, ErrorCode.GROUP_MAX_SIZE_REACHED);
       return;
     }
-    const group = known ?? this.#create(turn, groupId);
+    const group = known ?? this.#groups.createUnstored(groupId, turn.now.wallMs);
     join(turn, useClassicProtocol(turn, group), input);
     this.#setTimer(turn, group);
   }
@@ -357,22 +355,6 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     }
     this.#unexamined = undefined;
     turn.effects.push({ kind: 'timer', key: expiryTimer, atMs: turn.after(this.#settings.offsetsCheckMs) });
-  }
-
-  /**
-   * Adds a group without a record. If there are too many of these, the oldest one is dropped, because anybody can create
-   * them. Its clients learn that they are unknown, and begin again.
-   */
-  #create(turn: Turn, id: string): Group {
-    const group = newGroup(id, turn.now.wallMs);
-    this.#groups.set(id, group);
-    this.#unstored.add(group);
-    for (const oldest of this.#unstored) {
-      if (this.#unstored.size <= unstoredGroupsMax) break;
-      this.#unstored.delete(oldest);
-      if (isUnstored(oldest) && this.#groups.get(oldest.id) === oldest) this.#groups.delete(oldest.id);
-    }
-    return group;
   }
 
   /** Sets the timer of the group if a deadline is earlier. A timer that is too early finds nothing and is set again. */

@@ -1,5 +1,5 @@
-import { groupBytes, groupGrowthFactorMax, groupLoadFactorMax, sharePagesShare } from '../limits.ts';
-import type { Group } from './group.ts';
+import { groupBytes, groupGrowthFactorMax, groupLoadFactorMax, sharePagesShare, unstoredGroupsMax } from '../limits.ts';
+import { type Group, isUnstored, newGroup } from './group.ts';
 
 /** The memory of the groups that all coordinators of a node have. They change `usedBytes`. */
 export interface GroupMemory {
@@ -12,6 +12,8 @@ export interface GroupMemory {
 /** The groups of a coordinator by id. It estimates their memory. */
 export class GroupTable {
   readonly #groups = new Map<string, Group>();
+  /** The part of `#groups` that had no record when it was created, the oldest first. */
+  readonly #unstored = new Set<Group>();
   readonly #memory: GroupMemory;
 
   constructor(memory: GroupMemory) {
@@ -56,6 +58,22 @@ export class GroupTable {
     this.measure(id);
   }
 
+  /**
+   * Adds a group without a record. If there are too many of these, the oldest one is dropped, because anybody can create
+   * them. Its clients learn that they are unknown, and begin again.
+   */
+  createUnstored(id: string, nowWallMs: number): Group {
+    const group = newGroup(id, nowWallMs);
+    this.set(id, group);
+    this.#unstored.add(group);
+    for (const oldest of this.#unstored) {
+      if (this.#unstored.size <= unstoredGroupsMax) break;
+      this.#unstored.delete(oldest);
+      if (isUnstored(oldest)) this.delete(oldest.id);
+    }
+    return group;
+  }
+
   /** The members or offsets of the group may have changed. */
   measure(id: string): void {
     const group = this.#groups.get(id);
@@ -66,6 +84,7 @@ export class GroupTable {
     const group = this.#groups.get(id);
     if (group === undefined) return;
     this.#groups.delete(id);
+    this.#unstored.delete(group);
     this.#count(group, 0);
   }
 
@@ -73,6 +92,7 @@ export class GroupTable {
   clear(): void {
     for (const group of this.#groups.values()) this.#count(group, 0);
     this.#groups.clear();
+    this.#unstored.clear();
   }
 
   #count(group: Group, bytes: number): void {
