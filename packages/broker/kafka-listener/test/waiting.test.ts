@@ -47,6 +47,28 @@ test('a client that disconnects leaves no waiting produce or fetch request behin
   await node.stop();
 });
 
+test.each([
+  ['one partition has more than its limit', { partitionMaxBytes: 2500, maxBytes: 1 << 20 }, [0], true],
+  ['the response has no room for the next partition', { partitionMaxBytes: 1 << 20, maxBytes: 10_800 }, [0, 1], true],
+  ['all records fit', { partitionMaxBytes: 1 << 20, maxBytes: 1 << 20 }, [0], false],
+])('a fetch below its minimum size waits only for new records: %s', async (_, bounds, indexes, isImmediate) => {
+  const node = await startTestNode();
+  await node.createTopic('t', 2);
+  const client = await node.connect();
+  for (let count = 0; count < 20; count += 1)
+    await node.settle(client.produce('t', batchOf(['x'.repeat(1000)]), { partition: count % 2 }));
+  const { partitionMaxBytes, maxBytes } = bounds;
+  const partitions = indexes.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes }));
+  const request = { maxWaitMs: 5000, minBytes: 10_800, maxBytes, topics: [{ topic: 't', partitions }] };
+  const startMs = node.time.elapsedMs;
+
+  const response = await node.settle(client.send<FetchResponse>(ApiKey.Fetch, 12, request));
+
+  expect(storedBatches(response.responses[0]!.partitions[0]!.records).length).toBeGreaterThan(1);
+  expect(node.time.elapsedMs - startMs < 1000).toBe(isImmediate);
+  await node.stop();
+});
+
 test('a waiting fetch ends when its topic is deleted', async () => {
   const node = await startTestNode();
   await node.createTopic('t');

@@ -64,8 +64,6 @@ export interface ReadBatches {
   readonly bytes: number;
   /** The offset for the next read: one after the last record here, or the requested offset if nothing was found. */
   readonly nextOffset: Offset;
-  /** Whether the read has ended with a download from the bucket. Waiting for new records would not make it larger. */
-  readonly endsWithDownload?: boolean;
 }
 
 /** The offset is outside the log. */

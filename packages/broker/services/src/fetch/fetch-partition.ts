@@ -41,7 +41,7 @@ export function readPartition(
   const resultOf = (outcome: ReadOutcome): FetchResult | Promise<FetchResult> => {
     if (outcome.kind !== 'batches') return unreadAt(partition, reading, outcome.errorCode as ErrorCode, context);
     if (isolation === 'readUncommitted' || outcome.bytes === 0)
-      return foundFetch(partition, outcome, undefined, reading.startOffset);
+      return foundFetch(partition, outcome, undefined, reading);
     return withAborts(partition, reading, outcome).then((result) => {
       if (partition.log.abortRemovals === abortRemovals) return result;
       releaseAll(result.bufferRefs);
@@ -69,5 +69,5 @@ async function withAborts(partition: Partition, reading: Reading, outcome: ReadB
     throw error;
   }
   const aborts: FetchedAbort[] = aborted.map((one) => ({ producerId: one.producerId, firstOffset: one.startOffset }));
-  return foundFetch(partition, outcome, aborts, reading.startOffset);
+  return foundFetch(partition, outcome, aborts, reading);
 }

@@ -60,9 +60,10 @@ export function foundFetch(
   partition: Partition,
   found: ReadBatches | undefined,
   abortedTransactions: readonly FetchedAbort[] | undefined,
-  startOffset?: Offset,
+  reading?: Reading,
 ): FetchResult {
-  const result: FetchResult = {
+  const isRead = found !== undefined && reading !== undefined;
+  return {
     error: ErrorCode.NONE,
     highWatermark: partition.highWatermark,
     lastStableOffset: partition.readEnd('readCommitted'),
@@ -71,13 +72,13 @@ export function foundFetch(
     range: found?.range,
     bufferRefs: found?.bufferRefs ?? noBufferRefs,
     bytes: found?.bytes ?? 0,
-    messages: found === undefined ? 0 : found.nextOffset - (startOffset ?? found.nextOffset),
+    messages: isRead ? found.nextOffset - reading.startOffset : 0,
+    hasMore: isRead && found.nextOffset < reading.endOffsetMax,
     traffic: partition.traffic,
     abortedTransactions,
     currentLeader: undefined,
     divergingEpoch: undefined,
   };
-  return found?.endsWithDownload === true ? { ...result, endsWithDownload: true } : result;
 }
 
 /**
@@ -152,6 +153,7 @@ export function failedFetch(error: ErrorCode, currentLeader?: CurrentLeader, par
     bufferRefs: noBufferRefs,
     bytes: 0,
     messages: 0,
+    hasMore: false,
     traffic: undefined,
     abortedTransactions: undefined,
     currentLeader,

@@ -6,7 +6,7 @@ import type { CurrentLeader, IsolationLevel, TopicTraffic } from '@ottla/partiti
 /** A read from several partitions that may wait for data. */
 export interface FetchRequest {
   readonly maxWaitMs: number;
-  /** The response is sent when this many bytes are available. */
+  /** The response is sent when this many bytes are available, or when a partition has more than fits. */
   readonly minBytes: number;
   /** The maximum size of the response. Only its first batch may be larger. */
   readonly bytesMax: number;
@@ -69,6 +69,8 @@ export interface FetchResult {
   readonly bytes: number;
   /** The number of offsets from the requested one to the end of the chunks. */
   readonly messages: number;
+  /** Whether the partition has readable records after the chunks. */
+  readonly hasMore: boolean;
   /** The traffic counters of the topic, if the partition exists. */
   readonly traffic: TopicTraffic | undefined;
   /** Only for `readCommitted`. */
@@ -78,8 +80,6 @@ export interface FetchResult {
   readonly divergingEpoch: DivergingEpoch | undefined;
   /** Set if the client should read from this follower. Then there are no records. */
   readonly preferredReplica?: BrokerId;
-  /** See `ReadBatches.endsWithDownload`. The fetch does not wait for `minBytes` then. */
-  readonly endsWithDownload?: boolean;
 }
 
 /** An aborted transaction in the fetched range. */

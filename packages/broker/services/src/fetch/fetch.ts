@@ -115,8 +115,8 @@ class Fetch {
   #slow = false;
   /** The current read is answered, whatever it finds. */
   #last = false;
-  /** Whether the response needs no `minBytes`. */
-  #isEnough = false;
+  /** The current read has left out records that are available. */
+  #hasMore = false;
   /** The fetch should have waited, but there was no room for another waiting request. */
   #hadNoRoom = false;
   #results: FetchResult[] = [];
@@ -160,7 +160,7 @@ class Fetch {
     this.#bytes = 0;
     this.#rangeBytes = 0;
     this.#last = last;
-    this.#isEnough = false;
+    this.#hasMore = false;
     this.#slow = false;
     this.#reading = true;
     this.#readFrom(0);
@@ -210,7 +210,7 @@ class Fetch {
     if (result.range !== undefined) this.#rangeBytes += result.bytes;
     const { error, divergingEpoch, preferredReplica } = result;
     if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
-    if (result.endsWithDownload === true) this.#isEnough = true;
+    if (result.hasMore) this.#hasMore = true;
   }
 
   get #memoryBytes(): number {
@@ -223,12 +223,19 @@ class Fetch {
     return takesTurns === true && this.#bytes >= Math.max(minBytes, fullResponseBytes);
   }
 
+  /**
+   * Whole batches rarely fill a limit exactly. If the minimum and a partition's limit are both 1 MiB, a read of a backlog ends just
+   * below the minimum, and no wait would make it larger.
+   */
+  get #isEnough(): boolean {
+    return this.#bytes >= this.#request.minBytes || (this.#hasMore && this.#bytes > 0);
+  }
+
   #finish(): void {
     this.#reading = false;
     const { minBytes, partitions } = this.#request;
     if (this.#slow && this.#hasLostRight()) this.#readAgain();
-    else if (!this.#last && !this.#isEnough && this.#bytes < minBytes && partitions.length > 0)
-      this.#wait(minBytes - this.#bytes);
+    else if (!this.#last && !this.#isEnough && partitions.length > 0) this.#wait(minBytes - this.#bytes);
     else if (this.#memory.holdAll(this.#memoryBytes)) this.#complete();
     else if (this.#last) this.#withhold();
     else this.#wait(minBytes);

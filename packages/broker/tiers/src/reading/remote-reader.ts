@@ -126,8 +126,7 @@ export class RemoteReader {
     // A small response must not keep a whole chunk in memory that the cache has given away.
     const part = batches.subarray(from, to);
     const bytes = 4 * part.length < batches.length ? new Uint8Array(part) : part;
-    const endsWithDownload = to === batches.length;
-    return { kind: 'batches', chunks: [bytes], bufferRefs: [], bytes: bytes.length, nextOffset, endsWithDownload };
+    return { kind: 'batches', chunks: [bytes], bufferRefs: [], bytes: bytes.length, nextOffset };
   }
 
   async #readAhead({ endOffset, ahead }: Chunk): Promise<void> {

@@ -126,6 +126,7 @@ function failedFetch(error: ErrorCode): FetchResult {
     bufferRefs: [],
     bytes: 0,
     messages: 0,
+    hasMore: false,
     traffic: undefined,
     abortedTransactions: undefined,
     currentLeader: undefined,
