@@ -48,12 +48,12 @@ class OpenIdProvider implements SignInProvider {
 
   start({ isRenewable = true } = {}): ReturnType<SignInProvider['start']> {
     return this.#call(async ({ config }) => {
-      const { consoleUrl, scopes, hasExplicitScopes, asksForRefreshToken } = this.#settings;
+      const { consoleUrl, scopes, asksForRefreshToken } = this.#settings;
       const verifier = this.#library.randomPKCECodeVerifier();
       const { href } = this.#library.buildAuthorizationUrl(config, {
         redirect_uri: consoleUrl,
         ...(isRenewable && asksForRefreshToken
-          ? withOfflineAccess(scopes, config.serverMetadata(), { hasExplicitScopes })
+          ? withOfflineAccess(scopes, config.serverMetadata())
           : { scope: scopes.join(' ') }),
         state: digestOf('state', verifier),
         nonce: digestOf('nonce', verifier),

@@ -112,7 +112,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpOidcScopes: {
     name: 'http.oidc.scopes',
     documentation:
-      'The scopes that single sign-on requests in addition to `openid`. Some providers need `groups` for the groups. If you set this, include `offline_access` where refresh tokens need it.',
+      'The scopes that single sign-on requests in addition to `openid`. Some providers need `groups` for the groups. At Duende and OpenIddict, list `offline_access` to have sessions renewed.',
     kind: 'list',
     default: ['profile', 'email'],
     applies: 'restart',
@@ -120,7 +120,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpOidcOfflineAccess: {
     name: 'http.oidc.offline.access',
     documentation:
-      'Whether single sign-on asks for a refresh token. At most providers, this adds `offline_access` to the default scopes; at Okta and Authelia, also to explicit ones. With `false`, the scopes are sent unchanged.',
+      'Whether single sign-on asks for a refresh token. At most providers, this adds `offline_access` to the scopes. With `false`, the scopes are sent unchanged.',
     kind: 'boolean',
     default: true,
     applies: 'restart',

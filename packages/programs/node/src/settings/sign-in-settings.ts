@@ -14,8 +14,6 @@ export interface SignInSettings {
   /** Empty for a public client. */
   readonly clientSecret: string;
   readonly scopes: readonly string[];
-  /** False for the default of `http.oidc.scopes`. */
-  readonly hasExplicitScopes: boolean;
   readonly asksForRefreshToken: boolean;
 }
 
@@ -30,7 +28,6 @@ export function signInSettings(resolved: ResolvedSettings): SignInSettings | und
     clientId,
     clientSecret: settingValue(resolved, httpOidcClientSecret),
     scopes: [...new Set(['openid', ...settingValue(resolved, httpOidcScopes)])],
-    hasExplicitScopes: resolved.values.get(httpOidcScopes.name)?.source !== undefined,
     asksForRefreshToken: settingValue(resolved, httpSettings.httpOidcOfflineAccess),
   };
 }

@@ -30,12 +30,13 @@ test('a provider without the scope never gets it, and only Google is asked for i
 });
 
 test.each([
-  ['/authorize', 'openid groups'],
-  ['/oauth2/default/v1/authorize', 'openid groups offline_access'],
-  ['/api/oidc/authorization', 'openid groups offline_access'],
-])('with explicit scopes, the endpoint %s gets "%s"', (path, scope) => {
+  ['Dex', '/auth', 'openid groups offline_access'],
+  ['Okta', '/oauth2/default/v1/authorize', 'openid groups offline_access'],
+  ['Authelia', '/api/oidc/authorization', 'openid groups offline_access'],
+  ['Duende or OpenIddict', '/connect/authorize', 'openid groups'],
+])('with a scope for groups, %s at %s gets "%s"', (_, path, scope) => {
   const issuer = 'https://login.test';
   const server = { issuer, authorization_endpoint: issuer + path, scopes_supported: [...basic, 'offline_access'] };
 
-  expect(withOfflineAccess(['openid', 'groups'], server, { hasExplicitScopes: true })).toEqual({ scope });
+  expect(withOfflineAccess(['openid', 'groups'], server)).toEqual({ scope });
 });

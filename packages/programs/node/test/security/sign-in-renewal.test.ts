@@ -29,7 +29,6 @@ async function renew(status: number, fields: object, sub = 'alice'): Promise<Sig
     clientId: 'ottla',
     clientSecret: '',
     scopes: ['openid'],
-    hasExplicitScopes: false,
     asksForRefreshToken: true,
   };
   const { clock, timers } = new VirtualTime();

@@ -172,7 +172,7 @@ test.each<[string, typeof quirks]>([
 
 test.each([
   [{}, 'openid profile email offline_access'],
-  [{ 'http.oidc.scopes': 'profile,email' }, 'openid profile email'],
+  [{ 'http.oidc.scopes': 'profile,email,groups' }, 'openid profile email groups offline_access'],
   [{ 'http.oidc.scopes': 'email,offline_access' }, 'openid email offline_access'],
   [{ 'http.oidc.offline.access': 'false' }, 'openid profile email'],
 ])('with the settings %o, a node requests "%s"', async (changes, scope) => {
