@@ -147,6 +147,8 @@ export class Authenticator {
       if (found.refusal !== undefined) return found;
       if (actsAs !== '' && actsAs !== found.user && actsAs !== found.subject) return refused(impersonation);
       const { user: name, groups, expiresAtMs } = found;
+      // ACLs and `super.users` know only the name. So the issuer's `admin` would get the permissions of the local one.
+      if (name === anonymous.name || this.passwords.exists(name)) return refused(localName);
       return { principal: { kind: 'user', name, groups, mechanism: 'OAUTHBEARER', expiresAtMs } };
     });
   }
@@ -246,3 +248,6 @@ const header = /^(\w+) +(\S+) *$/;
 /** The refusal of an authorization id (RFC 4422) that is not the user's own name. */
 export const impersonation =
   'Authentication failed: a user cannot act as another one; leave the authorization id empty.';
+
+const localName =
+  "Authentication failed: the token names a local user of this cluster. Log in with that user's password, or ask an administrator to delete that user or to set sasl.oauthbearer.user.prefix.";

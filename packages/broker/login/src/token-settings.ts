@@ -33,7 +33,7 @@ const userClaim = text('sasl.oauthbearer.sub.claim.name', 'The token claim that 
 const userPrefix: StringSetting = {
   ...text(
     'sasl.oauthbearer.user.prefix',
-    'A prefix for the user names from tokens, such as `sso:`. It keeps the issuer from naming a local user: its `admin` is then `User:sso:admin` in ACLs and `super.users`. With a prefix, a name from the `email` claim also requires `email_verified`.',
+    'A prefix for the user names from tokens, such as `sso:`. A token that names a local user is refused. With a prefix, the `admin` of the issuer is `User:sso:admin` in ACLs and `super.users`. With a prefix, a name from the `email` claim also requires `email_verified`.',
   ),
   charsMax: 64,
 };

@@ -1,7 +1,7 @@
 /** The rows of `ottla doctor` for the names of users and groups in tokens. */
 import type { ResolvedSettings } from '@ottla/base';
-import { authorizerSettings, loginSettings, type NodeFinding, type TokenSettings } from '@ottla/broker';
-import type { MetadataImage } from '@ottla/metadata-core';
+import { anonymous, authorizerSettings, loginSettings, type NodeFinding, type TokenSettings } from '@ottla/broker';
+import { hasUser, type MetadataImage } from '@ottla/metadata-core';
 import { claimableUsersListedMax } from '../limits.ts';
 
 export function tokenFindings(resolved: ResolvedSettings, image: MetadataImage): NodeFinding[] {
@@ -44,31 +44,24 @@ function emptyGroups(issuers: readonly TokenSettings[], principals: readonly str
   ];
 }
 
-/** The issuer's users could take the names, and so the permissions, of these local ones. */
+/** A token cannot name a user who has a password. But a super user without one may not be meant to come from the issuer. */
 function claimableUsers(
   tokens: TokenSettings,
   issuers: readonly TokenSettings[],
   superUsers: ReadonlySet<string>,
-  { credentials }: MetadataImage,
+  image: MetadataImage,
 ): NodeFinding[] {
   const { issuer, userClaim, userPrefix } = tokens;
-  const withPassword = [...credentials.values()].map(({ user }) => user).filter((user) => user.startsWith(userPrefix));
-  // A super user with the prefix is meant to come from the issuer.
-  const users = [...new Set([...(userPrefix === '' ? superUsers : []), ...withPassword])];
-  if (users.length === 0) return [];
-  const listed = users
-    .slice(0, claimableUsersListedMax)
-    .map((user) => (superUsers.has(user) ? `${user} (super user)` : user));
-  const rest = users.length > listed.length ? ` and ${users.length - listed.length} more` : '';
+  const users = [...superUsers].filter((user) => user !== anonymous.name && !hasUser(image, user));
+  if (userPrefix !== '' || users.length === 0) return [];
+  const listed = users.slice(0, claimableUsersListedMax).join(', ');
+  const rest = users.length > claimableUsersListedMax ? ` and ${users.length - claimableUsersListedMax} more` : '';
   return [
     {
       level: 'warning',
       check: 'token names',
-      found: `by its claim "${userClaim}", a token from ${issuer} can log in as ${listed.join(', ')}${rest}`,
-      remedy:
-        userPrefix === ''
-          ? prefixAdvice(tokens, issuers)
-          : `replace these local users with ones whose names do not start with ${userPrefix}`,
+      found: `by its claim "${userClaim}", a token from ${issuer} can log in as the super user ${listed}${rest}`,
+      remedy: prefixAdvice(tokens, issuers),
     },
   ];
 }

@@ -8,6 +8,7 @@ import {
   usesSasl,
   usesTls,
 } from '@ottla/base';
+import { loginSettings } from '@ottla/broker';
 import { type ClientListeners, interBrokerListener, protocolNamed, protocolsText } from './client-listeners.ts';
 import { namesPeers } from './joining.ts';
 import { parseMappingRules } from './mapping-rules.ts';
@@ -71,6 +72,11 @@ export function securityProblems(settings: SecuredSettings): readonly string[] {
   if (asksClients && !protocols.includes('SSL'))
     problems.push(
       `${clientAuth.name} applies only to listeners with the protocol SSL, and this node has none. Remove it, or give a listener that protocol.`,
+    );
+  // No list of the users with certificates exists, so a token's name cannot be checked against them.
+  if (asksClients && loginSettings(resolved).issuers.some(({ userPrefix }) => userPrefix === ''))
+    problems.push(
+      `With ${clientAuth.name}, a token could name a user who has a certificate. Set sasl.oauthbearer.user.prefix, for example to sso:, and write the issuer's users as User:sso:NAME in ACLs and super.users.`,
     );
   if ((asksClients || (security.peer === 'SSL' && namesPeers(settings))) && of(truststore) === '')
     problems.push(

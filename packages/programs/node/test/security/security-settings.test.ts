@@ -79,3 +79,17 @@ test('a node tells `ottla doctor` which ports are open', async () => {
 
   expect(node?.examination?.openPorts).toContain('Kafka node-1:9092');
 });
+
+test('users with certificates and users with tokens need a prefix between them', () => {
+  const texts = {
+    ...files,
+    listeners: 'SSL://:1,SASL_SSL://:2',
+    'ssl.client.auth': 'required',
+    'sasl.oauthbearer.jwks.endpoint.url': 'https://login.test/keys',
+    'sasl.oauthbearer.expected.issuer': 'https://login.test',
+    'sasl.oauthbearer.expected.audience': 'ottla',
+  };
+
+  expect(() => settingsOf(texts)).toThrow('Set sasl.oauthbearer.user.prefix');
+  expect(settingsOf({ ...texts, 'sasl.oauthbearer.user.prefix': 'sso:' }).security.hasTls).toBe(true);
+});

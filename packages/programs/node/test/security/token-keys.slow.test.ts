@@ -103,7 +103,7 @@ test('the log names the setting for the CA of the issuer, and that setting helps
   expect(await statusOf(node, token())).toBe(200);
 });
 
-test("doctor reports that the issuer's admin is the super user, and a prefix ends that", async () => {
+test("the issuer's admin is refused, doctor names the users that a token could take, and a prefix ends both", async () => {
   const { settings, token } = await startIssuer();
   const common = {
     ...settings,
@@ -115,12 +115,17 @@ test("doctor reports that the issuer's admin is the super user, and a prefix end
     memory: true,
     settings: { ...common, 'sasl.oauthbearer.user.prefix': 'sso:' },
   });
-  await using before = new Admin({ bootstrapServers: shared.grpcBootstrap, sasl: { token: token('admin') } });
+  await using before = new Admin({
+    bootstrapServers: shared.grpcBootstrap,
+    sasl: { username: 'admin', password: 'secret' },
+  });
   await using after = new Admin({ bootstrapServers: apart.grpcBootstrap, sasl: { token: token('admin') } });
   await using root = new Admin({ bootstrapServers: apart.grpcBootstrap, sasl: { token: token('root') } });
   const findings = async (admin: Admin) => (await admin.diagnose()).filter(({ check }) => check === 'token names');
 
-  expect(await findings(before)).toMatchObject([{ found: expect.stringMatching(/admin \(super user\).*shop/) }]);
+  for (const name of ['admin', 'shop', 'ANONYMOUS']) expect(await statusOf(shared, token(name))).toBe(401);
+  expect(await statusOf(shared, token('alice'))).toBe(200);
+  expect(await findings(before)).toMatchObject([{ found: expect.stringMatching(/as the super user sso:root$/) }]);
   expect(await findings(root)).toEqual([]);
   await expect(after.users.list()).rejects.toThrow('sso:admin');
   await root.acls.create([
