@@ -1,21 +1,34 @@
 /** The logger of `startNode` without the `logger` option. Applications get only what is broken, on standard error. */
 import { createConsoleLogger, isError, type LogFields, type Logger, silentLogger } from '@ottla/base';
 import { nodeClock } from '@ottla/platform-node';
-import { reportsLoss } from './node/recent-losses.ts';
 
-/** Lost data and a full node are only warnings, since the node keeps running. A start that waits would look like a hang. */
-const printedWarnings: ReadonlySet<string> = new Set([
-  'directory.waiting',
-  'disk.reserve.used',
-  'log.missing',
-  'queue.memory.full',
-  'queue.records.dropped',
-  'queue.records.lost',
-]);
+/**
+ * The warnings that need nothing from the application's developer. All others are printed, so a new warning about lost data or about
+ * stopped work needs no entry anywhere. An entry that ends with a dot covers all events of that subject.
+ */
+const quietWarnings: readonly string[] = [
+  // A client has caused these, and gets its own error.
+  'audit.',
+  'grpc.refused',
+  'kafka.connection.',
+  'tls.refused',
+  // Other nodes come and go, and the cluster deals with that.
+  'broker.session.lost',
+  'broker.silent',
+  'metadata.leader_lost',
+  'partition.handed_over',
+  'peer.unreachable',
+  'raft.peer_down',
+  'replication.disconnected',
+  // These follow each kill or pause of the application.
+  'log.torn_tail_cut',
+  'schedule.runs.missed',
+  // The application has chosen its ports itself.
+  'security.open',
+];
 
-/** Work that has failed and is retried, such as a compaction, is a warning too. */
 function isPrinted(warning: string): boolean {
-  return /^(?!audit\.).*[._]failed$/.test(warning) || printedWarnings.has(warning) || reportsLoss(warning);
+  return !quietWarnings.some((quiet) => (quiet.endsWith('.') ? warning.startsWith(quiet) : warning === quiet));
 }
 
 export function createDefaultLogger(): Logger {

@@ -54,10 +54,6 @@ const lossesByEvent: Readonly<Record<string, Loss>> = {
   },
 };
 
-export function reportsLoss(event: string): boolean {
-  return event in lossesByEvent;
-}
-
 export class RecentLosses {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** For each event, the time of its last occurrence by subject. The oldest comes first; at most `lossNamesMax`. */
