@@ -104,6 +104,8 @@ export interface BrokerOptions {
   readonly probePeers?: () => Promise<readonly { readonly nodeId: number; readonly fault: string }[]>;
   /** The rows of `ottla doctor` about the copies of the metadata. */
   readonly examineMetadata?: () => Promise<readonly NodeFinding[]>;
+  /** The rows of `ottla doctor` about the data directory. Never rejects. */
+  readonly examineDirectory?: () => Promise<readonly NodeFinding[]>;
   /** The files and directories that this node keeps until an operator deletes them, other than those in `logs/set-aside`. Never rejects. */
   readonly keptPaths?: () => Promise<readonly string[]>;
   /** The version of the program, as clients see it. */

@@ -122,7 +122,8 @@ export class DirectoryStore implements ObjectStore {
   async #makeFolder(folder: string): Promise<void> {
     if (folder === this.#root || (await isDirectory(folder))) return;
     await this.#makeFolder(dirname(folder));
-    await mkdir(folder).catch(ignoring('EEXIST'));
+    // The objects have all records and credentials, so other local users must not read them.
+    await mkdir(folder, 0o700).catch(ignoring('EEXIST'));
   }
 
   async #request<Result>(

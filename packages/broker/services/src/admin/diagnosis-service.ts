@@ -45,6 +45,7 @@ export interface DiagnosisContext {
   readonly readPath?: NodeExamination['readPath'];
   readonly probePeers?: () => Promise<NodeExamination['peers']>;
   readonly examineMetadata?: () => Promise<readonly NodeFinding[]>;
+  readonly examineDirectory?: () => Promise<readonly NodeFinding[]>;
   readonly cluster: ClusterService;
   readonly limits: { findings(): readonly NodeFinding[] };
   readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
@@ -111,6 +112,8 @@ export class DiagnosisService {
       this.#context.probePeers?.(),
       this.#context.examineMetadata?.(),
     ]);
+    // On a hung disk, these checks would hang too.
+    const ofDirectory = (disk && (await this.#context.examineDirectory?.())) ?? [];
     const { nodeId } = metadata.quorum.local();
     const options = { includeFenced: true, through: caller.through };
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
@@ -131,6 +134,7 @@ export class DiagnosisService {
       findings: [
         ...(this.#context.findings?.((resource) => admission.permits(caller, 'describe', resource)) ?? []),
         ...ofMetadata,
+        ...ofDirectory,
         ...(isKafkaClosed ? [closedKafkaPorts] : []),
         ...this.#behindTheirLogs(),
         ...this.#unfreed(caller),

@@ -66,6 +66,8 @@ export interface FileStat {
   readonly identity: string;
   /** Equal for all directories on one volume. Missing for a file, and if there are no volumes. */
   readonly device?: string;
+  /** Whether every local user may enter the directory. Missing for a file, and if there are no other users. */
+  readonly isPublic?: boolean;
 }
 
 export interface DirectoryLock {

@@ -17,6 +17,7 @@ import {
 import { lockDirectory } from './directory-lock.ts';
 import { fileScheduler } from './file-scheduler.ts';
 import { GatheredWrites } from './gathered-writes.ts';
+import { makeWithParents } from './make-directory.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
 import { whyNoPages } from './node-file-pages.ts';
 import { openFilesLimit } from './open-files-limit.ts';
@@ -117,7 +118,11 @@ class NodeFileSystem implements FileSystem {
   async stat(path: string): Promise<FileStat | undefined> {
     try {
       const found = await scheduled(() => fsPromises.stat(path, { bigint: true }));
-      if (found.isDirectory()) return { kind: 'directory', size: 0, identity: '', device: String(found.dev) };
+      if (found.isDirectory()) {
+        // Windows has no such bits, and reports the owner's for everybody.
+        const isPublic = process.platform !== 'win32' && (found.mode & BigInt(constants.S_IXOTH)) !== 0n;
+        return { kind: 'directory', size: 0, identity: '', device: String(found.dev), isPublic };
+      }
       return { kind: 'file', size: Number(found.size), identity: `${found.ino}.${found.ctimeNs}` };
     } catch (thrown) {
       const error = fileSystemError('get the status of', path, thrown);
@@ -189,39 +194,6 @@ class NodeFileSystem implements FileSystem {
 
 function scheduled<Result>(work: () => Promise<Result>): Promise<Result> {
   return fileScheduler.run('names', work);
-}
-
-/** Node's recursive `mkdir` never ends if the system reports a missing parent although it exists, as below /proc. */
-async function makeWithParents(path: string): Promise<void> {
-  try {
-    await fsPromises.mkdir(path);
-    return;
-  } catch {
-    // It exists, or a parent is missing. Any other error occurs again below.
-  }
-  const missing: string[] = [];
-  for (let at = path; !(await isThere(at)); at = dirname(at)) missing.push(at);
-  for (const next of missing.reverse()) {
-    await fsPromises.mkdir(next).catch((thrown: unknown) => {
-      if (systemCodeOf(thrown) !== 'EEXIST') throw thrown;
-    });
-  }
-  if (!(await fsPromises.stat(path)).isDirectory())
-    throw new FileSystemError(
-      'alreadyExists',
-      path,
-      `cannot make the directory ${path}: it is a file; choose another name`,
-    );
-}
-
-async function isThere(path: string): Promise<boolean> {
-  try {
-    await fsPromises.stat(path);
-    return true;
-  } catch (thrown) {
-    if (systemCodeOf(thrown) === 'ENOENT' && dirname(path) !== path) return false;
-    throw thrown;
-  }
 }
 
 /** A link to a directory counts as a directory, because data directories are often links to another volume. */

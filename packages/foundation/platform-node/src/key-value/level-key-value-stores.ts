@@ -1,5 +1,6 @@
 /** The key-value port, implemented with LevelDB. The library is loaded when the first store is opened. */
 import { isError, type KeyValueStore, KeyValueStoreError, type KeyValueStores, messageOf } from '@ottla/base';
+import { makeWithParents } from '../files/make-directory.ts';
 import { syncPath } from '../files/sync-path.ts';
 import { nodeSystemCalls, type SystemCalls } from '../files/system-calls.ts';
 import { damageOfLevelStore } from './check/check-level-store.ts';
@@ -23,6 +24,8 @@ export function createLevelStores(calls: SystemCalls, system: string): KeyValueS
 async function open(path: string, flush: (() => Promise<void>) | undefined): Promise<KeyValueStore> {
   await refuseDamaged(path);
   const { Level } = await import('level');
+  // LevelDB would create a directory that every local user can read. It reports any failure itself, with the code that callers expect.
+  await makeWithParents(path).catch(() => undefined);
   const store = new Level<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' });
   try {
     await store.open();

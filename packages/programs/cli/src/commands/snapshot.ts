@@ -4,7 +4,7 @@ import type { Admin } from '@ottla/admin';
 import { topicsText } from '@ottla/base';
 import { restoreSnapshot, type SnapshotWriter, snapshotWriter } from '@ottla/node';
 import type { Command } from 'commander';
-import { replaceFile } from '../files/replace-file.ts';
+import { type Append, replaceFile } from '../files/replace-file.ts';
 import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, progressOutput } from '../output/print.ts';
@@ -60,7 +60,7 @@ async function save(file: string, flags: ClientFlags): Promise<void> {
 async function saveTo(file: string, admin: Admin): Promise<Saved> {
   const stderr = progressOutput();
   const progress = startProgress('saved', stderr, () => performance.now());
-  const saved = await replaceFile(file, async (append) => {
+  const writeSnapshot = async (append: Append): Promise<Saved> => {
     let writer: SnapshotWriter | undefined;
     let bytes = 0;
     const write = async (chunk: Uint8Array): Promise<void> => {
@@ -80,7 +80,9 @@ async function saveTo(file: string, admin: Admin): Promise<Saved> {
     if (writer === undefined) throw new Error('the server sent no snapshot; nothing was saved');
     await write(writer.end());
     return { file, ...at, records: writer.recordCount, bytes };
-  });
+  };
+  // The snapshot has the credentials of all users.
+  const saved = await replaceFile(file, writeSnapshot, { isPrivate: true });
   if (stderr.isTerminal) progress.finish();
   return saved;
 }

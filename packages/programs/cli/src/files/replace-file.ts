@@ -8,14 +8,20 @@ export type Append = (chunk: Uint8Array) => Promise<void>;
 
 /**
  * Calls `write`, and gives the file its name when all content is on the disk. If `write` fails, nothing is changed. An
- * error has the whole path.
+ * error has the whole path. With `isPrivate`, only this user can read the file.
  */
-export async function replaceFile<Result>(name: string, write: (append: Append) => Promise<Result>): Promise<Result> {
+export async function replaceFile<Result>(
+  name: string,
+  write: (append: Append) => Promise<Result>,
+  { isPrivate = false }: { readonly isPrivate?: boolean } = {},
+): Promise<Result> {
   const path = await replaceablePath(resolve(name));
   const partial = `${path}.partial`;
   const directory = dirname(path);
   const explain = explainNamedFile('write', path);
-  const output = await open(partial, 'w').catch(explainNamedFile('write to the directory', directory));
+  const output = await open(partial, 'w', isPrivate ? 0o600 : 0o666).catch(
+    explainNamedFile('write to the directory', directory),
+  );
   try {
     const result = await write((chunk) => output.writeFile(chunk).catch(explain));
     await output.sync().catch(explain);

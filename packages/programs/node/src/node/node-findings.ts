@@ -1,4 +1,5 @@
 /** Rows of `ottla doctor` that the node words itself, because they are about its own files and settings. */
+import { directoryOf, type FileSystem } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import type { LogManager } from '@ottla/log';
 import { reserveFileBytesMax, reserveFileShare } from '../limits.ts';
@@ -17,6 +18,23 @@ export function nodeFindings({ logs, otherVolumes, ignoredVariables }: Sources):
     ...journalFindings(logs.journalProblem),
     ...otherVolumes.map(volumeFinding),
     ...ignoredVariables.map((found) => ({ level: 'warning', check: 'variables', found, remedy }) as const),
+  ];
+}
+
+/** A node creates private directories, but an operator or an earlier version may have created them for everybody. Never rejects. */
+export async function openDirectoryFindings(files: FileSystem, directory: string): Promise<NodeFinding[]> {
+  const isPublic = async (path: string): Promise<boolean> =>
+    (await files.stat(path).catch(() => undefined))?.isPublic === true;
+  for (let path = directory; path !== directoryOf(path); path = directoryOf(path))
+    if (!(await isPublic(path))) return [];
+  if (!(await isPublic(`${directory}/logs`)) && !(await isPublic(`${directory}/metadata`))) return [];
+  return [
+    {
+      level: 'warning',
+      check: 'data directory',
+      found: `every user of this machine can read the records and credentials in ${directory}, past all ACLs`,
+      remedy: 'in that directory, run "chmod -R o-rwx ."',
+    },
   ];
 }
 

@@ -18,7 +18,7 @@ import { createListedUsers } from '../listed-users.ts';
 import { foreignCallFindings } from '../metadata.ts';
 import { watchMetadataCopy } from '../metadata-findings.ts';
 import { mirroringOf } from '../mirroring.ts';
-import { nodeFindings } from '../node-findings.ts';
+import { nodeFindings, openDirectoryFindings } from '../node-findings.ts';
 import { standbyOf } from '../standby.ts';
 import { syncTimes } from '../sync-times.ts';
 import type { NodeWithLogs } from './open-storage.ts';
@@ -98,7 +98,8 @@ function storageOptions({ platform, options }: Start, node: NodeWithLogs): Pick<
   };
 }
 
-type DiagnosisOption = 'findings' | 'openPorts' | 'examineMetadata' | 'keptPaths' | 'probePeers' | 'readPath';
+type DiagnosisOption =
+  'findings' | 'openPorts' | 'examineMetadata' | 'examineDirectory' | 'keptPaths' | 'probePeers' | 'readPath';
 
 /** The facts that `ottla doctor` gets from the node around the broker. */
 async function diagnosisOptions(
@@ -119,6 +120,7 @@ async function diagnosisOptions(
     ],
     openPorts: openPorts(settings),
     examineMetadata: await watchMetadataCopy(platform, directory, made.comparison),
+    examineDirectory: () => openDirectoryFindings(platform.files, directory),
     keptPaths: () => keptPaths(platform.files, directory),
     probePeers: () => made.peerChecks.probeAll(),
     readPath,
