@@ -7,7 +7,14 @@ export {
   nodeCaller,
   type RequestRules,
 } from '@ottla/admission';
-export { authenticated, behindListener, grpcListener, otherSiteRegistrations, withCaller } from '@ottla/grpc-listener';
+export {
+  authenticated,
+  behindListener,
+  clusterIdentityOf,
+  grpcListener,
+  otherSiteRegistrations,
+  withCaller,
+} from '@ottla/grpc-listener';
 export { servedApis } from '@ottla/kafka-listener';
 export {
   type Authentication,

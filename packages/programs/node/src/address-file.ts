@@ -19,7 +19,7 @@ import type { NodeSettings } from './settings/node-settings.ts';
 export async function writeAddressFile(
   directory: string,
   { listeners, security, host }: NodeSettings,
-  ports: NodePorts,
+  { ports, clusterIdentity }: { readonly ports: NodePorts; readonly clusterIdentity: string },
   logger: Logger,
 ): Promise<void> {
   const grpcHost = interBrokerListener(listeners.grpc).host;
@@ -27,6 +27,7 @@ export async function writeAddressFile(
     const address: NodeAddressFile = {
       grpcBootstrap: hostAndPort(isWildcard(grpcHost) ? '127.0.0.1' : grpcHost, ports.grpc),
       httpUrl: `${usesTls(security.http) ? 'https' : 'http'}://${httpAddressOf({ host, ports })}`,
+      clusterIdentity,
       pid: process.pid,
       hostname: hostname(),
       lockInode: String((await stat(`${directory}/lock`, { bigint: true })).ino),

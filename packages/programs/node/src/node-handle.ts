@@ -1,6 +1,7 @@
 /** What the caller gets of a started node: its addresses, its clients and its stop. */
 import { type DirectoryLock, hostAndPort, type Platform } from '@ottla/base';
 import type { ClientProtocol } from '@ottla/broker';
+import { clusterIdentityOf } from '@ottla/broker';
 import type { ConnectOptions } from '@ottla/client';
 import type { PrometheusMetrics } from '@ottla/platform-node';
 import { removeAddressFile, writeAddressFile } from './address-file.ts';
@@ -46,7 +47,8 @@ export async function handleOf(
     http: http.port,
   };
   const isOnDisk = context.holdings !== undefined;
-  if (isOnDisk) await writeAddressFile(directory, settings, ports, platform.logger);
+  const clusterIdentity = clusterIdentityOf(node.metadata.image());
+  if (isOnDisk) await writeAddressFile(directory, settings, { ports, clusterIdentity }, platform.logger);
   await writePortsFile(platform.files, directory, ports);
   if (node.hasCreatedCluster)
     platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });

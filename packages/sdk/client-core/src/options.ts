@@ -31,6 +31,12 @@ export interface ClientOptions<Time extends Duration = number> {
    * standby cluster is no such change. Default: `'warn'`.
    */
   readonly clusterChange?: 'warn' | 'refuse' | undefined;
+  /**
+   * The identity of the only cluster that may serve the client. `connect` reads it from `dataDir`.
+   *
+   * @internal
+   */
+  readonly clusterIdentity?: string | undefined;
   /** Encrypts all connections. `true` trusts Node's default CAs. Default: plain text. */
   readonly tls?: boolean | TlsOptions | undefined;
   /** A name for the server's logs. Default: `ottla-client`. */
@@ -87,6 +93,7 @@ export interface ClientSettings {
   readonly shared?: SharedResources;
   readonly bootstrapServers: readonly ServerAddress[];
   readonly clusterChange?: 'warn' | 'refuse';
+  readonly clusterIdentity?: string;
   readonly tls?: TlsClient;
   readonly clientId: string;
   readonly credentials?: Credentials | undefined;
@@ -111,12 +118,13 @@ export function resolveClientOptions(given: ClientOptions<Duration>): ClientSett
   const bootstrapServers = bootstrapServersOf(options);
   objectOption('logger', options.logger, ['debug', 'info', 'warn', 'error']);
   checkOpenTelemetry(options.openTelemetry);
-  const { clusterChange } = options;
+  const { clusterChange, clusterIdentity } = options;
   if (![undefined, 'warn', 'refuse'].includes(clusterChange))
     throw new InvalidOptionError(`clusterChange is ${shown(clusterChange)}; it must be 'warn' or 'refuse'`);
   return {
     bootstrapServers,
     ...(clusterChange && { clusterChange }),
+    ...(clusterIdentity && { clusterIdentity }),
     ...(shared && { shared }),
     ...(shared !== undefined || options.tls === undefined || options.tls === false
       ? {}

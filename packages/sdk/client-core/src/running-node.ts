@@ -9,7 +9,9 @@ import { ConnectionFailedError } from './errors/errors.ts';
  * Throws a `ConnectionFailedError` unless the node runs on this machine. The file of a killed node or of a copied directory must not be
  * used, because its port may belong to another node.
  */
-export function findRunningNode(dataDir: string): Pick<NodeAddressFile, 'grpcBootstrap' | 'httpUrl'> {
+export function findRunningNode(
+  dataDir: string,
+): Pick<NodeAddressFile, 'grpcBootstrap' | 'httpUrl' | 'clusterIdentity'> {
   const directory = resolve(dataDir);
   const found = readAddress(directory);
   if (found !== undefined && found.hostname !== hostname())

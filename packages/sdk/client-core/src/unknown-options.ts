@@ -52,6 +52,7 @@ export const clientOptionNames: Pick<KnownOptions<ClientOptions>, 'names'> = {
     logger: true,
     openTelemetry: true,
     clusterChange: true,
+    clusterIdentity: true,
     platform: true,
   },
 };

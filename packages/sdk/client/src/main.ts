@@ -86,6 +86,7 @@ async function connectionOf(options: ConnectOptions<ByteSize>): Promise<NewClien
   const nameOf = (name: string): string => (path === undefined ? variableOf(name) : `${name} (${variableOf(name)})`);
   return {
     ...(bootstrapServers === undefined ? {} : { bootstrapServers }),
+    clusterIdentity: running?.clusterIdentity,
     httpUrl: options.httpUrl ?? running?.httpUrl ?? profile.httpUrl,
     tls: options.tls ?? tlsOfProfile(profile, env),
     sasl: options.sasl ?? saslOfProfile(profile, env, nameOf),

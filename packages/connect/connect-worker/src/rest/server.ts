@@ -173,6 +173,6 @@ function listen(server: Server, host: string, port: number): Promise<void> {
         ),
       );
     });
-    server.listen(port, host, resolve);
+    server.listen({ host, port, exclusive: true }, resolve);
   });
 }

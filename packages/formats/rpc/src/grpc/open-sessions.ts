@@ -9,8 +9,7 @@
  */
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import type { Server } from '@grpc/grpc-js';
-import { NetworkError, type Timers } from '@ottla/base';
+import type { Timers } from '@ottla/base';
 import { dropLongDeadline } from './long-deadline.ts';
 import type { PendingSessions } from './pending-sessions.ts';
 import type { ReceiveWindows } from './receive-windows.ts';
@@ -35,8 +34,13 @@ export class OpenSessions {
   }
 
   /** Call this when the server listens. With `pending`, a session gets its windows at its login. */
-  watchAll(server: Server, connectionsMax: number, windows: ReceiveWindows, pending?: PendingSessions): void {
-    for (const http2Server of http2ServersOf(server)) {
+  watchAll(
+    servers: readonly Http2Server[],
+    connectionsMax: number,
+    windows: ReceiveWindows,
+    pending?: PendingSessions,
+  ): void {
+    for (const http2Server of servers) {
       http2Server.maxConnections = connectionsMax;
       windows.startSmall(http2Server);
       this.#servers += 1;
@@ -91,21 +95,6 @@ export class OpenSessions {
     // A session that was asked to close only ends its socket, and waits for the other side. A machine that was lost never answers.
     for (const socket of this.#sockets) socket.destroy();
   }
-}
-
-/**
- * The library hides its HTTP/2 servers, and an application can override its version. If they are not found, the port would have neither
- * TLS nor limits. So this stops the server and throws a `NetworkError`.
- */
-export function http2ServersOf(server: Server): readonly Http2Server[] {
-  const { http2Servers } = server as unknown as { http2Servers?: Map<Http2Server, unknown> };
-  const found = [...(http2Servers?.keys() ?? [])];
-  if (found.length > 0) return found;
-  server.forceShutdown();
-  throw new NetworkError(
-    'io',
-    'This version of @grpc/grpc-js cannot be given TLS and connection limits; install the version that Ottla depends on.',
-  );
 }
 
 function nativePartOf(session: ServerHttp2Session): object | undefined {

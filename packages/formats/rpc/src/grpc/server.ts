@@ -1,11 +1,10 @@
 /** A gRPC server with its calls and limits. */
-import { Server, ServerCredentials, type ServerInterceptor, type ServerOptions } from '@grpc/grpc-js';
+import { Server, type ServerInterceptor, type ServerOptions } from '@grpc/grpc-js';
 import {
   type BufferPool,
   type Clock,
   type Logger,
   listenOn,
-  NetworkError,
   type RpcCallInfo,
   RpcError,
   type RpcListener,
@@ -22,9 +21,10 @@ import {
   streamsPerOpenCall,
 } from '../limits.ts';
 import type { MessageParts } from '../stream/message-parts.ts';
-import { addressText, binarySuffix } from './channel.ts';
+import { bind } from './bind.ts';
+import { binarySuffix } from './channel.ts';
 import { limitHealthRequests } from './health-requests.ts';
-import { http2ServersOf, OpenSessions } from './open-sessions.ts';
+import { OpenSessions } from './open-sessions.ts';
 import { PendingSessions } from './pending-sessions.ts';
 import { type MessageBufferRefs, poolRequests } from './pooled-requests.ts';
 import { ReceiveWindows } from './receive-windows.ts';
@@ -58,10 +58,10 @@ export async function listenGrpc(
   const windows = new ReceiveWindows(options.uploadBytesMax ?? 0);
   const pending = options.requiresLogin === true ? new PendingSessions(timers, windows) : undefined;
   for (const registration of registrations) register(server, registration, { clock, open, stream, secured, pending });
-  const port = await listenOn(options.host, (host) => bind(server, { ...options, host }));
+  const { port, http2Servers } = await listenOn(options.host, (host) => bind(server, host, options.port));
   const sessions = new OpenSessions(ports.timers);
-  sessions.watchAll(server, options.connectionsMax, windows, pending);
-  for (const http2Server of http2ServersOf(server)) {
+  sessions.watchAll(http2Servers, options.connectionsMax, windows, pending);
+  for (const http2Server of http2Servers) {
     secured?.guard(http2Server);
     if (ports.logger !== undefined)
       reportForeignClients(http2Server, new ThrottledLog(ports.logger, clock), secured !== undefined);
@@ -135,38 +135,6 @@ function infoOf(call: GrpcServerCall, clock: Clock, pending: PendingSessions | u
     else if (key.endsWith(binarySuffix)) metadata.set(key.slice(0, -binarySuffix.length), value.toString());
   const deadlineMs = Number.isFinite(at) ? at - clock.wallMs() : undefined;
   return { peer: call.getPeer(), metadata, deadlineMs, loggedIn: pending?.loggedInOf(metadata) };
-}
-
-function bind(server: Server, options: RpcServerOptions): Promise<number> {
-  const address = addressText(options.host, options.port);
-  return new Promise((resolve, reject) => {
-    server.bindAsync(address, ServerCredentials.createInsecure(), (error, port) => {
-      if (error === null) resolve(port);
-      else reject(networkError(address, error));
-    });
-  });
-}
-
-function networkError(address: string, cause: Error): NetworkError {
-  if (cause.message.includes('EADDRINUSE'))
-    return new NetworkError(
-      'addressInUse',
-      `gRPC cannot listen on ${address}: the port is in use; choose another one`,
-      { cause },
-    );
-  if (cause.message.includes('EACCES'))
-    return new NetworkError(
-      'accessDenied',
-      `gRPC may not listen on ${address}; choose a port above 1023 that the system has not reserved`,
-      { cause },
-    );
-  if (cause.message.includes('EADDRNOTAVAIL') || cause.message.includes('resolution failed'))
-    return new NetworkError(
-      'addressNotAvailable',
-      `gRPC cannot listen on ${address}: this machine does not have that address`,
-      { cause },
-    );
-  return new NetworkError('io', `gRPC cannot listen on ${address}: ${cause.message}`, { cause });
 }
 
 interface Listening {

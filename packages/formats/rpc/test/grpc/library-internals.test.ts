@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { Channel, credentials, Metadata, Server, ServerCredentials, type ServerInterceptor } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { http2ServersOf } from '../../src/grpc/open-sessions.ts';
+import { newestHttp2ServerOf } from '../../src/grpc/bind.ts';
 import { replaceDecoder } from '../../src/grpc/pooled-responses.ts';
 import { framedCallOf } from '../../src/grpc/request-parts.ts';
 import { ResponseDecoder } from '../../src/grpc/response-decoder.ts';
@@ -41,18 +41,18 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  const closed = http2ServersOf(server).map((http2Server) => once(http2Server, 'close'));
+  const closed = once(newestHttp2ServerOf(server), 'close');
   channel.close();
   server.forceShutdown();
-  await Promise.all(closed);
+  await closed;
 });
 
-it('open-sessions.ts finds the HTTP/2 server that listens', () => {
-  expect(http2ServersOf(server).map(({ listening }) => listening)).toEqual([true]);
+it('bind.ts finds the HTTP/2 server that listens', () => {
+  expect(newestHttp2ServerOf(server).listening).toBe(true);
 });
 
-it('open-sessions.ts refuses a server in which it finds none', () => {
-  expect(() => http2ServersOf(new Server())).toThrow('cannot be given TLS and connection limits');
+it('bind.ts refuses a server in which it finds none', () => {
+  expect(() => newestHttp2ServerOf(new Server())).toThrow('cannot be given TLS and connection limits');
 });
 
 it.each([

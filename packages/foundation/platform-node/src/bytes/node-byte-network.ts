@@ -48,7 +48,8 @@ function bind(options: ListenOptions, accept: Accept): Promise<ByteListener> {
     server.once('error', (error) => {
       reject(listenError(options.host, options.port, error));
     });
-    server.listen({ host: options.host, port: options.port, backlog: acceptBacklog }, () => {
+    // Without `exclusive`, all workers of `node:cluster` or PM2 that ask for a free port get the same one, and share its clients.
+    server.listen({ host: options.host, port: options.port, backlog: acceptBacklog, exclusive: true }, () => {
       server.removeAllListeners('error');
       // The process has no free file descriptor. The client stays in the kernel's queue or connects again. Open
       // connections are not affected.

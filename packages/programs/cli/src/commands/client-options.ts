@@ -13,6 +13,8 @@ export { counted } from '@ottla/base';
 /** Flags of every client command. */
 export interface ClientFlags extends SecurityFlags {
   readonly bootstrapServer: string;
+  /** Set by `--data-dir`. */
+  readonly clusterIdentity?: string | undefined;
   readonly json?: boolean;
 }
 
@@ -38,8 +40,9 @@ function applyDataDirectory(command: Command): void {
   if (dataDir === undefined) return;
   if (command.getOptionValueSource('bootstrapServer') === 'cli')
     throw new UsageError('give either --data-dir or --bootstrap-server');
-  const { grpcBootstrap, httpUrl } = findRunningNode(dataDir);
+  const { grpcBootstrap, httpUrl, clusterIdentity } = findRunningNode(dataDir);
   command.setOptionValueWithSource('bootstrapServer', grpcBootstrap, 'implied');
+  command.setOptionValueWithSource('clusterIdentity', clusterIdentity, 'implied');
   if (command.getOptionValueSource('registryUrl') !== 'cli')
     command.setOptionValueWithSource('registryUrl', httpUrl, 'implied');
 }
@@ -61,11 +64,16 @@ export function staleOption(command: Command): Command {
 }
 
 /** The options that every client of a command needs. */
-export function clientOptionsOf(
-  flags: ClientFlags,
-): ReturnType<typeof securityOptionsOf> & { readonly bootstrapServers: string; readonly clientId: string } {
-  return { bootstrapServers: flags.bootstrapServer, clientId: 'ottla-cli', ...securityOptionsOf(flags) };
+export function clientOptionsOf(flags: ClientFlags): CommandClientOptions {
+  const { bootstrapServer: bootstrapServers, clusterIdentity } = flags;
+  return { bootstrapServers, clusterIdentity, clientId: 'ottla-cli', ...securityOptionsOf(flags) };
 }
+
+type CommandClientOptions = ReturnType<typeof securityOptionsOf> & {
+  readonly bootstrapServers: string;
+  readonly clusterIdentity: string | undefined;
+  readonly clientId: string;
+};
 
 /** Runs `task` with an admin client and closes it. */
 export async function withAdmin<Result>(flags: ClientFlags, task: (admin: Admin) => Promise<Result>): Promise<Result> {

@@ -93,3 +93,18 @@ test.each([
 
   await expect(connect({ dataDir })).rejects.toThrow(message);
 });
+
+test('a node of another directory that listens on the port serves neither a script nor a command', async () => {
+  await using other = await startNode({ memory: true });
+  const path = join(dataDir, 'lock/address.json');
+  const original = await readFile(path, 'utf8');
+  onTestFinished(() => writeFile(path, original));
+  await writeFile(path, JSON.stringify({ ...(JSON.parse(original) as object), grpcBootstrap: other.grpcBootstrap }));
+  const refusal = 'belongs to another data directory';
+
+  await expect(connect({ dataDir })).rejects.toThrow(refusal);
+  await using lazy = await connect({ dataDir, lazy: true });
+  await expect((await lazy.admin()).createTopics([{ name: 'astray' }])).rejects.toThrow(refusal);
+  expect((await ottla('topic', 'create', 'astray', '--data-dir', dataDir)).err).toContain(refusal);
+  expect(await (await (await other.connect()).admin()).listTopics()).toEqual([]);
+});

@@ -188,7 +188,7 @@ function listen(server: Server, host: string, port: number): Promise<void> {
     server.once('error', (error: NodeJS.ErrnoException) => {
       reject(listenError(error, host, port));
     });
-    server.listen({ host, port, backlog: httpAcceptBacklog }, resolve);
+    server.listen({ host, port, backlog: httpAcceptBacklog, exclusive: true }, resolve);
   });
 }
 

@@ -15,7 +15,8 @@
  *
  * The *identity* is an opaque text from the cluster. Unlike the cluster id, it differs if a cluster is bootstrapped again with the same id.
  * After a refusal of the identity, `clusterChange: 'warn'` forgets the identity, so the next attempt passes. With `'refuse'`, the client
- * uses the remaining nodes of its cluster, and continues when the volume is back.
+ * uses the remaining nodes of its cluster, and continues when the volume is back. A client that came by a data directory states the identity
+ * in that directory from its first call on, and always refuses another one.
  */
 import { type RpcCallOptions, type RpcChannel, RpcError, ThrottledLog, type Timer } from '@ottla/base';
 import {
@@ -115,7 +116,7 @@ export class ClusterCheck {
   intercept(address: ServerAddress, { path, options, isUnary }: InterceptedCall): CallHooks {
     const siteKey = this.#siteKeyFor(path);
     const expectation = this.expected.metadata;
-    const identity = this.#identity.value;
+    const identity = this.#deps.settings.clusterIdentity ?? this.#identity.value;
     return {
       metadata: {
         ...expectation,
@@ -261,7 +262,8 @@ export class ClusterCheck {
   // The identity
 
   get #refusesChange(): boolean {
-    return this.#deps.settings.clusterChange === 'refuse';
+    const { clusterChange, clusterIdentity } = this.#deps.settings;
+    return clusterChange === 'refuse' || clusterIdentity !== undefined;
   }
 
   /** Adopts a response's identity if the call has stated the current one. The two differ after an upgrade, or a switch to the standby. */
@@ -275,7 +277,8 @@ export class ClusterCheck {
 
   /** An admin client may never read metadata, so it asks for the identity after its first call. After a failure, its next call asks again. */
   #fetchIdentity(address: ServerAddress, options: RpcCallOptions): void {
-    if (this.#identity.value !== undefined || this.#isFetchingIdentity || this.#isClosed) return;
+    const known = this.#deps.settings.clusterIdentity ?? this.#identity.value;
+    if (known !== undefined || this.#isFetchingIdentity || this.#isClosed) return;
     this.#isFetchingIdentity = true;
     const done = (): void => {
       this.#isFetchingIdentity = false;
@@ -288,6 +291,10 @@ export class ClusterCheck {
 
   #refusedIdentity(refusal: RpcError, sent: string | undefined, server: ServerAddress): RpcError {
     const address = addressText(server);
+    if (this.#deps.settings.clusterIdentity !== undefined) {
+      const message = `the node at ${address} belongs to another data directory; start the node of your directory again, and then connect again`;
+      return new ChangedClusterError('unavailable', message, { cause: refusal, isUnprocessed: true });
+    }
     const advice = this.#refusesChange
       ? 'the client refuses it; start the node with its former data directory, or restart the application to use the new cluster'
       : "the client now uses this cluster, which may not have the earlier records; check the node's data directory, and set clusterChange: 'refuse' to prevent this";
