@@ -113,3 +113,18 @@ export const schemaRequestMsMax = 2_000;
 export const diskHangTimeoutMs = 2000;
 /** Milliseconds in which a healthy cluster must replace a broker whose disk hangs. */
 export const hungDiskReplacedWithinMs = 20_000;
+
+/** A seed of a campaign that has no result after this much real time counts as a hang, and its process is killed. */
+export const campaignHangMs = 600_000;
+
+/** A campaign prints its progress this often. */
+export const campaignProgressMs = 30_000;
+
+/** A campaign replaces a process after this many seeds, so that what the runs leave behind cannot fill its heap. */
+export const campaignSeedsPerProcess = 5_000;
+
+/** A campaign keeps this much of the last output of a failed process. */
+export const campaignOutputCharsMax = 2_000;
+
+/** About the real time of one seed of the scenario `scale`. */
+export const scaleSeedMs = 600_000;
