@@ -1,8 +1,9 @@
 /** What happens to the machines of a cluster that repairs itself: they die, stay away, join and fill up. Nobody moves a replica. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
-import type { MetadataCommand, MetadataImage } from '@ottla/metadata-core';
+import { completeReplicas, type MetadataCommand, type MetadataImage } from '@ottla/metadata-core';
 import { foundersCount, type Member } from '../cluster/cluster.ts';
 import type { MembershipOptions } from '../cluster/membership.ts';
+import { StrandedPartitions } from '../cluster/stranded-partitions.ts';
 import { minInsyncReplicas } from '../workload/topic-configs.ts';
 
 /** `balancer.broker.away.ms` of the runs. */
@@ -14,6 +15,7 @@ const repeatMs = 200;
 const answerWithinMs = 5000;
 
 export class Fates {
+  readonly stranded: StrandedPartitions = new StrandedPartitions();
   readonly #options: MembershipOptions;
   readonly #dead: Member[] = [];
   /** Absences, full disks and cordons that have not ended. */
@@ -76,14 +78,20 @@ export class Fates {
     await this.#withdraw(member);
     while (!this.#isDispensable(member)) await this.#options.pause(repeatMs);
     member.machine.powerLoss();
+    this.stranded.lose([member]);
   }
 
+  /**
+   * `min.insync.replicas=2` promises two copies (docs/operations/durability.md). A third replica can leave the ISR at any time without
+   * becoming eligible, so the cluster must first have stopped to rely on an earlier dead machine.
+   */
   #isDispensable(member: Member): boolean {
     const image = newestImage(this.#options.cluster.all);
-    const isOther = (id: number): boolean => id !== member.id && this.#dead.every((dead) => dead.id !== id);
-    return [...(image?.topics.values() ?? [])].every(({ partitions }) =>
-      partitions.every(({ isr, eligibleLeaders }) => [...isr, ...eligibleLeaders].some(isOther)),
-    );
+    if (image === undefined) return false;
+    const isDead = (id: number): boolean => this.#dead.some((dead) => dead.id === id);
+    const survives = (complete: readonly number[]): boolean =>
+      !complete.includes(member.id) || (complete.length > 1 && complete.filter(isDead).length === 1);
+    return [...image.topics.values()].every(({ partitions }) => partitions.map(completeReplicas).every(survives));
   }
 
   /** It may return before, during or after the replacement of its replicas. */

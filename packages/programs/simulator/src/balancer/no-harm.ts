@@ -54,24 +54,26 @@ export class NoHarm implements ClusterInvariant {
     const nowMs = this.#nowMs();
     const earliestMs = this.#allSeenMs;
     if (view.members.every(({ machine }) => machine.isDown || machine.node !== undefined)) this.#allSeenMs = nowMs;
-    for (const [id, sinceMs] of this.#awaySinceMs)
-      if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#lost.add(id);
+    this.#noteLost(nowMs);
     const metadata = newestMetadata(view.members);
     if (metadata === undefined || metadata.position() <= this.#position) return;
     const [before, image] = [this.#image, metadata.image()];
     this.#image = image;
     this.#position = metadata.position();
     const { brokers, partitions } = deltaBetween(before, image);
-    for (const { id, after } of brokers) {
-      const sinceMs = this.#awaySinceMs.get(id);
-      if (isActive(after)) {
-        if (sinceMs !== undefined) this.#returns.set(id, { atMs: nowMs, awayMs: nowMs - sinceMs });
-        this.#awaySinceMs.delete(id);
-      } else if (sinceMs === undefined) {
-        const last = this.#returns.get(id);
-        const wasShort = last !== undefined && earliestMs - last.atMs < awayMs / 2;
-        this.#awaySinceMs.set(id, earliestMs - (wasShort ? last.awayMs : 0));
-      }
+    for (const { id, before: earlier, after } of brokers) {
+      // A broker with a new epoch was away between the two images, although it is active in both.
+      const hasRestarted = earlier !== undefined && earlier.epoch !== after?.epoch;
+      if (this.#awaySinceMs.has(id) || (isActive(after) && !hasRestarted)) continue;
+      const last = this.#returns.get(id);
+      const wasShort = last !== undefined && earliestMs - last.atMs < awayMs / 2;
+      this.#awaySinceMs.set(id, earliestMs - (wasShort ? last.awayMs : 0));
+    }
+    this.#noteLost(nowMs);
+    for (const [id, sinceMs] of this.#awaySinceMs) {
+      if (!isActive(image.brokers.get(id))) continue;
+      this.#returns.set(id, { atMs: nowMs, awayMs: nowMs - sinceMs });
+      this.#awaySinceMs.delete(id);
     }
     for (const change of partitions) this.#check(change, before, view);
     for (const [key, { leader, reassignment }] of this.#copying)
@@ -82,6 +84,11 @@ export class NoHarm implements ClusterInvariant {
         invariant: 'few-moves',
         message: `${this.#copying.size} moves run: ${[...this.#copying.keys()].join(', ')}`,
       });
+  }
+
+  #noteLost(nowMs: number): void {
+    for (const [id, sinceMs] of this.#awaySinceMs)
+      if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#lost.add(id);
   }
 
   #check(
@@ -96,7 +103,9 @@ export class NoHarm implements ClusterInvariant {
     if (before === undefined || after === undefined) return;
     if (hasMoveReducedIsr(before, after, this.#lagging.get(stateKey(topicId, index, before)) ?? []))
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
-    if (countOf(after) !== countOf(before)) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
+    // A topic with the default replication factor gets three replicas ("When the cluster grows" in docs/operations/durability.md).
+    const grows = after.reassignment?.origin === 'growth' && countOf(after) > countOf(before);
+    if (countOf(after) !== countOf(before) && !grows) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
     if (origin === undefined || origin === 'hand' || origin === 'growth' || before.reassignment !== undefined) return;
     this.begun += 1;

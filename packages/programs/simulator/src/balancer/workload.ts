@@ -45,6 +45,7 @@ export class BalancerWorkload implements ClusterExtension {
   readonly #isDisturbed: boolean;
   #options: MembershipOptions | undefined;
   #noHarm: NoHarm | undefined;
+  #fates: Fates | undefined;
 
   constructor(chance: SeededRandomness, isDisturbed: boolean) {
     this.#isDisturbed = isDisturbed;
@@ -94,11 +95,13 @@ export class BalancerWorkload implements ClusterExtension {
   operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
     this.#options = options;
     this.#noHarm = new NoHarm(this.#movesMax, nowMs);
-    return new Fates(options).run();
+    this.#fates = new Fates(options);
+    return this.#fates.run();
   }
 
   look(view: ClusterView): void {
     this.#noHarm?.look(view);
+    if (this.#options !== undefined) this.#fates?.stranded.look(this.#options);
   }
 
   stepped(member: Member, step: Step): void {
@@ -113,7 +116,7 @@ export class BalancerWorkload implements ClusterExtension {
     const { members } = options.cluster;
     // The run samples the nodes only while its clients work.
     const sample = (): void => {
-      noHarm.look(view);
+      this.look(view);
       timer = control.time.timers.after(clusterSampleEveryMs, sample);
     };
     let timer = control.time.timers.after(0, sample);

@@ -3,19 +3,21 @@ import type { BrokerId } from '@ottla/base';
 import { isActive } from '@ottla/metadata-core';
 import { clusterRecoverWithinMs, hungDiskReplacedWithinMs, recoveryLookMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
-import type { Member } from './cluster.ts';
+import type { Cluster, Member } from './cluster.ts';
 import type { ClusterView } from './invariants/cluster-invariant.ts';
 
 /** Freezes the disk of a leader. It must become unready, be fenced and lose its partitions, and be ready again after the thaw. */
-export async function checkHungDisk(control: RunControl, view: ClusterView, members: readonly Member[]): Promise<void> {
+export async function checkHungDisk(control: RunControl, view: ClusterView, cluster: Cluster): Promise<void> {
+  const { members } = cluster;
+  const brokers = members.filter((member) => cluster.brokers.includes(member));
   const { keys, states, history, report } = view;
   const must = async (withinMs: number, what: string, condition: () => boolean): Promise<void> => {
     if (!(await control.until(withinMs, recoveryLookMs, condition)))
       report({ invariant: 'hung-disk', message: `not true after ${withinMs} ms: ${what}` });
   };
-  const areReady = (): boolean => members.every(({ machine }) => machine.node?.broker.ready === true);
+  const areReady = (): boolean => brokers.every(({ machine }) => machine.node?.broker.ready === true);
   const leads = ({ id }: Member): boolean => keys().some((key) => states.of(key)?.leader === id);
-  await must(clusterRecoverWithinMs, 'all nodes are ready', areReady);
+  await must(clusterRecoverWithinMs, 'all brokers are ready', areReady);
   const victim = members.find(leads);
   // After the removal of a voter, the remaining two tolerate no failure.
   const hasQuorum = members.length >= 3 && members.every(({ id }, index) => id === index + 1);
@@ -31,6 +33,6 @@ export async function checkHungDisk(control: RunControl, view: ClusterView, memb
     () => victim.machine.node?.broker.ready === false && members.some(isFencedOn) && !leads(victim),
   );
   victim.machine.thawDisk();
-  await must(clusterRecoverWithinMs, 'all nodes are ready after the thaw', areReady);
+  await must(clusterRecoverWithinMs, 'all brokers are ready after the thaw', areReady);
   history.tally.add('hung disk replaced');
 }

@@ -151,7 +151,10 @@ export class ClusterNemesis {
         return;
       case 'hung-disk':
         machine.freezeDisk();
-        this.#later(() => machine.thawDisk());
+        // `heal` has thawed the disks of the members. A late thaw would end the freeze of `checkHungDisk`.
+        this.#later(() => {
+          if (!this.#isOver || !cluster.members.includes(victim)) machine.thawDisk();
+        });
         return;
       case 'slow-disk':
       case 'disk-error':

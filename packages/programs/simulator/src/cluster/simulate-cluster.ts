@@ -173,7 +173,7 @@ class ClusterSimulation {
     await control.within(clusterRecoverWithinMs, 'recovery', Promise.all([this.#nemesis.heal(), fault]));
     // An extension may have lost machines for good.
     if (this.#extension === undefined && this.#swarm.faults.includes('hung-disk'))
-      await checkHungDisk(control, this.#view, this.#cluster.members);
+      await checkHungDisk(control, this.#view, this.#cluster);
     this.#extension?.healed(this.#context);
     const before = this.#clients.acknowledged();
     if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => this.#isServed(before))))

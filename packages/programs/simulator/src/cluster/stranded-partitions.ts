@@ -2,6 +2,9 @@
  * A replica that loses power just after the creation of its topic returns without a directory. The directory might also have been deleted
  * with records, so the replica is not eligible. If the only complete replica is then lost for good, the partition needs an unclean election.
  *
+ * If that replica was the only member of the ISR, the logs are compared. The comparison waits up to five minutes for a lost replica
+ * (`unclean.recovery.timeout.ms`, see docs/operations/durability.md), which is longer than a run.
+ *
  * The simulated operator elects only in partitions that have never committed a record. Any other partition without a leader fails the run.
  */
 import type { PartitionIndex } from '@ottla/base';
@@ -15,7 +18,7 @@ export class StrandedPartitions {
   #lost: readonly Member[] = [];
 
   lose(brokers: readonly Member[]): void {
-    this.#lost = brokers;
+    this.#lost = [...this.#lost, ...brokers];
   }
 
   look({ cluster, note }: MembershipOptions): void {
@@ -27,8 +30,10 @@ export class StrandedPartitions {
     const isLost = (id: number): boolean => this.#lost.some((member) => member.id === id);
     for (const { id, name: topic, partitions } of metadata.image().topics.values()) {
       for (const [index, state] of partitions.entries()) {
-        if (state.leader >= 0 || this.#used.has(`${id}/${index}`) || !completeReplicas(state).every(isLost)) continue;
-        note(`elects a leader of ${topic}-${index}, whose only complete replica is lost`);
+        if (state.leader >= 0 || this.#used.has(`${id}/${index}`)) continue;
+        const awaitsLost = state.comparison !== undefined && state.replicas.some(isLost);
+        if (!awaitsLost && !completeReplicas(state).every(isLost)) continue;
+        note(`elects a leader of ${topic}-${index}, which waits for a lost replica`);
         const partition = index as PartitionIndex;
         void metadata.submit({ kind: 'electLeaders', election: 'unclean', partitions: [{ topic, partition }] });
       }

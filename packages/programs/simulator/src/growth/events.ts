@@ -43,6 +43,7 @@ async function twoWithoutVolumes(site: GrownSite): Promise<void> {
   site.writers.start([...site.topics.keys()]);
   await control.pass(3000);
   await site.await(site.writers.stop());
+  if (!lagging.machine.isDown) throw new Error(`${lagging.host} runs before the others lose their volumes`);
   const mounts = others.map((member) => unmount(site, member));
   for (const { supervisor } of others) void supervisor.up();
   await control.pass(chance.pick([0, outageMs, outageMs]));
@@ -99,8 +100,10 @@ async function readmit(site: GrownSite, victim: Member): Promise<void> {
   if (chance.chance(0.5)) void supervisor.up();
   await control.pass(2000);
   await site.changeMembers({ add: [], remove: [id] });
-  void control.pause(chance.pick([0, 4000])).then(() => supervisor.up());
+  const started = control.pause(chance.pick([0, 4000])).then(() => supervisor.up());
   await site.changeMembers({ add: [{ id, address: victim.peerAddress }], remove: [] });
+  // Otherwise this start could fall into the next event, while that needs the node to be down.
+  await site.await(started);
 }
 
 /** Returns the function that restarts the machine with its volume. */

@@ -141,8 +141,9 @@ export class Twin {
   ): Promise<Answers | undefined> {
     const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', [{ ...this.#place, at }]);
     if (found?.error !== ErrorCode.NONE) return undefined;
+    // ListOffsets responds with -1 if there is no such record.
     const text = (one: typeof expected): string =>
-      `${JSON.stringify(at)}: ${one?.offset} ${one?.timestampMs} ${one?.leaderEpoch}`;
+      `${JSON.stringify(at)}: ${one?.offset ?? -1} ${one?.timestampMs ?? -1} ${one?.leaderEpoch ?? -1}`;
     return { own: text(found), expected: text(expected) };
   }
 
