@@ -149,11 +149,12 @@ export class GroupWriter implements Committer, FileUser {
     while (this.#core.offsets.syncedEnd < endOffset) {
       if (this.#drops !== drops) throw this.#core.status.fault ?? new Error('the bytes to flush were dropped');
       const before = this.#core.offsets.syncedEnd;
-      if (this.#core.offsets.writtenEnd < endOffset || this.#phase === 'inRecord') await this.#afterStep();
-      else await this.syncWritten();
-      const isStuck = this.#core.offsets.syncedEnd === before && !this.#isBusy();
-      if (isStuck && this.#core.offsets.writtenEnd < endOffset && this.#drops === drops)
-        throw new Error('the log is being truncated; flush it again afterwards');
+      const isWritten = this.#core.offsets.writtenEnd >= endOffset && this.#phase !== 'inRecord';
+      await (isWritten ? this.syncWritten() : this.#afterStep());
+      // After a `drop` before this call, a sync finds nothing to do. Repeating it would block the event loop for ever.
+      const isStuck = isWritten || (!this.#isBusy() && this.#core.offsets.writtenEnd < endOffset);
+      if (isStuck && this.#core.offsets.syncedEnd === before && this.#drops === drops)
+        throw this.#core.status.fault ?? new Error('the log is being truncated; flush it again afterwards');
     }
   }
 
