@@ -63,11 +63,12 @@ export function foundFetch(
   reading?: Reading,
 ): FetchResult {
   const isRead = found !== undefined && reading !== undefined;
+  const logStartOffset = partition.records.startOffset;
   return {
     error: ErrorCode.NONE,
-    highWatermark: partition.highWatermark,
-    lastStableOffset: partition.readEnd('readCommitted'),
-    logStartOffset: partition.records.startOffset,
+    highWatermark: reportedEnd(partition, 'readUncommitted', logStartOffset),
+    lastStableOffset: reportedEnd(partition, 'readCommitted', logStartOffset),
+    logStartOffset,
     chunks: found?.chunks ?? none,
     range: found?.range,
     bufferRefs: found?.bufferRefs ?? noBufferRefs,
@@ -143,11 +144,12 @@ export function withoutLeader(
 
 /** The result of a failed read. It contains the partition's offsets if this broker has the partition. */
 export function failedFetch(error: ErrorCode, currentLeader?: CurrentLeader, partition?: Partition): FetchResult {
+  const logStartOffset = partition?.records.startOffset ?? -1;
   return {
     error,
-    highWatermark: partition?.highWatermark ?? -1,
-    lastStableOffset: partition?.readEnd('readCommitted') ?? -1,
-    logStartOffset: partition?.records.startOffset ?? -1,
+    highWatermark: reportedEnd(partition, 'readUncommitted', logStartOffset),
+    lastStableOffset: reportedEnd(partition, 'readCommitted', logStartOffset),
+    logStartOffset,
     chunks: none,
     range: undefined,
     bufferRefs: noBufferRefs,
@@ -159,4 +161,12 @@ export function failedFetch(error: ErrorCode, currentLeader?: CurrentLeader, par
     currentLeader,
     divergingEpoch: undefined,
   };
+}
+
+/**
+ * Only committed records are deleted, so no end is below the start. The start of a tiered partition is in the metadata: a new leader
+ * knows it before its followers have confirmed that much.
+ */
+function reportedEnd(partition: Partition | undefined, isolation: Reader['isolation'], logStartOffset: number): number {
+  return Math.max(partition?.readEnd(isolation) ?? -1, logStartOffset);
 }
