@@ -66,6 +66,8 @@ export class FollowedReplica {
   /** The first offset of this log, as the leader knows it. */
   #reportedStart = 0 as Offset;
   #isDeleting = false;
+  /** Whether the leader has deleted all that this log has, and its first batch begins before the end of this log. */
+  #mustStartAnew = false;
   /** Refused subscriptions since the last accepted one. */
   #refusals = 0;
   #firstRefusalMs = 0;
@@ -91,6 +93,11 @@ export class FollowedReplica {
       log.state === 'noSpace' && this.#link.lacksSpace() && !isInternalTopic(this.partition.topicName);
     if ((log.state !== 'open' && !onlyDeletes) || this.partition.isDamaged) {
       this.#link.retryLater(this);
+      return;
+    }
+    if (this.#mustStartAnew) {
+      this.#mustStartAnew = false;
+      void this.#changeLog(() => log.startAt(log.endOffset));
       return;
     }
     const { tiers } = this.partition;
@@ -270,6 +277,9 @@ export class FollowedReplica {
       });
       if (outcome.kind !== 'appended') {
         this.#link.grant(left);
+        // Only a log without a file can begin inside a batch, as the leader's does after DeleteRecords.
+        const overlaps = outcome.kind === 'refused' && outcome.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
+        this.#mustStartAnew = overlaps && this.#leaderStart >= log.endOffset;
         return outcome.kind === 'refused' ? outcome.message : 'the leader sent a batch twice';
       }
       this.#pending.push({ endOffset: outcome.endOffset, bytes: bytes.length });

@@ -65,6 +65,10 @@ export function findDivergence(leader: EpochHistory, follower: ReplicaEnd): Dive
   const known = leader.endOffsetForEpoch(follower.lastEpoch);
   if (known.leaderEpoch < 0) return lastBefore(follower.lastEpoch, leader);
   if (known.leaderEpoch === follower.lastEpoch && follower.endOffset <= known.endOffset) return undefined;
+  // The leader has forgotten the epochs of deleted records. If epoch 4 ended at 125 and the log starts at 126, it reports 126. A follower
+  // that kept its own record 125 would keep its producer state, and could not append the leader's batch from 125 to 130.
+  if (leader.startOffset > 0 && known.endOffset <= leader.startOffset)
+    return { leaderEpoch: noEpoch, endOffset: leader.startOffset };
   return known;
 }
 

@@ -117,3 +117,10 @@ test('a follower that ends before a removed tombstone copies the whole log again
   expect(findDivergence(leader, replicaEndOf(new EpochLog([0, 0, 0])))).toBeUndefined();
   expect(findDivergence(leader, replicaEndOf(new EpochLog([])))).toBeUndefined();
 });
+
+test('a follower begins anew if the logs differ from an offset that the leader has deleted (FAULT-901)', () => {
+  const leader = new EpochLog([5, 5], 3);
+  leader.endOffsetForEpoch = (leaderEpoch) => ({ leaderEpoch, endOffset: leader.startOffset });
+
+  expect(findDivergence(leader, replicaEndOf(new EpochLog([4, 4, 4, 4])))).toEqual({ leaderEpoch: -1, endOffset: 3 });
+});
