@@ -21,6 +21,7 @@ import {
   GroupLagMetrics,
   type HostedCoordinator,
   type LazyMirroring,
+  LeaderSyncs,
   NodeClock,
   type RemoteStorage,
 } from '@ottla/services';
@@ -49,6 +50,7 @@ class AssembledBroker implements Broker {
   readonly #partitions = new PartitionTable();
   readonly #diskSpace: DiskSpace;
   readonly #diskReporter: DiskReporter;
+  readonly #leaderSyncs: LeaderSyncs;
   readonly #diskWatch: DiskWatch;
   readonly #waiting: Purgatory;
   readonly #publisher: MetadataPublisher;
@@ -107,6 +109,7 @@ class AssembledBroker implements Broker {
       storage: () => this.#storage,
     });
     this.services = services;
+    this.#leaderSyncs = new LeaderSyncs(peers, server, this.#partitions);
     this.#coordinators = coordinators;
     this.#mirroring = mirroring;
     const { nodeId, metadata } = options;
@@ -298,6 +301,7 @@ class AssembledBroker implements Broker {
         this.#diskSpace.freeBytes < 0 ? Infinity : this.#diskSpace.freeBytes - this.#diskSpace.minBytes,
       logsOpened: () => this.#publisher.through(),
       replaceLog: (topicId, index) => this.#publisher.replaceLog(topicId, index),
+      syncLeader: ({ topicId, partition }, state) => this.#leaderSyncs.request(topicId, partition, state),
     });
   }
 

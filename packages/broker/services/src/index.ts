@@ -67,6 +67,7 @@ export type { MirroringParts } from './mirroring-parts.ts';
 export { deletedEverywhere } from './offsets/delayed-deletion.ts';
 export { OffsetsService } from './offsets/offsets-service.ts';
 export type { DeletedRecords, OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
+export { LeaderSyncs } from './peers/leader-syncs.ts';
 export { PeerCallServer } from './peers/peer-call-server.ts';
 export { PeerCalls } from './peers/peer-calls.ts';
 export { ProduceService } from './produce/produce-service.ts';

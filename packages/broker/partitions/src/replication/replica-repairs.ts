@@ -7,6 +7,7 @@
  * A damaged leader first hands over (`IsrKeeper`), and a damaged follower does not subscribe (`FollowedReplica`).
  *
  * INV-REPAIR-1: a log is set aside only after a committed withdrawal, and only if it has not subscribed since.
+ * INV-REPAIR-3: a replica withdraws only after its leader has synced its log in the current leader epoch.
  */
 import {
   alignedTimers,
@@ -34,6 +35,8 @@ export interface RepairParts {
   readonly logsOpened: () => Promise<void>;
   /** See `MetadataPublisher.replaceLog`. */
   readonly replaceLog: (topicId: TopicId, index: PartitionIndex) => boolean;
+  /** Whether the leader has confirmed that it leads in this epoch, and has synced its log. Never rejects. */
+  readonly syncLeader: (replica: Replica, state: PartitionState) => Promise<boolean>;
 }
 
 export interface ReplicaRepairsOptions extends RepairParts {
@@ -123,8 +126,12 @@ export class ReplicaRepairs {
   }
 
   /** After a refusal or an unknown outcome, the next check begins again with the state of that time. */
-  async #replace(replica: Replica, { partitionEpoch }: PartitionState, damage: object): Promise<void> {
-    const { metadata, nodeId, logger, logsOpened, replaceLog, nowMs } = this.#options;
+  async #replace(replica: Replica, state: PartitionState, damage: object): Promise<void> {
+    const { metadata, nodeId, logger, logsOpened, replaceLog, syncLeader, nowMs } = this.#options;
+    // With `flush.policy=os`, the leader may have lost power a moment ago, or lose it during the copy. The logs are compared then, and
+    // this one may have the only copy of the last records.
+    if (hasCapability(metadata.image(), 'syncedSources') && !(await syncLeader(replica, state))) return;
+    const { partitionEpoch } = state;
     const result = await metadata.submit({ kind: 'withdrawReplica', ...replica, brokerId: nodeId, partitionEpoch });
     if (result.kind !== 'committed' || result.reply.outcome.code !== ErrorCode.NONE) return;
     logger.info('replica.withdrawn', this.#fieldsOf(replica));

@@ -51,6 +51,7 @@ test('FAULT-47 an unclean election is counted by the new leader, a clean one is 
       spareBytes: () => 0,
       logsOpened: () => Promise.resolve(),
       replaceLog: () => false,
+      syncLeader: () => Promise.resolve(false),
       defaults: { brokerId: nodeId, texts: new Map() },
     });
     metadata.subscribe((delta) => replication.follow(delta));

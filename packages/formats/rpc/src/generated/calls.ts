@@ -142,6 +142,91 @@ export function readCarryRequest(reader: ProtoReader): CarryRequest {
   return { hello, streamNumber, calls };
 }
 
+/** The message SyncLogRequest. */
+export interface SyncLogRequest {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+}
+
+/** Encodes and decodes {@link SyncLogRequest}. */
+export const SyncLogRequest: MessageCodec<SyncLogRequest> = {
+  encode: (message) => encodeWith(message, writeSyncLogRequest, 0),
+  decode: (bytes) => readSyncLogRequest(new ProtoReader(bytes)),
+};
+
+export function writeSyncLogRequest(writer: ProtoWriter, message: SyncLogRequest): void {
+  if (message.leaderEpoch !== 0) {
+    writer.int32(message.leaderEpoch);
+    writer.tag(24);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(16);
+  }
+  if (message.topicId !== '') {
+    writer.string(message.topicId);
+    writer.tag(10);
+  }
+}
+
+export function readSyncLogRequest(reader: ProtoReader): SyncLogRequest {
+  let topicId: string = '';
+  let partition: number = 0;
+  let leaderEpoch: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topicId = reader.string();
+        break;
+      case 16:
+        partition = reader.int32();
+        break;
+      case 24:
+        leaderEpoch = reader.int32();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topicId, partition, leaderEpoch };
+}
+
+/** The message SyncLogResponse. */
+export interface SyncLogResponse {
+  /** The called broker leads in that epoch, and all that it had appended is on stable storage. */
+  readonly isSynced: boolean;
+}
+
+/** Encodes and decodes {@link SyncLogResponse}. */
+export const SyncLogResponse: MessageCodec<SyncLogResponse> = {
+  encode: (message) => encodeWith(message, writeSyncLogResponse, 0),
+  decode: (bytes) => readSyncLogResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeSyncLogResponse(writer: ProtoWriter, message: SyncLogResponse): void {
+  if (message.isSynced) {
+    writer.bool(message.isSynced);
+    writer.tag(8);
+  }
+}
+
+export function readSyncLogResponse(reader: ProtoReader): SyncLogResponse {
+  let isSynced: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        isSynced = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { isSynced };
+}
+
 /** The message CompareDisksRequest. */
 export interface CompareDisksRequest {
   readonly nodeId: number;
@@ -984,11 +1069,19 @@ export const peerClocksService: {
 export const peerDisksService: {
   /** From a broker whose disk hangs to all other active brokers, periodically, and once more when the disk works again. */
   readonly compareDisks: RpcMethod<CompareDisksRequest, CompareDisksResponse>;
+  /** From a damaged replica to its leader, before the replica gives up its files. */
+  readonly syncLog: RpcMethod<SyncLogRequest, SyncLogResponse>;
 } = {
   compareDisks: {
     path: '/ottla.peer.v1.PeerDisks/CompareDisks',
     kind: 'unary',
     request: CompareDisksRequest,
     response: CompareDisksResponse,
+  },
+  syncLog: {
+    path: '/ottla.peer.v1.PeerDisks/SyncLog',
+    kind: 'unary',
+    request: SyncLogRequest,
+    response: SyncLogResponse,
   },
 };

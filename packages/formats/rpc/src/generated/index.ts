@@ -35,6 +35,8 @@ export {
   PeerResult,
   ReadClockRequest,
   ReadClockResponse,
+  SyncLogRequest,
+  SyncLogResponse,
   WriteMarkersRequest,
   WriteMarkersResponse,
   peerCallsService,

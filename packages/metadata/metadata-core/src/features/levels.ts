@@ -81,6 +81,7 @@ const capabilities = {
   jobSharing: { level: 14, words: 'Fair queues and limits on the active jobs of a whole queue' },
   jobSteps: { level: 15, words: 'Jobs with steps' },
   jobTimes: { level: 15, words: 'Stored times at which jobs have died or become ready again' },
+  syncedSources: { level: 16, words: 'Repairs that wait until the leader has synced its log' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

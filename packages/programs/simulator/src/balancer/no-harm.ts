@@ -105,7 +105,8 @@ export class NoHarm implements ClusterInvariant {
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
     // A topic with the default replication factor gets three replicas ("When the cluster grows" in docs/operations/durability.md).
     const grows = after.reassignment?.origin === 'growth' && countOf(after) > countOf(before);
-    if (countOf(after) !== countOf(before) && !grows) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
+    if (countOf(after) !== countOf(before) && !grows)
+      violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
     if (origin === undefined || origin === 'hand' || origin === 'growth' || before.reassignment !== undefined) return;
     this.begun += 1;

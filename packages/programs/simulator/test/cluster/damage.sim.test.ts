@@ -1,6 +1,6 @@
 /** A replica with damaged files is copied again from an in-sync one, and no acknowledged record is lost on the way. */
 import { type BrokerId, type PartitionIndex, releaseAll, type TopicId } from '@ottla/base';
-import { createSeededRandomness } from '@ottla/testing';
+import { allLost, createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import type { ClusterSwarm } from '../../src/cluster/swarm.ts';
 import { type ScriptedCluster, startScripted } from './scripted-cluster.ts';
@@ -173,6 +173,39 @@ test('with flush.policy=os, a damaged follower is copied after its leader has re
 
   await expectRepaired(story);
 });
+
+test.each(['before the hand-over', 'during the copy'])(
+  'with flush.policy=os, no record is lost if the successor of a damaged leader loses power %s (FAULT-902)',
+  async (moment) => {
+    const story = await withRecords([1, 2], 1, { flushPolicy: 'os' });
+    const { cluster } = story;
+    await flip(story, 1);
+    await lead(story);
+    await cluster.stop(2);
+    await cluster.start(2);
+    await cluster.produce('t', ['last']);
+    const losePower = (): void => cluster.machine(2).crash(allLost, () => 0);
+    if (moment === 'before the hand-over') {
+      // The leader does not learn that the connection has ended.
+      const heal = cluster.cluster.stall([['n2', 'n1']]);
+      losePower();
+      await readOn(story, 1);
+      await cluster.control.pass(3000);
+      heal();
+    } else {
+      cluster.onInfo = (_, event) => {
+        if (event === 'log.set_aside') losePower();
+      };
+      await readOn(story, 1);
+      await cluster.until(() => cluster.machine(2).isDown);
+    }
+    cluster.onInfo = () => undefined;
+
+    await cluster.start(2);
+
+    await expectRepaired(story, [...values, 'last']);
+  },
+);
 
 test('the last in-sync replica stays, also after a restart, and is copied when another one has returned', async () => {
   const story = await withRecords([1, 2]);
