@@ -3,7 +3,7 @@
  * rules, and keeps one timer for each id. Replies and markers wait until the records before them are committed
  * (INV-TXN-1).
  */
-import { ErrorCode } from '@ottla/base';
+import { assert, ErrorCode } from '@ottla/base';
 import {
   abortRetryMs,
   evictionCheckMs,
@@ -177,7 +177,9 @@ export class TransactionCoordinator
 
   #store(turn: Turn, transaction: Transaction): void {
     const { transactionalId, state, timeoutMs } = transaction;
-    const opens = state === 'Ongoing' && this.#table.get(transactionalId)?.transaction.state !== 'Ongoing';
+    const known = this.#table.get(transactionalId)?.transaction;
+    if (known !== undefined) assertMayFollow(known, transaction);
+    const opens = state === 'Ongoing' && known?.state !== 'Ongoing';
     const entry = this.#table.set(transaction);
     if (opens) entry.abortAtMs = turn.monotonicMs + timeoutMs;
     turn.effects.push({ kind: 'append', records: [transactionRecord({ transactionalId, transaction })] });
@@ -255,6 +257,17 @@ export class TransactionCoordinator
   #turn({ monotonicMs, wallMs }: Moment): Turn {
     return { monotonicMs, nowMs: wallMs, newProducerId: this.#newProducerId, effects: [] };
   }
+}
+
+/** For the decisions of this coordinator. Replay checks nothing, because compaction may have removed the states in between. */
+function assertMayFollow(known: Transaction, next: Transaction): void {
+  const isSameProducer = next.producerId === known.producerId;
+  assert(!isSameProducer || next.producerEpoch >= known.producerEpoch, 'the epoch of a producer id never decreases');
+  assert(!isEnding(known) || isCommitted(next) === isCommitted(known), 'a decided transaction keeps its outcome');
+  assert(
+    known.state !== 'Ongoing' || next.state === 'Ongoing' || isEnding(next),
+    'an open transaction ends with markers',
+  );
 }
 
 /** Whether the request has ended this transaction, and has only waited for its markers. */

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import {
   evictionIdleMsMin,
   newTransactionalIdsShare,
@@ -109,6 +110,8 @@ export class TransactionTable {
     const bytes = bytesOf(entry.transaction);
     this.#memory.usedBytes -= bytes;
     if (this.#evictable.delete(entry)) this.#memory.evictableBytes -= bytes;
+    const { evictableBytes, usedBytes } = this.#memory;
+    assert(evictableBytes >= 0 && evictableBytes <= usedBytes, 'the evictable bytes are a part of the used bytes');
   }
 }
 

@@ -43,6 +43,7 @@ export class Leading {
 
   /** Begins or continues to lead. `isNew`: the partition epoch has changed. */
   lead(state: PartitionState, minInsyncReplicas: number, isNew: boolean, following: Following | undefined): void {
+    assert(state.leader === this.#context.nodeId, 'only the leader of the metadata leads');
     const committed = {
       isr: isrOf(state.isr),
       minInsyncReplicas,

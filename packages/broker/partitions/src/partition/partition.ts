@@ -1,4 +1,5 @@
 import {
+  assert,
   type BrokerId,
   ErrorCode as Code,
   type ErrorCode,
@@ -183,6 +184,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
 
   /** Runs a truncation of this follower's log. A new role waits until it has ended. */
   async truncateWith(truncation: () => Promise<unknown>): Promise<void> {
+    assert(!this.#isTruncating, 'a truncation begins only while no other is running');
     this.#isTruncating = true;
     try {
       await truncation();

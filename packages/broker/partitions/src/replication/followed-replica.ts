@@ -251,6 +251,7 @@ export class FollowedReplica {
   }
 
   async #changeLog(change: () => Promise<unknown>): Promise<void> {
+    assert(!this.partition.isLeader, 'a leader does not change its log for another broker');
     this.#phase = 'truncating';
     const problem = await this.partition.truncateWith(change).then(() => undefined, messageOf);
     if (problem !== undefined) this.#warn(problem);

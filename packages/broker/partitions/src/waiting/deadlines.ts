@@ -1,4 +1,4 @@
-import type { Clock, Timer, Timers } from '@ottla/base';
+import { assert, type Clock, type Timer, type Timers } from '@ottla/base';
 
 /** An entry with a time limit. Its fields belong to the `Deadlines` that contains it. */
 export interface Deadline {
@@ -33,6 +33,7 @@ export class Deadlines {
   }
 
   add(deadline: Deadline): void {
+    assert(deadline.place < 0, 'a deadline is in at most one heap, and only once');
     this.#heap.push(deadline);
     deadline.place = this.#heap.length - 1;
     this.#rise(deadline.place);
@@ -43,6 +44,7 @@ export class Deadlines {
   remove(deadline: Deadline): void {
     const place = deadline.place;
     if (place < 0) return;
+    assert(this.#heap[place] === deadline, 'the index of a deadline points to itself');
     deadline.place = -1;
     const last = this.#heap.pop();
     if (last === undefined || last === deadline) return;

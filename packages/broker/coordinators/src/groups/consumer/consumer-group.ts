@@ -1,5 +1,5 @@
 /** The members of a group with server-side assignment (KIP-848), without the rules that change them. */
-import type { TopicId } from '@ottla/base';
+import { assert, type TopicId } from '@ottla/base';
 import { nameBytes } from '../../limits.ts';
 import {
   type ConsumerMember,
@@ -145,6 +145,11 @@ export class ConsumerGroup {
   setCurrent(member: ConsumerMember, current: MemberAssignment): void {
     if (current === member.current) return;
     this.#removeOwner(member.id, member.current);
+    for (const [topicId, partition] of partitionsOf(current.assigned)) {
+      // A load may find two owners in the records, so only the decisions of this process are checked.
+      const isNew = member.current.assigned.get(topicId)?.has(partition) !== true;
+      assert(!isNew || this.owner(topicId, partition) === undefined, 'a newly assigned partition has no other owner');
+    }
     this.#memberBytes -= consumerMemberBytes(member);
     member.current = current;
     this.#memberBytes += consumerMemberBytes(member);
