@@ -139,7 +139,10 @@ export class Outage {
     for (const victim of this.#victims) {
       const setAside = await this.#files.takeSetAside(victim.machine);
       const counts =
-        this.#isProtected && victim.isLate !== true && (victim.missedRestore !== true || victim.putBack !== undefined);
+        this.#isProtected &&
+        !this.#mayLoseToOlderCopy(victim) &&
+        victim.isLate !== true &&
+        (victim.missedRestore !== true || victim.putBack !== undefined);
       const violation = checkHeld(this.#committed, epochsOf(logOn(victim, key)), { ...victim, counts, setAside });
       if (violation !== undefined) control.report(violation);
     }
@@ -153,6 +156,18 @@ export class Outage {
     return (
       comparesLogs ||
       (configs['flush.policy'].value === 'group' && losses < Number(configs['min.insync.replicas'].value))
+    );
+  }
+
+  /**
+   * Older copies are detected from feature level 12 on, and logs are compared from level 11 on (docs/reference/feature-levels.md). Below
+   * that, a leader on an older copy yields only to a follower whose last record has the epoch of its own (`LongerFollowers`).
+   */
+  #mayLoseToOlderCopy({ held }: Victim): boolean {
+    const endsInOtherEpoch = (one: Victim): boolean => one.held.length > 0 && one.held.at(-1) !== held.at(-1);
+    return (
+      !this.#options.setup.comparesLogs &&
+      this.#victims.some((one) => one.putBack !== undefined && endsInOtherEpoch(one))
     );
   }
 
