@@ -22,6 +22,6 @@ test('an offset heap returns the lowest offset, for any mix of runs, repeats and
         expect([heap.first, heap.size]).toEqual([model[0] ?? Infinity, model.length]);
       }
     }),
-    { seed: 1, numRuns: 100 },
+    { numRuns: 100 },
   );
 });

@@ -20,6 +20,6 @@ test('an offset map behaves like a Map, also across blocks and above 32 bits', (
         expect(map.size).toBe(model.size);
       }
     }),
-    { seed: 1, numRuns: 30 },
+    { numRuns: 30 },
   );
 });

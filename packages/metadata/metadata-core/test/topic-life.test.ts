@@ -39,7 +39,7 @@ test('after any chain of replacements, no life shares too much, and source, orig
     }
   });
 
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  fc.assert(property, { numRuns: 300 });
 });
 
 test('a long chain forgets old lives, but not its origin', () => {

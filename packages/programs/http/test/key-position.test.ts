@@ -55,7 +55,7 @@ it('a reader gets each record once and in order, however pages, the feed and rec
 
     expect(received).toEqual(written);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  fc.assert(property, { numRuns: 1_000 });
 });
 
 it('an event counts once for all its readers, and until the last one has taken or dropped it', () => {

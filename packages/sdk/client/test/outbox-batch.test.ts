@@ -44,7 +44,7 @@ test('each key is published in order up to its first rejected row, and only that
     expect(byTopic(setAside)).toEqual(byTopic(free.filter(isBad)));
   });
 
-  await fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test('one bad row, or a denied topic, costs few transactions', async () => {

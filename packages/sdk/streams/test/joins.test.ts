@@ -66,7 +66,7 @@ test('within the grace, the order of arrival does not change a join with a table
     ['prices', null, 17],
     ['orders', 'z', 18],
   ] as const;
-  for (const order of fc.sample(fc.shuffledSubarray([...records], { minLength: 6 }), { numRuns: 30, seed: 1 })) {
+  for (const order of fc.sample(fc.shuffledSubarray([...records], { minLength: 6 }), { numRuns: 30 })) {
     const topology = new Topology();
     topology
       .stream('orders')

@@ -63,7 +63,7 @@ test('the reader has the result or the error of JSON.parse', () => {
         ).toStrictEqual(outcome(() => JSON.parse(json)));
       },
     ),
-    { seed: 1, numRuns: 3_000 },
+    { numRuns: 3_000 },
   );
   expect(general).toBeLessThan(2 * 3_000 - 300);
 });

@@ -85,7 +85,16 @@ test('a state directory keeps rows, checkpoints and its identity, and serves one
 });
 
 test('each value comes back from its packed form', () => {
-  const value = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, stringUnit: 'binary' });
+  // fast-check assigns its keys, which fails for a name of the frozen prototype.
+  const key = fc.string({ unit: 'binary' }).filter((name) => name === '__proto__' || !(name in Object.prototype));
+  const value = fc.anything({
+    key,
+    withBigInt: true,
+    withDate: true,
+    withMap: true,
+    withSet: true,
+    stringUnit: 'binary',
+  });
   const withoutZero = value.filter((one) => !fc.stringify(one).includes('-0'));
 
   fc.assert(

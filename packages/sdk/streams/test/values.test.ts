@@ -7,7 +7,7 @@ import { InternalKeys } from '../src/encoding/keys.ts';
 import { jsonTopic, TestDriver, Topology } from '../src/index.ts';
 import { textsOf } from './texts.ts';
 
-const runs = { seed: 1, numRuns: 300 };
+const runs = { numRuns: 300 };
 const leaves = [
   fc.double(),
   fc.string({ unit: 'binary' }),
@@ -31,6 +31,8 @@ test('each generated value comes back exactly', () => {
   };
   const values = fc.anything({
     ...all,
+    // fast-check assigns its keys, which fails for a name of the frozen prototype.
+    key: fc.string().filter((name) => name === '__proto__' || !(name in Object.prototype)),
     values: [...leaves, fc.constant(undefined), fc.constant(-0), fc.constant(/a/u)],
   });
 

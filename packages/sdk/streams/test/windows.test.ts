@@ -40,7 +40,7 @@ test.each([
 test.each([{ sizeMs: 10, advanceMs: 5 }, { slidingMs: 10 }, { gapMs: 4 }])(
   'restarts change no final result of %o (S5), and its state stays bounded (S14)',
   (shape) => {
-    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120, seed: 1 });
+    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120 });
     const [steady, restarted] = [false, true].map((restarts) => {
       const driver = new TestDriver(windowCounts(shape, { graceMs: 3 }));
       for (const [index, [key, delay]] of steps.entries()) {

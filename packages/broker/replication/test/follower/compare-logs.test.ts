@@ -101,7 +101,7 @@ test('the follower keeps exactly the common beginning, in at most one round for 
       expect(log.epochs).toEqual(shared);
       expect(rounds).toBeLessThanOrEqual(follower.length);
     }),
-    { numRuns: 500, seed: 37 },
+    { numRuns: 500 },
   );
 });
 

@@ -39,7 +39,7 @@ test('verdicts equal those of Ajv', async () => {
       fc.dictionary(fc.constantFrom('a', 'b', 'bb', 'c'), tie('value'), { maxKeys: 3 }),
     ),
   }));
-  const texts = fc.sample(value, { numRuns: 200, seed: 1 }).map((one) => JSON.stringify(one));
+  const texts = fc.sample(value, { numRuns: 200 }).map((one) => JSON.stringify(one));
   const ajv = new Ajv2020({ strict: false, meta: false, validateSchema: false });
 
   for (const schema of schemas) {
@@ -154,9 +154,9 @@ test('generated patterns with lookaround and backreferences have the verdicts of
         .map((parts) => parts.join('')),
     ),
   }));
-  const texts = fc.sample(fc.string({ unit: fc.constantFrom('a', 'b', ' '), maxLength: 5 }), { numRuns: 30, seed: 1 });
+  const texts = fc.sample(fc.string({ unit: fc.constantFrom('a', 'b', ' '), maxLength: 5 }), { numRuns: 30 });
 
-  for (const [first, second] of fc.sample(fc.tuple(sequence, sequence), { numRuns: 500, seed: 1 })) {
+  for (const [first, second] of fc.sample(fc.tuple(sequence, sequence), { numRuns: 500 })) {
     const pattern = `(?=)(${first})${second}()$`;
     const codecs = await codecsOf('JSON', { pattern });
 

@@ -98,7 +98,7 @@ test('the busiest broker is within 10 % of an even share, or no choice of leader
     expect(most(after.image)).toBeLessThanOrEqual(Math.max(allowed, optimum(candidates)));
   });
 
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  fc.assert(property, { numRuns: 100 });
 });
 
 test('FAULT-315: brokers that are out of service are no spare capacity, and an empty one blocks nothing', () => {

@@ -86,7 +86,7 @@ test('without racks, brokers differ by at most one replica and one leader, in ea
       expect(spread(counts(brokers, after.flat(2)))).toBeLessThanOrEqual(1);
       expect(spread(counts(brokers, leadersOf(after.flat())))).toBeLessThanOrEqual(factors.size);
     }),
-    { seed: 21, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 
@@ -104,6 +104,6 @@ test('each partition keeps its number of replicas and of racks, and a second pla
       }
       expect(rebalanced(racks, after)).toEqual(after);
     }),
-    { seed: 22, numRuns: 200 },
+    { numRuns: 200 },
   );
 });

@@ -5,7 +5,7 @@
 import type { BrokerId } from '@ottla/base';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { PartitionState } from '../../src/index.ts';
+import { awaitsMoveEnd, type PartitionState } from '../../src/index.ts';
 import { ReplicatedModel } from './replicated-model.ts';
 
 const broker = fc.integer({ min: 1, max: 4 }).map((id) => id as BrokerId);
@@ -123,8 +123,9 @@ function checkStates(before: PartitionState, after: PartitionState): void {
   expect(after.leaderEpoch).toBeGreaterThanOrEqual(before.leaderEpoch);
   expect(after.partitionEpoch).toBeGreaterThanOrEqual(before.partitionEpoch);
   if (after.leader !== before.leader) expect(after.leaderEpoch).toBeGreaterThan(before.leaderEpoch);
-  // A replica can lead from the moment in which it joins the ISR, if that completes a reassignment.
-  const isMoved = before.reassignment !== undefined && after.reassignment === undefined;
+  // A replica can lead from the moment in which it joins the ISR, if that completes a reassignment. With flush.policy=os, the move then
+  // stays open until the new leader has confirmed it.
+  const isMoved = before.reassignment !== undefined && (after.reassignment === undefined || awaitsMoveEnd(after));
   const couldLead = [...before.isr, ...before.eligibleLeaders, ...(isMoved ? isr : [])];
   if (leader !== -1 && !after.recovering) expect(couldLead).toContain(leader);
 }

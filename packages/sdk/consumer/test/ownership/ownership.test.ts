@@ -19,7 +19,7 @@ test('for any order in which records are finished, no offset above an unfinished
     const end = first < 0 ? works.length : first;
     expect(owner.uncommitted?.offset).toBe(end === 0 ? undefined : end);
   });
-  fc.assert(property, { seed: 1 });
+  fc.assert(property);
 });
 
 test('a failed record is the first of the unfinished ones', () => {
