@@ -91,9 +91,11 @@ function wholeOnNode(major) {
   return part(`node-${major}`, command, { needs: `node-${major} ${testNeeds}`, uses: alone });
 }
 
-function simulation(scenario, seeds) {
-  const run = `npm run -s simulate -- --scenario ${scenario}`;
-  return part(`simulate-${scenario}`, `${run} --seeds ${seeds}; ${run} --plant all`, { uses: background });
+/** `pinned` are seeds that have found a fault. Remove one when it no longer fails without the fix. */
+function simulation(scenario, seeds, pinned = []) {
+  const runs = [`--seeds ${seeds}`, ...pinned.map((seed) => `--seed ${seed}`), '--plant all'];
+  const commands = runs.map((flags) => `npm run -s simulate -- --scenario ${scenario} ${flags}`);
+  return part(`simulate-${scenario}`, commands.join('; '), { uses: background });
 }
 
 /** 100 nodes share one heap. Without the last flag, which Node 20 lacks, their buffers make V8 collect all of it again and again. */
@@ -175,8 +177,10 @@ const furtherParts = [
   simulation('keys', '1-30'),
   simulation('transfers', '1-40'),
   simulation('deletion', '1-16'),
-  simulation('tiers', '1-16'),
-  simulation('mirror', '1-40'),
+  // FAULT-902, FAULT-903, and three for FAULT-904.
+  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 31000117, 32001066]),
+  // FAULT-901.
+  simulation('mirror', '1-40', [31000273]),
   simulation('standby', '1-10'),
   part('model', 'npm run -s model', { uses: background }),
   ...nodeLines.map(wholeOnNode),

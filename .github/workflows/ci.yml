@@ -1,4 +1,5 @@
 # Runs the short tier for each change, and the full tier each week or on request. Each part in .ci/parts.mjs is a job.
+# The campaign on fresh seeds runs beside the full tier.
 name: CI
 
 on:
@@ -66,6 +67,21 @@ jobs:
           name: ${{ matrix.part }}-${{ github.run_attempt }}
           path: .cache/ci
           include-hidden-files: true
+
+  # Its seeds are random, so `passed` does not depend on it.
+  campaign:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm run campaign -- --minutes 120
 
   # The one check that a branch rule needs, whatever the parts are.
   passed:

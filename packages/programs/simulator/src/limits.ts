@@ -115,7 +115,7 @@ export const diskHangTimeoutMs = 2000;
 export const hungDiskReplacedWithinMs = 20_000;
 
 /** A seed of a campaign that has no result after this much real time counts as a hang, and its process is killed. */
-export const campaignHangMs = 600_000;
+export const campaignHangMs = 300_000;
 
 /** A campaign prints its progress this often. */
 export const campaignProgressMs = 30_000;
@@ -127,4 +127,4 @@ export const campaignSeedsPerProcess = 5_000;
 export const campaignOutputCharsMax = 2_000;
 
 /** About the real time of one seed of the scenario `scale`. */
-export const scaleSeedMs = 600_000;
+export const scaleSeedMs = 720_000;

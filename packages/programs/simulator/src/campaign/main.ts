@@ -54,38 +54,28 @@ const tests: Subject = {
 const all = [...scenarios.map(({ name }) => (name === 'scale' ? scale : scenarioSubject(name))), tests];
 const text = { type: 'string' } as const;
 const { values } = parseArgs({ strict: false, options: { minutes: text, seeds: text, workers: text, only: text } });
-const {
-  seeds = Infinity,
-  minutes = 'seeds' in values ? Infinity : 10,
-  workers = availableParallelism(),
-  only,
-  ...unknown
-} = values;
-const names = only === undefined ? all.map(({ name }) => name) : String(only).split(',');
+const defaults = { seeds: Infinity, minutes: 'seeds' in values ? Infinity : 10, workers: availableParallelism() };
+const { only = all.map(({ name }) => name).join(), ...numbers } = { ...defaults, ...values };
+const names = String(only).split(',');
 const subjects = all.filter(({ name }) => names.includes(name));
-if (
-  Object.keys(unknown).length > 0 ||
-  subjects.length < names.length ||
-  ![seeds, minutes, workers].every((one) => Number(one) > 0)
-) {
+const isValid = ([name, value]: [string, unknown]): boolean => name in defaults && Number(value) >= 1;
+if (subjects.length < names.length || !Object.entries(numbers).every(isValid)) {
   print(`usage: campaign [--minutes N] [--seeds N] [--workers N] [--only ${all.map(({ name }) => name).join()}]`);
-  process.exit('help' in unknown ? 0 : 2);
+  process.exit('help' in values ? 0 : 2);
 }
 
 const campaign = new Campaign(subjects, {
   commit: git('describe', '--always', '--dirty', '--exclude=*'),
-  workers: Math.ceil(Number(workers)),
-  durationMs: Number(minutes) * 60_000,
-  seedsMax: Number(seeds),
+  workers: Number(numbers.workers),
+  durationMs: Number(numbers.minutes) * 60_000,
+  seedsMax: Number(numbers.seeds),
   drawSeed: () => randomInt(2 ** 31),
   nowMs: () => performance.now(),
   print,
 });
 setInterval(() => print(campaign.progress()), campaignProgressMs);
-await Promise.race([
-  campaign.run(),
-  ...['SIGINT', 'SIGTERM', 'SIGHUP'].map((name) => new Promise((end) => process.on(name, end))),
-]);
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'].map((name) => new Promise((resolve) => process.on(name, resolve)));
+await Promise.race([campaign.run(), ...signals]);
 for (const child of SeedProcess.running) child.kill();
 print(campaign.report());
 process.exit(campaign.hasFailed ? 1 : 0);
