@@ -123,17 +123,20 @@ test('every history of a correct register is linearizable, for any length and ov
 });
 
 test('with one changed result, the search agrees with a test of every order', async () => {
+  let histories = 0;
   let bad = 0;
   await withSeeds(400, (seed) => {
     const chance = createSeededRandomness(seed);
     const history = plain(changed(registerHistory(chance, 7), chance));
     const isGood = tryAll(history);
+    histories += 1;
     if (!isGood) bad += 1;
 
     expect(checkLinearizability(history).kind, JSON.stringify(history)).toBe(isGood ? 'linearizable' : 'illegal');
   });
 
-  expect(bad).toBeGreaterThan(40);
+  // With OTTLA_SEED there is only one history, which may be good.
+  expect(bad).toBeGreaterThan(histories === 1 ? -1 : histories / 10);
 });
 
 test('an impossible result is also found in a long history', async () => {
