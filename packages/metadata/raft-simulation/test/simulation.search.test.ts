@@ -1,4 +1,4 @@
-import { withSeeds } from '@ottla/testing';
+import { runsOneSeed, withSeeds } from '@ottla/testing';
 import { expect, it } from 'vitest';
 import { run } from '../src/index.ts';
 
@@ -12,6 +12,7 @@ it('every invariant holds, and the nodes agree and respond after the faults', as
   });
 
   // A run without finished operations proves nothing.
+  if (runsOneSeed()) return;
   expect(finished.write).toBeGreaterThan(0);
   expect(finished.read).toBeGreaterThan(0);
 }, 3_600_000);

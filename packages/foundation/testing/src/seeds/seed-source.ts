@@ -19,6 +19,11 @@ export function seedsOfRun(count: number = seedRunsDefault): readonly number[] {
   return Array.from({ length }, (_, index) => index + 1);
 }
 
+/** Whether the environment selects one seed, as a campaign does. A test must then skip its checks of totals over all seeds. */
+export function runsOneSeed(): boolean {
+  return process.env[seedVariable] !== undefined;
+}
+
 function wholeNumber(name: string, text: string): number {
   const value = Number(text);
   if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${name} is ${text} and must be a whole number`);

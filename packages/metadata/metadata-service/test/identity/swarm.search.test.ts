@@ -1,7 +1,7 @@
 /** Bootstrap under crashes and lost disks (FAULT-27), and planted bugs that must be found. */
 
 import type { KnownDirectories } from '@ottla/raft-node';
-import { withSeeds } from '@ottla/testing';
+import { runsOneSeed, withSeeds } from '@ottla/testing';
 import { expect, it } from 'vitest';
 import { runSwarm, type SwarmResult } from './swarm.ts';
 
@@ -18,6 +18,7 @@ it('FAULT-27: two directories of one initial voter are never both bootstrapped',
 
   // The runs must contain the faults that they are to test.
   const seeds = results.length;
+  if (runsOneSeed()) return;
   expect(results.filter(({ founded }) => founded > 0).length).toBeGreaterThan(seeds / 2);
   expect(results.filter(({ wipes }) => wipes > 0).length).toBeGreaterThan(seeds / 4);
   expect(results.filter(({ refused }) => refused > 0).length).toBeGreaterThan(seeds / 10);

@@ -1,5 +1,5 @@
 /** FAULT-1 to FAULT-9, FAULT-14, FAULT-17: elections without an end, unnecessary elections, and stale leaders. */
-import { withSeeds } from '@ottla/testing';
+import { runsOneSeed, withSeeds } from '@ottla/testing';
 import { expect, it } from 'vitest';
 import type { RaftRules } from '../../src/index.ts';
 import { campaignSpacingTicks, suspicionTicks } from '../../src/limits.ts';
@@ -157,6 +157,7 @@ it('FAULT-9: with identical seeds and a common start, a leader is elected within
     ticks.push(ticksToElect(new Cluster({ voters: [1, 2, 3, 4, 5], seed }), 200));
   });
 
+  if (runsOneSeed()) return;
   ticks.sort((one, other) => one - other);
   expect(ticks[Math.floor(ticks.length * 0.99) - 1]).toBeLessThanOrEqual(50);
 });

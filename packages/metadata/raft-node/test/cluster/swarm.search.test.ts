@@ -3,7 +3,7 @@
  * the end, each acknowledged command exists once, in the order of acknowledgement, and all nodes have the same state.
  * `OTTLA_SEEDS=200` runs more.
  */
-import { createSeededRandomness, type SeededRandomness, withSeeds } from '@ottla/testing';
+import { createSeededRandomness, runsOneSeed, type SeededRandomness, withSeeds } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { hostOf, TestCluster } from './test-cluster.ts';
 
@@ -124,6 +124,7 @@ test('FAULT-16, FAULT-17, FAULT-18: no acknowledged entry is lost with any failu
     expect(words.filter((word) => swarm.acknowledged.includes(word))).toEqual(swarm.acknowledged);
   });
 
+  if (runsOneSeed()) return;
   // A power loss proves nothing if everything is synced, or if nothing was acknowledged.
   expect(unsynced).toBeGreaterThan(0);
   expect(acknowledged).toBeGreaterThan(12);

@@ -2,7 +2,7 @@
  * Generated histories. Those of a correct register with overlapping calls are always valid. After one response was
  * changed, the search must have the same result as a test of every order.
  */
-import { createSeededRandomness, type SeededRandomness, withSeeds } from '@ottla/testing';
+import { createSeededRandomness, runsOneSeed, type SeededRandomness, withSeeds } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { checkLinearizability, checkRevisions, type KeyCall, type KeyView } from '../../../src/index.ts';
 import { get, path, put, remove, swap } from './histories.ts';
@@ -123,20 +123,18 @@ test('every history of a correct register is linearizable, for any length and ov
 });
 
 test('with one changed result, the search agrees with a test of every order', async () => {
-  let histories = 0;
   let bad = 0;
   await withSeeds(400, (seed) => {
     const chance = createSeededRandomness(seed);
     const history = plain(changed(registerHistory(chance, 7), chance));
     const isGood = tryAll(history);
-    histories += 1;
     if (!isGood) bad += 1;
 
     expect(checkLinearizability(history).kind, JSON.stringify(history)).toBe(isGood ? 'linearizable' : 'illegal');
   });
 
-  // With OTTLA_SEED there is only one history, which may be good.
-  expect(bad).toBeGreaterThan(histories === 1 ? -1 : histories / 10);
+  if (runsOneSeed()) return;
+  expect(bad).toBeGreaterThan(40);
 });
 
 test('an impossible result is also found in a long history', async () => {
