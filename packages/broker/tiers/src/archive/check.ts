@@ -1,8 +1,9 @@
 /** Reads the objects of one partition, and compares them with their checksums. Nothing comes from a cache. */
 import { forEachParallel, messageOf, ObjectStoreError } from '@ottla/base';
+import { batchBaseOffset } from '@ottla/record-batch';
 import { isLost } from '../bucket/bucket.ts';
 import { nonceOf } from '../bucket/layout.ts';
-import type { ArchivePlace } from './archive.ts';
+import { Archive, type ArchivePlace } from './archive.ts';
 import {
   indexRangeOf,
   type Manifest,
@@ -75,7 +76,34 @@ export class ArchiveCheck {
       if (!isDone() && reads(page.name, 'pages'))
         await checkAll(await this.#list<SegmentEntry[]>(`pages/${page.name}`, page, losses));
     await checkAll(manifest.segments);
+    const gap = losses.length > 0 || wanted.endOffset === Infinity ? undefined : await this.gap(name, wanted);
+    if (gap !== undefined) losses.push(gap);
     return losses.sort((left, right) => left.startOffset - right.startOffset);
+  }
+
+  /**
+   * Finds records that a point needs, but that were deleted before their upload. Say the point needs 0 to 19, and the partition began at 15
+   * when its manifest was written. Then a segment from 10 on whose first batch is 15 is a gap. Lost objects are left to `losses`.
+   */
+  async gap(name: string, wanted: Offsets): Promise<Loss | undefined> {
+    const { reads = () => true } = this.#options;
+    try {
+      const archive = await Archive.open(this.#place, { manifest: name, endOffset: wanted.endOffset });
+      const deletedEnd = Math.min(archive.manifest.startOffset, wanted.endOffset);
+      if (archive.manifest.isCompacted || deletedEnd <= wanted.startOffset) return undefined;
+      for await (const segment of archive.segments(wanted.startOffset, ({ startOffset }) => startOffset < deletedEnd)) {
+        const [chunk] = reads(segment.name, 'segments') ? (await archive.index(segment)).chunks : [];
+        const firstOffset = chunk === undefined ? 0 : batchBaseOffset(await archive.batches(segment, chunk), 0);
+        const { startOffset, endOffset } = segment;
+        if (firstOffset <= Math.max(startOffset, wanted.startOffset)) continue;
+        const key = archive.keyOf('segments', segment.name);
+        const reason = `${this.#place.bucket.url}/${key} lacks the offsets from ${startOffset} to ${firstOffset - 1}, which were deleted before their upload`;
+        return { key, part: 'records', startOffset, endOffset, reason };
+      }
+    } catch (error) {
+      if (!isLost(error)) throw error;
+    }
+    return undefined;
   }
 
   async #list<Content>(

@@ -20,6 +20,8 @@ export const segmentShares = 1024;
 
 export interface Upload extends Pick<Platform, 'clock' | 'timers' | 'crc32c' | 'compression' | 'workerPool'> {
   readonly log: PartitionLog;
+  /** If the archive ends below it, the upload continues here, and the caller reports the gap. It fails if any other record is gone. */
+  readonly skipsTo: number;
   /** At most the high watermark. */
   readonly endOffset: number;
   /** Whether the last segment may be small. */
@@ -171,9 +173,7 @@ class SegmentReader {
     const bytesMax = Math.min(chunkBytesMax, Math.ceil(segmentBytes / 4));
     const chunk = { startOffset: this.nextOffset, maxTimestampMs: -1, position, length: 0, crc: 0 };
     while (chunk.length < bytesMax / 2 && this.nextOffset < endOffset) {
-      // Only the first read may begin above the end of the archive; the caller has reported that gap.
-      const isFirst = this.nextOffset === this.#archive.manifest.endOffset && this.#archive.manifest.isTiered;
-      const startOffset = (isFirst ? Math.max(this.nextOffset, log.startOffset) : this.nextOffset) as Offset;
+      const startOffset = Math.max(this.nextOffset, this.#upload.skipsTo) as Offset;
       const range = { startOffset, endOffsetMax: endOffset as Offset, bytesMax: bytesMax - chunk.length };
       const read = await log.read({ ...range, minOneBatch: true, readAhead: false });
       if (read.kind === 'damaged') throw new Error(read.message);

@@ -72,8 +72,12 @@ export class ProofCycle {
    * The name of each object has the version of the manifest for which it was uploaded. So after version 7, only objects above 7 are new.
    * That holds within an era, which lasts from one take-over of the bucket to the next.
    */
-  async #readPartition({ topicId, partition, manifest }: PointPartition): Promise<void> {
+  async #readPartition(part: PointPartition): Promise<void> {
+    const { topicId, partition, manifest } = part;
     const folder = partitionFolder(topicId, partition);
+    // A gap depends on the offsets of the point, so an earlier proof of the same objects says nothing about it.
+    const gap = await new ArchiveCheck({ bucket: this.#context.bucket, folder }, {}).gap(manifest, part);
+    if (gap !== undefined) this.suspects.add(folder, [nonceOf(gap.key)]);
     const stamp = stampOf(manifest);
     const checked = this.#checked.get(folder);
     const follows = checked?.era === stamp.era && checked.version <= stamp.version;
@@ -92,7 +96,7 @@ export class ProofCycle {
       folder,
       losses.map(({ key }) => nonceOf(key)),
     );
-    if (losses.every(({ part }) => part !== 'list')) this.#checked.set(folder, stamp);
+    if (losses.every((loss) => loss.part !== 'list')) this.#checked.set(folder, stamp);
   }
 
   /** Waits as long as these bytes take at the configured rate. It waits a second at a time, so that a new rate applies soon. */

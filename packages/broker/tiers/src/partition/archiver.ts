@@ -141,11 +141,14 @@ export class Archiver {
     const { wantsTiers } = facts;
     if (wantsTiers !== change.wantsTiers) throw new UploadOutdated('tiering was switched on or off');
     const startOffset = Math.max(facts.startOffset, wantsTiers ? this.deletedEnd : 0);
-    const kept = keptOffset({ startOffset, pin: facts.pin });
+    // Read with `startOffset`. If a deletion raises it during this round, the upload fails.
+    const logStart = log.startOffset;
+    const isPinLost = context.rules.losesPin(continued.manifest.endOffset, logStart);
+    const kept = keptOffset({ startOffset, pin: isPinLost ? undefined : facts.pin });
     let archive = await continued.from(kept);
-    if (archive.isEmpty) archive = Archive.empty(of.place, Math.max(kept, log.startOffset), log.removedTombstonesEnd);
+    if (archive.isEmpty) archive = Archive.empty(of.place, Math.max(kept, logStart), log.removedTombstonesEnd);
     const trimmed = archive;
-    const hasGap = archive.manifest.endOffset < log.startOffset;
+    const hasGap = archive.manifest.endOffset < logStart;
     const compactedOffset = Math.min(
       log.compactedOffset,
       archive.isEmpty ? Infinity : (archive.manifest.compactedOffset ?? 0),
@@ -154,6 +157,7 @@ export class Archiver {
       const { segmentBytes } = facts.config;
       const upload = {
         log,
+        skipsTo: isTiered ? logStart : 0,
         endOffset: uploadEndOf(partition),
         flushes: isRewrite || flushes(facts),
         segmentBytes,

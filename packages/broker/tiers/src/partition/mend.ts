@@ -68,6 +68,7 @@ async function replace(
   const upload = {
     ...context,
     log,
+    skipsTo: 0,
     endOffset,
     flushes: true,
     segmentBytes,
@@ -75,8 +76,7 @@ async function replace(
     completeOffset: () => log.endOffset,
     memory: context.uploadMemory,
   };
-  // The upload of a tiered archive would skip records that local retention deletes meanwhile. This one must fail then.
-  let head = kept.with({ isTiered: false });
+  let head = kept;
   while (head.manifest.endOffset < endOffset) head = await uploadSegments(head, upload);
   assert(head.manifest.endOffset === endOffset, 'a segment ends with a batch of the log');
   const segments = [

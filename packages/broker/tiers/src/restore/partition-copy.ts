@@ -1,4 +1,4 @@
-import { assert, type Clock, messageOf, type Offset } from '@ottla/base';
+import { assert, type Clock, messageOf, ObjectStoreError, type Offset } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { Archive, type ArchivePlace } from '../archive/archive.ts';
 import { ArchiveCheck } from '../archive/check.ts';
@@ -124,6 +124,12 @@ export class PartitionCopy {
       const archive = await this.archive();
       // A take-over needs the first page after it has claimed the bucket, which is too late for a failure.
       if (!archive.isEmpty) await archive.segmentAt(0);
+      const wanted = { startOffset: this.#startOffset, endOffset };
+      const gap = await new ArchiveCheck(this.#place, {}).gap(this.part.manifest, wanted);
+      if (gap !== undefined) {
+        readOffset = () => gap.startOffset;
+        throw new ObjectStoreError('damaged', gap.reason);
+      }
       const first = await this.#firstLocalOffset(archive);
       if (!hasRecords(log) || log.startOffset < first || log.startOffset > Math.max(first, startOffset)) {
         // The producer states come from the segment before it.

@@ -4,9 +4,10 @@ import { type BrokerServices, nodeCaller } from '@ottla/broker';
 import { openLogManager } from '@ottla/log';
 import { createMemoryRpc, type DescribeStorageResponse } from '@ottla/rpc';
 import { createVirtualPlatform } from '@ottla/testing';
-import { Backup, restoredLogSettings } from '@ottla/tiers';
+import { Backup, restoredLogSettings, tierRules } from '@ottla/tiers';
 import { expect, test } from 'vitest';
 import { committedRecords } from '../../src/tiers/restored-state.ts';
+import { AbandonedBucket, pointOf } from './damaged-bucket.ts';
 import { range, TieredCluster, tiered, tools } from './tiered-cluster.ts';
 
 /** Only the first point is taken by itself. */
@@ -123,6 +124,49 @@ test('records that are deleted during a point, and then with their topic, stay i
   await world.pass(10_000);
 
   expect(await restored(world)).toEqual(range(0, 5));
+});
+
+/** Requests a point of the offsets 0 to 19, of which only 0 to 9 are uploaded when the first 15 are deleted. */
+async function deleteDuringFailedUploads(world: TieredCluster): Promise<void> {
+  await world.create('t', tiered);
+  await world.write('t', 10);
+  await backUp(world);
+  world.store.fate = ({ key }) => (key.includes('/segments/') ? { fault: 'fails' } : {});
+  await world.write('t', 10);
+  const completion = await requestPoint(world);
+  await world.pass(700);
+  await world.deleteBefore('t', 15);
+  await world.until(() => world.leader('t').log.startOffset === 15);
+  // The round that has read the records before their deletion fails too.
+  await world.pass(1000);
+  world.store.fate = () => ({});
+  await completion();
+}
+
+test('a point whose records are deleted while their upload fails is taken again', async () => {
+  const world = await TieredCluster.started(rarely);
+
+  await deleteDuringFailedUploads(world);
+
+  expect(await restored(world)).toEqual(range(15, 20));
+});
+
+test('a point with a gap fails its proof, its verification and its restore', async () => {
+  const world = await TieredCluster.started(rarely, { ...tierRules, losesPin: () => false });
+  await deleteDuringFailedUploads(world);
+  const id = world.image.bucket.points.at(-1)?.id ?? 0;
+  const abandoned = new AbandonedBucket(world.store.objects);
+  const gap = 'lacks the offsets from 10 to 14';
+
+  await world.until(() => (pointOf(world, id)?.provedAtMs ?? pointOf(world, id)?.damage) !== undefined);
+
+  expect(pointOf(world, id)?.damage).toContain(gap);
+  expect((await abandoned.verify(id)).lost).toMatchObject([
+    { reason: expect.stringContaining(gap), stopsRestore: true },
+  ]);
+  await expect(abandoned.restore({ point: id })).rejects.toThrow(gap);
+  await world.until(() => world.image.bucket.points.some((point) => point.id > id && point.provedAtMs !== undefined));
+  expect(await restored(world)).toEqual(range(15, 20));
 });
 
 test('a point of a compacted topic has the last record of each key, also if compaction was faster than the upload', async () => {

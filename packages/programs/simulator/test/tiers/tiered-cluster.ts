@@ -14,7 +14,7 @@ import {
   setBatchProducer,
 } from '@ottla/record-batch';
 import { createSeededRandomness, VirtualObjectStore } from '@ottla/testing';
-import { NodeStorage } from '@ottla/tiers';
+import { NodeStorage, type TierRules } from '@ottla/tiers';
 import { Cluster } from '../../src/cluster/cluster.ts';
 import { drawClusterSwarm } from '../../src/cluster/swarm.ts';
 import { appendAtOffsets } from '../../src/mirror/batches.ts';
@@ -31,7 +31,7 @@ export class TieredCluster {
   readonly #partitions: Partition[] = [];
   readonly #isAlive = new Map<Partition, () => boolean>();
 
-  constructor(settings: Record<string, string>) {
+  constructor(settings: Record<string, string>, rules?: TierRules) {
     const chance = createSeededRandomness(1);
     const storage = {
       'remote.segment.bytes': '2048',
@@ -57,7 +57,7 @@ export class TieredCluster {
       swarm,
       bucket: (platform, life) => (parts) => {
         const node = new NodeStorage(
-          { store: livingStore(this.store, life), platform, cacheBytes: 4096, requestTimeoutMs: 5000 },
+          { store: livingStore(this.store, life), platform, cacheBytes: 4096, requestTimeoutMs: 5000, rules },
           parts,
         );
         const tiersOf = node.tiersOf.bind(node);
@@ -71,8 +71,8 @@ export class TieredCluster {
     });
   }
 
-  static async started(settings: Record<string, string> = {}): Promise<TieredCluster> {
-    const made = new TieredCluster(settings);
+  static async started(settings: Record<string, string> = {}, rules?: TierRules): Promise<TieredCluster> {
+    const made = new TieredCluster(settings, rules);
     await made.settle(made.cluster.up());
     return made;
   }
