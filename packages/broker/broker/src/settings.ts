@@ -158,7 +158,7 @@ const retentionCheckIntervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.retention.check.interval.ms',
   documentation:
-    'The minimum time that time-based retention keeps a segment after its last append. This gives consumers a chance to read records that were written with old timestamps. If `retention.ms` is shorter, it applies instead.',
+    'How often retention asks the queues for their finished jobs. A tiered topic also keeps a local file at least this long after its last append, unless `local.retention.ms` is shorter.',
   default: 300_000,
   min: 1,
   applies: 'restart',

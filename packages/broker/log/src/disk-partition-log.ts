@@ -121,6 +121,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.marks.deletedForSizeUntilMs;
   }
 
+  arrivedByMs(offset: Offset): number {
+    return this.#core.segments.at(offset).lastAppendMs;
+  }
+
   get removedTombstonesEnd(): Offset {
     return this.#core.marks.removedTombstonesEnd as Offset;
   }

@@ -126,6 +126,8 @@ export interface PartitionLog {
    * that ends before it may still have the deleted records, and no longer learns of their deletion.
    */
   readonly removedTombstonesEnd: Offset;
+  /** A time by which the record at this offset had arrived in the partition; -1 if it is unknown. */
+  arrivedByMs(offset: Offset): number;
   /** The time of the newest record that `retention.bytes` has deleted while this replica led. It is not stored. */
   readonly deletedForSizeUntilMs: number | undefined;
   /** Compaction has removed each record that has a newer one with its key below this offset. */

@@ -38,17 +38,6 @@ describe('retention', () => {
     expect(rig.append(log, batch())).toMatchObject({ startOffset: 6 });
   });
 
-  it.each([
-    [hourMs, 1000, 1],
-    [hourMs, undefined, 0],
-    [hourMs, -1, 0],
-    [-1, 1000, 0],
-  ])('with a retention of %d, records with the time %s get %d warnings', async (retentionMs, timestampMs, count) => {
-    const { rig } = await withSegments({ retentionMs }, timestampMs);
-
-    expect(rig.events.filter(({ event }) => event === 'log.records_expired_on_arrival')).toHaveLength(count);
-  });
-
   it('uses the append time for records without a timestamp or with one in the future (FAULT-79)', async () => {
     for (const timestampMs of [4_000_000_000_000, -1]) {
       const { rig, manager, log } = await withSegments({ retentionMs: hourMs }, timestampMs);
@@ -62,11 +51,11 @@ describe('retention', () => {
   });
 
   it.each([
-    ['the check interval', 168 * hourMs, 300_000, 'none'],
-    ['the check interval, also across a shutdown', 168 * hourMs, 300_000, 'shutdown'],
-    ['the check interval, also across a crash', 168 * hourMs, 300_000, 'crash'],
-    ['retention.ms if that is shorter', 60_000, 60_000, 'none'],
-  ])('keeps records with old timestamps for %s', async (_, retentionMs, keptMs, restart) => {
+    ['without a restart', 'none'],
+    ['across a shutdown', 'shutdown'],
+    ['across a crash', 'crash'],
+  ])('keeps imported records with old timestamps for the whole retention, %s', async (_, restart) => {
+    const retentionMs = 168 * hourMs;
     let { rig, manager, log } = await withSegments({ retentionMs }, 1000);
     const appendedMs = rig.nowMs;
     if (restart === 'shutdown') await rig.run(manager.close());
@@ -77,7 +66,7 @@ describe('retention', () => {
     }
     log.noteHighWatermark(6 as Offset);
 
-    rig.time.jumpWall(keptMs - 1000);
+    rig.time.jumpWall(retentionMs - 1000);
     await rig.run(manager.upkeep());
     const startBefore = log.startOffset;
     rig.time.jumpWall(2000);

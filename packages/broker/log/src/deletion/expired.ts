@@ -33,7 +33,7 @@ export function expiredFiles(
     if (sizeBytes === 0 || endOffset > endOffsetMax) break;
     excessBytes -= sizeBytes;
     const hasTimes = hasCopies || segment.hasRecordTimes || segment.baseOffset >= facts.recordTimesFrom;
-    const isOld = isTooOld(facts, segment, segments, retentionMs);
+    const isOld = isTooOld(facts, segment, segments, { retentionMs, hasCopies });
     if (hasTimes && isOld) expired = { endOffset, limit: 'age' };
     else if (excessBytes >= 0 && segment !== segments.at(-1)) expired = { endOffset, limit: 'size' };
     else return isOld ? { ...expired, unread: segment } : expired;
@@ -53,7 +53,7 @@ export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptO
     excessBytes -= segment.sizeBytes;
     if (endOffset <= startOffset) continue;
     if (endOffset > Math.min(keptOffset, facts.highWatermark)) break;
-    if (isTooOld(facts, segment, manifest.segments, config.retentionMs)) expired = { endOffset, limit: 'age' };
+    if (isTooOld(facts, segment, manifest.segments, config)) expired = { endOffset, limit: 'age' };
     else if (excessBytes >= 0) expired = { endOffset, limit: 'size' };
     else break;
   }
@@ -61,21 +61,24 @@ export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptO
 }
 
 /**
- * Whether the age of a segment exceeds the limit. The age counts from the largest timestamp, or from the last append if
- * that timestamp is unknown or in the future. Records that arrive with old timestamps, as in a backfill, stay for a while, so that
- * consumers can read them. An append time far in the future is from a wrong clock and keeps nothing.
+ * Whether the age of a segment exceeds the limit. The age counts from the largest timestamp, or from the last append if that timestamp is
+ * unknown or in the future. The segment also stays for the whole retention after its last append: an import of last year's records into a
+ * topic with seven days keeps them for seven days. An append time far in the future is from a wrong clock and keeps nothing.
  */
 function isTooOld(
   { nowMs, config }: DeletionFacts,
   segment: StoredSegment,
   all: readonly StoredSegment[],
-  retentionMs: number,
+  { retentionMs, hasCopies = false }: { readonly retentionMs: number; readonly hasCopies?: boolean },
 ): boolean {
   if (retentionMs < 0 || nowMs === -Infinity) return false;
   const { maxTimestampMs, lastAppendMs } = segment;
   const sinceMs = maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : writtenByMs(segment, all, nowMs);
   if (nowMs - sinceMs <= retentionMs) return false;
-  return Math.abs(nowMs - lastAppendMs) >= Math.min(config.retentionCheckIntervalMs, retentionMs);
+  const briefMs = Math.min(config.retentionCheckIntervalMs, retentionMs);
+  // Files whose records the bucket has stay only until current consumers have read them.
+  const keptMs = hasCopies ? briefMs : retentionMs;
+  return nowMs - lastAppendMs >= keptMs || lastAppendMs - nowMs >= briefMs;
 }
 
 /**

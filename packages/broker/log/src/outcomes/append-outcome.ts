@@ -17,6 +17,8 @@ export interface AppendOptions {
   readonly origin: AppendOrigin;
   /** Wall time, milliseconds since the epoch. */
   readonly nowMs: number;
+  /** When the batches arrived in the partition, if this log copies them later. Retention counts from then. Default: `nowMs`. */
+  readonly arrivedMs?: number | undefined;
   /** The pooled memory that the batches are views of, if any. The log retains it if it keeps the bytes. */
   readonly bufferRef?: BufferRef | undefined;
   /** The timestamps of a client's batch, if the caller has already read them. Default: the log reads them. */

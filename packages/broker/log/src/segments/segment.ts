@@ -23,7 +23,7 @@ export class Segment implements SegmentName {
   maxTimestampMs = -1;
   /** Whether that timestamp was read from the records. A header may contain another value. */
   hasRecordTimes = false;
-  /** Wall time of the first and of the last append; -1 before. */
+  /** Wall time of the first and of the last append; -1 before. A replica that catches up takes the last one from its leader. */
   firstAppendMs = -1;
   lastAppendMs = -1;
   /**
@@ -78,12 +78,12 @@ export class Segment implements SegmentName {
   }
 
   /** Batches were appended, and the segment has this size now. */
-  noteAppended(sizeBytes: number, endOffset: number, nowMs: number): void {
+  noteAppended(sizeBytes: number, endOffset: number, nowMs: number, arrivedMs: number = nowMs): void {
     assert(sizeBytes > this.#sizeBytes, 'an append makes its segment larger');
     this.#sizeBytes = sizeBytes;
     this.#endOffset = endOffset;
     if (this.firstAppendMs < 0) this.firstAppendMs = nowMs;
-    this.lastAppendMs = nowMs;
+    this.lastAppendMs = arrivedMs;
   }
 
   /** The next `bytes` were written. */

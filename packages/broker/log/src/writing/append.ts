@@ -135,31 +135,12 @@ function checkTimes(
   latest.push(latestMs);
   const early = earliestMs >= 0 && options.nowMs - earliestMs > messageTimestampBeforeMaxMs;
   const late = latestMs - options.nowMs > messageTimestampAfterMaxMs;
-  if (!early && !late) {
-    warnIfExpired(core, latestMs, options.nowMs);
-    return undefined;
-  }
+  if (!early && !late) return undefined;
   const bound = early
     ? `${messageTimestampBeforeMaxMs} ms before (message.timestamp.before.max.ms)`
     : `${messageTimestampAfterMaxMs} ms after (message.timestamp.after.max.ms)`;
   const message = `timestamp ${early ? earliestMs : latestMs} is more than ${bound} the broker's time ${options.nowMs}`;
   return refused('invalid', ErrorCode.INVALID_TIMESTAMP, message);
-}
-
-/** The logs that have warned since they were opened. */
-const warnedOfExpiry = new WeakSet<LogCore>();
-
-/** An import of last year's records into a topic with seven days of retention is acknowledged, and deleted minutes later. */
-function warnIfExpired(core: LogCore, latestMs: number, nowMs: number): void {
-  const { retentionMs } = core.settings;
-  if (retentionMs < 0 || latestMs < 0 || nowMs - latestMs <= retentionMs || warnedOfExpiry.has(core)) return;
-  warnedOfExpiry.add(core);
-  core.shared.ports.logger.warn('log.records_expired_on_arrival', {
-    topic: core.marks.owner?.topicName ?? '',
-    partition: core.place.partition,
-    reason: `new records have the time ${new Date(latestMs).toISOString()}, which is older than retention.ms (${retentionMs}), so the next check of the retention may delete them`,
-    remedy: 'raise retention.ms of the topic, or correct the timestamps of the producer',
-  });
 }
 
 function timesIn(core: LogCore, bytes: Uint8Array, at: number): RecordTimes | RefusedAppend {
@@ -285,7 +266,7 @@ function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: Appen
   const logAppendTimeMs = !isReplica && core.settings.messageTimestampType === 'LogAppendTime' ? options.nowMs : noTime;
   const endOffset = assign(core, kept, options, logAppendTimeMs);
   const { active } = core.segments;
-  active.noteAppended(active.sizeBytes + bytes.length, endOffset, options.nowMs);
+  active.noteAppended(active.sizeBytes + bytes.length, endOffset, options.nowMs, options.arrivedMs);
   core.offsets.noteAppended(endOffset);
   if (isReplica) core.marks.noteReplicated(endOffset);
   const appended = { bytes, bufferRef, startOffset, endOffset };

@@ -155,7 +155,8 @@ export class FollowedReplica {
   }
 
   /** With `bufferRef`, the batches are in pooled memory that is valid only during this call. */
-  take({ batches, remainingBytes, startOffset }: ReplicaBatches, bufferRef: BufferRef | undefined): void {
+  take(message: ReplicaBatches, bufferRef: BufferRef | undefined): void {
+    const { batches, remainingBytes } = message;
     if (this.#phase !== 'subscribed') {
       this.#link.grant(bytesOf(batches));
       return;
@@ -165,7 +166,7 @@ export class FollowedReplica {
     if (remainingBytes > 0) return;
     const whole = isPiece ? [joined(this.#pieces)] : batches;
     this.#pieces = [];
-    const problem = this.#append(whole, startOffset, isPiece ? undefined : bufferRef);
+    const problem = this.#append(whole, message, isPiece ? undefined : bufferRef);
     if (problem === undefined) return;
     this.#stop();
     this.#link.retryLater(this);
@@ -262,18 +263,24 @@ export class FollowedReplica {
   }
 
   /** Returns the reason if the log does not accept the batches. */
-  #append(batches: readonly Uint8Array[], startOffset: number, bufferRef: BufferRef | undefined): string | undefined {
+  #append(
+    batches: readonly Uint8Array[],
+    { startOffset, arrivedMs }: ReplicaBatches,
+    bufferRef: BufferRef | undefined,
+  ): string | undefined {
     const { log } = this.partition;
     let left = bytesOf(batches);
     if (startOffset !== log.endOffset) {
       this.#link.grant(left);
       return `the leader continues at ${startOffset}, but this log ends at ${log.endOffset}`;
     }
+    const nowMs = this.#link.wallMs();
     for (const bytes of batches) {
       const outcome = log.append(bytes, {
         leaderEpoch: this.#leaderEpoch,
         origin: 'replica',
-        nowMs: this.#link.wallMs(),
+        nowMs,
+        arrivedMs: arrivedMs > 0 ? Math.min(arrivedMs, nowMs) : nowMs,
         bufferRef,
       });
       if (outcome.kind !== 'appended') {

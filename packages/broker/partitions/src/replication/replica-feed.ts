@@ -25,6 +25,8 @@ export interface FeedContext {
   readonly throttle: ReplicationThrottle;
   /** Whether several partitions may share a message. Earlier versions would keep its memory for each of them. */
   readonly sharesMessages: () => boolean;
+  /** Whether the feature level has `ReplicaBatches.arrivedMs`. */
+  readonly sendsArrivalTimes: () => boolean;
   /** A follower outside the ISR has everything that a member must have. */
   readonly mayJoin: (partition: Partition) => void;
   /** See `LongerFollowers.yieldsTo`. */
@@ -236,23 +238,30 @@ export class ReplicaFeed {
     this.#creditBytes -= outcome.bytes;
     subscription.readsMuch = outcome.bytes >= replicaGatheredBytesMax;
     this.#context.throttle.sent(subscription.partition, subscription.follower, outcome.bytes);
+    const arrivedMs = this.#arrivedMs(subscription, outcome.nextOffset);
     if (outcome.bytes > replicaPieceBytes) {
-      this.#sendInPieces(subscription, outcome.chunks);
+      this.#sendInPieces(subscription, outcome.chunks, arrivedMs);
       releaseAll(outcome.bufferRefs);
     } else {
       const isAlone = subscription.readsMuch || !this.#context.sharesMessages();
-      this.#gathered.add(batchesOf(subscription, outcome.chunks, 0), outcome, isAlone);
+      this.#gathered.add(batchesOf(subscription, outcome.chunks, 0, arrivedMs), outcome, isAlone);
     }
     subscription.nextOffset = outcome.nextOffset;
     subscription.written();
   }
 
+  /** Only a follower that catches up gets records that are already committed. */
+  #arrivedMs({ partition, nextOffset }: FeedSubscription, endOffset: Offset): number {
+    if (nextOffset >= partition.highWatermark || !this.#context.sendsArrivalTimes()) return 0;
+    return Math.max(0, partition.log.arrivedByMs((endOffset - 1) as Offset));
+  }
+
   /** A batch that is larger than a message should be. Each piece is copied by the stream. */
-  #sendInPieces(subscription: FeedSubscription, chunks: readonly Uint8Array[]): void {
+  #sendInPieces(subscription: FeedSubscription, chunks: readonly Uint8Array[], arrivedMs: number): void {
     for (const chunk of chunks) {
       for (let at = 0; at < chunk.length; at += replicaPieceBytes) {
         const piece = chunk.subarray(at, at + replicaPieceBytes);
-        this.#write({ batches: [batchesOf(subscription, [piece], chunk.length - at - piece.length)] });
+        this.#write({ batches: [batchesOf(subscription, [piece], chunk.length - at - piece.length, arrivedMs)] });
       }
     }
   }
@@ -281,8 +290,9 @@ function batchesOf(
   subscription: FeedSubscription,
   batches: readonly Uint8Array[],
   remainingBytes: number,
+  arrivedMs: number,
 ): ReplicaBatches {
-  return { subscription: subscription.id, batches, remainingBytes, startOffset: subscription.nextOffset };
+  return { subscription: subscription.id, batches, remainingBytes, startOffset: subscription.nextOffset, arrivedMs };
 }
 
 interface SubscriptionParts {

@@ -20,7 +20,7 @@ interface OpenStream {
 }
 
 /** What the server needs from its broker. */
-export interface ReplicationContext extends Omit<FeedContext, 'sharesMessages'> {
+export interface ReplicationContext extends Omit<FeedContext, 'sharesMessages' | 'sendsArrivalTimes'> {
   readonly nodeId: BrokerId;
   readonly image: () => MetadataImage;
 }
@@ -126,6 +126,8 @@ export class ReplicationServer {
     });
     const follower = { id: hello.from as BrokerId, epoch: hello.fromEpoch as BrokerEpoch };
     const sharesMessages = (): boolean => hasCapability(context.image(), 'sharedMessages');
-    return { follower: hello.from, feed: new ReplicaFeed(stream, follower, { ...context, sharesMessages }), stream };
+    const sendsArrivalTimes = (): boolean => hasCapability(context.image(), 'arrivalTimes');
+    const feed = new ReplicaFeed(stream, follower, { ...context, sharesMessages, sendsArrivalTimes });
+    return { follower: hello.from, feed, stream };
   }
 }

@@ -72,6 +72,7 @@ function feedOf(sharesMessages = true, messages: number[][] = []): ReplicaFeed {
     nowMs,
     throttle,
     sharesMessages: () => sharesMessages,
+    sendsArrivalTimes: () => true,
     yieldsTo: () => false,
     mayJoin: (one) => void joining.push(one),
   });

@@ -505,6 +505,11 @@ export interface ReplicaBatches {
    * end, something was lost, and the follower subscribes again.
    */
   readonly startOffset: number;
+  /**
+   * For a follower that catches up: the time by which these batches had arrived at the leader. Retention counts from then, so a new
+   * replica does not keep old records for another full period. 0: they are new.
+   */
+  readonly arrivedMs: number;
 }
 
 /** Encodes and decodes {@link ReplicaBatches}. */
@@ -515,6 +520,10 @@ export const ReplicaBatches: MessageCodec<ReplicaBatches> = {
 };
 
 export function writeReplicaBatches(writer: ProtoWriter, message: ReplicaBatches): void {
+  if (message.arrivedMs !== 0) {
+    writer.int64(message.arrivedMs);
+    writer.tag(40);
+  }
   if (message.startOffset !== 0) {
     writer.int64(message.startOffset);
     writer.tag(32);
@@ -544,6 +553,7 @@ export function readReplicaBatches(reader: ProtoReader): ReplicaBatches {
   const batches: Uint8Array[] = [];
   let remainingBytes: number = 0;
   let startOffset: number = 0;
+  let arrivedMs: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -560,11 +570,14 @@ export function readReplicaBatches(reader: ProtoReader): ReplicaBatches {
       case 32:
         startOffset = reader.int64();
         break;
+      case 40:
+        arrivedMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { subscription, batches, remainingBytes, startOffset };
+  return { subscription, batches, remainingBytes, startOffset, arrivedMs };
 }
 
 /** The message ReplicaProgress. */
