@@ -128,8 +128,7 @@ export class TopicsService {
   ): Promise<readonly CreatedTopic[]> {
     const { topics, validateOnly, timeoutMs } = request;
     const denied = new Set(topics.filter((topic) => !this.#mayCreate(caller, topic.name)));
-    const wantsSafeMinimum = caller.listener !== 'kafka';
-    const allowed = topics.filter((topic) => !denied.has(topic)).map((topic) => ({ ...topic, wantsSafeMinimum }));
+    const allowed = topics.filter((topic) => !denied.has(topic)).map((topic) => ({ ...topic, wantsSafeMinimum: true }));
     const result = await submit(this.#context.metadata, { kind: 'createTopics', topics: allowed, validateOnly });
     const created = result.ok ? result.reply.topics : allowed.map((topic) => uncreated(topic.name, result.outcome));
     for (const { name, outcome: result, partitions, replicationFactor } of validateOnly ? [] : created)

@@ -26,7 +26,7 @@ export const NewTopic = object({
   assignments: list(ReplicaAssignment),
   /** The Kafka protocol allows a null value. It is refused with INVALID_CONFIG. */
   configs: map(orNull(text())),
-  /** Also a chosen factor of 3 or more gets `min.insync.replicas=2`. Kafka's clients expect Kafka's default of 1 instead. */
+  /** Also a chosen factor of 3 or more gets `min.insync.replicas=2`. Not set for a copy, which has the configs of its source. */
   wantsSafeMinimum: optional(flag()),
   /** Set only by a link. The topic is read-only from its first moment. */
   mirror: optional(object({ link: text(), sourceTopicId: text<TopicId>() })),

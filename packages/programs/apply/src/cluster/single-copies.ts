@@ -1,4 +1,4 @@
-/** A note on topics that name three or more replicas, and have no `min.insync.replicas=2`. Kafka's API and older clusters create them so. */
+/** A note on topics that name three or more replicas, and have no `min.insync.replicas=2`. Earlier versions have created them so. */
 import { topicsText } from '@ottla/base';
 import type { ClusterFile } from '../model.ts';
 import { type Clients, collect } from './clients.ts';

@@ -2,6 +2,7 @@
 import { Admin } from '@ottla/admin';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
+import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
@@ -54,4 +55,14 @@ test('records that were acknowledged are there when their leader has stopped', a
 
   expect(await leaderOf('orders')).not.toBe(leader);
   expect(await readAll(200)).toEqual([...first, ...second]);
+});
+
+test("a Kafka client's topic with three replicas needs two for a write", async () => {
+  const kafka = new Kafka({ brokers: cluster.kafkaBootstrap.split(','), logLevel: logLevel.NOTHING }).admin();
+  await kafka.createTopics({ topics: [{ topic: 'payments', numPartitions: 1, replicationFactor: 3 }] });
+  await kafka.disconnect();
+
+  const [described] = await admin.describeTopics(['payments']);
+
+  expect(described?.configs.get('min.insync.replicas')).toBe('2');
 });
