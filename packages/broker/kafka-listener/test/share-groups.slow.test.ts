@@ -163,6 +163,19 @@ test('members get exact numbers of records from one batch, and outcomes survive 
   ]);
 });
 
+test.each([
+  ['a queue', 'true', [[0, 0, 1]]],
+  ['another topic', 'false', []],
+])('a group without configs gets the waiting records of %s: %s', async (_, keeps, expected) => {
+  node = await startTestNode({ settings: { 'offsets.topic.num.partitions': '2' } });
+  topicId = await node.createTopic('t', 1, { 'retention.keep.unfinished': keeps });
+  admin = await node.connect();
+  await send(ApiKey.FindCoordinator, 2, { key: 'g', keyType: 0 });
+  await produce(['waiting']);
+
+  expect(await (await Member.join('a')).fetch()).toEqual(expected);
+});
+
 test('a group begins at the end by default, but at the start of partitions that are added later (FAULT-201)', async () => {
   await start({ 'share.auto.offset.reset': 'latest' });
   await produce(['old']);

@@ -1,5 +1,14 @@
 import type { Admin, ConfigDescription } from '@ottla/admin';
-import { backoffMs, chanceOf, messageOf, queueOptionPair, queueOptions, queueOptionText, retry } from '@ottla/base';
+import {
+  backoffMs,
+  chanceOf,
+  counted,
+  messageOf,
+  queueOptionPair,
+  queueOptions,
+  queueOptionText,
+  retry,
+} from '@ottla/base';
 import {
   type ClientPlatform,
   ClosedError,
@@ -295,6 +304,7 @@ export class SetUp {
       });
       if (described === undefined) return { retentionMs: await this.#retentionForWriters(), isNew: false };
       const keeping = keepingOf(described);
+      if (hasDefaultRetention(described) && keeping.retentionMs !== Infinity) await this.#checkNoneExpired();
       const isKept = await this.#replaceDefaultRetention(topic, described, { [keepConfig]: 'true' });
       return { ...keeping, retentionMs: isKept ? Infinity : keeping.retentionMs, isNew: false };
     } catch (error) {
@@ -303,6 +313,27 @@ export class SetUp {
     const configs = { [keepConfig]: 'true' };
     await admin.createTopics([{ name: topic, configs, ...(partitions === undefined ? {} : { partitions }) }]);
     return { retentionMs: Infinity, isNew: true };
+  }
+
+  /**
+   * A plain producer may have added jobs long before any program opened the queue. Until then, its topic had the default retention. A queue
+   * with its own group reads a topic of events, whose old records are no jobs.
+   */
+  async #checkNoneExpired(): Promise<void> {
+    const { admin, topic, group } = this.#parts;
+    if (group !== topic) return;
+    const [described] = await admin.describeTopics([topic]);
+    const deleted =
+      described?.partitions.reduce((sum, { logStartOffset }) => sum + Math.max(0, logStartOffset), 0) ?? 0;
+    if (deleted === 0) return;
+    const exists = await admin.queues.describeTopic(group, topic).then(
+      () => true,
+      (error: unknown) => !hasError(error, 'GROUP_ID_NOT_FOUND'),
+    );
+    if (exists) return;
+    throw new InvalidOptionError(
+      `topic ${topic} has deleted ${counted(deleted, 'record')} before it became a queue, so no worker can run them. Add those jobs again if you need them. To continue with the remaining ones, run "ottla config set topic ${topic} ${keepConfig}=true"`,
+    );
   }
 
   /** NaN if the cluster does not tell it, as an earlier release does not. */
@@ -323,11 +354,7 @@ export class SetUp {
     values: Readonly<Record<string, string>>,
   ): Promise<boolean> {
     const { admin, platform } = this.#parts;
-    // `retention.bytes=-1` asks for no limit, so it does not choose the seven days of `retention.ms`.
-    const isChosen = configs
-      .filter(({ name, value }) => name !== 'retention.bytes' || value !== '-1')
-      .some((one) => retentionConfigs.includes(one.name) && one.source !== 'default');
-    if (isChosen || keepingOf(configs).isCompacted === true) return false;
+    if (!hasDefaultRetention(configs)) return false;
     const changes = Object.entries(values).map(([name, value]) => ({ name, operation: 'set' as const, value }));
     const config = changes.map(({ name, value }) => `${name}=${value}`).join(' ');
     try {
@@ -444,6 +471,14 @@ function changeText(config: string, from: string, to: string): string {
 
 function isRetriable(error: unknown): boolean {
   return hasError(error, 'TOPIC_ALREADY_EXISTS') || (error instanceof OttlaClientError && error.retriable);
+}
+
+/** Whether nobody has chosen what the topic deletes. `retention.bytes=-1` asks for no limit, so it does not choose the seven days of `retention.ms`. */
+function hasDefaultRetention(configs: readonly ConfigDescription[]): boolean {
+  const isChosen = configs
+    .filter(({ name, value }) => name !== 'retention.bytes' || value !== '-1')
+    .some((one) => retentionConfigs.includes(one.name) && one.source !== 'default');
+  return !isChosen && keepingOf(configs).isCompacted !== true;
 }
 
 function keepingOf(configs: readonly ConfigDescription[]): Keeping {

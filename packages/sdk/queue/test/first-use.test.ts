@@ -1,7 +1,19 @@
 /** Start-up code calls the methods of a queue in any order, so each must work before the queue exists. */
+import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
 import { Queue } from '../src/index.ts';
-import { admin, advance, collect, queueOf, settle, start, stop } from './virtual-queues.ts';
+import {
+  admin,
+  advance,
+  collect,
+  connection,
+  kept,
+  queueOf,
+  setConfig,
+  settle,
+  start,
+  stop,
+} from './virtual-queues.ts';
 
 afterEach(stop);
 
@@ -77,4 +89,18 @@ test('delete keeps a topic that was never used as a queue', async () => {
   await expect(settle(queueOf({}, 'orders').delete())).rejects.toThrow('there is no queue');
 
   expect(await settle(admin.describeTopics(['orders']))).toHaveLength(1);
+});
+
+test('a queue refuses a topic that has deleted jobs before it was opened, until its advice is followed', async () => {
+  await start();
+  const producer = kept(new Producer(connection()));
+  await settle(producer.sendMany(['"gone"', '"waiting"'].map((value) => ({ topic: 'jobs', value }))));
+  await settle(admin.deleteRecords({ topic: 'jobs', partition: 0 }, 1));
+
+  await expect(settle(queueOf().add('new'))).rejects.toThrow(/deleted 1 record.*jobs retention.keep.unfinished=true/);
+  await setConfig('jobs', 'retention.keep.unfinished', 'true');
+  const seen = collect(queueOf());
+  await advance(5000);
+
+  expect(seen).toEqual(['waiting#1']);
 });

@@ -2,12 +2,14 @@ import type { SettingDeclaration, SettingValueOf } from '@ottla/base';
 import type { ShareTimes } from '@ottla/coordinators';
 import {
   ConfigResourceType,
+  ConfigSource,
   configOf,
   shareConfigs as configs,
   effectiveGroupConfig,
   hasCapability,
   type MetadataAccess,
   type NodeDefaults,
+  type ResourceConfig,
   shareStartOf,
 } from '@ottla/metadata-core';
 import type { IsolationLevel } from '@ottla/partitions';
@@ -16,8 +18,8 @@ import { lockGrace } from '../limits.ts';
 
 /** The configs of a share group in effect. */
 export interface ShareRules extends QueueRules, ShareTimes {
-  /** A number: so many milliseconds ago. */
-  readonly start: 'earliest' | 'latest' | number;
+  /** A number: so many milliseconds ago. Undefined if the group has chosen nothing. */
+  readonly start: 'earliest' | 'latest' | number | undefined;
   readonly isolation: IsolationLevel;
   readonly allowsRenewal: boolean;
   /** Empty: none. */
@@ -36,7 +38,7 @@ export function shareRulesOf(
 ): ShareRules {
   const own = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
   const known = resolved.get(defaults) ?? new WeakMap<object, ShareRules>();
-  let rules = known.get(own) ?? resolve((declaration) => effectiveGroupConfig(own, defaults, declaration).value);
+  let rules = known.get(own) ?? resolve(own, defaults);
   // Options of jobs change the stored pages, which a node of an earlier version could not read.
   const readsOptions = rules.readsDelays && hasCapability(metadata.image(), 'jobOptions');
   const hasAttempts = hasCapability(metadata.image(), 'jobAttempts');
@@ -58,9 +60,10 @@ export function shareRulesOf(
   return rules;
 }
 
-function resolve(
-  value: <Declaration extends SettingDeclaration>(of: Declaration) => SettingValueOf<Declaration>,
-): ShareRules {
+function resolve(own: ResourceConfig, defaults: NodeDefaults): ShareRules {
+  const value = <Declaration extends SettingDeclaration>(of: Declaration): SettingValueOf<Declaration> =>
+    effectiveGroupConfig(own, defaults, of).value;
+  const hasStart = effectiveGroupConfig(own, defaults, configs.start).source !== ConfigSource.default;
   return {
     sessionTimeoutMs: value(configs.sessionTimeoutMs),
     heartbeatMs: value(configs.heartbeatMs),
@@ -96,7 +99,7 @@ function resolve(
     hasDeadLetters: value(configs.deadLetterTopic) !== '',
     deadMs: value(configs.redriveMs),
     deadMax: value(configs.deadMax),
-    start: shareStartOf(value(configs.start)) ?? 'latest',
+    start: hasStart ? shareStartOf(value(configs.start)) : undefined,
     isolation: value(configs.isolation) === 'read_committed' ? 'readCommitted' : 'readUncommitted',
     allowsRenewal: value(configs.allowsRenewal),
     deadLetterTopic: value(configs.deadLetterTopic),

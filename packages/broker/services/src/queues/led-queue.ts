@@ -26,6 +26,7 @@ import { momentOf } from './context.ts';
 import { writeDeadLetters } from './dead-letters.ts';
 import { QueueReport, type ReportHost } from './queue-report.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
+import { defaultStart } from './queue-topics.ts';
 import { QueueWaiters } from './queue-waiters.ts';
 import { requestPermits } from './rate-permits.ts';
 import { scanLog } from './scan-log.ts';
@@ -249,7 +250,7 @@ export class LedQueue implements ReadWaiter {
   async #firstOffset({ progress: { nextOffset }, writtenEpoch, beginsAtStart }: LoadedState): Promise<number> {
     const { log, records } = this.partition;
     if (nextOffset < 0) {
-      const { start } = this.rules;
+      const { start = defaultStart(this.#host, this.address.groupId, this.partition.topicName) } = this.rules;
       if (beginsAtStart || start === 'earliest') return records.startOffset;
       const end = this.readEnd;
       if (start === 'latest') return end;

@@ -30,6 +30,14 @@ export function waitsForFirstGroup({ metadata, defaults }: Configs, topic: strin
   return topicConfigValue(metadata.image(), topic, defaults, topicConfigDeclarations.retentionKeepUnfinished);
 }
 
+/**
+ * Where a group begins that has no `share.auto.offset.reset`. Kafka's default is the end, but the records of a queue are jobs that wait
+ * for a worker. A queue's topic keeps unfinished jobs, and its first group has the name of the topic.
+ */
+export function defaultStart({ metadata, defaults }: Configs, groupId: string, topic: string): 'earliest' | 'latest' {
+  return groupId === topic || keepsUnfinished(metadata.image(), topic, defaults) ? 'earliest' : 'latest';
+}
+
 /** The age at which the topic deletes an unfinished job; undefined if it does not. It is read for each worker after each change of the metadata. */
 export function jobRetentionMs(context: Configs, topic: string): number | undefined {
   return keepsUnfinished(context.metadata.image(), topic, context.defaults) ? undefined : retentionMsOf(context, topic);

@@ -100,7 +100,7 @@ export const shareConfigs: typeof shareNodeConfigs &
   start: text(
     'share.auto.offset.reset',
     'latest',
-    'Where a share group starts in a topic that it has not read before: "latest", "earliest", or a time in the past, such as "by_duration:PT1H" for one hour ago.',
+    'Where a share group starts in a topic that it has not read before: "latest", "earliest", or a time in the past, such as "by_duration:PT1H" for one hour ago. Without this config, a group starts at "earliest" in a queue: a topic that keeps unfinished jobs, or that has the name of the group.',
   ),
   isolation: word(
     'share.isolation.level',
