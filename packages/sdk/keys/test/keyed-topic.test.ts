@@ -274,6 +274,15 @@ test('a new topic keeps its records unless it has a retention, and the doctor na
   expect(await findings()).toMatch(new RegExp(`${topic}[^"]*default retention`));
 });
 
+test('a topic that gets its index later keeps its records too', async () => {
+  await settle(admin.createTopics([{ name: 'indexed-later' }]));
+  const change = { name: 'key.index.enable', operation: 'set', value: 'true' } as const;
+
+  await settle(admin.alterConfigs({ type: 'topic', name: 'indexed-later' }, [change]));
+
+  expect((await settle(admin.describeTopics(['indexed-later'])))[0]?.configs.get('retention.ms')).toBe('-1');
+});
+
 test('a reader from the beginning learns that the history may be cut', async () => {
   const told: unknown[] = [];
   await settle((await created()).append('k', records('a', 'b'), { expected: null }));

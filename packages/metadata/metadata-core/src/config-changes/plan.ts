@@ -15,7 +15,7 @@ import { batchValidationProblem } from '../configs/batch-validation-config.ts';
 import { configConflict, configValueProblem, declarationsFor } from '../configs/check-config.ts';
 import { groupConfigConflict, groupNameProblem } from '../configs/check-group-config.ts';
 import { storageConfigProblem } from '../configs/check-storage.ts';
-import { keyIndexConfigProblem } from '../configs/key-index-config.ts';
+import { isKeyIndexed, keyIndexConfigProblem, withKeptHistories } from '../configs/key-index-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import { voterConfigProblem } from '../configs/voter-configs.ts';
@@ -117,7 +117,7 @@ function planResources<Item extends NamedResource>(
     if (refusal !== undefined) return { type, name, outcome: refusal };
     const named = knownResource(item);
     if (!named.ok) return { type, name, outcome: named.outcome };
-    const worked = work.apply(named.resource, item);
+    const worked = withIndexDefaults(work.apply(named.resource, item), configOf(image, named.resource));
     const conflict = worked.ok
       ? (configConflict(named.resource.type, worked.values) ??
         balancerConfigProblem(image, named.resource, worked.values) ??
@@ -138,6 +138,11 @@ function planResources<Item extends NamedResource>(
     return { type, name, outcome: success };
   });
   return { records: [...records, ...eligibilityRecords(image, records, work.context)], reply: { resources } };
+}
+
+/** A topic that gets its index by key now keeps its histories, as one does that is created with it. */
+function withIndexDefaults(worked: Worked, before: ResourceConfig): Worked {
+  return worked.ok && !isKeyIndexed(before) ? { ok: true, values: new Map(withKeptHistories(worked.values)) } : worked;
 }
 
 function growthBytes(image: MetadataImage, resource: ConfigResource, values: Values): number {

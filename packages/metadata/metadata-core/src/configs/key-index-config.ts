@@ -8,18 +8,23 @@ export const keyIndexEnable: BooleanSetting = {
   kind: 'boolean',
   name: 'key.index.enable',
   documentation:
-    "Whether the brokers index the topic's records by key, which lets clients read a single key and append conditionally. You cannot add partitions to such a topic. When you create it, retention.ms and retention.bytes each default to -1.",
+    "Whether the brokers index the topic's records by key, which lets clients read a single key and append conditionally. You cannot add partitions to such a topic. When you turn the index on, retention.ms and retention.bytes each default to -1.",
   default: false,
   applies: 'dynamic',
 };
 
-/** The configs of a new topic. A history that has lost its first records adds up to a wrong state, so a topic with an index keeps them. */
-export function withKeptHistories(configs: ReadonlyMap<string, string | null>): ReadonlyMap<string, string | null> {
+export function isKeyIndexed(configs: ReadonlyMap<string, string | null>): boolean {
+  return configs.get(keyIndexEnable.name)?.trim().toLowerCase() === 'true';
+}
+
+/** The configs of a topic that may get an index. A history that has lost its first records adds up to a wrong state, so such a topic keeps them. */
+export function withKeptHistories<Value extends string | null>(
+  configs: ReadonlyMap<string, Value>,
+): ReadonlyMap<string, Value | string> {
+  if (!isKeyIndexed(configs)) return configs;
   const limits = ['retention.ms', 'retention.bytes'];
-  const isIndexed = configs.get(keyIndexEnable.name)?.trim().toLowerCase() === 'true';
-  if (!isIndexed) return configs;
   const unset = limits.filter((name) => !configs.has(name));
-  return new Map([...configs, ...unset.map((name) => [name, '-1'] as const)]);
+  return new Map<string, Value | string>([...configs, ...unset.map((name) => [name, '-1'] as const)]);
 }
 
 /** The reason to refuse the config while a node of an older version could lead the topic or add partitions, or undefined. */
@@ -32,8 +37,7 @@ export function keyIndexConfigProblem(
 
 /** The reason why a topic with an index can get no more partitions; undefined for other topics. */
 export function keyIndexGrowthProblem(image: MetadataImage, name: string): ProtocolOutcome | undefined {
-  const value = configOf(image, { type: ConfigResourceType.topic, name }).get(keyIndexEnable.name);
-  if (value?.trim().toLowerCase() !== 'true') return undefined;
+  if (!isKeyIndexed(configOf(image, { type: ConfigResourceType.topic, name }))) return undefined;
   return outcome(
     ErrorCode.INVALID_PARTITIONS,
     `The topic ${name} has an index by key, so it can get no more partitions: producers would continue a key in another partition than its history. Copy it into a larger topic, or set key.index.enable=false if nobody reads it by key.`,
