@@ -113,11 +113,13 @@ async function exportTopics(admin: Admin, queues: readonly QueueState[], include
       .filter(includes)
       .sort(),
   );
-  return mapValues(topics, ({ configs, ...size }, name) => {
+  return mapValues(topics, ({ partitions, replicationFactor, hasDefaultFactor, configs }, name) => {
     const defaults = {
       ...(queues.some(({ topic }) => topic === name) && queueTopicConfigs),
       ...(queues.some(({ deadLetterTopic }) => deadLetterTopic === name) && deadLetterTopicConfigs),
     };
+    // The factor 1 of a developer's node must not give the topic a single replica in production.
+    const size = hasDefaultFactor === true ? { partitions } : { partitions, replicationFactor };
     return { ...size, ...configsEntry('topic', configs, defaults) };
   });
 }

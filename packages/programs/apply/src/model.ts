@@ -123,6 +123,8 @@ export interface ClusterState {
 export interface TopicState {
   readonly partitions: number;
   readonly replicationFactor: number;
+  /** Whether the factor follows the size of the cluster, because nobody has chosen it. */
+  readonly hasDefaultFactor?: boolean;
   readonly configs: Values;
 }
 

@@ -68,6 +68,7 @@ export async function readTopics(admin: Admin, names: readonly string[]): Promis
     ];
     // The description has configs too, but omits them without an error if the user may not see them.
     const configs = await ownConfigs(admin, 'topic', name);
-    return { partitions: topic.partitions.length, replicationFactor: Math.min(...replicas), configs };
+    const hasDefaultFactor = topic.replicationSource === 'default';
+    return { partitions: topic.partitions.length, replicationFactor: Math.min(...replicas), hasDefaultFactor, configs };
   });
 }

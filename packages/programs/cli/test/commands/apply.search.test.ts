@@ -204,3 +204,11 @@ acls: [{ principal: team, topic: lent., prefix: true, operations: all }]`);
   expect(out.match(/^delete .*/gm)).toEqual(['delete topic lent.old']);
   expect(out).toMatch(/lent.plain .* whose group you may not describe/);
 });
+
+it('an export has a replication factor only if somebody has chosen it', async () => {
+  await apply('topics:\n  f.default: { partitions: 1 }\n  f.chosen: { partitions: 1, replicationFactor: 1 }');
+
+  const { topics } = JSON.parse((await run('export', '--prefix', 'f.', '--json')).out) as { topics: object };
+
+  expect(topics).toEqual({ 'f.default': { partitions: 1 }, 'f.chosen': { partitions: 1, replicationFactor: 1 } });
+});
