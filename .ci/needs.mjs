@@ -74,6 +74,7 @@ const needs = {
   registry: { debian: ['docker-registry'] },
   pip: { debian: ['python3-pip'] },
   helm: program('helm', 'kubernetes-helm'),
+  'node-22': nodeLine(22),
   'node-24': nodeLine(24),
   'node-26': nodeLine(26),
   image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },

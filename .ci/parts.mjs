@@ -79,8 +79,8 @@ function onKubernetes(name) {
   return { ...one, command: `node --import tsx test-e2e/deploy/kubernetes/cluster/main.ts env ${one.command}` };
 }
 
-/** The line of the image, and the newest one. */
-const nodeLines = [24, 26];
+/** The line of the image, and the other maintained ones. */
+const nodeLines = [24, 22, 26];
 
 /** The run has built everything before its first part. */
 const vitest = 'node_modules/.bin/vitest run --mode built';
@@ -134,6 +134,7 @@ const logCrashTests = ['crash', 'compaction-crash', 'journal-crash', 'kill-then-
 /** The short tier must end within 20 minutes on two slow cores, from a fresh clone. Everything else belongs to the full tier. */
 export const shortParts = [
   excerpt(part('test', 'npm test', { needs: testNeeds, uses: wholeMachine })),
+  excerpt(part('test-24', 'node --version; npm test', { needs: `node-24 ${testNeeds}`, uses: wholeMachine })),
   part('lint', 'nice npm run -s lint', { uses: computing }),
   part('typecheck', 'nice npm run -s typecheck', { uses: computing }),
   part('api', 'nice node scripts/api-report.mjs --check', { uses: computing }),

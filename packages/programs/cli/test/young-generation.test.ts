@@ -28,5 +28,8 @@ test('a small young generation grows to 8 MiB under load, and no further', async
 
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--eval', program]);
 
-  expect(JSON.parse(stdout)).toEqual({ first: 1, largest: 8 });
+  const { first, largest } = JSON.parse(stdout) as Record<'first' | 'largest', number>;
+  // V8 chooses the size before the program's first line runs: 1 MiB in Node 20, and 2 MiB in Node 24.16.
+  expect(first).toBeLessThanOrEqual(2);
+  expect(largest).toBe(8);
 });

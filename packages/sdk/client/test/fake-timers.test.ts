@@ -44,6 +44,10 @@ test('with real time, each call rejects and names the fake timers', async () => 
     client.coordination(),
   ]);
   await used.send({ topic: 'orders', value: '1' });
+  // A stop that needs no timer succeeds. This one gives a handler that never ends its time to finish.
+  const endless = await client.queue('endless');
+  await endless.add(1);
+  await new Promise((started) => endless.work(() => new Promise(() => started(undefined))));
   vi.useFakeTimers();
   consumer.subscribe(['orders']);
 
