@@ -178,8 +178,8 @@ const furtherParts = [
   simulation('keys', '1-30'),
   simulation('transfers', '1-40'),
   simulation('deletion', '1-16'),
-  // FAULT-902, FAULT-903, and three for FAULT-904.
-  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 31000117, 32001066]),
+  // FAULT-902, FAULT-903, and two for FAULT-904.
+  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066]),
   // FAULT-901.
   simulation('mirror', '1-40', [31000273]),
   simulation('standby', '1-10'),

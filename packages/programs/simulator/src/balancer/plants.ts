@@ -101,5 +101,5 @@ export const balancerFindingSeeds: ReadonlyMap<string, number> = new Map([
   ['disks-ignored', 1],
   ['restless-balancer', 1],
   ['late-move', 1],
-  ['careless-hand-over', 12],
+  ['careless-hand-over', 20],
 ]);

@@ -55,12 +55,18 @@ export const staleHighWatermarkJoins: ClusterPlant = {
     mayJoin: (leader, state, follower) => replicationRules.mayJoin(leader, withoutEpochStart(state), follower),
     nextIsr: (leader, state, check) => replicationRules.nextIsr(leader, withoutEpochStart(state), check),
   }),
-  // Slow followers remain in the ISR, and only the fault itself changes leaders.
+  // Slow followers remain in the ISR, and only the fault itself changes leaders. One fault mostly ends before the next begins. Large
+  // records in small segments keep the replica behind until the larger ISR is committed.
   swarm: {
     ...quickChanges,
     faults: ['late-successor'],
-    faultEveryMs: 2500,
-    safetyMs: 15_000,
+    faultEveryMs: 6000,
+    safetyMs: 20_000,
+    segmentBytes: 16_384,
+    valueBytesMax: 2000,
+    journalBytes: 0,
+    wireMs: [1, 3],
+    syncMs: [5, 20],
     partitions: 1,
     replicaAdministrators: 0,
     replicaLagMs: 30_000,
