@@ -144,16 +144,22 @@ test('SCRAM accepts the doubled client nonce of older versions of librdkafka', a
   expect(await (await connect()).scram(256, 'alice', 'pässword', changes)).toMatchObject(accepted);
 });
 
-test.each<[string, (client: SaslClient, actsAs: string) => Promise<unknown>]>([
-  ['PLAIN', (client, actsAs) => client.plain('alice', 'pässword', actsAs)],
-  ['SCRAM', (client, actsAs) => client.scram(256, 'alice', 'pässword', { header: `n,a=${actsAs},` })],
-  ['OAUTHBEARER', (client, actsAs) => client.bearer(tokenOf('alice', 60_000), `n,a=${actsAs},`)],
-])('FAULT-147 with %s, a user can act only as itself', async (_, logIn) => {
+test.each<[string, string, (client: SaslClient, actsAs: string) => Promise<unknown>]>([
+  ['PLAIN', 'alice', (client, actsAs) => client.plain('alice', 'pässword', actsAs)],
+  ['SCRAM', 'alice', (client, actsAs) => client.scram(256, 'alice', 'pässword', { header: `n,a=${actsAs},` })],
+  ['OAUTHBEARER', 'service', (client, actsAs) => client.bearer(tokenOf('service', 60_000), `n,a=${actsAs},`)],
+])('FAULT-147 with %s, a user can act only as itself', async (_, user, logIn) => {
   const other = await connect();
 
-  expect(await logIn(await connect(), 'alice')).toMatchObject(accepted);
+  expect(await logIn(await connect(), user)).toMatchObject(accepted);
   expect(await logIn(other, 'admin')).toMatchObject({ ...failed, errorMessage: expect.stringMatching(/cannot act/) });
   expect(await other.isServed()).toBe(false);
+});
+
+test.each(['alice', 'ANONYMOUS'])('a token cannot name the local user %s', async (name) => {
+  const response = await (await connect()).bearer(tokenOf(name, 60_000));
+
+  expect(response).toMatchObject({ ...failed, errorMessage: expect.stringContaining('names a local user') });
 });
 
 test('FAULT-153 every version of every other API closes a connection without a login, before its body is read', async () => {
