@@ -29,4 +29,3 @@ acls:
   # The workers of Connect, with `--group etl`
   - { principal: etl, topic: [shop.public.sales, shop.report], operations: [all] }
   - { principal: etl, topic: etl-, group: etl-, transactionalId: etl-, key: /connect/etl/, prefix: true, operations: [all] }
-  - { principal: etl, key: /connect-keys/etl, operations: [all] }

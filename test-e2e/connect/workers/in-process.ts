@@ -14,6 +14,8 @@ import { runToEnd } from '../../support/processes.ts';
 import { sleep, until } from '../../support/wait.ts';
 import { laneLengths, linesOf, type Place, pluginFile, readAll, text, waitMs } from './common.ts';
 
+const secretKey = 'the key of the workers in these tests';
+
 const loadPlugins = async (): Promise<Plugin[]> => (await import(pathToFileURL(pluginFile).href)).plugins;
 
 /** C11, C12 and U9. */
@@ -22,6 +24,7 @@ export async function outageAndSecrets(place: Place): Promise<void> {
   const worker = await startWorker({
     ...{ client: { bootstrapServers: place.grpc }, group: 'secrets', port: 0, plugins: await loadPlugins() },
     ...{ directories: [place.folder], variables: { CONNECT_PASSWORD: 'marker-of-variable' } },
+    secretKey,
     logger: createConnectLogger({ level: 'debug', destination: { write: (line) => void seen.push(line) } }),
   });
   const rest = async (method: string, path: string, body?: unknown): Promise<RestResponse> => {
@@ -116,7 +119,6 @@ export async function logins(): Promise<void> {
   await admin.users.create('worker', 'worker-password');
   const resources = [
     ['key', '/connect/connect/'],
-    ['key', '/connect-keys/connect'],
     ['topic', 'connect-'],
     ['group', 'connect-'],
     ['transactionalId', 'connect-'],
@@ -134,7 +136,7 @@ export async function logins(): Promise<void> {
   const own = { ...client, sasl: { username: 'worker', password: 'worker-password' } };
   const log: string[] = [];
   const logger = createConnectLogger({ level: 'warn', destination: { write: (line) => void log.push(line) } });
-  const worker = await startWorker({ client: own, port: 0, plugins, logger });
+  const worker = await startWorker({ client: own, port: 0, plugins, logger, secretKey });
   const pem = readFileSync(join(cluster.security!.directory, 'node-1.pem'));
   const encrypted = await startWorker({ client: own, port: 0, plugins, https: { cert: pem, key: pem } });
   try {

@@ -39,9 +39,18 @@ export async function storedSecrets({ grpc }: Place): Promise<void> {
   const [first, second] = ['1'.repeat(32), '2'.repeat(32)];
   try {
     await withWorker(undefined, async (worker) => {
+      match((await rest(worker, 'PUT', '/config', config)).body.message, /pin and url.*--secret-key-file/);
+    });
+    await withWorker(second, async (worker) => {
       strictEqual((await rest(worker, 'PUT', '/config', config)).status, 201);
       await untilTask(worker, /RUNNING/);
     });
+    // Up to 0.10.0, workers without a key have stored one in the cluster.
+    await keys.set('/connect-keys/sealed', second);
+    for await (const key of keys.list('/connect/'))
+      if (textOf(key).includes('"by":"workers"'))
+        await keys.set(key.path, textOf(key).replace('"by":"workers"', '"by":"cluster"'));
+    await withWorker(undefined, (worker) => untilTask(worker, /RUNNING/));
     // A config that is applied again moves from the cluster's key to that of the workers.
     await withWorker(first, async (worker) => {
       await untilTask(worker, /RUNNING/);
@@ -51,7 +60,7 @@ export async function storedSecrets({ grpc }: Place): Promise<void> {
     await withWorker(first, (worker) => untilTask(worker, /RUNNING/));
     await withWorker(undefined, async (worker) => {
       await untilTask(worker, /FAILED.*--secret-key-file/);
-      strictEqual((await rest(worker, 'PUT', '/config', config)).status, 409);
+      strictEqual((await rest(worker, 'PUT', '/config', config)).status, 400);
     });
     await withWorker(second, async (worker) => {
       await untilTask(worker, /FAILED.*--secret-key-file/);

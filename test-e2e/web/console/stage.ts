@@ -81,7 +81,12 @@ export async function startStage(hasLogins: boolean, directory: string): Promise
       return { put: () => undefined };
     },
   });
-  const worker = await startWorker({ client, port, plugins: [probe] });
+  const worker = await startWorker({
+    client,
+    port,
+    plugins: [probe],
+    secretKey: 'the key of the worker in these tests',
+  });
   const httpPort = cluster.nodes[0]!.ports.http;
   const proxy = await startProxy(httpPort);
   const [admin, producer] = [new Admin(client), new Producer(client)];

@@ -1,6 +1,6 @@
 /**
- * Encrypts the secret settings of a source for the metadata. The key is the node setting `mirror.secret.key`. Without it, a random key is
- * stored with the link. That keeps secrets out of dumps and searches of the files, but not from a reader who has the whole metadata.
+ * Encrypts the secret settings of a source for the metadata. The key is the node setting `mirror.secret.key`. Without it, a login to another
+ * system is refused, because a copy of the disk would reveal it.
  */
 import { randomHex } from '@ottla/base';
 import { type ConnectionSettings, connectionSettings, knownNames, type SourceConfig, secretNames } from './config.ts';
@@ -20,11 +20,17 @@ export interface StoredSource {
 const format = '1';
 const vectorBytes = 12;
 
-/** Checks the settings and encrypts the secret ones. `notes` are sentences for the user. Throws `invalidConfig`. */
+/**
+ * Checks the settings and encrypts the secret ones. `notes` are sentences for the user. Throws `invalidConfig`.
+ *
+ * `ownSecret` names a setting that opens only data of this cluster, as the secret of a standby's pair does. If it is the only secret and the
+ * nodes have no key, a random key is stored with it. That keeps it out of dumps and searches of the files.
+ */
 export function sealSource(
   ports: Pick<SourcePorts, 'security' | 'randomness'>,
   linkName: string,
   config: SourceConfig,
+  ownSecret?: string,
 ): { stored: StoredSource; notes: string[] } {
   const { security, randomness } = ports;
   const notes = notesOn(config, checked(security, config));
@@ -33,11 +39,13 @@ export function sealSource(
   const secrets = known.filter(isSecret);
   if (secrets.length === 0) return { stored: { settings, sealed: '' }, notes };
 
-  const storedKey = security.secretKey === undefined ? randomHex(randomness) : '';
-  if (storedKey !== '')
-    notes.push(
-      'The key that encrypts the login to the source is stored in the metadata too. To keep it out of data directories and backups, set mirror.secret.key on all nodes, and then give the mirror its login again.',
+  const foreign = secrets.map(([name]) => name).filter((name) => name !== ownSecret);
+  if (security.secretKey === undefined && foreign.length > 0)
+    throw new SourceError(
+      'invalidConfig',
+      `The cluster has no key to encrypt ${foreign.join(' and ')}, so anyone with a data directory or a backup could read it. Create a key with \`openssl rand -hex 32\`, restart all nodes with it as mirror.secret.key or OTTLA_MIRROR_SECRET_KEY, and try again.`,
     );
+  const storedKey = security.secretKey === undefined ? randomHex(randomness) : '';
   const vector = Buffer.alloc(vectorBytes);
   randomness.fill(vector);
   const key = keyOf(security, security.secretKey ?? storedKey, linkName);

@@ -47,11 +47,19 @@ test('secrets open only with the key of the nodes, and only in their own link', 
   expect(() => openSource(portsOf('one key'), 'other', stored)).toThrow('cannot decrypt');
 });
 
-test('without a key of the nodes the user is told, and the link still opens after they get one', () => {
-  const { stored, notes } = sealSource(portsOf(), 'old', config);
+test('without a key of the nodes a login is refused, and settings without secrets are not', () => {
+  const open = { 'bootstrap.servers': 'kafka:9092' };
 
-  expect(notes).toEqual([expect.stringContaining('set mirror.secret.key')]);
-  expect(openSource(portsOf('later key'), 'old', stored)).toEqual(config);
+  expect(() => sealSource(portsOf(), 'old', config)).toThrow(/sasl.jaas.config.*mirror.secret.key/);
+  expect(sealSource(portsOf(), 'old', open).stored).toEqual({ settings: open, sealed: '' });
+});
+
+test('a secret that was stored with its own key still opens after the nodes get one', () => {
+  const { 'schema.registry.url': _url, ...login } = config;
+
+  const { stored } = sealSource(portsOf(), 'old', login, 'sasl.jaas.config');
+
+  expect(openSource(portsOf('later key'), 'old', stored)).toEqual(login);
 });
 
 test('an unknown setting is named, and its value is not stored', () => {

@@ -41,7 +41,7 @@ export function otherSiteOf(
       `A pair needs the id of the other cluster, and a secret of at least ${secretCharsMin} letters and digits.`,
     );
   const config = { ...Object.fromEntries(connection.map(({ name, value }) => [name, value])), [secretSetting]: secret };
-  const { stored } = sealSource(context, linkName, config);
+  const { stored } = sealSource(context, linkName, config, secretSetting);
   const addresses = connectionSettings(config).bootstrap.map(({ host, port }) => hostAndPort(host, port));
   return { clusterId: otherClusterId, addresses: addresses.join(), connection: JSON.stringify(stored) };
 }

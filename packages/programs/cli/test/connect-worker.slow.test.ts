@@ -40,7 +40,14 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-const optionsOf = (group: string) => ({ client: { bootstrapServers: cluster.grpcBootstrap }, group, plugins, port: 0 });
+const secretKey = 'the key of the workers in these tests';
+const optionsOf = (group: string) => ({
+  client: { bootstrapServers: cluster.grpcBootstrap },
+  group,
+  plugins,
+  port: 0,
+  secretKey,
+});
 
 async function rest({ url }: Worker, method: string, path: string, body?: object) {
   const response = await fetch(url + path, {

@@ -296,7 +296,7 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
     'connection.failed.authentication.delay.ms': 0,
   };
   const source = new Site(await clusterOf({ settings }), { username: 'admin', password: 'password-of-admin' });
-  const target = new Site(await clusterOf({ logger }));
+  const target = new Site(await clusterOf({ logger, settings: { 'mirror.secret.key': 'k'.repeat(32) } }));
   const atSource = (line: string) => source.ok(`${line} --sasl-username admin --sasl-password-file ${passwordFile}`);
   const withPassword = async (line: string, password: string): Promise<Ended> => {
     const properties = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.username=mirror\nsasl.password=${password}\nbasic.auth.user.info=mirror:${password}`;
@@ -326,10 +326,7 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   expect((await target.run(`mirror update old --from ${source.cluster.kafkaBootstrap}`)).err).toContain(
     'add --from-config',
   );
-  expect(await withPassword('mirror update old', 'canary-second')).toMatchObject({
-    code: 0,
-    out: expect.stringContaining('mirror.secret.key'),
-  });
+  expect(await withPassword('mirror update old', 'canary-second')).toMatchObject({ code: 0 });
   expect(await target.ok('mirror status')).not.toContain('shop');
   await atSource('acl revoke shop --all');
 

@@ -1,7 +1,8 @@
 /**
- * Encrypts the literal secrets of stored configs. The key comes from the operator. Without one, the first worker that needs a key stores a
- * random one in the cluster, outside the group's prefix, so that a right on that prefix gives no secret.
+ * Encrypts the literal secrets of stored configs with the operator's key. Workers up to 0.10.0 without that key have stored a random one in
+ * the cluster, and such secrets still open.
  */
+import { assert } from '@ottla/base';
 import { OttlaClientError } from '@ottla/client-core';
 import { ConnectConfigError, type RawConfig } from '@ottla/connect';
 import { type Coordination, textOf } from '@ottla/coordination';
@@ -31,12 +32,17 @@ export class Vault {
       );
   }
 
+  get hasKey(): boolean {
+    return this.#own !== undefined;
+  }
+
+  /** Only with `hasKey`. */
   async seal(name: string, secrets: RawConfig): Promise<Sealed> {
+    assert(this.#own !== undefined, 'secrets are stored only with a key of the workers');
     const iv = crypto.getRandomValues(new Uint8Array(vectorBytes));
-    const key = await keyOf(this.#own ?? (await this.#shared()));
+    const key = await keyOf(this.#own);
     const bytes = await crypto.subtle.encrypt(cipherOf(name, iv), key, Buffer.from(JSON.stringify(secrets)));
-    const text = Buffer.concat([iv, new Uint8Array(bytes)]).toString('base64');
-    return { by: this.#own === undefined ? 'cluster' : 'workers', text };
+    return { by: 'workers', text: Buffer.concat([iv, new Uint8Array(bytes)]).toString('base64') };
   }
 
   /** Undefined if this worker lacks the key that has encrypted them. */
@@ -62,15 +68,6 @@ export class Vault {
     throw new ConnectConfigError(`This worker cannot decrypt the secrets of ${name}. ${cause} the config again.`);
   }
 
-  async #shared(): Promise<string> {
-    for (;;) {
-      const stored = await this.#stored();
-      if (stored !== undefined) return stored;
-      const random = Buffer.from(crypto.getRandomValues(new Uint8Array(32))).toString('hex');
-      await this.#explained(this.#coordination.compareAndSet(this.#path, undefined, random));
-    }
-  }
-
   async #stored(): Promise<string | undefined> {
     const key = await this.#explained(this.#coordination.get(this.#path));
     return key && textOf(key);
@@ -82,7 +79,7 @@ export class Vault {
       if (!(cause instanceof OttlaClientError) || cause.kafkaError?.endsWith('AUTHORIZATION_FAILED') !== true)
         throw cause;
       throw new ConnectConfigError(
-        `For literal secrets, the worker's user needs read and write on the key ${this.#path}, or the worker --secret-key-file.`,
+        `An earlier version has stored the key of these secrets in the cluster, so the worker's user needs read on the key ${this.#path}.`,
         { cause },
       );
     });

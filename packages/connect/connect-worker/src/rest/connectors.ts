@@ -99,12 +99,12 @@ export class Connectors {
       }
       const config = masked(raw, this.#runtime.plugins);
       const hidden = Object.entries(raw).filter(([key, text]) => config[key] !== text);
-      const secrets = hidden.length === 0 ? undefined : await this.store.vault.seal(name, Object.fromEntries(hidden));
-      if (stored?.secrets?.by === 'workers' && secrets?.by === 'cluster')
+      if (hidden.length > 0 && !this.store.vault.hasKey)
         throw new HttpError(
-          409,
-          `The secrets of ${name} are encrypted with a --secret-key-file, which this worker lacks. Start it with that file, or delete the connector first.`,
+          400,
+          `The worker has no key to encrypt ${hidden.map(([key]) => key).join(' and ')}, so anyone with a node's disk or a backup could read it. Refer to the secret instead, as in \${env:CONNECT_PASSWORD}. Or create a key with "openssl rand -hex 32 > connect.key", and start all workers with --secret-key-file connect.key.`,
         );
+      const secrets = hidden.length === 0 ? undefined : await this.store.vault.seal(name, Object.fromEntries(hidden));
       if (stored !== undefined && !isChanged)
         return secrets?.by === stored.secrets?.by ? stored : { ...stored, config, secrets };
       const { taskCount, plugin } = pipeline;

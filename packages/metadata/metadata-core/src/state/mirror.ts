@@ -11,7 +11,7 @@ export interface LinkDefinition {
   readonly bytesPerSecond: number;
   /** Addresses, login and patterns. The package `mirror` defines the keys. No value is secret. */
   readonly settings: ReadonlyMap<string, string>;
-  /** Encrypted. They include their key unless the nodes have `mirror.secret.key`. */
+  /** Encrypted. Up to 0.10.0, they included their key unless the nodes had `mirror.secret.key`. */
   readonly secrets: Uint8Array;
 }
 

@@ -72,7 +72,7 @@ export function addConnectCommands(program: Command): void {
     .addOption(
       option(
         '--secret-key-file <file>',
-        'a file of random text, the same on all workers, used to encrypt the secrets in stored configurations (default: a key stored in the cluster)',
+        'a file of random text, the same on all workers, used to encrypt the secrets in stored configurations; without it, a configuration can only refer to secrets',
       ).argParser(pathOption('--secret-key-file')),
     )
     .option(

@@ -7,7 +7,7 @@ export const mirrorSettings: { readonly secretKey: StringSetting; readonly token
   secretKey: {
     name: 'mirror.secret.key',
     documentation:
-      'A random secret for encrypting the passwords and keys that mirrors use. Use the same value on all nodes. You can generate one with `openssl rand -hex 32`. If empty, a random key is stored with each mirror, so anyone who has a data directory or a backup can decrypt these credentials. A one-node primary that has lost its volume also verifies its standby with this key.',
+      'A random secret for encrypting the passwords and keys that mirrors use. Use the same value on all nodes. You can generate one with `openssl rand -hex 32`. A mirror that logs in to its source needs this key, and so does a standby with client certificates. A one-node primary that has lost its volume also verifies its standby with this key.',
     kind: 'string',
     default: '',
     charsMax: 4_096,

@@ -51,11 +51,11 @@ test('a node serves the series of the alerts about links, and they rise when the
   });
 });
 
-test('a new link warns if the key of its secrets is stored beside them', { timeout: 60_000 }, async () => {
+test('a link with secrets is refused if the nodes have no key for them', { timeout: 60_000 }, async () => {
   const source = { 'bootstrap.servers': (await startSite()).cluster.kafkaBootstrap, 'basic.auth.user.info': 'a:b' };
   const { admin } = await startSite();
 
-  expect(JSON.stringify(await admin.mirrors.create('old', { source }))).toContain('set mirror.secret.key');
+  await expect(admin.mirrors.create('old', { source })).rejects.toThrow('mirror.secret.key');
 });
 
 async function startSite() {
