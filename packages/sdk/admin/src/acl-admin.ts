@@ -76,7 +76,7 @@ export class AclAdmin {
 
   /** The ACLs that match the filter, grouped by resource. */
   list(filter: AclFilter = {}, options?: AbortOptions): Promise<readonly Acl[]> {
-    return this.#guard.run('list', options, async () => {
+    return this.#guard.read('list', options, async () => {
       const found: Acl[] = [];
       const request = { filter: wireAcl(filter), page: '' };
       do {
@@ -90,7 +90,7 @@ export class AclAdmin {
 
   /** Checks whether a user is allowed to perform an operation, and reports which rule decides. */
   check(question: AccessQuestion, options?: AbortOptions): Promise<AccessDecision> {
-    return this.#guard.run('check', options, async () => {
+    return this.#guard.read('check', options, async () => {
       const { groups = [], ...access } = objectArgument('an ACL', question, `an object with ${fields.join(', ')}`);
       const names = listArgument('groups', groups).map((name) => textOf('group', name).replace(/^Group:/, ''));
       const request = { ...wireAcl(access), groups: names };

@@ -198,7 +198,7 @@ export class Admin {
 
   /** Lists all topics that the caller may see, sorted by name. */
   listTopics(options: { readonly includeInternal?: boolean } & AbortOptions = {}): Promise<readonly TopicListing[]> {
-    return this.#guard.run({ method: 'listTopics', names: { includeInternal: true } }, options, (options) =>
+    return this.#guard.read({ method: 'listTopics', names: { includeInternal: true } }, options, (options) =>
       listTopics(this.#context, options.includeInternal ?? false),
     );
   }
@@ -212,7 +212,7 @@ export class Admin {
     names: readonly string[],
     options: { readonly sizes?: boolean } & AbortOptions = {},
   ): Promise<readonly TopicDescription[]> {
-    return this.#guard.run({ method: 'describeTopics', names: { sizes: true } }, options, (options) =>
+    return this.#guard.read({ method: 'describeTopics', names: { sizes: true } }, options, (options) =>
       describeTopics(this.#context, names, options.sizes ?? true),
     );
   }
@@ -230,7 +230,7 @@ export class Admin {
     names: readonly string[] = [],
     options?: AbortOptions,
   ): Promise<readonly ConfigDescription[]> {
-    return this.#guard.run('describeConfigs', options, () => describeConfigs(this.#context, resource, names));
+    return this.#guard.read('describeConfigs', options, () => describeConfigs(this.#context, resource, names));
   }
 
   /** Changes individual configs and keeps the others. Either all changes are made or none. */
@@ -246,7 +246,7 @@ export class Admin {
 
   /** All quotas of users and client ids. */
   listQuotas(options?: AbortOptions): Promise<readonly Quota[]> {
-    return this.#guard.run('listQuotas', options, () => listQuotas(this.#context));
+    return this.#guard.read('listQuotas', options, () => listQuotas(this.#context));
   }
 
   /** Sets and removes limits of an entity, and keeps the others. Either all changes are made or none. */
@@ -267,7 +267,7 @@ export class Admin {
     at: OffsetQuestion,
     options?: AbortOptions,
   ): Promise<readonly OffsetAnswer[]> {
-    return this.#guard.run('listOffsets', options, () => Promise.all(this.listOffsetsEach(partitions, at)));
+    return this.#guard.read('listOffsets', options, () => Promise.all(this.listOffsetsEach(partitions, at)));
   }
 
   /**
@@ -279,7 +279,12 @@ export class Admin {
     timeoutMs: Duration = leadersTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<OffsetAnswer>[] {
-    return this.#guard.runEach('listOffsetsEach', options, () => listOffsets(this.#context, partitions, at, timeoutMs));
+    return this.#guard.runEach(
+      'listOffsetsEach',
+      options,
+      () => listOffsets(this.#context, partitions, at, timeoutMs),
+      'read',
+    );
   }
 
   /** Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first offset. */
@@ -301,7 +306,7 @@ export class Admin {
 
   /** The consumer groups of all coordinators. If one of them does not answer, `incompleteBecause` contains the reason. */
   listGroups(options?: AbortOptions): Promise<GroupListings> {
-    return this.#guard.run('listGroups', options, () => listGroups(this.#context));
+    return this.#guard.read('listGroups', options, () => listGroups(this.#context));
   }
 
   /**
@@ -312,7 +317,7 @@ export class Admin {
     groupIds: readonly string[],
     options: { readonly lag?: boolean } & AbortOptions = {},
   ): Promise<readonly GroupDescription[]> {
-    return this.#guard.run({ method: 'describeGroups', names: { lag: true } }, options, (options) =>
+    return this.#guard.read({ method: 'describeGroups', names: { lag: true } }, options, (options) =>
       describeGroups(this.#context, groupIds, options.lag ?? true),
     );
   }
@@ -332,7 +337,7 @@ export class Admin {
 
   /** The offsets that `resetOffsets` would set now. Changes nothing, and accepts a group with members. */
   previewOffsetReset(groupId: string, reset: OffsetReset, options: AbortOptions = {}): Promise<OffsetResetPlan> {
-    return this.#guard.run('previewOffsetReset', options, () => {
+    return this.#guard.read('previewOffsetReset', options, () => {
       this.#guard.checkFields(reset, offsetResetFields);
       return planOffsetReset(this, groupId, reset, 'preview');
     });
@@ -371,7 +376,7 @@ export class Admin {
 
   /** Computes which replicas to move to reach a goal, but moves nothing. Pass the result to `reassignPartitions`. */
   proposeMoves(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#guard.run('proposeMoves', options, () => proposeMoves(this.#context, aim));
+    return this.#guard.read('proposeMoves', options, () => proposeMoves(this.#context, aim));
   }
 
   /**
@@ -385,7 +390,7 @@ export class Admin {
 
   /** The partitions whose replicas are being moved. */
   listReassignments(options?: AbortOptions): Promise<readonly OngoingReassignment[]> {
-    return this.#guard.run('listReassignments', options, () => listReassignments(this.#context));
+    return this.#guard.read('listReassignments', options, () => listReassignments(this.#context));
   }
 
   /**
@@ -393,12 +398,12 @@ export class Admin {
    * node's version.
    */
   describeCluster(options?: AbortOptions): Promise<ClusterDescription> {
-    return this.#guard.run('describeCluster', options, () => describeCluster(this.#context));
+    return this.#guard.read('describeCluster', options, () => describeCluster(this.#context));
   }
 
   /** Describes the brokers, and the metadata quorum as its leader and the responding node see it. */
   describeQuorum(options?: AbortOptions): Promise<ClusterHealth> {
-    return this.#guard.run('describeQuorum', options, () => describeQuorum(this.#context));
+    return this.#guard.read('describeQuorum', options, () => describeQuorum(this.#context));
   }
 
   /**
@@ -436,7 +441,7 @@ export class Admin {
    * `host:port` is one of `servers`, because the cluster does not list it for clients.
    */
   examineNodes(servers: readonly string[] = [], options?: AbortOptions): Promise<readonly ExaminedNode[]> {
-    return this.#guard.run('examineNodes', options, async () => {
+    return this.#guard.read('examineNodes', options, async () => {
       const addresses = servers.map(parseAddress);
       const { nodes } = await this.describeCluster();
       return examineNodes(this.#context.connection, nodes, addresses);
@@ -448,7 +453,7 @@ export class Admin {
    * `examineNodes`. Default: the bootstrap servers.
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
-    return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, (options) => {
+    return this.#guard.read({ method: 'diagnose', names: { servers: true } }, options, (options) => {
       const { settings, platform } = this.#context.connection;
       const { servers = settings.bootstrapServers.map(addressText) } = options;
       const tryAddress = platform.hasVirtualNetwork === true ? undefined : whyUnreachable;

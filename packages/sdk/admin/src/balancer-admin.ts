@@ -98,7 +98,7 @@ export class BalancerAdmin {
 
   /** Gets the balancer's status from the metadata leader, which computes a plan for this request. */
   status(options?: AbortOptions): Promise<BalancerStatus> {
-    return this.#guard.run(
+    return this.#guard.read(
       'status',
       options,
       async () =>

@@ -88,7 +88,7 @@ export class JobAdmin {
    * missing, which saves a read of the log.
    */
   get(id: string, options: { readonly record?: boolean } & AbortOptions = {}): Promise<JobDescription | undefined> {
-    return this.#guard.run({ method: 'get', names: { record: true } }, options, async ({ record = true }) => {
+    return this.#guard.read({ method: 'get', names: { record: true } }, options, async ({ record = true }) => {
       const found = await Promise.all(
         (await this.#namesOf(id)).map(async (name) => {
           const { job, idOf } = await this.#call(
@@ -115,7 +115,7 @@ export class JobAdmin {
     options: ListJobsOptions & AbortOptions = {},
   ): Promise<JobPage> {
     const names = { cursor: true, limit: true, newestFirst: true, lastFinishedFirst: true } as const;
-    return this.#guard.run({ method: 'list', names }, options, async (options) => {
+    return this.#guard.read({ method: 'list', names }, options, async (options) => {
       const {
         cursor,
         limit = 100,
@@ -312,7 +312,7 @@ export class JobAdmin {
 
   /** Waits up to 2 s for the events of a partition from `sequence` on; 0 is the oldest. Without one, it only returns the current sequence. */
   events(partition: number, sequence?: number, options?: AbortOptions): Promise<JobEventPage> {
-    return this.#guard.run('events', options, async () => {
+    return this.#guard.read('events', options, async () => {
       const { events, nextSequence, hasMissed, idOf, lifeId } = await this.#call(
         partition,
         jobsService.readJobEvents,
@@ -325,19 +325,19 @@ export class JobAdmin {
 
   /** Rejects unless the cluster's feature level supports per-job priorities, ids and attempts. */
   checkOptions(options?: AbortOptions): Promise<void> {
-    return this.#guard.run('checkOptions', options, async () => {
+    return this.#guard.read('checkOptions', options, async () => {
       await this.#context.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
     });
   }
 
   /** Like `checkOptions`, but also resolves with whether the feature level supports `deduplicateFor` and `debounce`. */
   hasIdPeriods(options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('hasIdPeriods', options, async () => (await this.optionSupport()).hasIdPeriods);
+    return this.#guard.read('hasIdPeriods', options, async () => (await this.optionSupport()).hasIdPeriods);
   }
 
   /** Like `hasIdPeriods`, but also resolves with whether the feature level supports `maxWait`. */
   optionSupport(options?: AbortOptions): Promise<{ readonly hasIdPeriods: boolean; readonly hasMaxWait: boolean }> {
-    return this.#guard.run('optionSupport', options, async () => {
+    return this.#guard.read('optionSupport', options, async () => {
       const about = `use options of jobs on ${this.#topic}`;
       const response = await this.#context.connection.readAny(jobsService.checkJobOptions, {}, about);
       return { hasIdPeriods: response.hasIdPeriods === true, hasMaxWait: response.hasMaxWait === true };
@@ -349,7 +349,7 @@ export class JobAdmin {
    * permission, or the node is older than 0.6.0.
    */
   retentionMs(options?: AbortOptions): Promise<number | undefined> {
-    return this.#guard.run('retentionMs', options, async () => {
+    return this.#guard.read('retentionMs', options, async () => {
       const topic = this.#topic;
       const { retentionMs } = await this.#context.connection.readAny(
         jobsService.checkJobOptions,
@@ -362,7 +362,7 @@ export class JobAdmin {
 
   /** The current number of the topic's partitions. */
   partitionCount(options?: AbortOptions): Promise<number> {
-    return this.#guard.run('partitionCount', options, async () => (await this.#currentTopic()).partitions.length);
+    return this.#guard.read('partitionCount', options, async () => (await this.#currentTopic()).partitions.length);
   }
 
   /** The topic's incarnation as of the last call. */
@@ -372,7 +372,7 @@ export class JobAdmin {
 
   /** The topic's current incarnation. */
   life(options?: AbortOptions): Promise<TopicLife> {
-    return this.#guard.run('life', options, async () => (await this.#currentTopic()).life);
+    return this.#guard.read('life', options, async () => (await this.#currentTopic()).life);
   }
 
   /**
@@ -380,7 +380,7 @@ export class JobAdmin {
    * undefined.
    */
   whyGone(id: string, options?: AbortOptions): Promise<string | undefined> {
-    return this.#guard.run('whyGone', options, async () => {
+    return this.#guard.read('whyGone', options, async () => {
       const position = parseJobId(id);
       if (position === undefined || mayBeCustomId(id)) return undefined;
       const life = await this.life();

@@ -52,7 +52,7 @@ export class NodeAdmin {
    * a share is missing, `incompleteBecause` says why. Rejects if no broker answers.
    */
   history(question: HistoryQuestion & AbortOptions = {}): Promise<History> {
-    return this.#guard.run(
+    return this.#guard.read(
       { method: 'history', names: { topic: true, group: true, nodeId: true } },
       question,
       async (question) => {

@@ -118,12 +118,12 @@ export class QueueAdmin {
 
   /** All queues that the user may see, by group and topic. */
   list(options?: AbortOptions): Promise<QueueDescription[]> {
-    return this.#guard.run('list', options, () => this.#describe('', 'list the queues'));
+    return this.#guard.read('list', options, () => this.#describe('', 'list the queues'));
   }
 
   /** The queues of a group, one for each of its topics. Rejects if it has none. */
   describe(group: string, options?: AbortOptions): Promise<QueueDescription[]> {
-    return this.#guard.run('describe', options, async () => {
+    return this.#guard.read('describe', options, async () => {
       const queues = await this.#describe(textArgument('group', group), `describe queue ${group}`);
       if (queues.length === 0)
         throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
@@ -133,7 +133,7 @@ export class QueueAdmin {
 
   /** The queue of a group on one topic. Rejects if there is none. */
   describeTopic(group: string, topic: string, options?: AbortOptions): Promise<QueueDescription> {
-    return this.#guard.run('describeTopic', options, async () => {
+    return this.#guard.read('describeTopic', options, async () => {
       const queue = (await this.describe(group)).find((one) => one.topic === topic);
       if (queue === undefined) throw notFound(`share group ${group} does not read topic ${topic}`);
       return queue;
@@ -182,7 +182,7 @@ export class QueueAdmin {
 
   /** The groups that still have a queue's options although they have no topic, usually because it was deleted. `delete` removes them. */
   leftovers(options?: AbortOptions): Promise<readonly string[]> {
-    return this.#guard.run('leftovers', options, () => this.#leftovers(''));
+    return this.#guard.read('leftovers', options, () => this.#leftovers(''));
   }
 
   /** Stops delivering records to all members of the group until `resume`. */

@@ -117,7 +117,7 @@ export class ScheduleAdmin {
 
   /** The schedules of a topic, or of all topics that the user may read. */
   list(topic = '', options?: AbortOptions): Promise<ScheduleDescription[]> {
-    return this.#guard.run('list', options, async () => {
+    return this.#guard.read('list', options, async () => {
       const { schedules } = await this.#call(schedulesService.listSchedules, { topic }, 'list the schedules');
       return schedules.flatMap(({ schedule, nextRunMs, lastRunMs }) => {
         if (schedule === undefined) return [];

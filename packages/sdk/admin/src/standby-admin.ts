@@ -49,7 +49,7 @@ export class StandbyAdmin {
 
   /** The phase of this site, and the age of the standby's latest recovery point. */
   status(options?: AbortOptions): Promise<StandbyStatus> {
-    return this.#guard.run('status', options, async () => {
+    return this.#guard.read('status', options, async () => {
       const { otherPhase, ...status } = await this.#connection.callAny(
         standbyService.describeStandby,
         {},

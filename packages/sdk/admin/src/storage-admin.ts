@@ -121,7 +121,7 @@ export class StorageAdmin {
 
   /** The state of tiered storage and of the backup. */
   describe(options?: AbortOptions): Promise<StorageDescription> {
-    return this.#guard.run('describe', options, async () => {
+    return this.#guard.read('describe', options, async () => {
       const found = await this.#call(storageService.describeStorage, {}, 'describe the storage');
       const [newest] = found.points;
       return {

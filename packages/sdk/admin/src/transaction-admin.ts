@@ -42,7 +42,7 @@ export class TransactionAdmin {
 
   /** The transactional ids of all coordinators, in sorted order. */
   list(options?: AbortOptions): Promise<TransactionListings<TransactionListing>> {
-    return this.#guard.run('list', options, async () => {
+    return this.#guard.read('list', options, async () => {
       const about = 'list transactions';
       const { items, incompleteBecause } = await listAtCoordinators(this.#context, stateTopic, about, async (at) => {
         const method = transactionsService.listTransactions;
@@ -57,7 +57,7 @@ export class TransactionAdmin {
 
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the id is unknown. */
   describe(transactionalId: string, options?: AbortOptions): Promise<TransactionDescription> {
-    return this.#guard.run('describe', options, async () => {
+    return this.#guard.read('describe', options, async () => {
       const about = 'describe transaction';
       const { transaction } = await this.#callCoordinator(
         transactionsService.describeTransaction,
@@ -81,7 +81,7 @@ export class TransactionAdmin {
 
   /** The oldest open transaction of each partition; the oldest comes first. */
   listBlocking(options?: AbortOptions): Promise<TransactionListings<BlockingTransaction>> {
-    return this.#guard.run('listBlocking', options, async () => {
+    return this.#guard.read('listBlocking', options, async () => {
       const about = 'list open transactions';
       await this.#context.metadata.refresh();
       const lists = [...this.#context.metadata.view.nodes.values()].map(async (node) => {

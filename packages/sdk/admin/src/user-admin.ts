@@ -27,7 +27,7 @@ export class UserAdmin {
 
   /** All users, by name. */
   list(options?: AbortOptions): Promise<readonly UserListing[]> {
-    return this.#guard.run(
+    return this.#guard.read(
       'list',
       options,
       async () => (await this.#call(usersService.listUsers, {}, 'list the users')).users,

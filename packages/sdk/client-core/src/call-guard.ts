@@ -4,8 +4,8 @@
  * - reports the options that it does not know,
  * - rejects instead of throwing, and with a client error,
  * - rejects at a fault of the client's background work,
- * - counts as in flight, so that `close(timeout)` can wait for it,
- * - has an unknown outcome if `close` ends it.
+ * - counts as in flight, so that `close(timeout)` can wait for it, unless it only reads,
+ * - has an unknown outcome if `close` ends it, again unless it only reads.
  *
  * The lint rule `guarded-calls` finds a method that skips the guard.
  */
@@ -64,16 +64,29 @@ export class CallGuard {
     );
   }
 
+  /** Like `run`, for a call that changes nothing. It has no outcome for which `close` should wait, perhaps on a node that hangs. */
+  read<Options extends AbortOptions | undefined, Result>(
+    call: NoInfer<CallWith<Options>>,
+    options: Options,
+    work: (options: Options) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#withClientErrors(options, () =>
+      abortable(this.#check(call, options), () => work(this.#copyOptions(call, options))),
+    );
+  }
+
   /** For a method that returns a promise for each of its items. Wrong arguments throw. */
   runEach<Options extends AbortOptions | undefined, Result>(
     call: NoInfer<CallWith<Options>>,
     options: Options,
     work: (options: Options) => Promise<Result>[],
+    kind: 'read' | 'write' = 'write',
   ): Promise<Result>[] {
     const signal = this.#check(call, options);
     if (signal !== undefined) checkSignal(signal);
     return work(this.#copyOptions(call, options)).map((one) => {
-      const tracked = this.track(options, () => abortable(signal, () => one));
+      const result = (): Promise<Result> => abortable(signal, () => one);
+      const tracked = kind === 'read' ? this.#withClientErrors(options, result) : this.track(options, result);
       // A caller that awaits them one by one has no handler on the second when both fail.
       tracked.catch(() => undefined);
       return tracked;
@@ -141,16 +154,25 @@ export class CallGuard {
     const ended = new Promise<void>((resolve) => (end = resolve));
     this.#inFlight.add(ended);
     try {
-      return await unlessFault(this.#platform.timers, call());
+      return await this.#withClientErrors(options, call);
     } catch (thrown) {
       const isAbort = thrown === options?.signal?.reason;
-      if (isError(thrown) && !isAbort && !(thrown instanceof OttlaClientError)) markAsClientError(thrown, 'unknown');
       // A drain may have removed its first page of jobs, even if the request for the second one was never sent.
       if (wasOpen && !isAbort && thrown instanceof ClosedError) markOutcomeUnknown(thrown);
       throw thrown;
     } finally {
       this.#inFlight.delete(ended);
       end();
+    }
+  }
+
+  async #withClientErrors<Result>(options: AbortOptions | undefined, call: () => Promise<Result>): Promise<Result> {
+    try {
+      return await unlessFault(this.#platform.timers, call());
+    } catch (thrown) {
+      const isAbort = thrown === options?.signal?.reason;
+      if (isError(thrown) && !isAbort && !(thrown instanceof OttlaClientError)) markAsClientError(thrown, 'unknown');
+      throw thrown;
     }
   }
 }

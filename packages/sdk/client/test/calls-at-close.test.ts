@@ -1,4 +1,4 @@
-/** `close` lets the calls in flight finish. A call that it ends, or whose response is lost, never claims that it had no effect. */
+/** `close` lets the writes in flight finish. A call that it ends, or whose response is lost, never claims that it had no effect. */
 import { Admin } from '@ottla/admin';
 import { RpcError, wait } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
@@ -6,7 +6,17 @@ import { Consumer } from '@ottla/consumer';
 import { Queue } from '@ottla/queue';
 import { SchemaRegistry } from '@ottla/schemas';
 import { describe, expect, test } from 'vitest';
-import { cluster, failureOf, kept, nowMs, online, settle, useCluster, wrongPort } from './contract-rig.ts';
+import {
+  cluster,
+  expectClientError,
+  failureOf,
+  kept,
+  nowMs,
+  online,
+  settle,
+  useCluster,
+  wrongPort,
+} from './contract-rig.ts';
 
 useCluster();
 
@@ -89,6 +99,26 @@ describe.each<[string, string, (queue: Queue) => Promise<unknown>]>([
     expect(await settle(failure)).toMatchObject({ code: 'closed', ...unknown });
     expect(await settle(failureOf(call(queue)))).toMatchObject({ code: 'closed', outcome: 'definitelyFailed' });
   });
+});
+
+test.each<[string, string, (queue: Queue, admin: Admin) => Promise<unknown>]>([
+  ['counts', 'DescribeQueues', (queue) => queue.counts()],
+  ['getJob', 'GetJob', (queue) => queue.getJob('later')],
+  ['listJobs', 'ListJobs', (queue) => queue.listJobs('delayed')],
+  ['schedules', 'ListSchedules', (queue) => queue.schedules()],
+  ['listTopics', 'ListTopics', (_, admin) => admin.listTopics()],
+])('close does not wait for %s', async (_, methodName, read) => {
+  const { options, executed } = slowResponses(methodName);
+  const queue = await filledQueue(options);
+  const admin = new Admin(options);
+  const failure = failureOf(read(queue, admin));
+  await settle(executed);
+  const beganMs = nowMs();
+
+  await settle(Promise.all([queue.close(), admin.close('30s')]));
+
+  expect(nowMs() - beganMs).toBeLessThan(500);
+  expectClientError(await settle(failure));
 });
 
 test('a queue closes without waiting for events, for results, or for its own delete', async () => {

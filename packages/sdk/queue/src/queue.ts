@@ -325,7 +325,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** Returns the job with this id or `customId`, with its state, failed attempts, stack trace and wait reason. Undefined if not found. */
   getJob(id: string, options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey, Result> | undefined> {
-    return this.#guard.run('getJob', options, async () => {
+    return this.#guard.read('getJob', options, async () => {
       const job = await this.#withJob(id, options, (jobs) => jobs.get(id));
       return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey, Result>);
     });
@@ -342,7 +342,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     options: ListJobsOptions & AbortOptions = {},
   ): Promise<JobPage<JobInfo<Received, ReceivedKey, Result>>> {
     const names = { cursor: true, limit: true, newestFirst: true, lastFinishedFirst: true } as const;
-    return this.#guard.run({ method: 'listJobs', names }, options, async (options) => {
+    return this.#guard.read({ method: 'listJobs', names }, options, async (options) => {
       const page = await this.#withJobs((admin) => admin.list(state, options));
       const jobs = await decodeListed(this.#topic, page.jobs, this.#jobs);
       return { jobs: jobs as JobInfo<Received, ReceivedKey, Result>[], cursor: page.cursor };
@@ -412,7 +412,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** Calls the listener when a job finishes or reports progress on any worker. Resolves, once listening, with a stop function. Requires `keep.completed`. */
   listen(listener: QueueListener<Result>, options?: AbortOptions): Promise<() => void> {
-    return this.#guard.run('listen', options, async () => {
+    return this.#guard.read('listen', options, async () => {
       if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
       const untyped = listener as QueueListener;
       await this.#withJobs(() => this.#feed.add(untyped));
@@ -444,17 +444,17 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** The schedules of this queue, with their next runs. */
   schedules(options?: AbortOptions): Promise<ScheduleDescription[]> {
-    return this.#guard.run('schedules', options, () => this.#setUp.retry(() => this.#admin.schedules.list(this.name)));
+    return this.#guard.read('schedules', options, () => this.#setUp.retry(() => this.#admin.schedules.list(this.name)));
   }
 
   /** The number of jobs in each state. Rejects if the queue does not exist yet. */
   describe(options?: AbortOptions): Promise<QueueDescription> {
-    return this.#guard.run('describe', options, () => this.#admin.queues.describeTopic(this.group, this.name));
+    return this.#guard.read('describe', options, () => this.#admin.queues.describeTopic(this.group, this.name));
   }
 
   /** Like `describe`, but it creates a missing queue, as `getJob` does. */
   counts(options?: AbortOptions): Promise<QueueDescription> {
-    return this.#guard.run('counts', options, () => this.#withJobs(() => this.describe()));
+    return this.#guard.read('counts', options, () => this.#withJobs(() => this.describe()));
   }
 
   /** Removes all dead jobs, so they cannot be redriven, and resolves with the count. Their dead-letter records are kept. */

@@ -108,7 +108,7 @@ export class StepQueue<
     const parts = this.#parts;
     const job = await super.getJob(id, options);
     if (job === undefined) return undefined;
-    return parts.guard.run('getJob', options, async () => {
+    return parts.guard.read('getJob', options, async () => {
       const runId = await parts.withJob(job.id, options, async (jobs) => runIdOf(jobs.knownLife, job.id));
       const [{ describeRun }, journals] = await Promise.all([loadSteps(), parts.journals()]);
       return { ...job, checkpoint: undefined, ...(await describeRun(journals.of(this.name), runId, job.state)) };

@@ -72,7 +72,7 @@ export class SchemaRegistry {
     schema: Schema,
     options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
-    return this.#guard.run({ method: 'lookUp', names: { normalize: true } }, options, async (options) =>
+    return this.#guard.read({ method: 'lookUp', names: { normalize: true } }, options, async (options) =>
       versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema))),
     );
   }
@@ -85,7 +85,7 @@ export class SchemaRegistry {
     schema: Schema,
     options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<string[]> {
-    return this.#guard.run({ method: 'check', names: { normalize: true } }, options, async (options) => {
+    return this.#guard.read({ method: 'check', names: { normalize: true } }, options, async (options) => {
       const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
       const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>(
         'POST',
@@ -99,7 +99,7 @@ export class SchemaRegistry {
 
   /** The schema with this id or GUID. */
   schema(id: number | string, options?: AbortOptions): Promise<Schema> {
-    return this.#guard.run('schema', options, async () => {
+    return this.#guard.read('schema', options, async () => {
       const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${encodeURIComponent(id)}`;
       const { type, schema, references, metadata } = versionOf(await this.#calls.call('GET', path));
       return { type, schema, references, metadata };
@@ -108,7 +108,7 @@ export class SchemaRegistry {
 
   /** Lists the subjects. Set `deleted` to include soft-deleted ones. */
   subjects(options: { readonly deleted?: boolean | undefined } & AbortOptions = {}): Promise<string[]> {
-    return this.#guard.run({ method: 'subjects', names: { deleted: true } }, options, (options) =>
+    return this.#guard.read({ method: 'subjects', names: { deleted: true } }, options, (options) =>
       this.#calls.call('GET', `/subjects${query(options)}`),
     );
   }
@@ -118,7 +118,7 @@ export class SchemaRegistry {
     subject: string,
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<number[]> {
-    return this.#guard.run({ method: 'versions', names: { deleted: true } }, options, (options) =>
+    return this.#guard.read({ method: 'versions', names: { deleted: true } }, options, (options) =>
       this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`),
     );
   }
@@ -129,7 +129,7 @@ export class SchemaRegistry {
     version: number | 'latest' = 'latest',
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
-    return this.#guard.run({ method: 'version', names: { deleted: true } }, options, async (options) =>
+    return this.#guard.read({ method: 'version', names: { deleted: true } }, options, async (options) =>
       versionOf(await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`)),
     );
   }
@@ -158,7 +158,7 @@ export class SchemaRegistry {
 
   /** The subject's own configuration, which may be empty. Without a subject: that of the registry. */
   config(subject?: string, options?: AbortOptions): Promise<RegistryConfig> {
-    return this.#guard.run('config', options, async () => {
+    return this.#guard.read('config', options, async () => {
       type Read = RegistryConfig & { readonly compatibilityLevel?: CompatibilityLevel };
       const read = await this.#calls.call<Read>('GET', `/config${below(subject)}`).catch(ifMissing<Read>({}));
       return {
@@ -179,7 +179,7 @@ export class SchemaRegistry {
 
   /** The subject's own mode, such as `READONLY`, if it has one. */
   mode(subject: string, options?: AbortOptions): Promise<string | undefined> {
-    return this.#guard.run('mode', options, async () => {
+    return this.#guard.read('mode', options, async () => {
       type Read = { readonly mode?: string };
       return (await this.#calls.call<Read>('GET', `/mode${below(subject)}`).catch(ifMissing<Read>({}))).mode;
     });
@@ -195,7 +195,7 @@ export class SchemaRegistry {
 
   /** Parses a schema with all the schemas that it references. Rejects with a `SchemaError` if it is invalid. */
   parse(schema: Schema, options?: AbortOptions): Promise<ParsedSchema> {
-    return this.#guard.run('parse', options, () => parseWith(this, schema));
+    return this.#guard.read('parse', options, () => parseWith(this, schema));
   }
 
   /**

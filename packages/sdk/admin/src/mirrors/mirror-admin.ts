@@ -45,7 +45,7 @@ export class MirrorAdmin {
 
   /** Reports what a mirror would and would not copy. Changes nothing. */
   check(options: MirrorOptions<Duration, ByteSize> & AbortOptions): Promise<MirrorPlan> {
-    return this.#guard.run({ method: 'check', names: linkOptionNames }, options, async (options) => {
+    return this.#guard.read({ method: 'check', names: linkOptionNames }, options, async (options) => {
       const request = { options: wireOptions(options) };
       return (await this.#calls.toCoordinator(mirrorsService.checkMirror, request, 'check the source'))
         .plan as MirrorPlan;
@@ -82,24 +82,24 @@ export class MirrorAdmin {
    * unavailable.
    */
   names(options?: AbortOptions): Promise<readonly string[]> {
-    return this.#guard.run('names', options, () => this.#calls.names());
+    return this.#guard.read('names', options, () => this.#calls.names());
   }
 
   /** Returns the status of all mirrors, sorted by name. */
   list(options?: AbortOptions): Promise<readonly MirrorStatus[]> {
-    return this.#guard.run('list', options, async () =>
+    return this.#guard.read('list', options, async () =>
       Promise.all((await this.#calls.names()).map((name) => this.#calls.status(name))),
     );
   }
 
   /** Returns the lag of each partition, and reports anything that is not being copied. */
   status(name: string, options?: AbortOptions): Promise<MirrorStatus> {
-    return this.#guard.run('status', options, () => this.#calls.status(nameOf(name)));
+    return this.#guard.read('status', options, () => this.#calls.status(nameOf(name)));
   }
 
   /** Compares all copied batches with the source. It reads them again, within the mirror's rate limit. */
   verify(name: string, options: VerifyMirrorOptions = {}): Promise<MirrorVerification> {
-    return this.#guard.run(
+    return this.#guard.read(
       { method: 'verify', names: { topics: true, onProgress: true } },
       options,
       async (options) => {
@@ -124,7 +124,7 @@ export class MirrorAdmin {
     name: string,
     options: Pick<PromoteMirrorOptions, 'topics' | 'force'> & AbortOptions = {},
   ): Promise<MirrorStatus['notices']> {
-    return this.#guard.run(
+    return this.#guard.read(
       { method: 'previewPromotion', names: { topics: true, force: true } },
       options,
       async (options) => {

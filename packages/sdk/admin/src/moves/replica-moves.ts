@@ -56,7 +56,7 @@ export class ReplicaMoves {
    * replicas. Changes nothing.
    */
   plan(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#guard.run('plan', options, () => proposedMoves(this.#context, [aim]));
+    return this.#guard.read('plan', options, () => proposedMoves(this.#context, [aim]));
   }
 
   /**
@@ -104,7 +104,7 @@ export class ReplicaMoves {
 
   /** A host can run several nodes. Returns the sorted ids of those on this node's host: its first node, and its other registered brokers. */
   nodesOnHostOf(nodeId: number, options?: AbortOptions): Promise<readonly number[]> {
-    return this.#guard.run('nodesOnHostOf', options, async () => {
+    return this.#guard.read('nodesOnHostOf', options, async () => {
       integerArgument('nodeId', nodeId, 0);
       const { brokers } = await describeQuorum(this.#context);
       const host = brokers.find(({ id }) => id === nodeId)?.hostId ?? nodeId;
@@ -116,7 +116,7 @@ export class ReplicaMoves {
 
   /** Returns those of the given nodes that have replicas. */
   replicasOn(nodeIds: readonly number[], options?: AbortOptions): Promise<readonly NodeReplicas[]> {
-    return this.#guard.run('replicasOn', options, async () => {
+    return this.#guard.read('replicasOn', options, async () => {
       const ids = nodeIdsArgument('nodes', nodeIds);
       const all = (await describeTopics(this.#context, [], false)).flatMap(({ partitions }) => partitions);
       return ids
@@ -127,7 +127,7 @@ export class ReplicaMoves {
 
   /** The active brokers that get no new replicas, for example after a decommission. */
   cordonedBrokers(options?: AbortOptions): Promise<readonly number[]> {
-    return this.#guard.run('cordonedBrokers', options, async () => {
+    return this.#guard.read('cordonedBrokers', options, async () => {
       const { brokers } = await describeQuorum(this.#context);
       return cordonedAmong(
         this.#context,
@@ -138,7 +138,7 @@ export class ReplicaMoves {
 
   /** The current distribution of replicas and leaders, for example after a rebalance. */
   distribution(options?: AbortOptions): Promise<Distribution> {
-    return this.#guard.run('distribution', options, async () => {
+    return this.#guard.read('distribution', options, async () => {
       const cordoned = await this.cordonedBrokers();
       const { brokers } = await describeQuorum(this.#context);
       const used = brokers.filter(({ id, fenced }) => !fenced && !cordoned.includes(id)).map(({ id }) => id);
@@ -149,7 +149,7 @@ export class ReplicaMoves {
 
   /** The current moves of all clients, and whether they are throttled. */
   status(options?: AbortOptions): Promise<MovesStatus> {
-    return this.#guard.run('status', options, async () => ({
+    return this.#guard.read('status', options, async () => ({
       ongoing: await listReassignments(this.#context),
       throttled: await new MoveThrottle(this.#context).isSet(),
     }));

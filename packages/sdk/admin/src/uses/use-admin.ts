@@ -51,7 +51,7 @@ export class UseAdmin {
 
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
   list(topics: readonly string[] = [], options?: AbortOptions): Promise<TopicUses> {
-    return this.#guard.run('list', options, async () => {
+    return this.#guard.read('list', options, async () => {
       const { featureLevel: _, ...found } = await listUses(this.#context, topics);
       return found;
     });
@@ -87,7 +87,7 @@ export class UseAdmin {
     operations: readonly TopicOperation[],
     options: { readonly force?: boolean | undefined } & AbortOptions = {},
   ): Promise<Judgment> {
-    return this.#guard.run({ method: 'judge', names: { force: true } }, options, async ({ force }) => {
+    return this.#guard.read({ method: 'judge', names: { force: true } }, options, async ({ force }) => {
       const copies = listArgument('operations', operations).map(copyOperation);
       const resolved = await Promise.all(
         copies.map(async (one) =>
@@ -114,7 +114,7 @@ export class UseAdmin {
     brokerConfigs: Readonly<Record<string, string | null>>,
     options?: AbortOptions,
   ): Promise<InheritedChanges> {
-    return this.#guard.run('inheritedChanges', options, async () => {
+    return this.#guard.read('inheritedChanges', options, async () => {
       objectArgument('brokerConfigs', brokerConfigs, 'an object with the new values');
       const changed = removingConfigs.flatMap((name) => {
         const value = brokerConfigs[`log.${name}`];
