@@ -48,6 +48,15 @@ export const answerLateMs = 1_000;
  */
 export const notLeaderMsMax = 5_000;
 
+/** Watches that share a channel with the requests of their client. Additional ones get other channels. */
+export const watchesOnFirstChannelMax = 25;
+
+/** Watches on each of those channels: as many calls as one channel may have on the shared connections of a `Client`. Above: another one opens. */
+export const watchesPerChannelMax = 50;
+
+/** Bytes of a dead letter of a consumer or a connector. A larger one, or one that its topic refuses, ends the run, and its record is not committed. */
+export const deadLetterBytesMax = 33_554_432;
+
 /** Requests of one stream without a response. A further one fails immediately with `resourceExhausted`. */
 export const streamRequestsMax = 1_000;
 

@@ -2,17 +2,8 @@
  * The connections that the parts of a client share. Each call is an HTTP/2 stream with a flow-control window of its own, so a call that
  * is not read holds up no other. Only the number of streams is common to all, and this file keeps each connection below it.
  */
-import type {
-  RpcCallOptions,
-  RpcChannel,
-  RpcChannelOptions,
-  RpcError,
-  RpcMethod,
-  RpcNetwork,
-  RpcStream,
-  RpcStreamHandler,
-} from '@ottla/base';
-import { addressText, intercept, type PartChannel, type ServerAddress } from '@ottla/client-core';
+import type { RpcChannel, RpcChannelOptions, RpcNetwork } from '@ottla/base';
+import { addressText, openObserved, type PartChannel, type ServerAddress } from '@ottla/client-core';
 import { unaryCall } from '@ottla/rpc';
 import { callsPerConnectionMax, sharedCallsPerPartMax } from './limits.ts';
 
@@ -102,39 +93,4 @@ export class ChannelPool {
     if (connection.isRetired && connection.openCalls === 0 && this.#connections.delete(connection))
       connection.channel.close();
   }
-}
-
-interface Call<Request, Response> {
-  readonly method: RpcMethod<Request, Response>;
-  readonly handler: RpcStreamHandler<Response>;
-  readonly options: RpcCallOptions | undefined;
-}
-
-/** Opens a call. `over` is called once, when the call has ended, failed or was aborted. */
-function openObserved<Request, Response>(
-  channel: RpcChannel,
-  { method, handler, options }: Call<Request, Response>,
-  over: () => void,
-): RpcStream<Request> {
-  let isOver = false;
-  const finish = (): void => {
-    if (isOver) return;
-    isOver = true;
-    over();
-  };
-  const failed = (error: RpcError): RpcError => {
-    finish();
-    return error;
-  };
-  const stream = intercept(channel, () => ({ ended: finish, failed })).open(method, handler, options);
-  return {
-    write: (message, released) => stream.write(message, released),
-    pause: () => stream.pause(),
-    resume: () => stream.resume(),
-    end: () => stream.end(),
-    abort: (error) => {
-      stream.abort(error);
-      finish();
-    },
-  };
 }

@@ -24,7 +24,7 @@ import {
   whenAborted,
   within,
 } from '@ottla/client-core';
-import { clusterService } from '@ottla/rpc';
+import { clusterService, coordinationService } from '@ottla/rpc';
 import { Caller } from './calls/caller.ts';
 import { isInvalid } from './calls/invalid.ts';
 import { abortController } from './calls/many-listeners.ts';
@@ -86,7 +86,10 @@ export class Coordination {
 
   /** Connects on first use. Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: ClientOptions<Duration> = {}) {
-    this.#connection = new Connection(resolveClientOptions(options), platformOf(options), { silenceMsMax });
+    this.#connection = new Connection(resolveClientOptions(options), platformOf(options), {
+      silenceMsMax,
+      watchPath: coordinationService.watch.path,
+    });
     this.#connection.closeWithClient('control', this);
     const known = { ...clientOptionNames, event: 'coordination.option.unknown', of: 'new Coordination' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
@@ -105,7 +108,7 @@ export class Coordination {
 
   /** The key with this path; undefined if there is none. */
   get(path: string, options: ReadOptions & AbortOptions = {}): Promise<Key | undefined> {
-    return this.#guard.run({ method: 'get', names: { stale: true } }, options, async ({ stale = false }) => {
+    return this.#guard.read({ method: 'get', names: { stale: true } }, options, async ({ stale = false }) => {
       const options = { about: `get key ${path}`, repeatable: true };
       const { answer } = await this.#caller.call(
         'get',
@@ -183,7 +186,7 @@ export class Coordination {
 
   /** The number of keys whose paths begin with `prefix`. */
   count(prefix: string, options: ReadOptions & AbortOptions = {}): Promise<number> {
-    return this.#guard.run({ method: 'count', names: { stale: true } }, options, async ({ stale = false }) => {
+    return this.#guard.read({ method: 'count', names: { stale: true } }, options, async ({ stale = false }) => {
       let count = 0;
       for await (const _ of this.list(prefix, { stale, keysOnly: true, pageSize: countPageSize })) count += 1;
       return count;
@@ -255,7 +258,7 @@ export class Coordination {
 
   /** The leader of an election or the holder of a lock; undefined if there is none. */
   leader(name: string, options: ElectionOptions & ReadOptions = {}): Promise<Leader | undefined> {
-    return this.#guard.run(
+    return this.#guard.read(
       { method: 'leader', names: { lock: true, stale: true } },
       options,
       async ({ lock = false, stale = false }) => {
@@ -311,7 +314,7 @@ export class Coordination {
 
   /** The session with this id, of any client; undefined if it has ended or never existed. */
   findSession(id: number, options?: AbortOptions): Promise<SessionInfo | undefined> {
-    return this.#guard.run('findSession', options, () => findSession(this.#caller, id));
+    return this.#guard.read('findSession', options, () => findSession(this.#caller, id));
   }
 
   /**
@@ -352,7 +355,7 @@ export class Coordination {
 
   /** The current nodes of the cluster. */
   nodes(options?: AbortOptions): Promise<readonly ClusterNode[]> {
-    return this.#guard.run('nodes', options, async () => {
+    return this.#guard.read('nodes', options, async () => {
       const { nodes } = await this.#connection.callAny(clusterService.describeCluster, {}, 'nodes of the cluster');
       return nodes.map(({ id, host, port, rack }) => ({ id, host, port, rack: rack === '' ? undefined : rack }));
     });

@@ -42,6 +42,9 @@ export const sessionTimeoutMsMax = 3_600_000;
 /** Messages of a watch that wait for the application. At the limit, the stream is not read. */
 export const watchMessagesMax = 16;
 
+/** Refusals of a watch in a row, for each known node. Then the watch, or the wait for a lock, fails. */
+export const watchRefusalsPerNodeMax = 3;
+
 /** Keys in one page of `list`, if the caller sets no number. */
 export const pageSizeDefault = 1_000;
 

@@ -15,6 +15,7 @@ import type { PartChannel, SharedResources } from '../shared-resources.ts';
 import { ClusterCheck } from './cluster-check.ts';
 import { FirstContact } from './first-contact.ts';
 import type { OpensStream } from './request-stream.ts';
+import { withWatchChannels } from './watch-channels.ts';
 
 /** The address leads to another node. The call has not begun there. */
 export class WrongNodeError extends RpcError {
@@ -33,6 +34,8 @@ export interface ChannelsOptions {
    * the network, which is long.
    */
   readonly silenceMsMax?: number;
+  /** A method whose calls never end. Any number of them can be open. */
+  readonly watchPath?: string;
   /** Whether to use a standby site while the other addresses are silent. Default: false. */
   readonly usesOnlyReachableSite?: boolean;
 }
@@ -41,6 +44,7 @@ export class Channels {
   readonly cluster: ClusterCheck;
   readonly #rpc: Pick<SharedResources, 'channel'>;
   readonly #silenceMsMax: number | undefined;
+  readonly #watchPath: string | undefined;
   readonly #timers: Timers;
   readonly #firstContact: FirstContact;
   readonly #byAddress = new Map<string, PartChannel>();
@@ -49,13 +53,14 @@ export class Channels {
     rpc: Pick<SharedResources, 'channel'>,
     settings: ClientSettings,
     platform: ClientPlatform,
-    { silenceMsMax, usesOnlyReachableSite = false }: ChannelsOptions = {},
+    { silenceMsMax, watchPath, usesOnlyReachableSite = false }: ChannelsOptions = {},
   ) {
     this.cluster = new ClusterCheck({ settings, platform, channels: this, usesOnlyReachableSite });
     this.#firstContact = new FirstContact(platform);
     this.#timers = platform.timers;
     this.#rpc = rpc;
     this.#silenceMsMax = silenceMsMax;
+    this.#watchPath = watchPath;
   }
 
   /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
@@ -96,11 +101,13 @@ export class Channels {
     const key = addressText({ host, port });
     const known = this.#byAddress.get(key);
     if (known !== undefined) return known;
-    const channel = this.#rpc.channel({
-      ...{ host, port },
-      messageBytesMax,
-      ...(this.#silenceMsMax === undefined ? {} : { silenceMsMax: this.#silenceMsMax }),
-    });
+    const newChannel = (): PartChannel =>
+      this.#rpc.channel({
+        ...{ host, port },
+        messageBytesMax,
+        ...(this.#silenceMsMax === undefined ? {} : { silenceMsMax: this.#silenceMsMax }),
+      });
+    const channel = this.#watchPath === undefined ? newChannel() : withWatchChannels(this.#watchPath, newChannel);
     this.#byAddress.set(key, channel);
     return channel;
   }

@@ -7,7 +7,15 @@
  * contains the whole state.
  */
 import { RpcError, type RpcStream, type Timer, type Timers } from '@ottla/base';
-import { type Connection, errorOfRpc, planRetry, type ServerAddress, wait, whenAborted } from '@ottla/client-core';
+import {
+  type Connection,
+  errorOfRpc,
+  planRetry,
+  RequestFailedError,
+  type ServerAddress,
+  wait,
+  whenAborted,
+} from '@ottla/client-core';
 import {
   coordinationService,
   type ElectionName,
@@ -19,6 +27,7 @@ import {
 import { Lane } from '../calls/lane.ts';
 import type { Lanes } from '../calls/lanes.ts';
 import type { Servers } from '../calls/servers.ts';
+import { watchRefusalsPerNodeMax } from '../limits.ts';
 import { Inbox } from './inbox.ts';
 
 /** What to follow, and from which revision. */
@@ -57,6 +66,8 @@ export async function* follow(
   let attempts = 0;
   /** The number of successive nodes that accept no further watch. */
   let full = 0;
+  /** The refusals since the last message. */
+  let refusals = 0;
   const isOver = (): boolean => signal.aborted;
   while (!isOver()) {
     const lane = await unlessAborted(connection.platform.timers, lanes.ready(), signal);
@@ -69,6 +80,7 @@ export async function* follow(
         const reported = await watch.next();
         if (isOver()) return;
         attempts = 0;
+        refusals = 0;
         // The node has sent revisions that are already known.
         if (!reported.restarted && reported.revision <= afterRevision) continue;
         afterRevision = reported.revision;
@@ -78,6 +90,8 @@ export async function* follow(
       if (isOver()) return;
       if (!(thrown instanceof RpcError)) throw thrown;
       attempts += 1;
+      if (thrown.code === 'resourceExhausted') refusals += 1;
+      if (refusals >= watchRefusalsPerNodeMax * parts.servers.from().length) throw tooManyWatches(thrown);
       if (thrown.code === 'resourceExhausted') full += 1;
       else if (lane instanceof Lane && full === 0) lanes.leave(lane);
       else full = 0;
@@ -86,6 +100,13 @@ export async function* follow(
       watch.close();
     }
   }
+}
+
+function tooManyWatches(cause: RpcError): RequestFailedError {
+  return new RequestFailedError(
+    'no node accepts another watch or wait for a lock, because each has its maximum number of them; end some, or use one watch with several prefixes',
+    { cause, retriable: true, outcome: 'definitelyFailed' },
+  );
 }
 
 /** The result of the promise; undefined as soon as the signal is aborted. */
