@@ -16,6 +16,9 @@ export const VARINT_BYTES_MAX = 5;
 /** Bytes of a varint of 64 bits. A longer one is refused. */
 export const VARLONG_BYTES_MAX = 10;
 
+/** Copies of small records share a block of this many bytes, so one of them keeps that much in memory. */
+export const COPY_BLOCK_BYTES = 8_192;
+
 /** Bytes that a builder allocates at first. It doubles them when they are full. */
 export const BUILDER_BYTES_FIRST = 1024;
 

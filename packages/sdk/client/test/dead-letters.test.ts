@@ -1,4 +1,5 @@
 /** The dead letters of `run` and `runInBatches`, on a whole node. */
+import { randomBytes } from 'node:crypto';
 import { type ConsumerOptions, type ConsumerRecord, RejectJobError, RetryLaterError, serdes } from '@ottla/consumer';
 import { fromRegistry, SchemaRegistry } from '@ottla/schemas';
 import { beforeAll, expect, test } from 'vitest';
@@ -74,6 +75,7 @@ test('a record without attempts left keeps its bytes and headers, and the later 
         'kafka_dlt-exception-stacktrace': expect.stringContaining('dead-letters.test.ts') as string,
         'ottla.consumer.partition': '0',
         'ottla.consumer.offset': '1',
+        'ottla.consumer.timestamp': expect.stringMatching(/^\d{13}$/) as string,
         'ottla.consumer.attempts': '5',
       },
     },
@@ -110,7 +112,7 @@ test('of a batch that keeps failing, only the bad and the unreadable records bec
 
 test('a dead letter that cannot be stored yet holds up the commits of its partition, and no other topic', async () => {
   const { client, admin, consumer, deadLetterTopic, letters, committed } = await shopOf('refunds', ['1', '2', '3']);
-  consumer.subscribe(['refunds', 'orders']);
+  consumer.subscribe(['refunds', 'orders'], { assigned: () => consumer.pause([{ topic: 'refunds', partition: 0 }]) });
   const createsTopics = (value: string) =>
     settle(
       admin.alterConfigs({ type: 'broker', name: '' }, [
@@ -126,6 +128,9 @@ test('a dead letter that cannot be stored yet holds up the commits of its partit
     eachRecord: ({ value }) => (value === 2 && ++calls > 0 ? broken() : undefined),
   });
   await advance(5000);
+  await settle(admin.deleteTopics([deadLetterTopic]));
+  consumer.resume([{ topic: 'refunds', partition: 0 }]);
+  await advance(5000);
   await settle((await client.producer()).send({ topic: 'orders', value: '4' }));
   await advance(100);
   expect(consumer.metrics().processed).toBe(2);
@@ -137,21 +142,44 @@ test('a dead letter that cannot be stored yet holds up the commits of its partit
 
   expect([meanwhile, await committed(), calls]).toEqual([1, 3, 1]);
   expect(await letters()).toMatchObject([{ value: '2' }]);
-  expect(logged[0]).toContain('ottla topic create refunds.dead');
-  expect(logged[1]).toContain('consumer.dead_letter.failed');
+  expect(logged[0]).toContain('consumer.dead_letter.failed');
 });
 
-test('a dead letter that is too large for its topic says where its record is', async () => {
-  const { admin, consumer, deadLetterTopic, letters } = await shopOf('scans', [`"${'x'.repeat(50_000)}"`]);
+test('a dead letter that is too large for its topic ends the run without a commit, until the advice is followed', async () => {
+  const value = `"${randomBytes(30_000).toString('base64')}"`;
+  const { admin, consumer, deadLetterTopic, letters, committed } = await shopOf('scans', [value]);
   await settle(admin.createTopics([{ name: deadLetterTopic, configs: { 'max.message.bytes': '20000' } }]));
+  const run = () => consumer.run({ deadLetterTopic, attempts: 1, eachRecord: broken });
 
-  void consumer.run({ deadLetterTopic, attempts: 1, eachRecord: broken });
-  await advance(2000);
+  const failure = String(await settle(failureOf(run())));
+  const before = [await letters(), (await committed()) ?? 0];
+  const advised = /ottla config set topic scans.dead max.message.bytes=(\d+)/.exec(failure)?.[1] ?? '';
+  const change = { name: 'max.message.bytes', operation: 'set', value: advised } as const;
+  await settle(admin.alterConfigs({ type: 'topic', name: deadLetterTopic }, [change]));
+  void run();
+  await advance(10_000);
 
-  expect(await letters()).toMatchObject([
-    { key: null, value: null, headers: { 'ottla.consumer.offset': '0', 'ottla.consumer.omitted': 'too-large' } },
-  ]);
-  expect(logged.join()).toContain('raise max.message.bytes');
+  expect(before).toEqual([[], 0]);
+  expect([await letters(), await committed()]).toMatchObject([[{ key: 'k0', value }], 1]);
+});
+
+test.each([
+  ['nearly-full', randomBytes(2 ** 20 - 200), 'none'],
+  ['compressed', Buffer.alloc(5_000_000, 'x'), 'gzip'],
+] as const)('the dead letter of a %s record is whole, and does not expire', async (topic, value, compressionType) => {
+  const { client, admin, consumer, deadLetterTopic } = await shopOf(topic, []);
+  const producer = await client.producer({ compressionType, maxRequestSize: '8MB' });
+  await settle(producer.send({ topic, value }));
+
+  void consumer.run({ deadLetterTopic, eachRecord: broken });
+  await expect.poll(() => advance(100).then(() => consumer.metrics().deadLetters), { timeout: 30_000 }).toBe(1);
+
+  const reader = await client.consumer({ autoOffsetReset: 'earliest' });
+  reader.assign([{ topic: deadLetterTopic, partition: 0 }]);
+  const [letter] = await settle(reader.poll('2s'));
+  expect(value.equals(letter?.value ?? Buffer.of())).toBe(true);
+  const [described] = await settle(admin.describeTopics([deadLetterTopic]));
+  expect(described?.configs.get('retention.ms')).toBe('-1');
 });
 
 test('a record is no dead letter while its schema cannot be loaded', async () => {

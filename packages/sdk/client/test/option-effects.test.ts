@@ -97,30 +97,6 @@ test('a request with a signal and a path does not redirect a put', async () => {
   expect([key.path, textOf(key)]).toEqual(['/wanted', 'own']);
 });
 
-test('a consumer that has chosen no isolation warns once, at its first transactional record', async () => {
-  const topic = 'isolation';
-  await settle(kept(new Admin(online())).createTopics([{ name: topic, partitions: 1 }]));
-  const warningsOf = async (options: object, count: number): Promise<number> => {
-    const before = logged.length;
-    const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', ...options }));
-    consumer.assign([{ topic, partition: 0 }]);
-    for (let read = 0; read < count; ) read += (await settle(consumer.poll('1s'))).length;
-    await settle(consumer.close());
-    return logged.length - before;
-  };
-  await settle(kept(new Producer(online())).send({ topic, value: 'plain' }));
-  expect(await warningsOf({}, 1)).toBe(0);
-
-  const producer = kept(new Producer({ ...online(), transactionalId: topic }));
-  for (const value of ['a', 'b'])
-    await settle(producer.transaction((transaction) => transaction.send({ topic, value })));
-
-  expect(await warningsOf({}, 3)).toBe(1);
-  expect(JSON.stringify(logged)).toContain('consumer.isolation.unset');
-  for (const isolationLevel of ['read_committed', 'read_uncommitted'])
-    expect(await warningsOf({ isolationLevel }, 3)).toBe(0);
-});
-
 test('ifNotExists skips a topic that exists, and no other failure', async () => {
   const admin = kept(new Admin(online()));
   const topics = [{ name: 'orders', partitions: 5 }, { name: 'fresh' }];

@@ -1,5 +1,4 @@
 /** Creates the parts of a consumer and connects them. */
-import type { Logger } from '@ottla/base';
 import {
   asClientError,
   type ByteSize,
@@ -78,14 +77,12 @@ export function consumerParts<Key, Value>(
   const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: settings.metadataMaxAgeMs });
   const offsets = new OffsetFinder(connection, metadata, settings.readCommitted);
   const { checkCrcs, readCommitted, maxDecompressedBatchBytes } = settings;
-  const readsTransaction = isolationWarning(logger, options.isolationLevel !== undefined);
   const assignment = new Assignment({
     compression,
     crc32c,
     checkCrcs,
     readCommitted,
     maxDecompressedBatchBytes,
-    readsTransaction,
   });
   const conditions = new Conditions();
   const lookedUp = (place: TopicPartition, rule: StartAt): void => {
@@ -167,18 +164,4 @@ export function closeParts<Key, Value>(parts: ConsumerParts<Key, Value>, timeout
 function clientOptionsOf(options: ClientOptions<Duration>): ClientOptions<Duration> {
   const names = Object.keys(clientOptionNames.names) as (keyof ClientOptions)[];
   return Object.fromEntries(names.map((name) => [name, options[name]]));
-}
-
-/** The default is Kafka's, but few users of transactions or an outbox want it. */
-function isolationWarning(logger: Logger, hasChosen: boolean): (topic: string) => void {
-  let shouldWarn = !hasChosen;
-  return (topic) => {
-    if (!shouldWarn) return;
-    shouldWarn = false;
-    logger.warn('consumer.isolation.unset', {
-      topic,
-      advice:
-        "this topic has records of transactions or an outbox, and this consumer also gets those that are aborted; set isolationLevel to 'read_committed', or to 'read_uncommitted' if you want them",
-    });
-  };
 }

@@ -28,6 +28,15 @@ export const unitsOpenMax = 1_000;
 export const unitsOfPartitionMin = 16;
 
 /**
+ * The part of `prefetchBytes` that the unfinished records of any partitions may fill in a run. Above it, only partitions below their equal
+ * share of it get more, up to twice as much in total. It is small because a deserialized record takes several times its stored size.
+ */
+export const runPoolShare = 0.25;
+
+/** The part of that pool that must be finished before a run with `eachRecord` takes more records. */
+export const runRefillShare = 0.125;
+
+/**
  * Milliseconds for which a member that is leaving its group tries to reach the coordinator. If it cannot, its
  * partitions are reassigned when its session times out.
  */
@@ -92,9 +101,6 @@ export const slowHandlerShare = 0.2;
 
 /** Milliseconds between two checks of a run for slow handlers, and for the lag of partitions that are not fetched. */
 export const runWatchMs = 5_000;
-
-/** The size of a dead letter that the consumer tries to write. A larger one, or one that its topic refuses, has no key and no value. */
-export const deadLetterBytesMax = 33_554_432;
 
 /** Milliseconds after which a dead letter is written again, if the cluster was not available. */
 export const deadLetterRetryMs = 1_000;

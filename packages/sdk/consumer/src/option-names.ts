@@ -31,7 +31,7 @@ export const consumerOptionNames: KnownOptions<ConsumerOptions<never, never>> = 
     autoCommitIntervalMs: true,
   },
   advice: {
-    fromBeginning: "use the option autoOffsetReset: 'earliest' of new Consumer",
+    fromBeginning: "a new group starts at the first record, unless new Consumer gets autoOffsetReset: 'latest'",
     heartbeatInterval: 'the coordinator sets the interval of heartbeats',
     partitionAssigners: 'the coordinator assigns the partitions',
     allowAutoTopicCreation: 'a consumer never creates a topic',

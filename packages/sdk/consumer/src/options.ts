@@ -27,9 +27,8 @@ export interface ConsumerOptions<Key, Value, Time extends Duration = number, Siz
   /** Converts values from bytes. Default: returns the bytes unchanged. */
   readonly valueDeserializer?: Deserializer<Value>;
   /**
-   * Where to start if there is no position, or if the log no longer contains it. With `none`, the consumer fails
-   * instead. Default: `latest`. Partitions that are added while a group is reading the topic always start at their
-   * first record.
+   * Where to start if there is no position, or if the log no longer contains it. `latest` skips all stored records, except in
+   * partitions that are added while a group is reading the topic. With `none`, the consumer fails instead. Default: `earliest`.
    */
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'none';
   /** Called when `autoOffsetReset` skips records that were deleted before they were read. If it throws, the poll rejects. Default: a warning. */
@@ -57,9 +56,12 @@ export interface ConsumerOptions<Key, Value, Time extends Duration = number, Siz
    * bytes, which can be a thousand times smaller. Default: no limit.
    */
   readonly maxPollBytes?: Size;
-  /** The maximum size of buffered records over all partitions that are not paused, in bytes. Default: 67 108 864. */
+  /**
+   * The maximum size of buffered records over all partitions that are not paused, in bytes. The unfinished records of a run take up to
+   * half as much again. Default: 67 108 864.
+   */
   readonly prefetchBytes?: Size;
-  /** `read_committed` skips records of open and aborted transactions. Default: `read_uncommitted`. */
+  /** `read_uncommitted` also returns the records of open and aborted transactions. Default: `read_committed`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
   /**
    * The maximum decompressed size of a batch in bytes. A larger one causes a `CorruptBatchError` that reports the
@@ -143,8 +145,8 @@ export function resolveConsumerOptions(
   objectOption('valueDeserializer', options.valueDeserializer, ['deserialize']);
   if (options.onMissed !== undefined && typeof options.onMissed !== 'function')
     throw new InvalidOptionError(`onMissed is ${shown(options.onMissed)}; it must be a function`);
-  const reset = options.autoOffsetReset ?? 'latest';
-  const isolation = options.isolationLevel ?? 'read_uncommitted';
+  const reset = options.autoOffsetReset ?? 'earliest';
+  const isolation = options.isolationLevel ?? 'read_committed';
   wordArgument('isolationLevel', isolation, ['read_uncommitted', 'read_committed']);
   return {
     autoOffsetReset: wordArgument('autoOffsetReset', reset, ['earliest', 'latest', 'none']),

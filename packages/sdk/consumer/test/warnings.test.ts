@@ -24,7 +24,7 @@ test('the options of KafkaJS are mapped to ours, in the constructor, in subscrib
   expect(() => consumer.subscribe({ topic: 't' } as never)).toThrow("subscribe(['orders'])");
   expect(await advice()).toEqual([
     'new Consumer ignores this option; use the option enableAutoCommit',
-    "the listener of subscribe ignores this option; use the option autoOffsetReset: 'earliest' of new Consumer",
+    "the listener of subscribe ignores this option; a new group starts at the first record, unless new Consumer gets autoOffsetReset: 'latest'",
     'run ignores this option; use the option enableAutoCommit of new Consumer',
     'run ignores this option; use the option concurrency',
   ]);

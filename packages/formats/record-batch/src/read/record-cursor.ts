@@ -5,11 +5,14 @@
  * INV-BATCH-1: offsets strictly increase and lie between the batch's base and last offset. INV-BATCH-2: no byte outside
  * of the batch's records is read, whatever the records say.
  */
-import type { Offset } from '@ottla/base';
-import { readUtf8 } from '../encoding/utf8.ts';
-import { noHeaders, type RecordHeader } from '../record.ts';
+import { CodecId, type Offset } from '@ottla/base';
+import { batchHeaderBytes } from '../layout.ts';
+import { COPY_BLOCK_BYTES } from '../limits.ts';
+import type { RecordHeader } from '../record.ts';
 import * as view from '../view/batch-view.ts';
 import { openRecords, type RecordReading } from './open-records.ts';
+import { readHeaders } from './read-headers.ts';
+import { RecordCopy } from './record-copy.ts';
 import { malformed, VarintReader } from './varint-reader.ts';
 
 export class RecordCursor {
@@ -20,9 +23,9 @@ export class RecordCursor {
   /** The size of all records of the batch, after decompression. */
   readonly decodedBytes: number;
 
-  readonly #reader: VarintReader;
-  readonly #buffer: ArrayBufferLike;
-  readonly #byteOffset: number;
+  #reader: VarintReader;
+  #buffer: ArrayBufferLike;
+  #byteOffset: number;
   readonly #baseOffset: number;
   readonly #baseTimestampMs: number;
   readonly #lastOffset: number;
@@ -70,6 +73,17 @@ export class RecordCursor {
     return true;
   }
 
+  /** Continues in a copy of the batch, which starts at `at`, so that the former bytes can be freed. */
+  moveTo(bytes: Uint8Array, at: number): void {
+    // The records of a compressed batch have a buffer of their own.
+    if (view.batchCodec(bytes, at) !== CodecId.none) return;
+    const recordsAt = at + batchHeaderBytes;
+    const records = bytes.subarray(recordsAt, recordsAt + this.decodedBytes);
+    this.#reader = new VarintReader(records, this.#reader.at, records.length);
+    this.#buffer = records.buffer;
+    this.#byteOffset = records.byteOffset;
+  }
+
   /** Whether the current record has a key. */
   get hasKey(): boolean {
     return this.#keyBytes >= 0;
@@ -78,6 +92,11 @@ export class RecordCursor {
   /** Whether the current record has a value. A record without one is a tombstone. */
   get hasValue(): boolean {
     return this.#valueBytes >= 0;
+  }
+
+  /** Whether the current record has headers. Without any, only their count follows the value. */
+  get hasHeaders(): boolean {
+    return this.#valueAt + Math.max(this.#valueBytes, 0) + 1 < this.#endsAt;
   }
 
   /** The key, as a view. */
@@ -92,13 +111,36 @@ export class RecordCursor {
 
   /** The headers. Their bytes are checked only by this call. Throws a `RecordBatchError`. */
   headers(): readonly RecordHeader[] {
-    const at = this.#valueAt + Math.max(this.#valueBytes, 0);
-    if (at + 1 === this.#endsAt && this.#reader.bytes[at] === 0) return noHeaders;
-    const reader = new VarintReader(this.#reader.bytes, at, this.#endsAt);
-    const count = reader.headerCount();
-    const headers = count === 0 ? noHeaders : Array.from({ length: count }, () => readHeader(reader));
-    if (reader.at !== this.#endsAt) throw malformed('a record is longer than its fields');
-    return headers;
+    return readHeaders(this.#reader.bytes, this.#valueAt + Math.max(this.#valueBytes, 0), this.#endsAt);
+  }
+
+  /** The size of the key, the value and the headers of the current record. */
+  get recordBytes(): number {
+    return this.#endsAt - this.#keyAt;
+  }
+
+  /**
+   * A copy of the current record, which does not keep its batch in memory. `previous` is the copy of an earlier record of the same
+   * log. Small neighbours share one allocation, because one for each would cost more than reading them.
+   */
+  copy(previous?: RecordCopy): RecordCopy {
+    const keyAt = this.#keyAt;
+    let block = previous?.block;
+    if (block?.baseOffset !== this.#baseOffset || this.#endsAt > block.startsAt + block.bytes.length) {
+      const endsAt = Math.min(this.#reader.endsAt, Math.max(this.#endsAt, keyAt + COPY_BLOCK_BYTES));
+      const bytes = this.#view(keyAt, endsAt - keyAt).slice();
+      block = { bytes, buffer: bytes.buffer, baseOffset: this.#baseOffset, startsAt: keyAt };
+    }
+    const { startsAt } = block;
+    return new RecordCopy(block, {
+      offset: this.offset,
+      timestampMs: this.timestampMs,
+      keyAt: keyAt - startsAt,
+      keyBytes: this.#keyBytes,
+      valueAt: this.#valueAt - startsAt,
+      valueBytes: this.#valueBytes,
+      endsAt: this.#endsAt - startsAt,
+    });
   }
 
   /** `subarray` takes longer, because it looks up the buffer and the class each time. */
@@ -128,14 +170,4 @@ export class RecordCursor {
     if (reader.at >= this.#endsAt) throw malformed('a record ends before its fields do');
     reader.at = this.#endsAt;
   }
-}
-
-function readHeader(reader: VarintReader): RecordHeader {
-  const keyBytes = reader.length();
-  const key = readUtf8(reader.bytes, reader.at, reader.at + keyBytes);
-  reader.at += keyBytes;
-  const valueBytes = reader.nullableLength();
-  const value = valueBytes < 0 ? null : reader.bytes.subarray(reader.at, reader.at + valueBytes);
-  reader.at += Math.max(valueBytes, 0);
-  return { key, value };
 }

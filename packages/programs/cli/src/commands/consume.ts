@@ -56,10 +56,10 @@ export function addConsumeCommand(program: Command): void {
     .addOption(
       new Option(
         '--isolation-level <level>',
-        'read_committed skips aborted records, and does not read past an open transaction',
+        'read_uncommitted also prints the records of open and aborted transactions',
       )
         .choices(['read_committed', 'read_uncommitted'])
-        .default('read_uncommitted'),
+        .default('read_committed'),
     )
     .option('--exit-at-end', 'exit after reading the records that existed when the command started')
     .option('--max-messages <count>', 'stop after this many records', wholeNumber(1))

@@ -93,6 +93,7 @@ export class Traffic {
       keyDeserializer: serdes.string,
       valueDeserializer: serdes.string,
       autoOffsetReset: 'earliest',
+      isolationLevel: 'read_uncommitted',
     });
     const stored = await this.countRecords();
     consumer.assign(this.written);

@@ -41,6 +41,7 @@ export class GroupConsumer extends BaseActor {
       enableAutoCommit: this.#runs,
       autoCommitIntervalMs: 200,
       autoOffsetReset: 'earliest',
+      isolationLevel: 'read_uncommitted',
       requestTimeoutMs: 2000,
       fetchMaxWaitMs: this.random.pick([50, 300]),
       maxPollRecords: this.random.pick([10, 500]),

@@ -27,6 +27,7 @@ export class SdkConsumer extends BaseActor {
       keyDeserializer: serdes.string,
       valueDeserializer: serdes.string,
       autoOffsetReset: 'earliest',
+      isolationLevel: 'read_uncommitted',
       requestTimeoutMs: 2000,
       fetchMaxWaitMs: this.random.pick([50, 300]),
       maxPartitionFetchBytes: this.random.pick([2000, 1_000_000]),

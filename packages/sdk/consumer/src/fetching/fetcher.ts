@@ -62,6 +62,8 @@ export class Fetcher {
   readonly #late: LateAnswers;
   /** The buffered bytes of all partitions that are not paused. */
   #heldBytes = 0;
+  /** The bytes that have arrived since the readers last released their responses. */
+  #receivedBytes = 0;
   #served = 0;
   #scheduled = false;
   #refreshing = false;
@@ -301,6 +303,7 @@ export class Fetcher {
           this.#parts.connection.platform.logger.warn('consumer.log.truncated', { ...truncation });
       }
     }
+    this.#releaseResponses(response);
     // Another node names the leader. The right one names none if it has no contact to the metadata leader.
     const isRefused = response.partitions.map(
       ({ error, currentLeader }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader !== undefined,
@@ -312,6 +315,14 @@ export class Fetcher {
       this.wake();
       this.#parts.arrived();
     }
+  }
+
+  /** So the responses in memory are at most the latest ones with twice `prefetchBytes`. Records that are read in time are not copied. */
+  #releaseResponses({ partitions }: FetchResponse): void {
+    for (const { batches } of partitions) this.#receivedBytes += batches.length;
+    if (this.#receivedBytes < this.#settings.prefetchBytes) return;
+    this.#receivedBytes = 0;
+    for (const { reader } of this.#parts.assigned()) reader.releaseResponses();
   }
 
   /**

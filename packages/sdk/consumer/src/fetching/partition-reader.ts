@@ -35,13 +35,13 @@ export interface ReaderPorts {
   /** The option of the consumer with this name. */
   readonly maxDecompressedBatchBytes: number;
   readonly readCommitted: boolean;
-  /** Called for each batch of a transaction that is read without `readCommitted`. */
-  readonly readsTransaction?: (topic: string) => void;
 }
 
 /** The bytes of one response, with the aborted transactions in them. */
 interface Chunk {
-  readonly bytes: Uint8Array;
+  bytes: Uint8Array;
+  /** The calls of `releaseResponses` since it arrived. */
+  age: number;
   /** Sorted by first offset. */
   readonly aborted: AbortedTransaction[];
   at: number;
@@ -53,6 +53,8 @@ export class PartitionReader {
   readonly #chunks: Chunk[] = [];
   readonly #abortedProducers = new Set<number>();
   #cursor: RecordCursor | undefined;
+  /** Where the batch of the cursor starts in the first chunk. */
+  #cursorAt = 0;
   #cursorEndOffset = 0;
   #cursorEpoch = -1;
   #isAtPosition = false;
@@ -134,8 +136,21 @@ export class PartitionReader {
     }
     if (at === 0) return;
     const byFirst = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
-    this.#chunks.push({ bytes: bytes.subarray(0, at), aborted: byFirst, at: 0 });
+    this.#chunks.push({ bytes: bytes.subarray(0, at), age: 0, aborted: byFirst, at: 0 });
     this.#bufferedBytes += at;
+  }
+
+  /**
+   * Copies the chunks that were already here at the previous call. A chunk is a view of a response for many partitions, so 100 bytes of
+   * a slow partition could keep 32 MiB in memory.
+   */
+  releaseResponses(): void {
+    for (const [index, chunk] of this.#chunks.entries()) {
+      chunk.age += 1;
+      if (chunk.age !== 2 || 2 * chunk.bytes.length > chunk.bytes.buffer.byteLength) continue;
+      chunk.bytes = new Uint8Array(chunk.bytes);
+      if (index === 0) this.#cursor?.moveTo(chunk.bytes, this.#cursorAt);
+    }
   }
 
   /**
@@ -223,6 +238,7 @@ export class PartitionReader {
       const limits = { ...DECOMPRESSION_LIMITS, outputBytesMax: maxDecompressedBatchBytes };
       this.#cursor = new RecordCursor(bytes, at, { compression, limits });
       this.#decodedBytes += this.#cursor.decodedBytes;
+      this.#cursorAt = at;
       this.#cursorEndOffset = batchEndOffset(bytes, at);
       this.#cursorEpoch = batchLeaderEpoch(bytes, at);
       this.#isAtPosition = false;
@@ -258,10 +274,7 @@ export class PartitionReader {
   /** Whether to skip the batch: control batches always, and with `read_committed` also aborted transactions. */
   #isPassedOver({ bytes, at, aborted }: Chunk): boolean {
     const isControl = batchIsControl(bytes, at);
-    if (!this.#ports.readCommitted) {
-      if (!isControl && batchIsTransactional(bytes, at)) this.#ports.readsTransaction?.(this.#place.topic);
-      return isControl;
-    }
+    if (!this.#ports.readCommitted) return isControl;
     const lastOffset = batchLastOffset(bytes, at);
     for (let first = aborted[0]; first !== undefined && first.firstOffset <= lastOffset; first = aborted[0]) {
       this.#abortedProducers.add(first.producerId);

@@ -68,7 +68,7 @@ export function subscriptionOf(
   }
   if (['topic', 'topics'].some((name) => Object.hasOwn(Object(topics) as object, name)))
     throw new InvalidOptionError(
-      "topics is an object; it must be an array or a pattern, as in subscribe(['orders']). For fromBeginning, pass autoOffsetReset: 'earliest' to new Consumer",
+      "topics is an object; it must be an array or a pattern, as in subscribe(['orders']). A new group starts at the first record, unless new Consumer gets autoOffsetReset: 'latest'",
     );
   const list = listArgument('topics', topics);
   const pattern = list.find((name: unknown) => name instanceof RegExp);

@@ -2,23 +2,22 @@
  * The records that `poll` or an iteration has returned, without I/O. They are finished when the application asks for more, so the offsets
  * of records that it still processes are not committed.
  */
-import type { ConsumerRecord } from '../record.ts';
+import type { RecordCopy } from '@ottla/record-batch';
 import type { Ownership, Span, Work } from './ownership.ts';
 
 /** Successive records of one partition that have just left the buffer. There is at least one. */
 export interface Taken<Record> extends Pick<Span, 'fromOffset' | 'fromEpoch'> {
   readonly owner: Ownership;
   readonly records: Record[];
-  /** One for each record, if the take has asked for them. */
-  readonly originals: RecordBytes[] | undefined;
+  /** The stored bytes of each record, if the take has asked for them. No code of the application sees them. */
+  readonly originals: RecordCopy[] | undefined;
+  /** The stored size of each record, in a take for a run. */
+  readonly sizes: number[] | undefined;
   /** The decompressed size of the batches that were opened for these records. */
   readonly bytes: number;
 }
 
 type TakenOffsets = Pick<Taken<{ readonly offset: number }>, 'fromOffset' | 'fromEpoch' | 'records'>;
-
-/** A record as it is stored. */
-export type RecordBytes = Pick<ConsumerRecord<Uint8Array | null, Uint8Array | null>, 'key' | 'value' | 'headers'>;
 
 export class Delivery {
   #works: Work[] = [];

@@ -30,6 +30,8 @@ export interface Work {
   readonly owner: Ownership;
   /** Its `fromOffset` moves forward if a transaction commits a part of the records. */
   span: Span;
+  /** The stored size of the records, in a run. */
+  bytes: number;
   /** The application has set the position behind these records, or committed them in a transaction, so a failure does not return to them. */
   isPassed: boolean;
 }
@@ -70,6 +72,7 @@ export class Ownership {
   /** The work that was running at the last `restore`. Its records are read again. */
   #rewound: readonly Work[] = [];
   #pendingRecords = 0;
+  #pendingBytes = 0;
   #takenEndOffset = 0;
   /** Behind the last record that the application has received, since the position last went back. */
   #startedEndOffset = 0;
@@ -134,6 +137,10 @@ export class Ownership {
 
   get pendingRecords(): number {
     return this.#pendingRecords;
+  }
+
+  get pendingBytes(): number {
+    return this.#pendingBytes;
   }
 
   /** The pending records that the application is not processing. */
@@ -260,20 +267,23 @@ export class Ownership {
   }
 
   /** Adds records behind those that were added before. */
-  add(span: Span): Work {
+  add(span: Span, bytes = 0): Work {
     // The log was truncated, or the position was set.
     if (span.fromOffset < this.#takenEndOffset) this.#wentBack(span.fromOffset);
     this.#first ??= this.#at(span.fromOffset, span.fromEpoch);
     this.#takenEndOffset = span.endOffset;
-    const work: Work = { owner: this, span, isPassed: false };
+    const work: Work = { owner: this, span, bytes, isPassed: false };
     this.#pending.add(work);
     this.#pendingRecords += span.size;
+    this.#pendingBytes += bytes;
     return work;
   }
 
   /** Divides waiting work in two. It keeps the `first` records, and the result has the `later` ones. */
   split(work: Work, first: Span, later: Span): Work {
-    const rest: Work = { owner: this, span: later, isPassed: false };
+    const rest: Work = { owner: this, span: later, bytes: work.bytes, isPassed: false };
+    // The bytes count until the last record is finished.
+    work.bytes = 0;
     work.span = first;
     const all = [...this.#pending].flatMap((one) => (one === work ? [work, rest] : [one]));
     this.#pending.clear();
@@ -401,7 +411,9 @@ export class Ownership {
   }
 
   #drop(work: Work): void {
-    if (this.#pending.delete(work)) this.#pendingRecords -= work.span.size;
+    if (!this.#pending.delete(work)) return;
+    this.#pendingRecords -= work.span.size;
+    this.#pendingBytes -= work.bytes;
   }
 
   /** The application skips these records. No offset behind a running one is committed until it ends. */

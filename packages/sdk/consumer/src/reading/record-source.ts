@@ -10,16 +10,18 @@ import {
   InvalidStateError,
   type OttlaClientError,
   onFault,
+  serdes,
   WakeupError,
 } from '@ottla/client-core';
-import type { RecordCursor } from '@ottla/record-batch';
+import type { RecordCopy, RecordCursor } from '@ottla/record-batch';
 import type { PartitionState } from '../fetching/partition-state.ts';
 import { loadsOfRecordMax } from '../limits.ts';
 import type { Assignment } from '../ownership/assignment.ts';
-import type { RecordBytes, Taken } from '../ownership/delivery.ts';
+import type { Taken } from '../ownership/delivery.ts';
 import type { Ownership } from '../ownership/ownership.ts';
-import type { ConsumerRecord } from '../record.ts';
+import type { ConsumerRecord, TopicPartition } from '../record.ts';
 import type { DeserializerLoads } from './deserializer-loads.ts';
+import type { RunBudget } from './run-budget.ts';
 import { TimeSlice } from './time-slice.ts';
 
 export interface RecordSourceParts<Key, Value> {
@@ -45,16 +47,20 @@ export interface TakeOptions {
   /** The maximum number of records of a partition. It also gets the number of all partitions. */
   readonly roomFor: (owner: Ownership, partitions: number) => number;
   readonly recordsMax: number;
+  readonly budget: RunBudget;
   /** Whether the result has `originals`. */
   readonly keepsBytes: boolean;
 }
 
-const noLimits = { decodedBytesMax: Infinity, keepsBytes: false };
+/** A record in its batch, or a copy of it. */
+type StoredRecord = RecordCursor | RecordCopy;
+
+const noLimits = { decodedBytesMax: Infinity };
 
 export class RecordSource<Key, Value> {
   readonly #parts: RecordSourceParts<Key, Value>;
-  /** Whether a deserializer loads something or sees headers. */
-  readonly #usesContext: boolean;
+  /** Whether a deserializer loads something, such as a schema. */
+  readonly #mayLoad: boolean;
   readonly #slice: TimeSlice;
   #turn = 0;
   /** The records that `takeOne` has returned in this turn. */
@@ -72,9 +78,7 @@ export class RecordSource<Key, Value> {
   constructor(parts: RecordSourceParts<Key, Value>) {
     this.#parts = parts;
     this.#slice = new TimeSlice(parts.platform, () => this.arrived());
-    this.#usesContext = [parts.keys, parts.values].some(
-      (one) => one.deserializeWith !== undefined || one.loadToDeserialize !== undefined,
-    );
+    this.#mayLoad = [parts.keys, parts.values].some((one) => one.loadToDeserialize !== undefined);
     onFault(parts.platform.timers, ({ message, cause }) => {
       this.#fault ??= new InvalidStateError(`${message}. Close this consumer, and make a new one`, { cause });
       this.#wake?.();
@@ -201,8 +205,10 @@ export class RecordSource<Key, Value> {
     // Batches that earlier takes have left open count too. Otherwise each of 1,000 partitions would keep one in memory.
     let openBytes = 0;
     if (bytesMax < Infinity) for (const { mayTake, state } of owners) if (mayTake) openBytes += state.reader.openBytes;
+    const couldOpen = options?.budget.measure(owners).mayOpenBatch ?? true;
     const all = this.#takeWithin(owners, bytesMax - openBytes, options);
-    return all.length > 0 || openBytes === 0 ? all : this.#takeWithin(owners, bytesMax, options);
+    // An empty take may still have closed batches that were read to their end.
+    return all.length > 0 || (openBytes === 0 && couldOpen) ? all : this.#takeWithin(owners, bytesMax, options);
   }
 
   #takeWithin(
@@ -222,10 +228,7 @@ export class RecordSource<Key, Value> {
       const room = Math.min(left, options?.roomFor(owner, owners.length) ?? Infinity);
       const { reader } = owner.state;
       const decodedBytesMax = reader.decodedBytes + leftBytes;
-      const taken =
-        room > 0
-          ? this.#takeFrom(owner, room, all.length === 0, { decodedBytesMax, keepsBytes: options?.keepsBytes === true })
-          : undefined;
+      const taken = room > 0 ? this.#takeFrom(owner, room, all.length === 0, { decodedBytesMax, options }) : undefined;
       if (taken === undefined) continue;
       leftBytes = decodedBytesMax - reader.decodedBytes;
       all.push(taken);
@@ -268,7 +271,7 @@ export class RecordSource<Key, Value> {
     owner: Ownership,
     countMax: number,
     mayThrow: boolean,
-    { decodedBytesMax, keepsBytes } = noLimits,
+    { decodedBytesMax, options }: { decodedBytesMax: number; options?: TakeOptions | undefined } = noLimits,
   ): Taken<ConsumerRecord<Key, Value>> | undefined {
     const { state } = owner;
     const { reader, problem } = state;
@@ -278,29 +281,47 @@ export class RecordSource<Key, Value> {
       throw this.#noted(owner, problem);
     }
     if (problem !== undefined || state.startAt !== undefined || state.loading !== undefined) return undefined;
-    const { position: fromOffset, positionEpoch: fromEpoch, bufferedBytes, decodedBytes } = reader;
+    const { position: fromOffset, positionEpoch: fromEpoch, bufferedBytes, decodedBytes, openBytes } = reader;
+    const budget = options?.budget;
     const records: ConsumerRecord<Key, Value>[] = [];
-    const originals: RecordBytes[] | undefined = keepsBytes ? [] : undefined;
+    const originals: RecordCopy[] | undefined = options?.keepsBytes === true ? [] : undefined;
+    const sizes: number[] | undefined = budget && [];
+    const mayOpenBatch = budget?.mayOpenBatch ?? true;
     // A compacted batch may have no record from the position on. It must not end the take empty.
-    const firstBytesMax = decodedBytesMax > reader.decodedBytes ? Infinity : 0;
+    const firstBytesMax = mayOpenBatch && decodedBytesMax > reader.decodedBytes ? Infinity : 0;
+    const laterBytesMax = mayOpenBatch ? decodedBytesMax : 0;
+    const roomBytes = budget?.roomFor(owner) ?? Infinity;
+    let takenBytes = 0;
+    let copy: RecordCopy | undefined;
     try {
-      while (records.length < countMax) {
-        const cursor = reader.peek(records.length === 0 ? firstBytesMax : decodedBytesMax);
+      while (records.length < countMax && takenBytes < roomBytes) {
+        const cursor = reader.peek(records.length === 0 ? firstBytesMax : laterBytesMax);
         if (cursor === undefined) break;
-        const record = this.#record(state, cursor);
+        // A record of a run may wait for long. As a view, it would keep a whole response or a decompressed batch in memory.
+        const stored = budget !== undefined && this.#exposesBytes(cursor) ? (copy = cursor.copy(copy)) : cursor;
+        const record = this.#record(state, cursor, stored);
         if (record === undefined) break;
         records.push(record);
-        originals?.push({ key: cursor.key(), value: cursor.value(), headers: [...record.headers] });
+        originals?.push(cursor.copy(originals.at(-1)));
+        sizes?.push(cursor.recordBytes);
+        takenBytes += cursor.recordBytes;
         reader.advance();
       }
     } catch (thrown) {
       if (mayThrow && records.length === 0) throw this.#noted(owner, thrown);
     } finally {
+      budget?.add(takenBytes, reader.openBytes - openBytes);
       if (reader.bufferedBytes < bufferedBytes) this.#parts.freed(state, bufferedBytes - reader.bufferedBytes);
     }
     if (records.length === 0) return undefined;
     this.#slice.taken(records.length);
-    return { owner, fromOffset, fromEpoch, records, originals, bytes: reader.decodedBytes - decodedBytes };
+    return { owner, fromOffset, fromEpoch, records, originals, sizes, bytes: reader.decodedBytes - decodedBytes };
+  }
+
+  /** Whether the application could reach bytes of this record. */
+  #exposesBytes({ hasKey, hasHeaders }: RecordCursor): boolean {
+    const { keys, values } = this.#parts;
+    return hasHeaders || !makesText(values) || (hasKey && !makesText(keys));
   }
 
   /** Keeps what `skip` needs. */
@@ -311,17 +332,14 @@ export class RecordSource<Key, Value> {
     return thrown;
   }
 
-  /** Undefined if the record must wait for a deserializer. */
-  #record(state: PartitionState, cursor: RecordCursor): ConsumerRecord<Key, Value> | undefined {
+  /** Undefined if the record must wait for a deserializer. The deserializers get the bytes of `stored`. */
+  #record(state: PartitionState, cursor: RecordCursor, stored: StoredRecord): ConsumerRecord<Key, Value> | undefined {
     const { topic, partition, reader } = state;
-    const { offset, timestampMs } = cursor;
     try {
-      if (this.#usesContext) return this.#recordWithContext(state, cursor);
-      const key = this.#parts.keys.deserialize(cursor.key(), topic);
-      const value = this.#parts.values.deserialize(cursor.value(), topic);
-      const { recordEpoch: leaderEpoch } = reader;
-      return { topic, partition, offset, timestamp: timestampMs, key, value, headers: cursor.headers(), leaderEpoch };
+      if (this.#mayLoad && this.#mustLoad(state, stored)) return undefined;
+      return this.deserialize(state, stored, reader.recordEpoch);
     } catch (cause) {
+      const { offset } = cursor;
       throw new DeserializationError(
         `the record at offset ${offset} of ${topic}-${partition} cannot be deserialized: ${messageOf(cause)}; seek to ${offset + 1}, or call skip(), to go on behind it`,
         { topic, partition, offset, ...bytesOf(cursor) },
@@ -330,38 +348,53 @@ export class RecordSource<Key, Value> {
     }
   }
 
-  #recordWithContext(state: PartitionState, cursor: RecordCursor): ConsumerRecord<Key, Value> | undefined {
+  /** Throws the error of a deserializer. */
+  deserialize(
+    { topic, partition }: TopicPartition,
+    stored: StoredRecord,
+    leaderEpoch: number | undefined,
+  ): ConsumerRecord<Key, Value> {
+    const { keys, values } = this.#parts;
+    const { offset, timestampMs: timestamp } = stored;
+    const headers = stored.headers();
+    const key = keys.deserializeWith
+      ? keys.deserializeWith(stored.key(), topic, { part: 'key', headers })
+      : keys.deserialize(stored.key(), topic);
+    const value = values.deserializeWith
+      ? values.deserializeWith(stored.value(), topic, { part: 'value', headers })
+      : values.deserialize(stored.value(), topic);
+    return { topic, partition, offset, timestamp, key, value, headers, leaderEpoch };
+  }
+
+  /** Whether a deserializer has started to load something for this record. */
+  #mustLoad(state: PartitionState, stored: StoredRecord): boolean {
     const { keys, values, loads } = this.#parts;
-    const { topic, partition, reader } = state;
-    const keyBytes = cursor.key();
-    const valueBytes = cursor.value();
-    const headers = cursor.headers();
-    const ofKey = { part: 'key', headers } as const;
-    const ofValue = { part: 'value', headers } as const;
+    const { topic } = state;
+    const headers = stored.headers();
     let loading: Promise<void> | undefined;
     try {
       // An `async` method never returns undefined, and would be called for the same record without end.
-      if (state.loadedOffset !== cursor.offset || state.loadedCount < loadsOfRecordMax)
+      if (state.loadedOffset !== stored.offset || state.loadedCount < loadsOfRecordMax)
         loading = both(
-          keys.loadToDeserialize?.(keyBytes, topic, ofKey),
-          values.loadToDeserialize?.(valueBytes, topic, ofValue),
+          keys.loadToDeserialize?.(stored.key(), topic, { part: 'key', headers }),
+          values.loadToDeserialize?.(stored.value(), topic, { part: 'value', headers }),
         );
     } catch (thrown) {
       loading = Promise.reject(errorOfLoad(thrown, topic));
     }
     if (loading !== undefined) {
-      loads.wait(state, cursor.offset, loading);
-      return undefined;
+      loads.wait(state, stored.offset, loading);
+      return true;
     }
     state.loadFault = undefined;
     state.loadedCount = 0;
-    const key = keys.deserializeWith ? keys.deserializeWith(keyBytes, topic, ofKey) : keys.deserialize(keyBytes, topic);
-    const value = values.deserializeWith
-      ? values.deserializeWith(valueBytes, topic, ofValue)
-      : values.deserialize(valueBytes, topic);
-    const { offset, timestampMs: timestamp } = cursor;
-    return { topic, partition, offset, timestamp, key, value, headers, leaderEpoch: reader.recordEpoch };
+    return false;
   }
+}
+
+/** These neither keep nor change the bytes that they get. */
+function makesText(deserializer: Deserializer<unknown>): boolean {
+  return deserializer === serdes.json || deserializer === serdes.string;
 }
 
 function both(first: Promise<void> | undefined, second: Promise<void> | undefined): Promise<void> | undefined {

@@ -3,17 +3,20 @@ import { isError } from '@ottla/base';
 import {
   type ClientOptions,
   type Connection,
+  type DeserializationError,
   type Duration,
+  deadLetterBytesMax,
+  deadLetterTopicConfigs,
   errorOfItem,
   InvalidOptionError,
   OttlaClientError,
+  RequestFailedError,
   reasonOf,
   stackOf,
 } from '@ottla/client-core';
 import type { Producer } from '@ottla/producer';
-import { deadLetterBytesMax } from '../limits.ts';
+import { adminService, type ItemError } from '@ottla/rpc';
 import type { Unit } from './lanes.ts';
-import { firstOf } from './run-options.ts';
 
 type Header = readonly [name: string, value: string | Uint8Array | null];
 
@@ -22,6 +25,7 @@ export class DeadLetters {
   readonly #groupId: string | undefined;
   readonly #connection: Connection;
   readonly #producer: Promise<Producer>;
+  #prepared: Promise<void> | undefined;
 
   /** `options` and `connection` are those of the consumer. */
   constructor(topic: string, groupId: string | undefined, options: ClientOptions<Duration>, connection: Connection) {
@@ -34,6 +38,8 @@ export class DeadLetters {
       ...options,
       // A span of the write would replace the record's own `traceparent` header.
       openTelemetry: undefined,
+      // A record may have fitted its own topic only because it was compressed.
+      compressionType: 'gzip' as const,
       maxRequestSize: deadLetterBytesMax,
       bufferMemory: deadLetterBytesMax,
       maxBlockMs: timeoutMs,
@@ -43,18 +49,18 @@ export class DeadLetters {
   }
 
   /**
-   * Creates the topic if the cluster allows it, so that a mistake shows at the start, and not at the first failure. Rejects if the name is
+   * Creates the topic if the user may do so, so that a mistake shows at the start, and not at the first failure. Rejects if the name is
    * invalid, or the consumer may not use it.
    */
-  async prepare(): Promise<void> {
+  prepare(): Promise<void> {
+    this.#prepared ??= this.#prepare();
+    return this.#prepared;
+  }
+
+  async #prepare(): Promise<void> {
     const deadLetterTopic = this.#topic;
-    const request = { topics: [deadLetterTopic], allTopics: false, allowAutoCreate: true };
     // The consumer reports a cluster that does not respond.
-    const [, response] = await Promise.all([
-      this.#producer,
-      this.#connection.readMetadata(request).catch(() => undefined),
-    ]);
-    const problem = response?.topics[0]?.error;
+    const [, problem] = await Promise.all([this.#producer, this.#ensureTopic().catch(() => undefined)]);
     if (problem === undefined) return;
     const error = errorOfItem(problem, `the deadLetterTopic ${deadLetterTopic}`);
     if (!error.retriable) throw error;
@@ -65,26 +71,37 @@ export class DeadLetters {
       });
   }
 
-  /** Resolves when the dead letter of the unit's record is stored. */
+  /** Returns why the topic cannot be used. */
+  async #ensureTopic(): Promise<ItemError | undefined> {
+    const name = this.#topic;
+    const problemOf = async (allowAutoCreate: boolean): Promise<ItemError | undefined> =>
+      (await this.#connection.readMetadata({ topics: [name], allTopics: false, allowAutoCreate })).topics[0]?.error;
+    if ((await problemOf(false)) === undefined) return undefined;
+    const configs = Object.entries(deadLetterTopicConfigs).map(([config, value]) => ({ name: config, value }));
+    const topics = [{ name, numPartitions: 0, replicationFactor: 0, assignments: [], configs }];
+    const request = { topics, timeoutMs: 0, validateOnly: false };
+    const created = await this.#connection.callAny(adminService.createTopics, request, `create topic ${name}`);
+    // Another member may have been faster.
+    return created.topics[0]?.error && problemOf(true);
+  }
+
+  /** Resolves when the dead letter of the unit's record is stored. It is whole, because its record is committed next. */
   async store(unit: Unit<unknown, unknown>): Promise<void> {
+    // The producer would create the topic with the defaults of the cluster.
+    await this.#prepared;
     const producer = await this.#producer;
     const topic = this.#topic;
-    const { key, value, headers } = firstOf(unit.originals ?? []);
-    const added = this.#headersOf(unit);
+    const { key, value, headers, timestamp } = storedOf(unit);
+    const original = headers.map((header): Header => [header.key, header.value]);
     try {
-      const original = headers.map((header): Header => [header.key, header.value]);
-      await producer.send({ topic, key, value, headers: [...original, ...added] });
-    } catch (thrown) {
-      if (!(thrown instanceof OttlaClientError) || thrown.kafkaError !== 'MESSAGE_TOO_LARGE') throw thrown;
-      // Otherwise this record would end every run. The headers say where its bytes are.
-      await producer.send({ topic, value: null, headers: [...added, ['ottla.consumer.omitted', 'too-large']] });
+      await producer.send({ topic, key, value, headers: [...original, ...this.#headersOf(unit, timestamp)] });
+    } catch (cause) {
+      if (!(cause instanceof OttlaClientError) || cause.kafkaError !== 'MESSAGE_TOO_LARGE') throw cause;
       const { owner, span } = unit.work;
-      this.#connection.platform.logger.warn('consumer.dead_letter.omitted', {
-        topic: owner.topic,
-        partition: owner.partition,
-        offset: span.offset,
-        advice: `the record is too large for ${topic}, so its dead letter has no key and no value; raise max.message.bytes of that topic`,
-      });
+      throw new RequestFailedError(
+        `the dead letter of offset ${span.offset} of ${owner.topic}-${owner.partition} is too large for ${topic}, so that record is not committed; to allow up to 32 MiB, run "ottla config set topic ${topic} max.message.bytes=${deadLetterBytesMax}", and start the consumer again`,
+        { cause, kafkaError: cause.kafkaError, outcome: cause.outcome },
+      );
     }
   }
 
@@ -95,7 +112,7 @@ export class DeadLetters {
   }
 
   /** The names of Spring for Apache Kafka, which other tools know too. Its partition and offset are binary, so ours have other names. */
-  #headersOf(unit: Unit<unknown, unknown>): Header[] {
+  #headersOf(unit: Unit<unknown, unknown>, timestamp: number): Header[] {
     const { owner, span } = unit.work;
     const thrown = unit.death?.thrown;
     const cause = causeOfDeath(unit);
@@ -107,10 +124,22 @@ export class DeadLetters {
       'kafka_dlt-exception-stacktrace': stackOf(cause),
       'ottla.consumer.partition': owner.partition,
       'ottla.consumer.offset': span.offset,
+      // As the timestamp of the letter, an old one would make it expire early.
+      'ottla.consumer.timestamp': timestamp,
       'ottla.consumer.attempts': unit.failedAttempts,
     };
     return Object.entries(facts).flatMap(([name, fact]) => (fact === undefined ? [] : [[name, String(fact)] as const]));
   }
+}
+
+/** The error of an unreadable record has its bytes. */
+function storedOf({
+  originals,
+  death,
+}: Unit<unknown, unknown>): Pick<DeserializationError, 'key' | 'value' | 'headers' | 'timestamp'> {
+  const copy = originals?.[0];
+  if (copy === undefined) return death?.thrown as DeserializationError;
+  return { key: copy.key(), value: copy.value(), headers: copy.headers(), timestamp: copy.timestampMs };
 }
 
 /** For an unreadable record, the error of the deserializer. The `DeserializationError` around it advises a `skip`, which is not needed. */

@@ -1,10 +1,11 @@
 /** Moves records from the buffers into the lanes, as far as the bounds on memory allow. */
 import type { Clock } from '@ottla/base';
 import { DeserializationError, murmur2 } from '@ottla/client-core';
-import { unitsOfPartitionMin, unitsOpenMax } from '../limits.ts';
+import { runRefillShare, unitsOfPartitionMin, unitsOpenMax } from '../limits.ts';
 import { spanOf, type Taken } from '../ownership/delivery.ts';
-import type { Ownership } from '../ownership/ownership.ts';
+import type { Ownership, Work } from '../ownership/ownership.ts';
 import type { RecordSource } from '../reading/record-source.ts';
+import type { RunBudget } from '../reading/run-budget.ts';
 import { type ConsumerRecord, partitionKey } from '../record.ts';
 import { ownTopicError } from './dead-letters.ts';
 import type { Lanes, Unit } from './lanes.ts';
@@ -15,16 +16,20 @@ export class Intake<Key, Value> {
   readonly #lanes: Lanes<Key, Value>;
   readonly #settings: RunSettings<Key, Value>;
   readonly #clock: Clock;
+  readonly #budget: RunBudget;
+  /** The size of the records whose calls have ended since the last take. */
+  #endedBytes = 0;
   /** The largest number of pending records of a partition, for `eachRecord`. A slow partition so leaves room for the others. */
   #pendingMax = unitsOpenMax;
 
   constructor(
-    source: RecordSource<Key, Value>,
+    { source, budget }: { readonly source: RecordSource<Key, Value>; readonly budget: RunBudget },
     lanes: Lanes<Key, Value>,
     settings: RunSettings<Key, Value>,
     clock: Clock,
   ) {
     this.#source = source;
+    this.#budget = budget;
     this.#lanes = lanes;
     this.#settings = settings;
     this.#clock = clock;
@@ -32,13 +37,15 @@ export class Intake<Key, Value> {
 
   /** Returns whether it has taken records. Without a dead-letter topic, it throws at a record that cannot be deserialized. */
   take(): boolean {
-    const { kind, size, deadLetterTopic } = this.#settings;
+    const { kind, size, deadLetterTopic, mayPostpone } = this.#settings;
+    this.#endedBytes = 0;
     let all: Taken<ConsumerRecord<Key, Value>>[];
     try {
       all = this.#source.take({
         roomFor: (owner, partitions) => this.#roomFor(owner, partitions),
         recordsMax: kind === 'partitions' ? size - this.#lanes.readyRecords : Infinity,
-        keepsBytes: deadLetterTopic !== undefined,
+        budget: this.#budget,
+        keepsBytes: mayPostpone,
       });
     } catch (thrown) {
       if (deadLetterTopic === undefined || !(thrown instanceof DeserializationError)) throw thrown;
@@ -50,11 +57,12 @@ export class Intake<Key, Value> {
     return all.length > 0;
   }
 
-  /** Whether the end of a call of this partition has made enough room for another take. */
-  hasMadeRoom({ pendingRecords }: Ownership): boolean {
-    return (
-      this.#settings.kind !== 'record' || pendingRecords === 0 || pendingRecords === Math.floor(this.#pendingMax / 2)
-    );
+  /** The call of this work has ended. Returns whether that has made enough room for another take. */
+  ended({ owner: { pendingRecords }, bytes }: Work): boolean {
+    if (this.#settings.kind !== 'record' || pendingRecords === 0) return true;
+    this.#endedBytes += bytes;
+    if (this.#endedBytes >= this.#budget.poolBytes * runRefillShare) return true;
+    return pendingRecords === Math.floor(this.#pendingMax / 2);
   }
 
   #roomFor(owner: Ownership, partitions: number): number {
@@ -69,17 +77,19 @@ export class Intake<Key, Value> {
 
   /** Makes the records pending. */
   #unitsOf(taken: Taken<ConsumerRecord<Key, Value>>): Unit<Key, Value>[] {
-    const { owner, records, originals, bytes } = taken;
+    const { owner, records, originals, sizes = [], bytes } = taken;
     const { kind, byKey } = this.#settings;
     const takenAtMs = this.#clock.monotonicMs();
-    if (kind !== 'record')
-      return [
-        { work: owner.add(spanOf(taken)), records, originals, bytes, takenAtMs, failedAttempts: 0, death: undefined },
-      ];
+    if (kind !== 'record') {
+      const storedBytes = sizes.reduce((sum, size) => sum + size, 0);
+      const work = owner.add(spanOf(taken), storedBytes);
+      return [{ work, records, originals, bytes, takenAtMs, failedAttempts: 0, death: undefined }];
+    }
     let { fromOffset, fromEpoch } = taken;
     return records.map((record, index) => {
       const { offset } = record;
-      const work = owner.add({ fromOffset, fromEpoch, offset, endOffset: offset + 1, size: 1, isUnordered: byKey });
+      const span = { fromOffset, fromEpoch, offset, endOffset: offset + 1, size: 1, isUnordered: byKey };
+      const work = owner.add(span, sizes[index]);
       fromOffset = offset + 1;
       fromEpoch = record.leaderEpoch ?? -1;
       const own = originals?.slice(index, index + 1);
@@ -91,9 +101,11 @@ export class Intake<Key, Value> {
     const { owner, fromOffset, fromEpoch } = this.#source.takeUnreadable();
     const { offset } = thrown;
     const span = { fromOffset, fromEpoch, offset, endOffset: offset + 1, size: 1, isUnordered: this.#settings.byKey };
-    const work = owner.add(span);
+    const parts = [thrown.key, thrown.value, ...thrown.headers.map(({ value }) => value)];
+    const storedBytes = parts.reduce((sum, part) => sum + (part?.length ?? 0), 0);
+    const work = owner.add(span, storedBytes);
     this.#add([
-      { work, records: [], originals: [thrown], bytes: 0, takenAtMs: 0, failedAttempts: 0, death: { thrown } },
+      { work, records: [], originals: undefined, bytes: 0, takenAtMs: 0, failedAttempts: 0, death: { thrown } },
     ]);
   }
 

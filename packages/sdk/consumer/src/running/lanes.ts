@@ -10,7 +10,8 @@
  */
 import type { Timer, Timers } from '@ottla/base';
 import { timerMsMax } from '@ottla/client-core';
-import { type RecordBytes, spanOf } from '../ownership/delivery.ts';
+import type { RecordCopy } from '@ottla/record-batch';
+import { spanOf } from '../ownership/delivery.ts';
 import type { Work } from '../ownership/ownership.ts';
 import type { ConsumerRecord } from '../record.ts';
 import { firstOf, type RunSettings } from './run-options.ts';
@@ -20,8 +21,8 @@ export interface Unit<Key, Value> {
   readonly work: Work;
   /** Empty for a record that cannot be deserialized. */
   records: ConsumerRecord<Key, Value>[];
-  /** One for each record. Undefined without a dead-letter topic. */
-  originals: RecordBytes[] | undefined;
+  /** The stored bytes of each record. Undefined if a failure ends the run, and for a record that cannot be deserialized. */
+  originals: RecordCopy[] | undefined;
   /** The decompressed size of the batches that were opened for these records. */
   readonly bytes: number;
   readonly takenAtMs: number;
@@ -67,6 +68,8 @@ interface Delay<Key, Value> {
 export interface LaneRules extends Pick<RunSettings<unknown, unknown>, 'kind' | 'size' | 'maxWaitMs'> {
   /** Units join a batch of `eachBatch` only up to this size. */
   readonly bytesMax: () => number;
+  /** Whether the bound on memory keeps a batch from growing, so that waiting is useless. */
+  readonly isFull: () => boolean;
 }
 
 export class Lanes<Key, Value> {
@@ -103,6 +106,7 @@ export class Lanes<Key, Value> {
   /** When the ready lanes make a batch of several partitions. Infinity if none is ready. */
   get dueAtMs(): number {
     if (this.readyRecords >= this.#rules.size || this.#ready.some(isAlone)) return -Infinity;
+    if (this.hasReady && this.#rules.isFull()) return -Infinity;
     const takenAtMs = this.#ready.reduce((ms, { waiting }) => Math.min(ms, firstOf(waiting).takenAtMs), Infinity);
     return takenAtMs + this.#rules.maxWaitMs;
   }

@@ -4,6 +4,7 @@
  */
 import { type ClientPlatform, CorruptBatchError, DeserializationError } from '@ottla/client-core';
 import type { RecordSource } from '../reading/record-source.ts';
+import { RunBudget } from '../reading/run-budget.ts';
 import type { ActiveRun, RunCounts, RunningHandler } from '../run-state.ts';
 import type { DeadLetters } from './dead-letters.ts';
 import { Failures, positionOf } from './failures.ts';
@@ -16,6 +17,7 @@ export interface RunnerParts<Key, Value> {
   readonly source: RecordSource<Key, Value>;
   readonly groupId: string | undefined;
   readonly maxPollBytes: () => number;
+  readonly prefetchBytes: () => number;
   /** Undefined without a `deadLetterTopic`. */
   readonly deadLetters: DeadLetters | undefined;
   readonly counts: RunCounts;
@@ -52,11 +54,12 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     this.#parts = parts;
     this.#settings = settings;
     const bytesMax = settings.kind === 'partition' ? maxPollBytes : () => Infinity;
-    this.#lanes = new Lanes({ ...settings, bytesMax }, platform.timers, () => {
+    const budget = new RunBudget(parts.prefetchBytes);
+    this.#lanes = new Lanes({ ...settings, bytesMax, isFull: () => budget.isPoolFull }, platform.timers, () => {
       parts.active();
       source.arrived();
     });
-    this.#intake = new Intake(source, this.#lanes, settings, platform.clock);
+    this.#intake = new Intake({ source, budget }, this.#lanes, settings, platform.clock);
     this.#failures = new Failures(parts, settings, this.#lanes);
   }
 
@@ -212,9 +215,25 @@ export class RecordRunner<Key, Value> implements ActiveRun {
       else this.#failures.stored(call);
     } else if (this.#failures.failed(call, failure.thrown, this.#failure) === 'stop') {
       this.#failure ??= failure;
-    }
+    } else this.#restore(call);
     active();
-    if (failure !== undefined || this.#intake.hasMadeRoom(unit.work.owner)) source.arrived();
+    if (failure !== undefined || this.#intake.ended(unit.work)) source.arrived();
+  }
+
+  /** A handler may have turned euros into cents in `record.value` before it failed. So the next call gets new objects and bytes. */
+  #restore({ shares }: Call<Key, Value>): void {
+    const { source } = this.#parts;
+    try {
+      for (const unit of shares.flatMap(({ units }) => units)) {
+        const { work, records, originals = [] } = unit;
+        unit.records = originals.map((one, index) =>
+          source.deserialize(work.owner, one.clone(), records[index]?.leaderEpoch),
+        );
+      }
+    } catch (thrown) {
+      // The deserializer has accepted these bytes before. The next run reads them again.
+      this.fail(thrown);
+    }
   }
 }
 

@@ -34,6 +34,7 @@ export async function runHandlers<Key, Value>(
       source,
       groupId,
       maxPollBytes: () => parts.settings.maxPollBytes,
+      prefetchBytes: () => parts.settings.prefetchBytes,
       deadLetters,
       counts: runs.counts,
       beforeStart: () => group?.membership.expire(),

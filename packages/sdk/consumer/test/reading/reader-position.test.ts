@@ -54,13 +54,31 @@ test('a marker ends only the aborted transaction of its own producer', () => {
   expect(offsetsOf(reader)).toEqual([4]);
 });
 
-test('read_uncommitted returns aborted records, and reports that it reads a transaction', () => {
-  const topics: string[] = [];
-  const reader = readerWith({ readCommitted: false, readsTransaction: (topic) => topics.push(topic) });
+test('read_uncommitted returns aborted records', () => {
+  const reader = readerWith({ readCommitted: false });
 
   reader.push(concat(inTransaction(0, 7), batch(1, ['b'])), [{ producerId: 7, firstOffset: 0 }]);
 
-  expect([offsetsOf(reader), topics]).toEqual([[0, 1], ['t']]);
+  expect(offsetsOf(reader)).toEqual([0, 1]);
+});
+
+test.each([0, 1] as const)('a batch with codec %d is read on after its response is released', (codec) => {
+  const reader = readerWith();
+  const batches = concat(batch(0, ['a']), batch(1, ['b', 'c'], { codec }), batch(3, ['d']));
+  const response = concat(new Uint8Array(100_000), batches);
+  reader.push(response.subarray(100_000), []);
+  const next = (): string => {
+    const value = Buffer.from(reader.peek()?.value() ?? []).toString();
+    reader.advance();
+    return value;
+  };
+  const before = [next(), next()];
+
+  reader.releaseResponses();
+  reader.releaseResponses();
+  response.fill(0);
+
+  expect([...before, next(), next()]).toEqual(['a', 'b', 'c', 'd']);
 });
 
 test('a seek drops the buffered records with their size and their leader epoch', () => {

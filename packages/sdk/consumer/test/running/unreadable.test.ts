@@ -97,7 +97,7 @@ test('skip() of a damaged batch keeps the batches behind it', async () => {
   const { time, nodes } = coordinator;
   const damaged = batch(0, ['a', 'b']).fill(7, -2);
   nodes.stored = () => ({ batches: concat(damaged, batch(2, ['c'])) });
-  const consumer = coordinator.consumer();
+  const consumer = coordinator.consumer({ isolationLevel: 'read_uncommitted' });
   consumer.subscribe(['t']);
   await expect(time.settle(consumer.poll(1000))).rejects.toThrow(CorruptBatchError);
 

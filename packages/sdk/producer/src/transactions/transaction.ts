@@ -2,9 +2,8 @@ import type { AbortOptions, ChosenOffset } from '@ottla/client-core';
 import type { RecordInput, RecordMetadata, SentRange } from '../record.ts';
 
 /**
- * Records and consumer offsets that become visible together or not at all, for consumers with
- * `isolationLevel: 'read_committed'`. You don't have to await each call: `commit` waits for them, and fails if one of
- * them has failed.
+ * Records and consumer offsets that become visible together or not at all. You don't have to await each call: `commit`
+ * waits for them, and fails if one of them has failed.
  */
 export interface Transaction<Key = string | Uint8Array, Value = string | Uint8Array> {
   /** Like `Producer.send`. Rejects with a `TransactionFailedError`. */

@@ -1,0 +1,78 @@
+/** A record outside of its batch, as `RecordCursor.copy` makes it. */
+import type { RecordHeader } from '../record.ts';
+import { readHeaders } from './read-headers.ts';
+
+/** A copied range of the records of a batch. */
+export interface CopiedBlock {
+  readonly bytes: Uint8Array;
+  /** That of `bytes`, whose getter is slow. */
+  readonly buffer: ArrayBufferLike;
+  /** The base offset of the batch. */
+  readonly baseOffset: number;
+  /** Where the range starts in the records of the batch. */
+  readonly startsAt: number;
+}
+
+/** The positions are those in the block. A length of -1 stands for null. */
+interface RecordLayout {
+  readonly offset: number;
+  readonly timestampMs: number;
+  readonly keyAt: number;
+  readonly keyBytes: number;
+  readonly valueAt: number;
+  readonly valueBytes: number;
+  readonly endsAt: number;
+}
+
+export class RecordCopy {
+  readonly block: CopiedBlock;
+  readonly offset: number;
+  readonly timestampMs: number;
+  readonly #keyAt: number;
+  readonly #keyBytes: number;
+  readonly #valueAt: number;
+  readonly #valueBytes: number;
+  readonly #endsAt: number;
+
+  constructor(block: CopiedBlock, layout: RecordLayout) {
+    this.block = block;
+    this.offset = layout.offset;
+    this.timestampMs = layout.timestampMs;
+    this.#keyAt = layout.keyAt;
+    this.#keyBytes = layout.keyBytes;
+    this.#valueAt = layout.valueAt;
+    this.#valueBytes = layout.valueBytes;
+    this.#endsAt = layout.endsAt;
+  }
+
+  /** The key, as a view. */
+  key(): Uint8Array | null {
+    return this.#keyBytes < 0 ? null : new Uint8Array(this.block.buffer, this.#keyAt, this.#keyBytes);
+  }
+
+  /** The value, as a view. */
+  value(): Uint8Array | null {
+    return this.#valueBytes < 0 ? null : new Uint8Array(this.block.buffer, this.#valueAt, this.#valueBytes);
+  }
+
+  /** The headers. Throws a `RecordBatchError`. */
+  headers(): readonly RecordHeader[] {
+    return readHeaders(this.block.bytes, this.#valueAt + Math.max(this.#valueBytes, 0), this.#endsAt);
+  }
+
+  /** A copy whose bytes can be changed without effect on this one. */
+  clone(): RecordCopy {
+    const keyAt = this.#keyAt;
+    const bytes = this.block.bytes.slice(keyAt, this.#endsAt);
+    const block = { ...this.block, bytes, buffer: bytes.buffer, startsAt: this.block.startsAt + keyAt };
+    return new RecordCopy(block, {
+      offset: this.offset,
+      timestampMs: this.timestampMs,
+      keyAt: 0,
+      keyBytes: this.#keyBytes,
+      valueAt: this.#valueAt - keyAt,
+      valueBytes: this.#valueBytes,
+      endsAt: bytes.length,
+    });
+  }
+}
