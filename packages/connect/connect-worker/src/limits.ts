@@ -10,8 +10,6 @@ export const connectorTasksMax = 100;
 export const sourceQueueBytesMax: number = 4 * 1024 * 1024;
 /** Bytes that each record, header and batch adds to that count, so that empty ones are bounded too. */
 export const queuedItemBytes = 128;
-/** Bytes of a dead-letter record. A larger one makes the task fail. */
-export const deadLetterBytesMax: number = 32 * 1024 * 1024;
 /** Bytes that a sink task fetches ahead. Above this limit, it stops fetching. */
 export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
 /** Records that a sink task decodes in a row. Then the event loop gets a turn, so that the writes of the last batch go on meanwhile. */

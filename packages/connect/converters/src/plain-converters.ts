@@ -45,7 +45,8 @@ export const bytesConverter: ConverterPlugin = defineConverter({
       value === null || isBytes(value)
         ? value
         : mismatch(value, 'bytes (other data needs the converter string or json)'),
-    decode: (_topic, bytes) => ({ schema: bytesSchema, value: bytes }),
+    // A sink may change the bytes that it gets. A retry and a dead letter need the stored ones.
+    decode: (_topic, bytes) => ({ schema: bytesSchema, value: bytes && new Uint8Array(bytes) }),
   }),
 });
 

@@ -1,5 +1,6 @@
 /** Workers on a node in memory: the REST API, warnings, takeover and fencing. */
 import { type Logger, silentLogger } from '@ottla/base';
+import { RetriableError, type SinkRecord } from '@ottla/connect';
 import { type ConnectOptions, checkConnector, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
 import { Consumer } from '@ottla/consumer';
 import { type Cluster, startCluster } from '@ottla/node';
@@ -109,6 +110,39 @@ test('the REST API creates, shows, stops and deletes a connector, and its status
   } finally {
     await worker.close();
   }
+}, 60_000);
+
+test('a sink that has changed its records and failed gets them again as they are stored', async () => {
+  const producer = new Producer({ bootstrapServers: cluster.grpcBootstrap });
+  await producer.send({ topic: 'euros', key: Uint8Array.of(1), value: '{"amount":5}' });
+  await producer.close();
+  const seen: string[] = [];
+  const put = (records: readonly SinkRecord[]): void => {
+    for (const { key, value } of records) {
+      seen.push(JSON.stringify([[...(key as Uint8Array)], value]));
+      (key as Uint8Array).fill(9);
+      (value as { amount: number }).amount *= 100;
+    }
+    if (seen.length === 1) throw new RetriableError('the database is busy');
+  };
+  const sink = { kind: 'sink', name: 'cents', doc: 'Stores cents.', settings: {}, start: () => ({ put }) } as const;
+  const worker = await startWorker({ ...optionsOf('cents'), plugins: [sink] });
+  try {
+    const config = {
+      'connector.class': 'cents',
+      topics: 'euros',
+      'key.converter': 'bytes',
+      'value.converter': 'json',
+      'value.converter.schemas.enable': 'false',
+    };
+    expect((await rest(worker, 'PUT', '/connectors/a/config', config)).body).toHaveProperty('name');
+
+    await expect.poll(() => seen, patience).toHaveLength(2);
+  } finally {
+    await worker.close();
+  }
+
+  expect(seen).toEqual(['[[1],{"amount":5}]', '[[1],{"amount":5}]']);
 }, 60_000);
 
 test('another worker takes a task over at its position', async () => {

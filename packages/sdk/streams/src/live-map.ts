@@ -33,7 +33,7 @@ export interface LiveMapOptions<Time extends Duration = number> extends ClientOp
 
 /**
  * Creates a `LiveMap`, and resolves when it has loaded all records that the topic had when you called it. It needs no
- * consumer group and creates no topic.
+ * consumer group and creates no topic. If the topic is not compacted and has no retention of its own, it turns retention off.
  *
  * @example
  * await using client = await connect();

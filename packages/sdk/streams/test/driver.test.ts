@@ -106,7 +106,7 @@ test('a record that fails in decoding, a function or encoding goes to the dead l
   expect(letters.map(({ value }) => value)).toEqual(['{oops', '13', '0.5']);
   expect(letters[1]?.headers.map(({ key, value }) => `${key}=${String(value)}`)).toEqual([
     ...['trace=13', 'ottla.streams.error=unlucky', 'ottla.streams.topic=in'],
-    ...['ottla.streams.partition=0', 'ottla.streams.offset=2'],
+    ...['ottla.streams.partition=0', 'ottla.streams.offset=2', 'ottla.streams.timestamp=0'],
   ]);
   expect(textsOf(driver, 'first')).toEqual(['a=[1]', 'a=[1,2]']);
   expect(driver.counts.failed).toBe(3);
@@ -264,19 +264,30 @@ test('the dead letter of a record that fails behind a count has its value', () =
   expect(textsOf(driver, 'dead')).toEqual(['all="word"']);
 });
 
-test('the dead letter of a record that is too large says where its bytes are', () => {
+test('a record that is too large for a dead letter stops the application', () => {
   const topology = new Topology();
   topology.stream('in').to('out');
   const driver = new TestDriver(topology, { onError: { deadLetterTopic: 'dead' } });
 
-  driver.write('in', { value: 'x'.repeat(2 ** 20 + 1) });
+  expect(() => driver.write('in', { value: 'x'.repeat(2 ** 20 + 1) })).toThrow(
+    /dead letter of offset 0 of in-0 is too large/,
+  );
+  expect(driver.read('dead')).toEqual([]);
+});
 
-  const [letter] = driver.read('dead');
-  expect(letter?.value).toBeNull();
-  expect(letter?.headers.slice(-2).map(({ key, value }) => `${key}=${String(value)}`)).toEqual([
-    'ottla.streams.offset=0',
-    'ottla.streams.omitted=true',
-  ]);
+test('a dead letter has the stored bytes, also if a function has changed them', () => {
+  const topology = new Topology();
+  const input = { name: 'in', key: serdes.bytes, value: serdes.bytes };
+  topology.stream(input).peek((key, value) => {
+    key?.fill(0x21);
+    value?.fill(0x21);
+    throw new Error('down');
+  });
+  const driver = new TestDriver(topology, { onError: { deadLetterTopic: 'dead' } });
+
+  driver.write(input, { key: Buffer.from('k'), value: Buffer.from('v') });
+
+  expect(textsOf(driver, 'dead')).toEqual(['k=v']);
 });
 
 test('a wall-clock timer of a key fires once on a quiet topic, also after a restart', () => {

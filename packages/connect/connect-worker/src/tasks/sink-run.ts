@@ -1,6 +1,6 @@
 /** Runs a sink task as a member of the connector's consumer group. Batches, flushes and rebalances take turns. */
 import { messageOf } from '@ottla/base';
-import { OttlaClientError } from '@ottla/client-core';
+import { deadLetterBytesMax, OttlaClientError } from '@ottla/client-core';
 import {
   ConnectConfigError,
   isRetriable,
@@ -14,7 +14,7 @@ import {
 } from '@ottla/connect';
 import { Consumer, type MissedOffsets, partitionKey, type RebalanceListener } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { deadLetterBytesMax, decodedRecordsPerTurn, rememberedSkipsMax, sinkCallMsMax } from '../limits.ts';
+import { decodedRecordsPerTurn, rememberedSkipsMax, sinkCallMsMax } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { rejectInDrill } from './drill.ts';
@@ -287,6 +287,7 @@ class SinkFlow {
   async #put(part: readonly StoredRecord[], batch: readonly StoredRecord[]): Promise<void> {
     const { run, stages, letters, sink } = this.#parts;
     const records: SinkRecord[] = [];
+    const decoded: StoredRecord[] = [];
     let bytes = 0;
     let failure: { readonly error: unknown; readonly stored: StoredRecord } | undefined;
     let count = 0;
@@ -303,6 +304,7 @@ class SinkFlow {
         }
         if (record === null) continue;
         records.push(record);
+        decoded.push(stored);
         bytes += (stored.key?.length ?? 0) + (stored.value?.length ?? 0);
       } catch (error) {
         failure = this.#skip(stored, error);
@@ -310,7 +312,13 @@ class SinkFlow {
       }
     }
     await letters.send();
-    if (records.length > 0) await run.retrying(() => this.#lagWatch.timed(() => sink.put(records)));
+    let calls = 0;
+    if (records.length > 0)
+      await run.retrying(async () => {
+        // The sink may have changed the records before it failed.
+        const given = ++calls === 1 ? records : await stages.decodeAgain(decoded);
+        await this.#lagWatch.timed(() => sink.put(given));
+      });
     this.#notePut(records);
     run.spec.events.moved(records.length, bytes);
     if (failure !== undefined) await this.#stopAt(batch.slice(0, batch.indexOf(failure.stored)), failure.error);

@@ -2,6 +2,7 @@
  * Runs a source task. A reader polls and converts batches into a bounded queue. A writer commits all queued batches with their
  * positions in one transaction, so transactions grow with the load.
  */
+import { deadLetterBytesMax } from '@ottla/client-core';
 import {
   type ConnectRecord,
   DataError,
@@ -15,7 +16,6 @@ import {
 import type { Producer, Transaction } from '@ottla/producer';
 import { isTopicName } from '../config/pipeline.ts';
 import {
-  deadLetterBytesMax,
   idlePauseMs,
   idleTransactionMs,
   keyChangePauseMs,

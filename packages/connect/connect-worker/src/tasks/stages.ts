@@ -1,5 +1,7 @@
 /** The converters and transforms of a task. Its methods return a promise only if a converter does. */
+
 import { isUtf8 } from 'node:buffer';
+import { copyBytes } from '@ottla/client-core';
 import type {
   ConnectRecord,
   Converter,
@@ -122,6 +124,16 @@ export class Stages {
       : this.#decodeValue(stored, key, headers);
   }
 
+  /** New objects for records that `decode` has accepted before. */
+  async decodeAgain(all: readonly StoredRecord[]): Promise<SinkRecord[]> {
+    const records: SinkRecord[] = [];
+    for (const stored of all) {
+      const record = await this.decode(stored);
+      if (record !== null) records.push(record);
+    }
+    return records;
+  }
+
   /** The key and the value of a stored record, without transforms. */
   async convertBack(stored: Pick<StoredRecord, 'topic' | 'key' | 'value' | 'headers'>): Promise<Converted> {
     const headers = stored.headers.map(({ key, value }) => ({ name: key, value }));
@@ -229,7 +241,9 @@ function jsonPart(part: unknown): unknown {
 }
 
 function plainValue(bytes: Bytes): string | Bytes {
-  return bytes !== null && isUtf8(bytes) ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString() : bytes;
+  return bytes !== null && isUtf8(bytes)
+    ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()
+    : copyBytes(bytes);
 }
 
 function then<Value, Result>(value: Maybe<Value>, next: (value: Value) => Maybe<Result>): Maybe<Result> {

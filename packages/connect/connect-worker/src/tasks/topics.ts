@@ -1,10 +1,9 @@
 /** Creates the topics that tasks write, and names those that belong to a connector. */
 import type { Admin, TopicDescription } from '@ottla/admin';
 import { murmur2, type TopicLife } from '@ottla/base';
-import { OttlaClientError } from '@ottla/client-core';
+import { deadLetterTopicConfigs, OttlaClientError } from '@ottla/client-core';
 import { ConnectConfigError, type OffsetScope, type RawConfig } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
-import { deadLetterBytesMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 
 /** `settings` has `partitions`, `replication.factor` and topic configs. An existing topic stays as it is. */
@@ -26,11 +25,10 @@ export async function ensureTopic(admin: Admin, name: string, settings: RawConfi
   }
 }
 
-/** A dead letter is larger than its record, which may have failed because of its size. */
 export async function ensureDeadLetterTopic(admin: Admin, name: string, { common }: Pipeline): Promise<void> {
   await ensureTopic(admin, name, {
     'replication.factor': String(common['errors.deadletterqueue.topic.replication.factor']),
-    'max.message.bytes': String(deadLetterBytesMax),
+    ...deadLetterTopicConfigs,
   });
 }
 

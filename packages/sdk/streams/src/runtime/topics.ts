@@ -1,6 +1,6 @@
 /** Creates and checks the internal topics of an application. */
 import type { Admin, NewTopic, TopicDescription, TopicListing } from '@ottla/admin';
-import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import { deadLetterTopicConfigs, OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/consumer';
 import { resetCommand, StreamsError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
@@ -9,6 +9,7 @@ import type { StreamsSettings } from '../options.ts';
 import { TimePlan } from '../time/time-plan.ts';
 import { checkChangedTopics } from './changed-topics.ts';
 import { countCommitted } from './committed-records.ts';
+import { keepRows } from './global-retention.ts';
 import {
   type Manifest,
   manifestOf,
@@ -19,7 +20,7 @@ import {
   type StoredManifest,
   writeManifest,
 } from './manifest.ts';
-import type { InstanceParts } from './parts.ts';
+import { type InstanceParts, isPassing } from './parts.ts';
 
 /** The topics of an application, as they were when it joined its group. */
 export interface Layout {
@@ -54,6 +55,7 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   );
   if (absent.length > 0)
     throw incompatible(`the input topic ${absent.join(', ')} does not exist; create it with "ottla topic create"`);
+  for (const { name } of plan.globals) await keepRows(parts, name, topics.get(name)?.partitions ?? 0);
   const taskCounts = plan.taskCounts((name) => topics.get(name)?.partitions ?? 0);
   const times = new TimePlan(plan, taskCounts);
   const read = [...plan.inputs('all'), ...plan.changelogs(), ...plan.globals.map(({ name }) => name)];
@@ -77,6 +79,9 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   const unlessExisting = (error: unknown): void => {
     if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
   };
+  const { onError } = settings;
+  if (typeof onError === 'object' && !topics.has(onError.deadLetterTopic))
+    await createDeadLetterTopic(parts, onError.deadLetterTopic);
   await Promise.all(missing.map((topic) => admin.createTopics([topic]).catch(unlessExisting)));
   topics = await listTopics(admin);
   if (wanted.some(({ name }) => !topics.has(name)))
@@ -86,6 +91,19 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   await checkTopics(admin, wanted, applicationId);
   if (JSON.stringify(next) !== JSON.stringify(stored)) await writeManifest(client, applicationId, next);
   return { taskCounts, topics, times, lifeIds: lifeIdsOf(present, read) };
+}
+
+/** If the application may not create it, an administrator can still do so before the first failure. */
+async function createDeadLetterTopic({ admin, settings }: InstanceParts, name: string): Promise<void> {
+  const { replicationFactor } = settings;
+  const topic = {
+    name,
+    configs: deadLetterTopicConfigs,
+    ...(replicationFactor !== undefined && { replicationFactor }),
+  };
+  await admin.createTopics([topic]).catch((error: unknown) => {
+    if (!(error instanceof OttlaClientError) || isPassing(error)) throw error;
+  });
 }
 
 function describe(admin: Admin, names: readonly string[]): Promise<readonly TopicDescription[]> {

@@ -1,5 +1,6 @@
 /** The waiting records of one partition of a task. The first one is decoded, because its event time decides what runs next. */
-import type { Header } from '../encoding/codec.ts';
+import { copyBytes } from '@ottla/client-core';
+import type { Codec, Header } from '../encoding/codec.ts';
 import type { Receiver, Source } from '../graph/graph.ts';
 import { eventTime, InputClock } from '../time/clocks.ts';
 
@@ -10,6 +11,8 @@ export interface InputRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly Header[];
+  /** For the dead letter, if the fields above are copies. A function may change the bytes that it gets, and then fail. */
+  readonly stored?: InputRecord;
 }
 
 export class Input {
@@ -28,11 +31,13 @@ export class Input {
   /** Whether the first record is too far ahead of the clock. */
   isAhead = false;
   failure: { readonly thrown: unknown } | undefined;
+  readonly #writesDeadLetters: boolean;
   #records: InputRecord[] = [];
   #next = 0;
   #isDecoded = false;
 
-  constructor(source: Source, topic: string, receiver: Receiver) {
+  constructor(source: Source, topic: string, receiver: Receiver, writesDeadLetters = false) {
+    this.#writesDeadLetters = writesDeadLetters;
     this.source = source;
     this.topic = topic;
     this.receiver = receiver;
@@ -68,8 +73,10 @@ export class Input {
   peek(horizonMs: number): boolean {
     if (this.#isDecoded) return true;
     if (this.#next === this.#records.length) return false;
-    const { key, value, timestamp, headers } = this.#records[this.#next] as InputRecord;
     const { source } = this;
+    if (this.#writesDeadLetters)
+      this.#records[this.#next] = withOwnBytes(this.#records[this.#next] as InputRecord, source);
+    const { key, value, timestamp, headers } = this.#records[this.#next] as InputRecord;
     this.#isDecoded = true;
     this.failure = undefined;
     try {
@@ -95,4 +102,17 @@ export class Input {
     if (this.size === 0) [this.#records, this.#next] = [[], 0];
     return record;
   }
+}
+
+/** Copies the bytes that the application can reach. */
+function withOwnBytes(stored: InputRecord, source: Source): InputRecord {
+  const exposes = ({ format }: Codec): boolean => format === 'bytes' || format === 'custom';
+  if (stored.headers.length === 0 && !exposes(source.key) && !exposes(source.value)) return stored;
+  return {
+    ...stored,
+    key: exposes(source.key) ? copyBytes(stored.key) : stored.key,
+    value: exposes(source.value) ? copyBytes(stored.value) : stored.value,
+    headers: stored.headers.map(({ key, value }) => ({ key, value: copyBytes(value) })),
+    stored,
+  };
 }

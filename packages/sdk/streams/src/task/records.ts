@@ -1,6 +1,7 @@
 /** The records that a task writes: what their topics accept, and dead letters. */
 import { messageOf } from '@ottla/base';
 import { type Header, plainOutput } from '../encoding/codec.ts';
+import { StreamsError } from '../errors.ts';
 import { errorTextCharsMax } from '../limits.ts';
 import type { InputRecord } from './input.ts';
 
@@ -43,24 +44,35 @@ interface Failure {
   readonly result: { readonly key: unknown; readonly value: unknown } | undefined;
 }
 
+/** It stops the application whatever `onError` says, because the record would otherwise be lost. */
+export class LetterTooLargeError extends StreamsError {
+  static override readonly ottlaName: string = 'LetterTooLargeError';
+}
+
+/** Throws a `LetterTooLargeError`. */
 export function deadLetter(
   topic: string,
   { thrown, partition, record, result }: Failure,
   bytesMax: number,
 ): OutputRecord {
-  const origin = record && { topic: record.topic, partition, offset: record.offset };
+  const origin = record && { topic: record.topic, partition, offset: record.offset, timestamp: record.timestamp };
   const facts = { error: messageOf(thrown).slice(0, errorTextCharsMax), ...origin };
   const own = Object.entries(facts).map(([name, fact]) => [`ottla.streams.${name}`, String(fact)] as const);
+  const stored = record?.stored ?? record;
   const letter = {
     topic,
-    key: record === undefined ? shownBytes(result?.key) : record.key,
-    value: record === undefined ? shownBytes(result?.value) : record.value,
-    headers: [...pairsOf(record?.headers ?? []), ...own],
+    key: stored === undefined ? shownBytes(result?.key) : stored.key,
+    value: stored === undefined ? shownBytes(result?.value) : stored.value,
+    headers: [...pairsOf(stored?.headers ?? []), ...own],
   };
-  if (sizeOf(letter) <= bytesMax) return letter;
-  // A letter that the producer refuses would stop the application. The headers say where the bytes are.
-  const headers = own.map(([name, fact]) => [name, fact.slice(0, 128)] as const);
-  return { topic, key: null, value: null, headers: [...headers, ['ottla.streams.omitted', 'true']] };
+  const bytes = sizeOf(letter);
+  if (bytes <= bytesMax) return letter;
+  const subject = record === undefined ? 'a result' : `offset ${record.offset} of ${record.topic}-${partition}`;
+  throw new LetterTooLargeError(
+    'recordFailed',
+    `the dead letter of ${subject} is too large, so that record is not committed; raise the maxRequestSize option to ${2 * bytes}, and max.message.bytes of topic ${topic} if it is lower. The record has failed with: ${facts.error}`,
+    { cause: thrown },
+  );
 }
 
 export function pairsOf(headers: readonly Header[]): (readonly [string, Uint8Array | null])[] {

@@ -21,7 +21,7 @@ import { CallQueue, type Cause } from './call-queue.ts';
 import { Input, type InputRecord } from './input.ts';
 import { InputChecks } from './input-checks.ts';
 import { entryName, type NoticeCounts, type Notices } from './notices.ts';
-import { checkRules, deadLetter, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
+import { checkRules, deadLetter, LetterTooLargeError, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
 import { type IdleHook, TaskTime } from './task-time.ts';
 import type { RecordStep, ResultWriter, TaskTracing } from './task-tracing.ts';
 
@@ -113,7 +113,10 @@ export class Task implements TaskContext, Journal {
     this.#readClock();
     for (const node of stage.nodes.toReversed()) this.receiverOf(node);
     this.inputs = stage.sources
-      .map((source) => new Input(source, setup.plan.topicOf(source.topic), this.receiverOf(source.node)))
+      .map(
+        (source) =>
+          new Input(source, setup.plan.topicOf(source.topic), this.receiverOf(source.node), this.writesDeadLetters),
+      )
       .filter(({ topic }) => partition < partitionsOf(topic));
     this.#checks = new InputChecks(setup, times, { stage, partition }, partitionsOf);
     const step: RecordStep = (input, record) => {
@@ -388,6 +391,7 @@ export class Task implements TaskContext, Journal {
   #fail(thrown: unknown, mark: Mark, result?: { readonly key: unknown; readonly value: unknown }): void {
     const record = this.#record;
     const { onError, skipped } = this.#setup;
+    if (thrown instanceof LetterTooLargeError) throw thrown;
     if (onError === 'stop' && thrown instanceof StreamsError && thrown.code === 'recordFailed') throw thrown;
     const advice =
       onError === 'stop' ? '; correct the record or the program, or set onError to go on behind such records' : '';
@@ -399,11 +403,12 @@ export class Task implements TaskContext, Journal {
     for (const step of this.undo?.splice(mark.undo).reverse() ?? []) step();
     this.outputs.length = mark.outputs;
     this.calls.truncate(mark.calls);
+    if (onError !== 'skip') {
+      this.calls.noteEffect(this.#cause);
+      const failure = { thrown, partition: this.partition, record, result };
+      this.outputs.push(deadLetter(onError.deadLetterTopic, failure, this.recordBytesMax));
+    }
     skipped(error);
-    if (onError === 'skip') return;
-    this.calls.noteEffect(this.#cause);
-    const failure = { thrown, partition: this.partition, record, result };
-    this.outputs.push(deadLetter(onError.deadLetterTopic, failure, this.recordBytesMax));
   }
 }
 

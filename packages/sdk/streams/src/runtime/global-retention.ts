@@ -1,0 +1,54 @@
+/**
+ * Keeps the rows of a global table. Each start reads the table from its topic, and a topic that a producer has created deletes its records
+ * after seven days. A row that nobody has changed since would be missing.
+ */
+import type { Admin, ConfigDescription } from '@ottla/admin';
+import { isClusterError, StreamsError } from '../errors.ts';
+import { type InstanceParts, isPassing } from './parts.ts';
+
+const retentionNames = ['retention.ms', 'retention.bytes'];
+
+/** Turns off a retention that nobody has chosen for the topic. Throws if that is not allowed, or if rows may be gone already. */
+export async function keepRows({ admin, platform }: InstanceParts, topic: string, partitions: number): Promise<void> {
+  const resource = { type: 'topic', name: topic } as const;
+  const configs = await admin.describeConfigs(resource).catch((thrown: unknown) => {
+    if (!isClusterError(thrown) || thrown.kafkaError !== 'TOPIC_AUTHORIZATION_FAILED') throw thrown;
+  });
+  if (configs !== undefined && !hasDefaultRetention(configs)) return;
+  const compact = `run "ottla config set topic ${topic} cleanup.policy=compact"`;
+  if (await hasDeletedRecords(admin, topic, partitions))
+    throw new StreamsError(
+      'incompatibleTopology',
+      configs === undefined
+        ? `records of topic ${topic} were deleted, so its table may lack rows; grant the describeConfigs permission on it, to show that it is compacted or has a retention of its own`
+        : `topic ${topic} is not compacted, and its oldest records were deleted, so its table may lack rows; ${compact}, and write those rows again`,
+    );
+  if (configs === undefined) return;
+  const changes = retentionNames.map((name) => ({ name, operation: 'set', value: '-1' }) as const);
+  await admin.alterConfigs(resource, changes).catch((cause: unknown) => {
+    if (!isClusterError(cause) || isPassing(cause)) throw cause;
+    const message = `topic ${topic} is not compacted, so its table would lose each row that is older than the retention; ${compact}`;
+    throw new StreamsError('incompatibleTopology', message, { cause });
+  });
+  platform.logger.warn('streams.retention.removed', {
+    topic,
+    reason: 'a table is read from this topic, so it now keeps all its records',
+    remedy: `to keep only the latest record of each key, ${compact}`,
+  });
+}
+
+function hasDefaultRetention(configs: readonly ConfigDescription[]): boolean {
+  if (configs.find(({ name }) => name === 'cleanup.policy')?.value?.includes('compact') === true) return false;
+  const limits = configs.filter(({ name }) => retentionNames.includes(name));
+  return limits.some(({ value, source }) => value !== '-1' && source !== 'topic') && !limits.some(isChosenLimit);
+}
+
+/** `retention.bytes=-1` alone still leaves the seven days. */
+function isChosenLimit({ name, value, source }: ConfigDescription): boolean {
+  return source === 'topic' && (name === 'retention.ms' || value !== '-1');
+}
+
+async function hasDeletedRecords(admin: Admin, topic: string, partitions: number): Promise<boolean> {
+  const all = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
+  return (await admin.listOffsets(all, 'earliest')).some(({ offset }) => offset > 0);
+}

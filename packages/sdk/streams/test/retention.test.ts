@@ -1,0 +1,91 @@
+/** The topics whose records an application needs for longer than the default retention. */
+import { expect, test } from 'vitest';
+import { liveMap, Topology } from '../src/index.ts';
+import {
+  admin,
+  client,
+  committedOffset,
+  create,
+  fewPartitions,
+  instance,
+  pause,
+  producer,
+  readAll,
+  sendKeys,
+  settle,
+  started,
+  useCluster,
+} from './virtual-cluster.ts';
+
+useCluster({
+  ...fewPartitions,
+  'log.retention.ms': 60_000,
+  'log.roll.ms': 60_000,
+  'log.retention.check.interval.ms': 10_000,
+});
+
+const set = (topic: string, name: string, value: string) =>
+  settle(admin.alterConfigs({ type: 'topic', name: topic }, [{ name, operation: 'set', value }]));
+
+async function keysOf(topic: string): Promise<string[]> {
+  const map = await settle(liveMap(topic, client));
+  const keys = [...map].map(([key]) => key);
+  await settle(map.close());
+  return keys;
+}
+
+test('a live map on a topic that a producer has created keeps its rows beyond the retention', async () => {
+  await sendKeys('prices', 'apple');
+  await keysOf('prices');
+
+  await pause(200_000);
+
+  expect(await keysOf('prices')).toEqual(['apple']);
+});
+
+test('a global table refuses a topic whose rows have expired, until the advice is followed', async () => {
+  await sendKeys('expired', 'apple');
+  await pause(200_000);
+  const topology = new Topology();
+  topology.globalTable('expired');
+
+  const refused = settle(instance(topology, 'expired').run());
+
+  await expect(refused).rejects.toThrow('ottla config set topic expired cleanup.policy=compact');
+  await set('expired', 'cleanup.policy', 'compact');
+  await sendKeys('expired', 'apple');
+  expect(await keysOf('expired')).toEqual(['apple']);
+});
+
+test('a retention that was chosen for the topic stays', async () => {
+  await sendKeys('offers', 'apple');
+  await set('offers', 'retention.ms', '30000');
+  await keysOf('offers');
+
+  await pause(200_000);
+
+  expect(await keysOf('offers')).toEqual([]);
+});
+
+test('a record that is too large for a dead letter is not committed, and its letter is whole after the advice', async () => {
+  await create(1, 'scans');
+  const value = 'x'.repeat(2 ** 20 - 200);
+  await settle(producer.send({ topic: 'scans', key: 'k', value }));
+  const failing = (): Topology => {
+    const topology = new Topology();
+    topology.stream('scans').peek(() => {
+      throw new Error('down');
+    });
+    return topology;
+  };
+  const onError = { deadLetterTopic: 'scans.dead' };
+
+  const failure = await settle(instance(failing(), 'scans', { onError }).run().catch(String));
+  const committed = await committedOffset('scans');
+  const maxRequestSize = Number(/maxRequestSize option to (\d+)/.exec(failure ?? '')?.[1]);
+  await started(failing(), 'scans', { onError, maxRequestSize });
+  await pause(200_000);
+
+  expect(committed).toBe(0);
+  expect((await readAll('scans.dead')).map((letter) => letter === `k=${value}`)).toEqual([true]);
+});
