@@ -241,10 +241,10 @@ export const recordTasks: Tasks = {
   'U12: exported and resent dead letters keep their bytes': async (scene) => {
     const { visitor, producer, call } = scene;
     const headers = [
-      ['ottla.streams.topic', 'revived'],
-      ['ottla.streams.error', 'no id'],
       ['h', Buffer.of(0xff)],
       ['h', null],
+      ['ottla.streams.error', 'no id'],
+      ['ottla.streams.topic', 'revived'],
     ] as const;
     const values = [Buffer.of(0, 0xff, 0xfe), `\ufeff{"id": ${largest}}\r\n`, null, ''];
     for (const value of values) await producer.send({ topic: 'dead', key: Buffer.of(0x80), value, headers });
@@ -261,8 +261,12 @@ export const recordTasks: Tasks = {
       visitor.submit('Export', {}, 'Exported 4 records.'),
     ]);
     await call('POST', 'api/v1/topics/revived/records', JSON.parse(readFileSync(await download.path(), 'utf8')));
-    assert.deepEqual(await stored(scene, 'revived'), [...letters, letters[1], ...letters]);
-    await producer.send({ topic: 'dead', value: null, headers: [headers[0], ['ottla.streams.omitted', 'true']] });
+    const originals = (letters as { headers: unknown[] }[]).map((one) => ({
+      ...one,
+      headers: one.headers.slice(0, 2),
+    }));
+    assert.deepEqual(await stored(scene, 'revived'), [...originals, originals[1], ...letters]);
+    await producer.send({ topic: 'dead', value: null, headers: [headers[3], ['ottla.streams.omitted', 'true']] });
     await visitor.submit('Resend', {}, 'Resent 4 records to revived. Left out 1 dead letter');
     await producer.send({ topic: 'dead', value: 'stray', headers: [['ottla.streams.topic', 'exact']] });
     await visitor.submit('Resend', {}, 'Nothing is written yet.');

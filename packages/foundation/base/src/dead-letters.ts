@@ -1,14 +1,14 @@
 /**
  * What the headers of a dead letter say, and the rules for resending it. The console has a generated copy of this file, so it imports nothing.
  *
- * A record that failed again after a resend has the headers of each failure. The last ones apply.
+ * The dead letter of a dead letter has the headers of both failures. The last ones apply.
  */
 export interface Letter {
   readonly value: string | Uint8Array | null;
   readonly headers: readonly { readonly key: string; readonly value: string | null }[];
 }
 
-/** Consumers, stream applications and queues leave out the key and the value if the letter would be too large. */
+/** Queues leave out the key and the value if the letter would be too large, and so did consumers and stream applications before 0.11.0. */
 export function isHollow({ value, headers }: Letter): boolean {
   return value === null && headers.some(({ key }) => omittedHeaders.includes(key));
 }
@@ -47,6 +47,34 @@ export function originalPartitionOf(letter: Letter): number | undefined {
       return [0, 1, 2, 3].reduce((sum, index) => sum * 256 + value.charCodeAt(index), 0);
   }
   return undefined;
+}
+
+const timestampHeaders = ['ottla.consumer.timestamp', 'ottla.streams.timestamp'];
+
+/** Undefined if the letter does not have it. Connect gives it to the letter itself, and Spring writes a 64-bit integer. */
+export function originalTimestampOf(letter: Letter & { readonly timestamp: number }): number | undefined {
+  const headers = fromOrigin(letter);
+  if (headers[0]?.key === '__connect.errors.topic') return letter.timestamp < 0 ? undefined : letter.timestamp;
+  for (const { key, value } of headers) {
+    if (timestampHeaders.includes(key) && /^\d+$/.test(value ?? '')) return Number(value);
+    if (key === 'kafka_dlt-original-timestamp' && value?.length === 8 && value.charCodeAt(0) === 0)
+      return [0, 1, 2, 3, 4, 5, 6, 7].reduce((sum, index) => sum * 256 + value.charCodeAt(index), 0);
+  }
+  return undefined;
+}
+
+const failurePrefixes = ['kafka_dlt-', 'ottla.consumer.', 'ottla.streams.', '__connect.errors.'];
+
+/** The headers without those that the last failure has added. */
+export function originalHeadersOf<Header extends { readonly key: string }>(headers: readonly Header[]): Header[] {
+  const originIndex = headers.findLastIndex(({ key }) => originHeaders.includes(key));
+  if (originIndex < 0) return [...headers];
+  // Only a stream application writes a header before that of the topic.
+  const firstIndex =
+    headers[originIndex]?.key === 'ottla.streams.topic' && headers[originIndex - 1]?.key === 'ottla.streams.error'
+      ? originIndex - 1
+      : originIndex;
+  return headers.filter(({ key }, index) => index < firstIndex || !failurePrefixes.some((one) => key.startsWith(one)));
 }
 
 /** An exception without a message has only its class. Connect and Spring write that before the message. */

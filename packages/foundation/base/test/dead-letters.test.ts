@@ -1,5 +1,13 @@
 import { expect, it } from 'vitest';
-import { checkConverted, errorTextOf, isHollow, originalPartitionOf, seenOriginOf } from '../src/dead-letters.ts';
+import {
+  checkConverted,
+  errorTextOf,
+  isHollow,
+  originalHeadersOf,
+  originalPartitionOf,
+  originalTimestampOf,
+  seenOriginOf,
+} from '../src/dead-letters.ts';
 
 const header = (key: string, value: string) => ({ key, value });
 const origin = header('ottla.streams.topic', 'orders');
@@ -48,4 +56,23 @@ it.each([
   const letter = { value: 'x', headers: [...ofStreams, ...last] };
 
   expect([errorTextOf(letter), originalPartitionOf(letter)]).toEqual([error, partition]);
+});
+
+it.each([
+  ['a consumer', [header('kafka_dlt-original-topic', 't'), header('ottla.consumer.timestamp', '300')], 300],
+  ['Streams', [header('ottla.streams.error', 'down'), origin, header('ottla.streams.timestamp', '300')], 300],
+  ['Connect', [header('__connect.errors.topic', 't'), header('__connect.errors.stage', 'TASK_PUT')], 900],
+  [
+    'Spring',
+    [header('kafka_dlt-original-topic', 't'), header('kafka_dlt-original-timestamp', '\0\0\0\0\0\0\x01\x2c')],
+    300,
+  ],
+  ['an older consumer', [header('kafka_dlt-original-topic', 't')], undefined],
+])('finds the headers and the timestamp of the record in a letter of %s', (_, added, timestamp) => {
+  // The record is itself the dead letter of another consumer.
+  const own = [header('id', '1'), header('kafka_dlt-original-topic', 'first'), header('ottla.consumer.timestamp', '1')];
+  const headers = [...own, ...added];
+
+  expect(originalHeadersOf(headers)).toEqual(own);
+  expect(originalTimestampOf({ value: 'x', headers, timestamp: 900 })).toBe(timestamp);
 });

@@ -1,4 +1,4 @@
-/** `ottla record resend`: writes dead letters back to their topics, with the same keys, values and headers. */
+/** `ottla record resend`: writes dead letters back to their topics, as their producers wrote them. */
 import { printable, silentLogger } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
@@ -28,7 +28,10 @@ interface ResendFlags extends ClientFlags {
 }
 
 /** The largest copy in bytes. It is far above the producer's default, so that the limit of the topic decides. */
-const copyBytesMax = 16_777_216;
+const copyBytesMax = 33_554_432;
+
+/** A larger record has probably fitted its topic only because it was compressed. A smaller one might not fit if gzip made it grow. */
+const plainCopyBytesMax = 1_048_576;
 
 /** Adds the command. */
 export function addRecordResendCommand(record: Command): void {
@@ -36,7 +39,7 @@ export function addRecordResendCommand(record: Command): void {
     record
       .command('resend <topic>')
       .description(
-        'write dead letters back to the topic and partition that they came from, with their keys and headers',
+        'write dead letters back to the topic and partition that they came from, as their producers wrote them',
       ),
   )
     .option('--to <topic>', 'write the records to this topic instead of the one in their headers')
@@ -98,6 +101,7 @@ async function write(topic: string, resending: Resending, flags: ResendFlags): P
   }
   const producer = new Producer<Uint8Array | null, Uint8Array | null>({
     ...clientOptionsOf(flags),
+    compressionType: resending.largestBytes > plainCopyBytesMax ? 'gzip' : 'none',
     maxRequestSize: copyBytesMax,
   });
   const output = progressOutput();

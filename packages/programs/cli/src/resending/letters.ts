@@ -31,9 +31,6 @@ export async function* readLetters(
 ): AsyncGenerator<ReadLetter[]> {
   const consumer = new Consumer<Bytes, Bytes>({
     ...client,
-    autoOffsetReset: 'earliest',
-    // A stream application writes the letter of an aborted transaction again.
-    isolationLevel: 'read_committed',
     maxPollRecords: lettersPerCommit,
     logger: silentLogger,
   });
@@ -86,7 +83,24 @@ export function destinationOf(record: ReadLetter, target: string | undefined): D
   }
 }
 
-function letterOf({ offset, value, headers }: ReadLetter): deadLetters.Letter & { readonly offset: number } {
+/** The record as its producer wrote it. */
+export function originalOf(record: ReadLetter): Pick<ReadLetter, 'key' | 'value' | 'headers'> & { timestamp?: number } {
+  const { key, value, headers } = record;
+  const timestamp = deadLetters.originalTimestampOf(letterOf(record));
+  return { key, value, headers: deadLetters.originalHeadersOf(headers), ...(timestamp !== undefined && { timestamp }) };
+}
+
+function letterOf({
+  offset,
+  timestamp,
+  value,
+  headers,
+}: ReadLetter): deadLetters.Letter & Pick<ReadLetter, 'offset' | 'timestamp'> {
   const textOf = (bytes: Bytes): string | null => bytes && Buffer.from(bytes).toString('latin1');
-  return { offset, value, headers: headers.map((header) => ({ key: header.key, value: textOf(header.value) })) };
+  return {
+    offset,
+    timestamp,
+    value,
+    headers: headers.map((header) => ({ key: header.key, value: textOf(header.value) })),
+  };
 }

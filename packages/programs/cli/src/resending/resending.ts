@@ -2,7 +2,7 @@
 import { messageOf } from '@ottla/base';
 import type { Producer } from '@ottla/producer';
 import type { Progress } from '../output/progress.ts';
-import { destinationOf, isHollow, type ReadLetter } from './letters.ts';
+import { destinationOf, isHollow, originalOf, type ReadLetter } from './letters.ts';
 import type { ResentOffsets } from './resent-offsets.ts';
 
 export interface ResendingOptions {
@@ -31,6 +31,8 @@ export class Resending {
   readonly planned: Tally = { topics: new Map(), alreadyResent: 0, omitted: 0, withoutPartition: 0 };
   /** The number of stored copies for each destination. */
   readonly written: Map<string, number> = new Map();
+  /** The size of the key and the value of the largest planned letter. */
+  largestBytes = 0;
   readonly #options: ResendingOptions;
   readonly #partitionCounts = new Map<string, number>();
   /** The end of the checked letters in each partition. Later ones may be copies that have failed again. */
@@ -59,6 +61,7 @@ export class Resending {
         this.#partitionCounts.set(topic, partitionCount);
         if (partition >= partitionCount) planned.withoutPartition += 1;
         increment(planned.topics, topic);
+        this.largestBytes = Math.max(this.largestBytes, (letter.key?.length ?? 0) + (letter.value?.length ?? 0));
         count += 1;
         if (count === lettersMax) return;
       }
@@ -83,12 +86,12 @@ export class Resending {
   }
 
   async #send(producer: Producer<Bytes, Bytes>, letter: ReadLetter, progress: Progress | undefined): Promise<void> {
-    const { key, value, headers } = letter;
+    const { key, value } = letter;
     if (this.#reasonToSkip(letter) === undefined) {
       const { topic, partition } = destinationOf(letter, this.#options.target);
       const hasPartition = partition !== undefined && partition < (this.#partitionCounts.get(topic) ?? 0);
       await producer
-        .send({ topic, key, value, headers, ...(hasPartition && { partition }) })
+        .send({ topic, ...originalOf(letter), ...(hasPartition && { partition }) })
         .catch((cause: unknown) => {
           const place = `offset ${letter.offset} of ${letter.topic}-${letter.partition}`;
           throw new Error(`the record at ${place} was not resent: ${messageOf(cause)}`, { cause });

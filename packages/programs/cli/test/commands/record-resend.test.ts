@@ -11,7 +11,10 @@ let admin: Admin;
 let producer: Producer;
 
 beforeAll(async () => {
-  node = await startNode({ memory: true, settings: { 'offsets.topic.num.partitions': '1' } });
+  node = await startNode({
+    memory: true,
+    settings: { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
+  });
   process.env['OTTLA_BOOTSTRAP_SERVER'] = node.grpcBootstrap;
   admin = new Admin({ bootstrapServers: node.grpcBootstrap });
   producer = new Producer({ bootstrapServers: node.grpcBootstrap });
@@ -63,8 +66,72 @@ test('returns the bytes of each letter to its partition, and counts what it leav
     return records.slice(0, 2).map((record) => [record.key, record.value, record.headers]);
   };
   const copies = await contentsOf({ topic: 'orders', partition: 2 });
-  expect(copies).toHaveLength(2);
-  expect(copies).toEqual(await contentsOf({ topic, partition: 0 }));
+  const own = [
+    { key: 'id', value: bytes },
+    { key: 'id', value: null },
+  ];
+  expect(copies).toEqual([
+    [bytes, bytes, own],
+    [new TextEncoder().encode('deleted'), null, []],
+  ]);
+});
+
+test('the copy of a letter equals the record of its producer in every field', async () => {
+  const topic = 'exact';
+  await admin.createTopics([{ name: topic, partitions: 3 }]);
+  const [empty, binary] = [Uint8Array.of(), Uint8Array.of(0xff, 0, 0xfe)];
+  const timestamp = Date.now() - 3_600_000;
+  const headers = [
+    ['b', binary],
+    ['a', null],
+    ['b', empty],
+    ['ottla.consumer.mine', 'x'],
+  ] as const;
+  const compressing = new Producer({
+    bootstrapServers: node.grpcBootstrap,
+    compressionType: 'gzip',
+    maxRequestSize: '4MB',
+  });
+  for (const record of [
+    { key: binary, value: binary, headers },
+    { key: empty, value: null },
+    { key: null, value: empty },
+    { key: null, value: 'x'.repeat(2_000_000) },
+  ])
+    await compressing.send({ topic, partition: 2, timestamp, ...record });
+  await compressing.close();
+  const consumer = new Consumer({ bootstrapServers: node.grpcBootstrap, autoOffsetReset: 'earliest' });
+  consumer.assign([{ topic, partition: 2 }]);
+  const seen: string[] = [];
+  const hex = (bytes: Uint8Array | null): string | null =>
+    bytes && `${bytes.length} ${Buffer.from(bytes.subarray(0, 9)).toString('hex')}`;
+  const running = consumer.run({
+    deadLetterTopic: 'exact-dead',
+    attempts: 1,
+    eachRecord: ({ offset, key, value, headers, ...rest }) => {
+      seen.push(JSON.stringify([hex(key), hex(value), headers.map((one) => [one.key, hex(one.value)]), rest]));
+      if (offset < 4) throw new Error('down');
+    },
+  });
+  await expect.poll(() => consumer.metrics().deadLetters, { timeout: 30_000 }).toBe(4);
+
+  await resend('exact-dead --yes');
+  await expect.poll(() => seen.length, { timeout: 10_000 }).toBe(8);
+  await Promise.all([consumer.close(), running]);
+
+  expect(seen.slice(4)).toEqual(seen.slice(0, 4));
+});
+
+test('ottla consume does not print an aborted record', async () => {
+  await admin.createTopics([{ name: 'aborted', partitions: 1 }]);
+  const writer = new Producer({ bootstrapServers: node.grpcBootstrap, transactionalId: 'aborted' });
+  const transaction = await writer.beginTransaction();
+  await transaction.send({ topic: 'aborted', value: 'no' });
+  await transaction.abort();
+  await writer.transaction((next) => next.send({ topic: 'aborted', value: 'yes' }));
+  await writer.close();
+
+  expect(await valuesOf('aborted')).toBe('yes');
 });
 
 test('resends no letter twice unless asked, also after a range in the middle', async () => {

@@ -6,12 +6,17 @@ import {
   checkConverted,
   deadJobOf,
   isHollow,
+  originalHeadersOf,
+  originalPartitionOf,
+  originalTimestampOf,
   originOf,
   requiredOriginOf,
   seenOriginOf,
 } from '../generated/dead-letters.ts';
 import { exportCharsMax, resendCharsMax } from '../limits.ts';
 import { checkPermission } from '../permissions.ts';
+import type { RestAnswer } from '../rest-types.ts';
+import { bytesOf } from '../text/bytes.ts';
 import { count, counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, Select, type Values } from '../ui/fields.tsx';
@@ -123,16 +128,21 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
     // A refusal at the second topic would leave the records half resent.
     for (const topic of target === '' ? origins : [target]) await checkPermission(['write', 'topic', topic]);
     // A mistyped name must not create a topic.
-    const topics = new Set<string>();
+    const partitionCounts = new Map<string, number>();
     let [total, hollow, missed] = [0, 0, 0];
     try {
       for await (const { records, undecoded } of chosenRecords(props, signal)) {
         missed += undecoded?.count ?? 0;
         const whole = records.filter((record) => !isHollow(record));
         hollow += records.length - whole.length;
-        for (const { topic, texts } of requestsOf(whole, topicOf)) {
-          if (!topics.has(topic)) await send('GET', path`api/v1/topics/${topic}`, { signal });
-          topics.add(topic);
+        for (const topic of new Set(whole.map(topicOf))) {
+          if (partitionCounts.has(topic)) continue;
+          const { partitions } = await send<RestAnswer<'describeTopic'>>('GET', path`api/v1/topics/${topic}`, {
+            signal,
+          });
+          partitionCounts.set(topic, partitions.length);
+        }
+        for (const { topic, texts } of requestsOf(whole, topicOf, partitionCounts)) {
           signal.throwIfAborted();
           await send('POST', path`api/v1/topics/${topic}/records`, { body: `[${texts.join()}]` });
           total += texts.length;
@@ -147,11 +157,14 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
       setDone(undefined);
     }
     const left = ` Left out ${counted(hollow, 'dead letter')} without the record's bytes; read those at their origin.`;
-    return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.${hollow > 0 ? left : ''}${missedOf(missed)}`;
+    return `Resent ${counted(total, 'record')}${partitionCounts.size > 0 ? ` to ${[...partitionCounts.keys()].join(', ')}` : ''}.${hollow > 0 ? left : ''}${missedOf(missed)}`;
   };
   return (
     <Action label="Resend" needs={[['write', 'topic']]} title="Resend records" run={run}>
-      <p>This writes a copy of {describe(props)}, with the same keys, values and headers. The originals stay.</p>
+      <p>
+        This writes a copy of {describe(props)}, with the same keys, values and headers. A dead letter loses the headers
+        about its failure. The originals stay.
+      </p>
       {job && (
         <Notice>
           To run dead jobs again, use Redrive in the queue <NameLink to="queues" name={job.queue} />. A copy in its
@@ -180,16 +193,39 @@ async function checkedOrigins(props: BulkProps, target: string, signal: AbortSig
   return [...origins];
 }
 
+/** A dead letter becomes the record that its producer wrote. If its partition does not exist in this topic, the key decides. */
+function originalOf(record: ShownRecord, topic: string, partitionCount: number): object {
+  const { key, keyEncoding, value, valueEncoding, headers } = record;
+  // Spring's numbers are binary, and have at most eight bytes.
+  const isNumber = (name: string): boolean => /^kafka_dlt-original-(partition|timestamp)$/.test(name);
+  const letter = {
+    ...record,
+    headers: headers.map((header) =>
+      isNumber(header.key) ? { key: header.key, value: String.fromCharCode(...bytesOf(header).slice(0, 9)) } : header,
+    ),
+  };
+  const partition = originOf(record) === topic ? originalPartitionOf(letter) : undefined;
+  return {
+    key,
+    keyEncoding,
+    value,
+    valueEncoding,
+    headers: originalHeadersOf(headers),
+    timestamp: originalTimestampOf(letter),
+    partition: partition !== undefined && partition < partitionCount ? partition : undefined,
+  };
+}
+
 /** Each request has records of one topic, in their order. */
 function requestsOf(
   records: readonly ShownRecord[],
   topicOf: (record: ShownRecord) => string,
+  partitionCounts: ReadonlyMap<string, number>,
 ): { topic: string; texts: string[]; chars: number }[] {
   const requests: ReturnType<typeof requestsOf> = [];
   for (const record of records) {
     const topic = topicOf(record);
-    const { key, keyEncoding, value, valueEncoding, headers } = record;
-    const text = JSON.stringify({ key, keyEncoding, value, valueEncoding, headers });
+    const text = JSON.stringify(originalOf(record, topic, partitionCounts.get(topic) ?? 0));
     const last = requests.at(-1);
     if (last?.topic === topic && last.chars + text.length <= resendCharsMax) {
       last.texts.push(text);
