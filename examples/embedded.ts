@@ -8,7 +8,7 @@ const producer = await client.producer();
 const { partition, offset } = await producer.send({ topic: 'greetings', key: 'first', value: 'hello' });
 console.log(`stored at greetings/${partition}/${offset}`);
 
-const consumer = await client.consumer({ autoOffsetReset: 'earliest' });
+const consumer = await client.consumer();
 consumer.assign([{ topic: 'greetings', partition }]);
 const [record] = await consumer.poll(5000);
 console.log(`read ${String(record?.value === null ? null : Buffer.from(record?.value ?? []).toString())}`);

@@ -13,7 +13,6 @@ await producer.disconnect();
 
 const client = await connect({ bootstrapServers: grpcServer });
 const consumer = await client.consumer({
-  autoOffsetReset: 'earliest',
   keyDeserializer: serdes.string,
   valueDeserializer: serdes.string,
 });

@@ -20,7 +20,6 @@ for (const order of orders) {
 }
 
 const consumer = await client.consumer({
-  autoOffsetReset: 'earliest',
   keyDeserializer: serdes.string,
   valueDeserializer: serdes.json,
 });

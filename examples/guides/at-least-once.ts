@@ -3,7 +3,6 @@ import { connect, serdes } from 'ottla';
 const client = await connect();
 const consumer = await client.consumer({
   groupId: 'bookkeeping',
-  autoOffsetReset: 'earliest',
   enableAutoCommit: false,
   valueDeserializer: serdes.string,
 });

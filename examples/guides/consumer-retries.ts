@@ -3,7 +3,6 @@ import { connect, RejectJobError, serdes } from 'ottla';
 const client = await connect();
 const consumer = await client.consumer({
   groupId: 'weighing',
-  autoOffsetReset: 'earliest',
   valueDeserializer: serdes.json,
 });
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => client.close());

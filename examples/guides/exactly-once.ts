@@ -5,9 +5,7 @@ const producer = await client.producer({ transactionalId: 'receipts-1' });
 await producer.initTransactions();
 const consumer = await client.consumer({
   groupId: 'receipts',
-  autoOffsetReset: 'earliest',
   enableAutoCommit: false,
-  isolationLevel: 'read_committed',
   valueDeserializer: serdes.string,
 });
 consumer.subscribe(['payments']);

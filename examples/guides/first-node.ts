@@ -9,7 +9,6 @@ await producer.send({ topic: 'signups', value: 'ada@example.com' });
 
 const consumer = await client.consumer({
   groupId: 'crm',
-  autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
 });
 consumer.subscribe(['signups']);

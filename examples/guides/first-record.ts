@@ -6,7 +6,6 @@ await producer.send({ topic: 'greetings', key: 'alice', value: 'hello' });
 
 const consumer = await client.consumer({
   groupId: 'readers',
-  autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
 });
 consumer.subscribe(['greetings']);

@@ -3,7 +3,6 @@ import { connect, serdes } from 'ottla';
 const client = await connect();
 const consumer = await client.consumer({
   groupId: 'shipping',
-  autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
 });
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => client.close());

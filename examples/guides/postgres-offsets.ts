@@ -7,8 +7,6 @@ await db.connect();
 const client = await connect();
 const consumer = await client.consumer({
   groupId: 'ledger',
-  autoOffsetReset: 'earliest',
-  isolationLevel: 'read_committed',
   valueDeserializer: serdes.string,
 });
 process.once('SIGTERM', () => client.close());

@@ -6,7 +6,6 @@ new NodeTracerProvider().register();
 
 const client = await connect({ openTelemetry });
 const consumer = await client.consumer({
-  autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
 });
 consumer.assign([{ topic: 'refunds', partition: 0 }]);

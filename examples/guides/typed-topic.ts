@@ -11,6 +11,6 @@ const sales = defineTopic('sales', {
 const producer = sales.producer({ client });
 await producer.send({ value: { id: 2n, total: '5.00' }, partition: 0 });
 
-const consumer = sales.consumer({ client, groupId: 'ledger', autoOffsetReset: 'earliest' });
+const consumer = sales.consumer({ client, groupId: 'ledger' });
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => client.close());
 await consumer.run({ eachRecord: ({ value }) => console.log(value?.total) });

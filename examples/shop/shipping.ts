@@ -45,8 +45,6 @@ export async function startShipping(client: Client, orders: KeyedTopic<OrderEven
 
   const consumer = await client.consumer({
     groupId: 'shop.sales',
-    autoOffsetReset: 'earliest',
-    isolationLevel: 'read_committed',
     keyDeserializer: serdes.string,
     valueDeserializer: serdes.json,
   });

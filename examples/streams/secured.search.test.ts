@@ -55,7 +55,7 @@ test('a user with the rights of the guide sums the records of a typed topic', as
   await streams.start();
   await streams.waitFor();
 
-  await using consumer = others.totals.consumer({ ...asAdmin, groupId: 'reader', autoOffsetReset: 'earliest' });
+  await using consumer = others.totals.consumer({ ...asAdmin, groupId: 'reader' });
   const totals: unknown[] = [];
   for await (const { value } of consumer) if (totals.push(value?.cents) === 2) break;
   expect(totals).toEqual([2n ** 60n, 2n ** 60n + 1n]);

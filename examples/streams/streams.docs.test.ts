@@ -32,7 +32,8 @@ test.skipIf(isWindows)('the word count runs as it stands, and ends at Ctrl-C', a
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   await using consumer = new Consumer({
-    ...{ bootstrapServers, groupId: 'reader', autoOffsetReset: 'earliest', isolationLevel: 'read_committed' },
+    bootstrapServers,
+    groupId: 'reader',
     ...{ keyDeserializer: serdes.string, valueDeserializer: serdes.string },
   });
 
@@ -81,7 +82,8 @@ test('no order of a backlog of an hour is late', async () => {
   );
   await using streams = new Streams(topology, { applicationId: 'orders', bootstrapServers });
   await using consumer = new Consumer({
-    ...{ bootstrapServers, groupId: 'revenue', autoOffsetReset: 'earliest', isolationLevel: 'read_committed' },
+    bootstrapServers,
+    groupId: 'revenue',
     valueDeserializer: revenue.value,
   });
 

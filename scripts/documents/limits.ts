@@ -127,7 +127,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   Connect: {
     'connect/connect-worker':
-      'connectorNameCharsMax connectorConfigBytesMax connectorTasksMax sourceQueueBytesMax sinkPrefetchBytes sinkBatchBytesMax crashLoopCrashesMin crashMemoryMs topicOriginsMax mergedBytesMax postponedMsMax rememberedSkipsMax missedWarningMs deadLetterBytesMax taskStopMsMax sinkCallMsMax checkMsMax scrubbedCharsMin activeTopicsMax statusWarningsMax listedDifferencesMax',
+      'connectorNameCharsMax connectorConfigBytesMax connectorTasksMax sourceQueueBytesMax sinkPrefetchBytes sinkBatchBytesMax crashLoopCrashesMin crashMemoryMs topicOriginsMax mergedBytesMax postponedMsMax rememberedSkipsMax missedWarningMs taskStopMsMax sinkCallMsMax checkMsMax scrubbedCharsMin activeTopicsMax statusWarningsMax listedDifferencesMax',
   },
   'Cluster, quotas and metrics': {
     'metadata/raft-core': 'membersMax',
@@ -143,7 +143,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'SDKs and tests': {
     'sdk/client': 'callsPerConnectionMax sharedCallsPerPartMax partsBeforeWarningMax closeStepMsMin',
-    'sdk/client-core': 'sharedInFlightBytesMax spanLinksMax instanceMembersMax',
+    'sdk/client-core': 'sharedInFlightBytesMax spanLinksMax instanceMembersMax deadLetterBytesMax',
     'sdk/producer': 'idempotentInFlightMax pooledTransactionsMax commitVisibilityMsMax closeTimeoutMsDefault',
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax heldCallsFactorMax',

@@ -19,7 +19,6 @@ export async function startWorkers(): Promise<void> {
   await admin.createTopics([{ name: 'visits' }], { ifNotExists: true });
   const visits = await client.consumer({
     groupId: 'statistics',
-    autoOffsetReset: 'earliest',
     valueDeserializer: serdes.string,
   });
   visits.subscribe(['visits']);

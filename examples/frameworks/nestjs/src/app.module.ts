@@ -23,7 +23,6 @@ class Background {
     await admin.createTopics([{ name: 'visits' }], { ifNotExists: true });
     const visits = await this.client.consumer({
       groupId: 'statistics',
-      autoOffsetReset: 'earliest',
       valueDeserializer: serdes.string,
     });
     visits.subscribe(['visits']);
