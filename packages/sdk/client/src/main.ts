@@ -48,10 +48,10 @@ export async function connect(options: ConnectOptions<ByteSize> = {}): Promise<C
     const platform = options.platform ?? defaultClientPlatform();
     all.platform = { ...platform, rpc: aroundRpc(platform.rpc) };
   }
+  warnOfUnknownOptions(platformOf(all).logger, all, connectOptionNames);
   const client = new Client(
     Object.fromEntries(Object.entries(all).filter(([name]) => Object.hasOwn(newClientOptionNames.names, name))),
   );
-  warnOfUnknownOptions(platformOf(all).logger, all, connectOptionNames);
   for (const mistake of variableMistakes(options.env ?? process.env, all.sasl !== undefined))
     platformOf(all).logger.warn('client.variable.ignored', mistake);
   try {
@@ -62,7 +62,7 @@ export async function connect(options: ConnectOptions<ByteSize> = {}): Promise<C
     await client.close(0);
     if (isLoginRefused(error) && all.sasl === undefined)
       error.message +=
-        ' (give connect the option sasl, or set OTTLA_PROFILE, or OTTLA_SASL_USERNAME and OTTLA_SASL_PASSWORD)';
+        ' (give connect the option sasl, or set OTTLA_PROFILE, or OTTLA_SASL_USERNAME and OTTLA_SASL_PASSWORD; if these name other addresses, also pass env: process.env)';
     if (!(error instanceof ConnectionFailedError)) throw error;
     const servers = bootstrapServersOf(all).map(addressText).join(', ');
     const source =
@@ -83,12 +83,22 @@ async function connectionOf(options: ConnectOptions<ByteSize>): Promise<NewClien
     throw new InvalidOptionError('give either dataDir or bootstrapServers; node.connect() needs neither');
   const running = options.dataDir === undefined ? undefined : findRunningNode(textArgument('dataDir', options.dataDir));
   const bootstrapServers = options.bootstrapServers ?? running?.grpcBootstrap ?? profile.bootstrapServer;
+  // The variables hold the login of one cluster. Another one must not get that password, unless the caller has asked for these variables.
+  const isOtherCluster =
+    (options.env ?? options.profile) === undefined && areApart(options.bootstrapServers, profile.bootstrapServer);
   const nameOf = (name: string): string => (path === undefined ? variableOf(name) : `${name} (${variableOf(name)})`);
   return {
     ...(bootstrapServers === undefined ? {} : { bootstrapServers }),
     clusterIdentity: running?.clusterIdentity,
-    httpUrl: options.httpUrl ?? running?.httpUrl ?? profile.httpUrl,
+    httpUrl: options.httpUrl ?? running?.httpUrl ?? (isOtherCluster ? undefined : profile.httpUrl),
     tls: options.tls ?? tlsOfProfile(profile, env),
-    sasl: options.sasl ?? saslOfProfile(profile, env, nameOf),
+    sasl: options.sasl ?? (isOtherCluster ? undefined : saslOfProfile(profile, env, nameOf)),
   };
+}
+
+/** Whether both name servers, and none is in both. */
+function areApart(one: string | readonly string[] | undefined, other: string | undefined): boolean {
+  if (one === undefined || other === undefined) return false;
+  const ofOther = bootstrapServersOf({ bootstrapServers: other }).map(addressText);
+  return !bootstrapServersOf({ bootstrapServers: one }).some((server) => ofOther.includes(addressText(server)));
 }

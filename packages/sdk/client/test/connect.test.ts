@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { silentLogger } from '@ottla/base';
 import { type Cluster, startCluster } from '@ottla/node';
 import { SchemaRegistry } from '@ottla/schemas';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Client, connect } from '../src/index.ts';
 
 /** It ends each connection at once, like a proxy without a node behind it. */
@@ -63,6 +63,18 @@ test('one profile configures parts, tokens and the registry', async () => {
   expect(await statusOfFollowing('zoë/2', forPrefix.token)).toBe(200);
   expect(forPrefix.expiresAtMs - forKey.expiresAtMs).toBeGreaterThanOrEqual(300_000);
   expect(await new SchemaRegistry({ client }).subjects()).toEqual([]);
+});
+
+test("the environment's login does not go to a cluster at other addresses", async () => {
+  vi.stubEnv('OTTLA_PROFILE', profile);
+  vi.stubEnv('OTTLA_BOOTSTRAP_SERVER', brokenAddress);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const bootstrapServers = cluster.grpcBootstrap;
+
+  await expect(connect({ bootstrapServers })).rejects.toThrow('also pass env: process.env');
+  await using client = await connect({ bootstrapServers, env: process.env });
+
+  expect(client.httpUrls()).toEqual([`https://${httpUrl}`]);
 });
 
 test('a variable overrides the profile, and an option overrides both', async () => {
