@@ -10,7 +10,7 @@
 import { type Logger, nearestName } from '@ottla/base';
 import type { Duration } from './duration.ts';
 import { InvalidOptionError } from './errors/errors.ts';
-import { bootstrapServerDefault, type ClientOptions } from './options.ts';
+import { type ClientOptions, connectionOptionNames } from './options.ts';
 import { otherOptionNames } from './other-option-names.ts';
 import { isDatabaseHandle } from './outbox.ts';
 import { optionalWriterOf } from './transactional-writer.ts';
@@ -69,6 +69,12 @@ const safetyOptions = [
   'dryRun',
 ];
 
+/**
+ * If another library's name for one of these is ignored, the result changes: `autoCommit: false` would commit, `ssl: true` would send the login
+ * in plain text, and `brokers` would write to a node on this machine.
+ */
+const decisiveOptions = ['bootstrapServers', 'tls', 'sasl', 'enableAutoCommit', 'rateLimit'];
+
 /** Calls that change an application's jobs or keys, and cannot join a transaction. */
 const immediateWrites = [
   'cancel',
@@ -86,7 +92,7 @@ const immediateWrites = [
   'deletePrefix',
 ];
 
-/** Logs a warning for each unknown option. */
+/** Logs a warning for each unknown option. Throws an `InvalidOptionError` for one that would change the result. */
 export function warnOfUnknownOptions(logger: Logger, options: object, known: KnownOptions): void {
   for (const option in options) if (isUnknown(option, options, known)) warn(logger, option, options, known);
 }
@@ -128,14 +134,23 @@ function isUnknown(option: string, options: object, { names }: Pick<KnownOptions
   return !Object.hasOwn(names, option) && Reflect.get(options, option) !== undefined;
 }
 
+function isDecisive(option: string, options: ClientOptions<Duration>, known: KnownOptions): boolean {
+  // BullMQ's has `attempts: 1` for jobs that must not run twice.
+  if (option === 'defaultJobOptions') return known.advice?.[option] !== undefined;
+  const ours = ourNameFor(option, known) ?? (known.outer && ourNameFor(option, known.outer));
+  if (ours === undefined || !decisiveOptions.includes(ours) || Reflect.get(options, ours) !== undefined) return false;
+  // `autoCommit: true` and `ssl: false` ask for what happens anyway.
+  if (Reflect.get(options, option) === (ours === 'enableAutoCommit')) return false;
+  return options.client === undefined || !(connectionOptionNames as readonly string[]).includes(ours);
+}
+
 function warn(logger: Logger, option: string, options: ClientOptions<Duration>, known: KnownOptions): void {
-  warnOnce(logger, known.event, `${known.of} ${option}`, () => {
-    const usesDefaultServer =
-      intendedOption(option, known) === 'bootstrapServers' &&
-      (options.bootstrapServers ?? options.client) === undefined;
-    const effect = usesDefaultServer ? ` and connects to ${bootstrapServerDefault}` : '';
-    return { option, advice: `${known.of} ignores this option${effect}; ${advise(option, known)}` };
-  });
+  if (isDecisive(option, options, known))
+    throw new InvalidOptionError(`${known.of} has no option "${option}"; ${advise(option, known)}`);
+  warnOnce(logger, known.event, `${known.of} ${option}`, () => ({
+    option,
+    advice: `${known.of} ignores this option; ${advise(option, known)}`,
+  }));
 }
 
 function isDangerousToIgnore(option: string, value: unknown, known: KnownOptions): boolean {
@@ -184,10 +199,6 @@ function advise(option: string, known: Omit<KnownOptions, 'event'>): string {
   const names = Object.keys(known.names);
   const nearest = nearestName(option, names);
   return known.usage ?? (nearest === undefined ? `its options are ${names.join(', ')}` : `did you mean ${nearest}?`);
-}
-
-function intendedOption(option: string, known: KnownOptions): string | undefined {
-  return ourNameFor(option, known) ?? nearestName(option, Object.keys(known.names));
 }
 
 /** The last match wins, because the options of a producer follow those of every client: its `retry` means `retries`. */

@@ -16,16 +16,17 @@ async function logging(options: object = {}, values: string[] = []) {
 }
 
 test('the options of KafkaJS are mapped to ours, in the constructor, in subscribe and in run', async () => {
-  const { consumer, advice } = await logging({ autoCommit: false });
+  const { consumer, advice } = await logging({ autoCommit: true });
 
   consumer.subscribe(['t'], { fromBeginning: true } as never);
-  void consumer.run({ eachRecord: () => undefined, ...{ autoCommit: false, partitionsConsumedConcurrently: 3 } });
+  const run = async (options: object): Promise<void> => await consumer.run({ eachRecord: () => undefined, ...options });
+  await expect(run({ autoCommit: false })).rejects.toThrow('use the option enableAutoCommit of new Consumer');
+  void run({ partitionsConsumedConcurrently: 3 });
 
   expect(() => consumer.subscribe({ topic: 't' } as never)).toThrow("subscribe(['orders'])");
   expect(await advice()).toEqual([
     'new Consumer ignores this option; use the option enableAutoCommit',
     "the listener of subscribe ignores this option; a new group starts at the first record, unless new Consumer gets autoOffsetReset: 'latest'",
-    'run ignores this option; use the option enableAutoCommit of new Consumer',
     'run ignores this option; use the option concurrency',
   ]);
 });

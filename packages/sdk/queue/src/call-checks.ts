@@ -48,7 +48,7 @@ export function checkScheduleTimes(times: object): void {
 
 /**
  * BullMQ's `add('mail', { name: 'Ada' })` is a valid call here: the text 'mail' as a job with the name Ada. Programs with text as data
- * rely on that, so this is only a warning.
+ * rely on that, so this is only a warning. `add('mail', { data })` would drop the payload, so it throws an `InvalidOptionError`.
  */
 export function warnIfNameComesFirst(
   logger: Logger,
@@ -56,7 +56,10 @@ export function warnIfNameComesFirst(
   data: unknown,
   options: AddOptions<unknown, AnyHeaders>,
 ): void {
-  if (typeof data !== 'string' || (options.name === undefined && !('data' in options))) return;
+  if (typeof data !== 'string') return;
+  if ('data' in options)
+    throw new InvalidOptionError('add has no option "data"; the call is add(data, { name }), not add(name, { data })');
+  if (options.name === undefined) return;
   warnOnce(logger, 'queue.add.ambiguous', queue, () => ({
     topic: queue,
     advice:

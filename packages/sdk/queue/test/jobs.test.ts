@@ -317,10 +317,12 @@ test("BullMQ's forms of add and schedule are refused, and misplaced options get 
 
   await expect(settle(untyped.add('mail', {}, { delay: 5_000 }))).rejects.toThrow('add(data, { name');
   await expect(settle(untyped.schedule('s', { every: '1h' }, '', { attempts: 1 }))).rejects.toThrow('beside cron');
-  void untyped.work(() => undefined, { limiter: { max: 1, duration: 1_000 }, maxStalledCount: 1, removeOnFail: 5 });
+  await expect(settle(untyped.add('mail', { data: { to: 'ada' } }))).rejects.toThrow('not add(name, { data })');
+  expect(() => untyped.work(() => undefined, { limiter: { max: 1 } })).toThrow('use the option rateLimit of the queue');
+  expect(() => queueOf({ defaultJobOptions: { attempts: 1 } } as never)).toThrow('no option "defaultJobOptions"');
+  void untyped.work(() => undefined, { maxStalledCount: 1, removeOnFail: 5 });
 
   expect(warnings).toEqual([
-    'work ignores this option; use the option rateLimit of the queue',
     'work ignores this option; use the option maxStalls of the queue',
     expect.stringContaining('use the option keep of the queue, such as { dead:'),
   ]);

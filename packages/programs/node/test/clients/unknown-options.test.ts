@@ -24,22 +24,23 @@ test.each<[string, Client]>([
   ['Admin', Admin],
   ['Coordination', Coordination],
 ])('%s names the option that is meant', async (name, Made) => {
-  const options = { brokers: ['a:1'], 'client.id': 'c', requestTimoutMs: 1, ssl: true, colour: 1, unset: undefined };
+  const options = { 'client.id': 'c', requestTimoutMs: 1, ssl: false, colour: 1, unset: undefined };
 
   expect(await adviceOf(Made, { ...options, retryBackoffMs: 1 })).toEqual([
-    `new ${name} ignores this option and connects to 127.0.0.1:9093; use the option bootstrapServers`,
     `new ${name} ignores this option; use the option clientId`,
     `new ${name} ignores this option; did you mean requestTimeoutMs?`,
     `new ${name} ignores this option; use the option tls`,
     expect.stringContaining('its options are client, bootstrapServers, clientId'),
   ]);
+  await expect(adviceOf(Made, { brokers: ['a:1'] })).rejects.toThrow('use the option bootstrapServers');
+  await expect(adviceOf(Made, { ssl: true })).rejects.toThrow('use the option tls');
 });
 
 test("the producer knows KafkaJS's names", async () => {
   expect(await adviceOf(Producer, { idempotent: true })).toEqual([expect.stringContaining('enableIdempotence')]);
 });
 
-test('the default address is not named if the client has another one', async () => {
+test('the addresses of KafkaJS are only a warning if the client has its own', async () => {
   expect(await adviceOf(Producer, { brokers: ['a:1'], bootstrapServers: '127.0.0.1:1' })).toEqual([
     'new Producer ignores this option; use the option bootstrapServers',
   ]);
