@@ -50,7 +50,7 @@ function stored(offset: number): Uint8Array {
 }
 
 function message(startOffset: number, ...offsets: number[]) {
-  return { subscription: 1, batches: offsets.map(stored), remainingBytes: 0, startOffset };
+  return { subscription: 1, batches: offsets.map(stored), remainingBytes: 0, arrivedMs: 0, startOffset };
 }
 
 test('FAULT-168: a follower stores no batch of its leader that is cut off or has a changed byte', async () => {
