@@ -277,6 +277,7 @@ const furtherParts = [
   suites('sql-connectors', 'connect/sql/sql-connectors applications/outbox/postgres-offsets', {
     needs: 'databases new-postgres',
   }),
+  suites('new-postgres', 'connect/sql/new-postgres', { needs: 'databases new-postgres' }),
   suites('sql-crashes', 'connect/sql/sql-crashes', { needs: 'databases' }),
   suites('mysql', 'connect/sql/mysql', { needs: 'databases' }),
   suites('beside-debezium', 'connect/sql/beside-debezium', { needs: 'databases java' }),
@@ -311,7 +312,7 @@ if (unnamed.size > 0) furtherParts.push(e2e('other-suites', [...unnamed], 'full'
 
 /** Suites that would keep the run waiting if they started last. */
 const longParts = words(
-  'runbook-hosts runbook-nodes tiers sql-connectors mysql restore released deletion install upgrade queues console live-pages limits transactions',
+  'runbook-hosts runbook-nodes tiers sql-connectors new-postgres mysql restore released deletion install upgrade queues console live-pages limits transactions',
 );
 
 /**

@@ -110,7 +110,7 @@ export const adviceCases: Cases = {
     match(String(sink.rejected.map(({ error }) => error)), /Set foreign\.keys to ignore/);
   },
 
-  'advice: polling by a date reads the current day with a warning, or with the delay only past days': async (trial) => {
+  'advice: polling by a date reads only past days, with a warning unless the delay has that effect': async (trial) => {
     await trial.run(`create table FROM.items (id int primary key, day date);
       insert into FROM.items values (1, '2020-01-01'), (2, current_date)`);
     const read = async (delay: string, count: number): Promise<unknown> => {
@@ -123,9 +123,9 @@ export const adviceCases: Cases = {
     };
 
     deepStrictEqual(
-      [await read('0', 2), await read('1d', 1)],
+      [await read('0', 1), await read('1d', 1)],
       [
-        [2, true],
+        [1, true],
         [1, false],
       ],
     );
@@ -294,7 +294,7 @@ export const postgresAdviceCases: Cases = {
       create table FROM.part partition of FROM.items default; alter table FROM.items replica identity full;
       alter table FROM.part replica identity full; create publication FROM for table FROM.items`);
     const config = { 'publication.name': trial.from };
-    match(await findingsOf(trial, config), /publish_via_partition_root.*Make the key NOT DEFERRABLE/s);
+    match(await findingsOf(trial, config), /publish_via_partition_root.*error: .*Make the key NOT DEFERRABLE/s);
     await follow(trial, await findingsOf(trial, config));
     await trial.run('alter table FROM.items drop constraint key, add primary key (id) not deferrable');
     const source = await trial.withMarks('', config);

@@ -12,9 +12,10 @@ import { faultCases, mysqlFaultCases, postgresFaultCases } from './fault-cases.t
 import { guideCases } from './guide-cases.ts';
 import { healingCases, postgresHealingCases } from './healing-cases.ts';
 import { compareHistories } from './histories/comparison.ts';
+import { lateCommitCases, mysqlLateCommitCases, postgresLateCommitCases } from './late-commit-cases.ts';
 import { lossCases } from './loss-cases.ts';
 import { lostCopyCases } from './lost-copy-cases.ts';
-import { pipelineCases } from './pipeline-cases.ts';
+import { pipelineCases, postgresPipelineCases } from './pipeline-cases.ts';
 import { repairCases } from './repair-cases.ts';
 import { replayCases } from './replay-cases.ts';
 import { mysqlRestoreCases } from './restore-cases.ts';
@@ -27,15 +28,13 @@ import { type Cases, Trial } from './trial.ts';
 import { unseenCommitCases } from './unseen-commit-cases.ts';
 
 /** The cases of a database share its server, so they run one after another. Those of another database run beside them. */
-export function describeConnectors(system: System): void {
+export function describeConnectors(
+  system: System,
+  find: () => Promise<Found<string>> = () => findServer(system),
+  ownCases: Cases = {},
+): void {
   const test = base.extend<{ server: Found<Server> }>({
-    server: [
-      shareIfFound(
-        () => findServer(system),
-        (program) => startServer(system, program),
-      ),
-      { scope: 'file' },
-    ],
+    server: [shareIfFound(find, (program) => startServer(system, program)), { scope: 'file' }],
   });
   const inTurn = { concurrent: false };
 
@@ -43,7 +42,7 @@ export function describeConnectors(system: System): void {
     for (const [name, run] of Object.entries(casesOfContract<Server>((server) => contractCases(system, server))))
       test(name, inTurn, ({ need, server }) => run(need(server)));
 
-    for (const [name, run] of Object.entries(casesOf(system === 'postgres')))
+    for (const [name, run] of Object.entries({ ...ownCases, ...casesOf(system === 'postgres') }))
       test(name, inTurn, async ({ need, server }) => {
         const trial = await Trial.begun(need(server));
         await run(trial, need).finally(() => trial.end());
@@ -60,6 +59,8 @@ function casesOf(isPostgres: boolean): Cases {
     ...commonCases,
     ...lossCases,
     ...faultCases,
+    ...lateCommitCases,
+    ...(isPostgres ? postgresLateCommitCases : mysqlLateCommitCases),
     ...copyCases,
     ...(isPostgres ? postgresCopyCases : mysqlCopyCases),
     ...adviceCases,
@@ -67,6 +68,7 @@ function casesOf(isPostgres: boolean): Cases {
     ...(isPostgres && postgresHealingCases),
     ...repairCases,
     ...pipelineCases,
+    ...(isPostgres && postgresPipelineCases),
     ...(isPostgres ? postgresCrossCases : mysqlCrossCases),
     ...sinkCases,
     ...sinkKeyCases,

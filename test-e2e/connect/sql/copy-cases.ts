@@ -150,13 +150,17 @@ export const postgresCopyCases: Cases = {
     deepStrictEqual(source.records.find(({ topic }) => topic.endsWith('.items'))?.key, { id: 1 });
   },
 
-  'copies: a generated column that becomes an ordinary one is named': async (trial) => {
+  'copies: a generated column that becomes an ordinary one is named, unless the log had it': async (trial) => {
     const source = await trial.withMarks(
       `${items(trial, 2)}; alter table FROM.items add twice int generated always as (2 * n) stored`,
     );
     await trial.run('alter table FROM.items alter twice drop expression');
     await trial.settle(source);
 
+    if (await trial.logsStoredColumns()) {
+      deepStrictEqual(source.warnings, []);
+      return expectHealed(trial, source);
+    }
     match(source.warnings.join(), /column twice with a value/);
     await source.stop();
     await source.start();

@@ -214,7 +214,8 @@ export const postgresFaultCases: Cases = {
   },
 
   'fault: generated columns and the children of a parent are named': async (trial) => {
-    await trial.run(`create table FROM.items (id int primary key, twice int generated always as (id * 2) stored);
+    const kind = (await trial.logsStoredColumns()) ? 'virtual' : 'stored';
+    await trial.run(`create table FROM.items (id int primary key, twice int generated always as (id * 2) ${kind});
       create table TO.child () inherits (FROM.items)`);
 
     match(await findingsOf(trial), /child, which inherits from .*items, are not read.*items\.twice is generated/s);
@@ -374,6 +375,8 @@ export const mysqlFaultCases: Cases = {
     const isLogged = itemsOf(source).some(({ op }) => op === 'd');
 
     strictEqual(/items has ON DELETE CASCADE/.test(await findingsOf(trial)), !isLogged);
+    const unaccepted = await findingsOf(trial, { 'accept.unlogged.cascades': 'false' });
+    strictEqual(/^error: .*items has ON DELETE CASCADE.*accept\.unlogged\.cascades/m.test(unaccepted), !isLogged);
     strictEqual((await source.snapshot('items')).deleted, isLogged ? 0 : 1);
     await trial.deliver(source, await trial.sink());
     await trial.expectEqual('items');
@@ -411,7 +414,7 @@ export const mysqlFaultCases: Cases = {
       await trial.run('create schema ignored; use ignored; create table items (id int primary key)');
       match(
         await findingsOf(trial, { 'table.include.list': 'ignored.items' }),
-        /not log .* ignored\. Start it without binlog_ignore_db/,
+        /error: .*not log .* ignored\. Start it without binlog_ignore_db/,
       );
       await primary.restart(ids);
       doesNotMatch(await findingsOf(trial, { 'table.include.list': 'ignored.items' }), /warning/);
@@ -421,7 +424,7 @@ export const mysqlFaultCases: Cases = {
           : `change master to master_host = '127.0.0.1', master_port = ${primary.port}, master_user = 'root', master_use_gtid = slave_pos; start replica`,
       );
       const atReplica = { 'database.port': String(replica.port) };
-      match(await findingsOf(trial, atReplica), /is a replica .* Start it with --log-slave-updates/);
+      match(await findingsOf(trial, atReplica), /error: .*is a replica .* Start it with --log-slave-updates/);
       await replica.restart([...ofReplica, '--log-slave-updates']);
       doesNotMatch(await findingsOf(trial, atReplica), /is a replica/);
       await trial.run(

@@ -244,3 +244,20 @@ export const pipelineCases: Cases = {
       await pipeline.untilClean();
     }),
 };
+
+export const postgresPipelineCases: Cases = {
+  'pipeline: an update in a compacted topic has the large value that it left alone': (trial) =>
+    withPipeline(trial, async (pipeline) => {
+      await trial.run(`create table FROM.items (id int primary key, n int, text text);
+        insert into FROM.items select 1, 0, string_agg(md5(n::text), '') from generate_series(1, 2000) n`);
+      await pipeline.start({ 'topic.creation.default.cleanup.policy': 'compact' });
+      await pipeline.untilEqual('items');
+
+      await trial.run('update FROM.items set n = 1');
+      await pipeline.untilEqual('items');
+
+      const [{ text } = {}] = await trial.run('select text from FROM.items');
+      const [, update = ''] = await pipeline.firstValues('items', 2);
+      strictEqual(update.includes(`"n":1,"text":"${String(text)}"`), true);
+    }),
+};

@@ -92,6 +92,15 @@ class Pipeline {
     await producer.send({ topic, key: first.key, value: first.key });
   }
 
+  async firstValues(table: string, count: number): Promise<string[]> {
+    await using consumer = new Consumer({ bootstrapServers: this.#grpc, autoOffsetReset: 'earliest' });
+    consumer.assign([{ topic: this.topicOf(table), partition: 0 }]);
+    const values: string[] = [];
+    while (values.length < count)
+      for (const { value } of await consumer.poll(30_000)) values.push(Buffer.from(value ?? '').toString());
+    return values;
+  }
+
   async untilEqual(...tables: string[]): Promise<void> {
     for (const table of tables) {
       const expectEqual = (): Promise<void> => this.#trial.expectEqual(table);

@@ -61,7 +61,7 @@ export class Server {
       ...{ 'topic.prefix': 'db', 'table.include.list': `${schema}\\..*` },
       ...(this.isPostgres
         ? { 'database.user': 'postgres', 'database.dbname': 'postgres' }
-        : { 'database.user': 'root' }),
+        : { 'database.user': 'root', 'accept.unlogged.cascades': 'true' }),
     };
   }
 

@@ -60,7 +60,8 @@ export const postgresCases: Cases = {
   },
 
   'a partitioned table has one topic, and a generated column is left out': async (trial) => {
-    await trial.run(`create table FROM.items (id int primary key, twice int generated always as (id * 2) stored) partition by hash (id);
+    const kind = (await trial.logsStoredColumns()) ? 'virtual' : 'stored';
+    await trial.run(`create table FROM.items (id int primary key, twice int generated always as (id * 2) ${kind}) partition by hash (id);
       create table FROM.part partition of FROM.items for values with (modulus 1, remainder 0); insert into FROM.items values (1)`);
     const source = trial.source();
     await source.start();

@@ -190,6 +190,12 @@ export class Trial {
     deepStrictEqual(await rows(this.to), await rows(this.from));
   }
 
+  /** Whether the server is a PostgreSQL that publishes stored generated columns. */
+  async logsStoredColumns(): Promise<boolean> {
+    const query = "select 1 where current_setting('server_version_num')::int >= 180000";
+    return this.server.isPostgres && (await this.run(query)).length > 0;
+  }
+
   /** Waits until the query has a row. */
   until(sentence: string, query: string): Promise<unknown> {
     return until(sentence, async () => (await this.run(query)).length > 0, 60_000);

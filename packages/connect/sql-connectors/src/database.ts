@@ -89,6 +89,12 @@ export interface Statement {
   readonly values: readonly Raw[];
 }
 
+/** By an id that a transaction keeps until it ends: its session, for a message. */
+export type OpenTransactions = ReadonlyMap<string, string>;
+
+export const withoutWaitAdvice =
+  'Or set wait.for.transactions to false, which misses a row that commits after a later row was read.';
+
 /** One connection. Names enter statements only through `quote`, and values only as parameters. */
 export interface Database {
   readonly address: Address;
@@ -111,8 +117,13 @@ export interface Database {
   columnsOf(query: string): Promise<Column[]>;
   /** Whether `after` agrees with `ORDER BY` for this column. */
   isOrdered(column: Column): boolean;
-  /** The condition that a row sorts behind these values. */
-  after(columns: readonly Column[], values: readonly Raw[]): Statement;
+  /** The condition that a row sorts behind these values. `firstParameter` is the number of parameters before it in its statement. */
+  after(columns: readonly Column[], values: readonly Raw[], firstParameter?: number): Statement;
+  /**
+   * The transactions of other sessions that may write. With `onlyWriters`, it may leave out those that have not begun to. Undefined if the
+   * server has no current list yet. Throws a `ConnectConfigError` if it cannot tell.
+   */
+  openTransactions(onlyWriters: boolean): Promise<OpenTransactions | undefined>;
   /** The expression for the server's time, that many milliseconds ago. */
   ago(milliseconds: number): string;
   /** Does not wait for a running statement. */

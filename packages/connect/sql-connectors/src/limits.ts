@@ -91,3 +91,5 @@ export const convertedBytesMax: number = 256 * 1024;
 export const otherSourcesMax = 10_000;
 /** PostgreSQL's recovery may drop this much of a partly flushed log record. If more is missing before a copy, the server counts as restored. */
 export const partlyFlushedBytesMax: number = 1024 * 1024;
+/** A polling source asks again for the transactions that it waits for. The pause doubles from `min` to `max`. */
+export const openTransactionsCheckMs = { min: 10, max: 1_000 } as const;

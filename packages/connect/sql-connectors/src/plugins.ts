@@ -122,6 +122,11 @@ const mysqlSource = defineSource({
   settings: {
     ...serverSettings,
     'database.port': { type: 'int', default: 3306, min: 1, max: 65_535, doc: 'The port of the database.' },
+    'accept.unlogged.cascades': {
+      type: 'boolean',
+      default: false,
+      doc: 'Captures a table even if a foreign key changes it by `CASCADE` or `SET NULL`. MariaDB, and MySQL before 9.6, do not log those changes, so the topic misses them.',
+    },
     'database.server.id': {
       type: 'long',
       min: 1,

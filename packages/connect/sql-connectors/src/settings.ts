@@ -251,7 +251,7 @@ export const pollingSettings = {
   'incrementing.column.name': {
     type: 'string',
     default: '',
-    doc: 'A unique column whose value increases with each new row. Default: the primary key. A row is missed if it commits after a row with a greater value has been read.',
+    doc: 'A unique column whose value increases with each new row. Default: the primary key.',
   },
   'timestamp.column.name': {
     type: 'string',
@@ -262,7 +262,12 @@ export const pollingSettings = {
     type: 'duration',
     default: 0,
     min: 0,
-    doc: "Rows are read only once they are at least this old. Set it higher than the duration of your longest transaction, or that transaction's rows may be missed.",
+    doc: "Rows are read only once they are at least this old. Set it if your application writes the time, to cover its clock's lag and the time until its transaction begins.",
+  },
+  'wait.for.transactions': {
+    type: 'boolean',
+    default: true,
+    doc: 'Before it reads new rows, the source waits for the transactions that are open. If false, it misses a row that commits after a later row was read.',
   },
   'poll.interval.ms': { type: 'duration', default: 5000, min: 1, doc: 'How often each table is polled.' },
   'batch.max.rows': {

@@ -40,7 +40,10 @@ import { checkPolling, PollingSource } from './source/polling-source.ts';
 import { eased, type Refusal } from './source/refusals.ts';
 
 type LogConfig = ServerConfig & TypeConfig & ChangeConfig & { readonly 'database.port': number };
-type MySqlConfig = LogConfig & { readonly 'database.server.id': number | undefined };
+type MySqlConfig = LogConfig & {
+  readonly 'database.server.id': number | undefined;
+  readonly 'accept.unlogged.cascades': boolean;
+};
 interface PostgresConfig extends LogConfig {
   readonly 'database.dbname': string;
   readonly 'slot.name': string | undefined;
@@ -169,7 +172,8 @@ async function mysqlParts(config: MySqlConfig, context: PluginContext): Promise<
   const filter = new Filter(config);
   const serverId = config['database.server.id'] ?? 2 ** 30 + (hashOf(context.connector) >>> 2);
   const database = await openMySql(config, context);
-  const log = new MySqlLog(database, { ...logOptions(config, filter), serverId }, context);
+  const acceptsCascades = config['accept.unlogged.cascades'];
+  const log = new MySqlLog(database, { ...logOptions(config, filter), serverId, acceptsCascades }, context);
   const writer = new MySqlWriter(database, 0);
   return { filter, log, encoderOf: writer.encoderOf.bind(writer) };
 }

@@ -1,6 +1,5 @@
 /** Workers on a node in memory: the REST API, warnings, takeover and fencing. */
-import { type Logger, silentLogger } from '@ottla/base';
-import { RetriableError, type SinkRecord } from '@ottla/connect';
+import { RetriableError, type SinkRecord, type SourceContext } from '@ottla/connect';
 import { type ConnectOptions, checkConnector, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
 import { Consumer } from '@ottla/consumer';
 import { type Cluster, startCluster } from '@ottla/node';
@@ -196,34 +195,37 @@ test('check names a registry that cannot be used, and the advised address mends 
 }, 60_000);
 
 test.each([
-  ['compact', [expect.stringContaining('unchanged value of body')]],
-  ['delete', []],
+  ['compact', true],
+  ['delete', false],
 ])(
-  'updates that omit a large value get a warning only under compaction: %s',
+  'a source learns whether the topic behind its transforms is compacted: %s',
   async (policy, expected) => {
     const topic = `large-${policy}`;
-    const record = { topic, key: 'a', value: { op: 'u', after: { title: 'x', body: '__debezium_unavailable_value' } } };
-    const start = () => ({ poll: async () => ({ records: [record, record], done: true }) });
-    const reasons: unknown[] = [];
-    const logger: Logger = {
-      ...silentLogger,
-      child: () => logger,
-      warn: (event, fields) => {
-        if (event === 'connect.value.omitted') reasons.push(fields?.['reason']);
+    const responses: unknown[] = [];
+    const start = (_config: unknown, context: SourceContext) => ({
+      poll: async () => {
+        responses.push(await context.mayBeCompacted?.(topic));
+        return { records: [{ topic, key: 'a', value: {} }], done: responses.length === 2 };
       },
+    });
+    const config = {
+      name: topic,
+      'connector.class': 'updates',
+      'topic.creation.default.cleanup.policy': policy,
+      transforms: 'route',
+      'transforms.route.type': 'regex-router',
+      'transforms.route.regex': '(.*)',
+      'transforms.route.replacement': 'routed-$1',
     };
 
-    await runConnectors(
-      [{ name: topic, 'connector.class': 'updates', 'topic.creation.default.cleanup.policy': policy }],
-      {
-        ...optionsOf('large'),
-        plugins: [{ kind: 'source', name: 'updates', doc: 'Writes two updates.', settings: {}, start }],
-        logger,
-        signal: new AbortController().signal,
-      },
-    );
+    await runConnectors([config], {
+      ...optionsOf('large'),
+      plugins: [{ kind: 'source', name: 'updates', doc: 'Writes two updates.', settings: {}, start }],
+      signal: new AbortController().signal,
+    });
 
-    expect(reasons).toEqual(expected);
+    // The topic does not exist before its first record.
+    expect(responses).toEqual([true, expected]);
   },
   60_000,
 );

@@ -126,6 +126,8 @@ export interface SourceContext extends TaskContext {
   endOf?(sample: ConnectRecord): Promise<CopyStart | undefined>;
   /** The other connectors that have declared to write the topic of a record like this one, each as `GROUP/NAME`. */
   otherWriters?(sample: ConnectRecord): Promise<readonly string[]>;
+  /** Whether the records for this topic may end up in a compacted one, where the last record of a key must be complete. Call it in `poll`. */
+  mayBeCompacted?(topic: string): Promise<boolean>;
   /** Whether the `outbox` transform turns the rows into events, which must not be republished unless the user asks. */
   readonly isOutbox?: boolean;
   /**

@@ -237,7 +237,7 @@ class Run {
     const [rows, copied] = [await rowsOf(trial.from), await rowsOf(trial.to)];
     const own = [...source.warnings, ...this.#findings].filter((one) => one.startsWith(`${name} `));
     const advisesSnapshot = own.some((one) => one.includes('ottla connect snapshot'));
-    if (table.kind === 'generated' && trial.server.isPostgres)
+    if (table.kind === 'generated' && trial.server.isPostgres && !(await trial.logsStoredColumns()))
       ok(isNamed({ name: 'twice' }), 'the generated column is named');
     this.#count('named columns', mayMend ? table.columns.filter(isNamed).length : 0);
     if (isDeepStrictEqual(copied, rows)) {

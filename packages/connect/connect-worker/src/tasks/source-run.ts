@@ -32,7 +32,6 @@ import { SourceTopics } from './source-topics.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { ensureDeadLetterTopic } from './topics.ts';
-import { isUpdate, unchangedColumnOf } from './unchanged-values.ts';
 
 /** The batches for the next transaction. */
 class Queue {
@@ -75,6 +74,7 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
   const offsets = new Map(known.map(({ partition, offset }) => [sourcePartitionKey(partition), offset]));
   await rejectInDrill(runtime, pipeline);
   run.context.signal.throwIfAborted();
+  const routed = (topic: string): string | undefined => transformed(stages, { topic, value: {} })?.topic;
   const source = await connector.start(pipeline.config, {
     ...run.context,
     positions: known,
@@ -83,12 +83,17 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
     published: (sample, options) => publishedLike(run, stages, sample, options?.withFormerKeys),
     endOf: (sample) => endOfTopicLike(run, stages, sample),
     otherWriters: (sample) => otherWritersLike(run, stages, sample),
+    // A topic that does not exist yet may be created with compaction.
+    mayBeCompacted: async (origin): Promise<boolean> => {
+      const topic = routed(origin);
+      return topic === undefined || topics.mayBeCompacted(topic).catch(() => true);
+    },
     isOutbox,
     ...(requestsOf && { snapshotRequests: requestsOf(known) }),
   });
   run.defer(() => source.stop?.());
-  const topics = new SourceTopics({ run, positions, source, isOutbox, isFirstStart: isEmpty }, written);
-  await topics.start((topic) => transformed(stages, { topic, value: {} })?.topic);
+  const topics: SourceTopics = new SourceTopics({ run, positions, source, isOutbox, isFirstStart: isEmpty }, written);
+  await topics.start(routed);
   run.started();
   return flow.run(source, topics);
 }
@@ -107,8 +112,6 @@ class SourceFlow {
   readonly #parts: FlowParts;
   /** The last queued offset of each partition, as JSON. An idle source that repeats it causes no transaction. */
   readonly #offsets: Map<string, string>;
-  /** By topic: whether its updates are searched for omitted values. That ends with the warning, or if the topic is not compacted. */
-  readonly #isSearched = new Map<string, boolean>();
   #queue = new Queue();
   /** The dead letters of the batch that is being polled or converted. */
   #letters: Encoded[] = [];
@@ -188,32 +191,10 @@ class SourceFlow {
       const needsKey = encoded.key === null && topics.isCompacted(encoded.topic);
       if (needsKey !== false && (await needsKey)) encoded = await this.#withKey(record, topics);
       if (encoded === null) continue;
-      const isSearched =
-        this.#isSearched.get(encoded.topic) ??
-        (isUpdate(record.value) && (await this.#decideSearch(encoded.topic, topics)));
-      const omitted = isSearched ? unchangedColumnOf(record.value) : undefined;
-      if (omitted !== undefined) await this.#noteOmission(encoded.topic, omitted, topics);
       keyChanges?.add(record, encoded);
       converted.push(encoded);
     }
     return converted;
-  }
-
-  async #decideSearch(topic: string, topics: SourceTopics): Promise<boolean> {
-    // The node may not know a new topic yet. The first omission then reads its policy again.
-    const mayBeCompacted = await topics.mayBeCompacted(topic).catch(() => true);
-    this.#isSearched.set(topic, mayBeCompacted);
-    return mayBeCompacted;
-  }
-
-  async #noteOmission(topic: string, column: string, topics: SourceTopics): Promise<void> {
-    this.#isSearched.set(topic, false);
-    if (!(await topics.mayBeCompacted(topic))) return;
-    const doubt = (await topics.isCompacted(topic)) ? '' : ' The worker may not read whether this topic is compacted.';
-    this.#parts.run.context.logger.warn('connect.value.omitted', {
-      reason: `An update in ${topic} omits the unchanged value of ${column}, and compaction will remove the record that has it.${doubt}`,
-      remedy: 'Give the table REPLICA IDENTITY FULL, and copy it again with ottla connect snapshot.',
-    });
   }
 
   /** The producer would fail the whole transaction for such a record. */

@@ -233,8 +233,8 @@ export class SourceTopics {
 
   async #check(): Promise<void> {
     const { run } = this.#parts;
-    // The user may have followed the advice to change the policy.
-    for (const [topic, isCompacted] of this.#compacted) if (isCompacted) this.#compacted.delete(topic);
+    // The user may have changed a policy.
+    this.#compacted.clear();
     const ids = await this.#presentIds();
     for (const [topic, { topicId }] of [...this.#written]) {
       if (topicId === '') this.#note(topic, ids.get(topic));

@@ -1,6 +1,14 @@
 /** The row in a source's record, which may be a change event or the row itself. */
 import { type ComparedRow, logicalNames, type Schema, type SchemaAndValue, type Struct } from '@ottla/connect';
-import { unchangedMarks } from '../tasks/unchanged-values.ts';
+
+/** An update in PostgreSQL may omit a large value that it did not change. The event then has Debezium's mark in that column. */
+const mark = '__debezium_unavailable_value';
+/** The mark as text, and as bytes in hexadecimal and in Base64. */
+const unchangedMarks: readonly unknown[] = [
+  mark,
+  Buffer.from(mark).toString('hex'),
+  Buffer.from(mark).toString('base64'),
+];
 
 /** A column that is widened keeps its values, while its events get more zeros or a smaller unit. */
 const padded = new Set<string | undefined>([logicalNames.decimal, 'io.debezium.time.ZonedTimestamp']);

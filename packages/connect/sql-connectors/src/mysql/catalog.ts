@@ -1,10 +1,10 @@
 /** Follows the catalog of MySQL or MariaDB. The log has each migration, so only the tables that its statements name are looked at. */
-import type { Finding } from '@ottla/connect';
 import type { TableName } from '../database.ts';
 import type { Catalog, Review, Watched } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
+import type { Refusal } from '../source/refusals.ts';
 import type { MySql } from './database.ts';
-import { checkServer } from './server-check.ts';
+import { type CheckOptions, checkServer } from './server-check.ts';
 import { Shapes } from './shapes.ts';
 import type { Meaning } from './statements.ts';
 
@@ -14,7 +14,7 @@ export class MySqlCatalog implements Catalog {
   readonly shapes: Shapes;
   readonly #main: MySql;
   readonly #filter: Filter;
-  readonly #follows: boolean;
+  readonly #options: CheckOptions;
   /** In lower case, the names under which rows have appeared without events since the last `joinedTables`. */
   readonly #newNames = new Set<string>();
   /** The user may see further tables. */
@@ -23,12 +23,12 @@ export class MySqlCatalog implements Catalog {
   /** `#statements` at the start of the last complete check. */
   #checked = -1;
 
-  constructor(database: MySql, filter: Filter, follows: boolean) {
+  constructor(database: MySql, options: CheckOptions) {
     this.database = database;
     this.shapes = new Shapes(database);
     this.#main = database;
-    this.#filter = filter;
-    this.#follows = follows;
+    this.#filter = options.filter;
+    this.#options = options;
   }
 
   get isReviewDue(): boolean {
@@ -42,10 +42,10 @@ export class MySqlCatalog implements Catalog {
     for (const table of isUnlogged ? [] : changed) this.shapes.touch(table);
   }
 
-  async check(): Promise<Finding[] | undefined> {
+  async check(): Promise<Refusal[] | undefined> {
     const statements = this.#statements;
     if (statements === this.#checked) return undefined;
-    const findings = await checkServer(this.database, this.#filter, this.#follows);
+    const findings = await checkServer(this.database, this.#options);
     this.#checked = statements;
     return findings;
   }

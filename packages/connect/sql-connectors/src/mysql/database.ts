@@ -8,6 +8,7 @@ import {
   type Column,
   codeOf,
   type Database,
+  type OpenTransactions,
   quoteTable,
   type Raw,
   type Statement,
@@ -18,6 +19,7 @@ import {
 import { Inbox } from '../inbox.ts';
 import { connectMsMax, keepAliveMs, preparedStatementsMax } from '../limits.ts';
 import { connect } from '../main.ts';
+import { openTransactionsOf } from './open-transactions.ts';
 import { baseOf, columnType, sqlTypeOfField } from './types.ts';
 
 export const systemDatabases: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
@@ -66,6 +68,7 @@ export class MySql implements Database {
   readonly #columnTypes = new Map<string, string>();
   /** Grows when those change. */
   #catalogVersion = 0;
+  #transactionLists = 0;
 
   private constructor(connection: Connection, from: Pick<MySql, 'address' | 'modes'>, context: PluginContext) {
     this.address = from.address;
@@ -272,6 +275,10 @@ export class MySql implements Database {
     ]);
     const text = cases.map((parts) => parts.join(' and ')).join(' or ');
     return { text, values: columns.flatMap((_, index) => values.slice(0, index + 1)) };
+  }
+
+  openTransactions(): Promise<OpenTransactions | undefined> {
+    return openTransactionsOf(this, ++this.#transactionLists);
   }
 
   ago(milliseconds: number): string {

@@ -27,6 +27,7 @@ interface LogOptions {
   readonly filter: Filter;
   /** Without it, the server needs no binary log. */
   readonly follows: boolean;
+  readonly acceptsCascades: boolean;
 }
 
 /** `at` has the number of the file above these bits, and above the next ones how often the server has changed. */
@@ -79,7 +80,7 @@ export class MySqlLog implements ChangeLog {
     this.connector = database.isMariaDb ? 'mariadb' : 'mysql';
     this.#options = options;
     this.#context = context;
-    this.catalog = new MySqlCatalog(database, options.filter, options.follows);
+    this.catalog = new MySqlCatalog(database, options);
     this.#tables = new LogTables(database, this.catalog.shapes);
     this.access = new MySqlAccess(database, () => this.#noteCopy());
     this.isSnapshotCostly = !database.isMariaDb;

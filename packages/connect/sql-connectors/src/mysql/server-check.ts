@@ -3,6 +3,7 @@
 import type { Finding } from '@ottla/connect';
 import { codeOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import type { Filter } from '../source/filter.ts';
+import type { Refusal } from '../source/refusals.ts';
 import type { MySql } from './database.ts';
 import { unknownInCatalog } from './known-catalog.ts';
 
@@ -16,13 +17,26 @@ const needed = {
   binlog_row_value_options: '',
 };
 
-/** Changes nothing. Unless the source `follows` the log, only the columns count. */
-export async function checkServer(database: MySql, filter: Filter, follows: boolean): Promise<Finding[]> {
+export interface CheckOptions {
+  readonly filter: Filter;
+  /** Unless the source follows the log, only the columns count. */
+  readonly follows: boolean;
+  readonly acceptsCascades: boolean;
+}
+
+/** Changes nothing. */
+export async function checkServer(
+  database: MySql,
+  { filter, follows, acceptsCascades }: CheckOptions,
+): Promise<Refusal[]> {
   const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
   const warnings = await unknownInCatalog(database, filter, follows);
-  const findings = follows ? await checkSettings(database) : [];
+  const findings: Refusal[] = follows ? await checkSettings(database) : [];
   if (follows && findings.every(({ level }) => level !== 'error'))
-    warnings.push(...(await unlogged(database, tables)), ...(await cascades(database, tables)));
+    findings.push(
+      ...(await unlogged(database, tables)).map((message) => ({ level: 'error', message }) as const),
+      ...(await cascades(database, tables, acceptsCascades)),
+    );
   if (tables.length === 0)
     warnings.push(
       'No table that the user can see matches table.include.list. Write names with their database, as in shop.orders.',
@@ -78,7 +92,7 @@ async function unlogged(database: MySql, tables: readonly TableName[]): Promise<
   const [only = [], ignored = []] = (await logStatusOf(database))
     .slice(2, 4)
     .map((list) => String(list).split(',').filter(Boolean));
-  const warnings = [...new Set(tables.map(({ schema }) => schema))].flatMap((schema) => {
+  const messages = [...new Set(tables.map(({ schema }) => schema))].flatMap((schema) => {
     if (only.length > 0 ? only.includes(schema) : !ignored.includes(schema)) return [];
     const option = only.length > 0 ? 'binlog_do_db' : 'binlog_ignore_db';
     return `The server does not log the changes of the database ${schema}. Start it without ${option}.`;
@@ -86,25 +100,33 @@ async function unlogged(database: MySql, tables: readonly TableName[]): Promise<
   const [[relays] = []] = await database.query('select @@log_slave_updates');
   // Many users may not ask this.
   if (!/^(1|ON)$/.test(String(relays)) && (await database.query('show replica status').catch(() => [])).length > 0)
-    warnings.push(
+    messages.push(
       'The server is a replica and does not log the changes of its primary. Start it with --log-slave-updates.',
     );
-  return warnings;
+  return messages;
 }
 
 /** InnoDB performs the actions of foreign keys below the log. MySQL 9.6 performs them above it, unless this variable is on. */
-async function cascades(database: MySql, tables: readonly TableName[]): Promise<string[]> {
+async function cascades(database: MySql, tables: readonly TableName[], areAccepted: boolean): Promise<Refusal[]> {
   const [[, isNative] = []] = await database.query("show global variables like 'innodb_native_foreign_keys'");
-  const warnings: string[] = [];
+  const findings: Refusal[] = [];
   // The information schema hides foreign keys from a user who may only read.
   for (const table of isNative === 'OFF' ? [] : tables) {
     const [[, text] = []] = await database.query(`show create table ${quoteTable(database, table)}`).catch(() => []);
     const actions =
       String(text).match(/(?<=^ {2}CONSTRAINT .* FOREIGN KEY .*)ON (DELETE|UPDATE) (CASCADE|SET NULL)/gm) ?? [];
-    if (actions.length > 0)
-      warnings.push(
-        `${fullName(table)} has ${[...new Set(actions)].join(' and ')}, whose changes the server does not log. Let the application change these rows itself, or repair the topic after such a change with ottla connect snapshot NAME ${fullName(table)}.`,
-      );
+    if (actions.length === 0) continue;
+    const cause = `${fullName(table)} has ${[...new Set(actions)].join(' and ')}, whose changes the server does not log.`;
+    const repair = `repair the topic after such a change with ottla connect snapshot NAME ${fullName(table)}`;
+    findings.push(
+      areAccepted
+        ? { level: 'warning', message: `${cause} Let the application change these rows itself, or ${repair}.` }
+        : {
+            level: 'error',
+            message: `${cause} Remove the action, or exclude the table. Or set accept.unlogged.cascades to true, and ${repair}.`,
+            tables: [table],
+          },
+    );
   }
-  return warnings;
+  return findings;
 }

@@ -8,6 +8,7 @@ import {
   type Column,
   type ColumnType,
   type Database,
+  type OpenTransactions,
   quoteTable,
   type Raw,
   type Statement,
@@ -19,6 +20,7 @@ import { Inbox } from '../inbox.ts';
 import { connectMsMax, keepAliveMs } from '../limits.ts';
 import { connect } from '../main.ts';
 import { named, textType } from '../values/column-types.ts';
+import { openTransactionsOf } from './open-transactions.ts';
 import { hiddenRowsOf } from './row-security.ts';
 import { arrayType, builtInType, sessionSettings } from './types.ts';
 
@@ -273,9 +275,16 @@ export class Postgres implements Database {
     return true;
   }
 
-  after(columns: readonly Column[], values: readonly Raw[]): Statement {
+  after(columns: readonly Column[], values: readonly Raw[], firstParameter = 0): Statement {
     const names = columns.map(({ name }) => this.quote(name));
-    return { text: `(${names.join()}) > (${names.map((_, index) => this.parameter(index)).join()})`, values };
+    return {
+      text: `(${names.join()}) > (${names.map((_, index) => this.parameter(firstParameter + index)).join()})`,
+      values,
+    };
+  }
+
+  openTransactions(onlyWriters: boolean): Promise<OpenTransactions> {
+    return openTransactionsOf(this, onlyWriters);
   }
 
   ago(milliseconds: number): string {

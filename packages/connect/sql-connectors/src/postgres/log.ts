@@ -205,8 +205,18 @@ export class PostgresLog implements ChangeLog {
     return changes;
   }
 
-  complete(changes: Change[]): Promise<Change[]> {
-    return readUnchangedValues(this.database, changes, (incomplete) => this.#waitUntilVisible(incomplete));
+  async complete(changes: Change[], mayBeCompacted: (table: TableName) => Promise<boolean>): Promise<Change[]> {
+    const incomplete = new Set(
+      changes.flatMap(({ table, after }) => (after?.includes(undefined) === true ? table : [])),
+    );
+    if (incomplete.size === 0) return changes;
+    const { filter } = this.#options;
+    const compacted = new Set<TableName>();
+    for (const table of incomplete) if (await mayBeCompacted(table)) compacted.add(table);
+    return readUnchangedValues(this.database, changes, {
+      needsValue: (table, column) => compacted.has(table) && filter.hasColumn(table, column),
+      beforeRead: (read) => this.#waitUntilVisible(read),
+    });
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {

@@ -6,11 +6,12 @@ import { startOver } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
+import { canPublishStoredColumns, keepWritable, storedColumnsOf, storedColumnsOption } from './generated-columns.ts';
 import { unknownInCatalog } from './known-catalog.ts';
 import { parseLsn } from './pgoutput.ts';
 import { scopesOf } from './publication-scope.ts';
 import { obstaclesIn, rightsColumns } from './row-security.ts';
-import { checkKinds, hasIdentity as identityCondition } from './table-check.ts';
+import { checkGeneratedColumns, checkKinds, hasIdentity as identityCondition } from './table-check.ts';
 
 export interface Names {
   readonly slot: string;
@@ -114,9 +115,15 @@ export async function publish(database: Postgres, names: Names, filter: Filter):
     const isForAll = names.autocreate === 'all_tables';
     if (refusals.length > 0 && (isForAll || added.length === 0)) throw new ConnectConfigError(refusals.join('\n'));
     const tables = isForAll ? 'all tables' : `table ${listOf(database, added)}`;
-    await database.query(`create publication ${publication} for ${tables} with (publish_via_partition_root = true)`);
-  } else if (added.length > 0)
-    await database.query(`alter publication ${publication} add table ${listOf(database, added)}`);
+    const options = [
+      'publish_via_partition_root = true',
+      ...(canPublishStoredColumns(database) ? [storedColumnsOption] : []),
+    ];
+    await database.query(`create publication ${publication} for ${tables} with (${options.join()})`);
+  } else {
+    await keepWritable(database, names, filter, { published, added });
+    if (added.length > 0) await database.query(`alter publication ${publication} add table ${listOf(database, added)}`);
+  }
   const captured = (await publishedTables(database, names.publication))?.filter((table) => filter.hasTable(table));
   if (captured === undefined) throw new ConnectConfigError(`The publication ${names.publication} was dropped.`);
   return captured;
@@ -134,9 +141,9 @@ export async function republish(
   names: Names,
   filter: Filter,
 ): Promise<{ tables: TableName[]; isComplete: boolean }> {
-  const before = (await publishedTables(database, names.publication)) ?? [];
-  const { added } = await additions(database, names, filter, before);
-  let isComplete = true;
+  const published = (await publishedTables(database, names.publication)) ?? [];
+  const { added } = await additions(database, names, filter, published);
+  let isComplete = await keepWritable(database, names, filter, { published, added });
   for (const table of added) {
     try {
       await database.query(
@@ -148,7 +155,7 @@ export async function republish(
       isComplete = false;
     }
   }
-  const now = added.length === 0 ? before : ((await publishedTables(database, names.publication)) ?? []);
+  const now = (await publishedTables(database, names.publication)) ?? [];
   return { tables: now.filter((table) => filter.hasTable(table)), isComplete };
 }
 
@@ -189,9 +196,13 @@ async function checkTables(
     !known.has(nameKeyOf(table)) &&
     (autocreate === 'all_tables' ? published === undefined : filter.hasTable(table) && autocreate === 'filtered');
   const { scopes, findings: omissions } = await scopesOf(database, publication, filter);
-  const isPublished = (table: TableName, column: string): boolean =>
-    scopes.get(nameKeyOf(table))?.omitted.includes(column) === false;
-  const findings: Refusal[] = [...omissions, ...(await checkKinds(database, filter, isAdded, isPublished))];
+  const stored = await storedColumnsOf(database, { publication, autocreate });
+  const isPublished = (table: TableName): boolean => known.has(nameKeyOf(table));
+  const findings: Refusal[] = [
+    ...omissions,
+    ...(await checkKinds(database, filter, isAdded)),
+    ...(await checkGeneratedColumns(database, filter, { name: publication, stored, scopes, isAdded, isPublished })),
+  ];
   let count = 0;
   for (const [schema, name, isOwner, hasIdentity, isLogged, ...rights] of await database.query(tablesQuery)) {
     const table = { schema: String(schema), name: String(name) };

@@ -7,7 +7,7 @@ export type Shape = {
   readonly columns: Readonly<Record<string, readonly [name: string, version: string, isFilled: boolean]>>;
   /** By the numbers of the columns: the ids of their types, and their lengths or precisions. */
   readonly types?: Readonly<Record<string, readonly [id: number, modifier: number]>>;
-  /** The numbers of the generated columns, which `columns` lacks. After `DROP EXPRESSION`, such a column keeps its values. */
+  /** The numbers of the generated columns that the log and `columns` lack. After `DROP EXPRESSION`, such a column keeps its values. */
   readonly generated?: readonly number[];
   /** How many columns were ever dropped. */
   readonly drops?: number;

@@ -6,9 +6,16 @@ import { reviewedTablesMax } from '../limits.ts';
 import type { Review, Scope, Watched } from '../source/change-log.ts';
 import { droppedColumns } from '../source/dropped-columns.ts';
 import type { Postgres } from './database.ts';
+import { canPublishStoredColumns } from './generated-columns.ts';
 import { changeOfRows, changeOfValues, namesOf, type Shape } from './shape-changes.ts';
 
-const ownColumns = "pg_attribute a where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = ''";
+/** Whether a column is an ordinary one, or a generated one that the publication `p` has. */
+const isLogged = (database: Postgres): string =>
+  canPublishStoredColumns(database)
+    ? `(attgenerated = '' or attgenerated = 's' and coalesce((select attnum = any(prattrs)
+        from pg_publication_rel where prrelid = c.oid and prpubid = p.oid), p.pubgencols = 's'))`
+    : "attgenerated = ''";
+const ownColumns = 'pg_attribute a where attrelid = c.oid and attnum > 0 and not attisdropped';
 const ownLabels = `pg_enum e where enumtypid = any(array(select unnest((select array[t.oid, typelem, typbasetype] from pg_type t where t.oid = atttypid))
   from pg_attribute where attrelid = c.oid and attnum > 0))`;
 const schemaRoute = `(select s.xmin::text || ' ' || (select min(d.xmin::text) from pg_depend d
@@ -19,12 +26,12 @@ const schemaRoute = `(select s.xmin::text || ' ' || (select min(d.xmin::text) fr
  * Each subquery reads one catalog by an index. With joins, the planner may choose a scan for each table, which takes minutes for 3,000.
  * The partitions are not found with `pg_partition_tree`, which waits for their locks.
  */
-const shapesQuery = (hasSchemas: boolean): string => `select json_build_object('id', c.oid::int8,
+const shapesQuery = (hasSchemas: boolean, logged: string): string => `select json_build_object('id', c.oid::int8,
   'columns', (select coalesce(json_object_agg(attnum, json_build_array(attname, a.xmin::text, atthasmissing or c.relkind = 'p' and exists (
       select from pg_attribute part where part.attrelid = any(parts) and part.attname = a.attname and part.atthasmissing)) order by attnum), '{}')
-    from ${ownColumns}),
-  'types', (select coalesce(json_object_agg(attnum, json_build_array(atttypid::int8, atttypmod) order by attnum), '{}') from ${ownColumns}),
-  'generated', array(select attnum from pg_attribute where attrelid = c.oid and attnum > 0 and attgenerated <> '' order by attnum),
+    from ${ownColumns} and ${logged}),
+  'types', (select coalesce(json_object_agg(attnum, json_build_array(atttypid::int8, atttypmod) order by attnum), '{}') from ${ownColumns} and ${logged}),
+  'generated', array(select attnum from pg_attribute where attrelid = c.oid and attnum > 0 and not ${logged} order by attnum),
   'drops', (select count(*) from pg_attribute where attrelid = c.oid and attnum > 0 and attisdropped),
   'files', (select coalesce(json_object_agg(oid, relfilenode::text order by oid), '{}') from pg_class where relkind = 'r' and oid = any(parts || c.oid)),
   'toast', c.reltoastrelid::int8,
@@ -60,7 +67,7 @@ export async function reviewShapes(
   watched: Watched,
 ): Promise<(Review & { readonly shape: Shape })[]> {
   const reviews = [];
-  const query = shapesQuery(hasSchemaPublications(database));
+  const query = shapesQuery(hasSchemaPublications(database), isLogged(database));
   for (let start = 0; start < tables.length; start += reviewedTablesMax) {
     const byId = new Map(tables.slice(start, start + reviewedTablesMax).map((table) => [table.id ?? 0, table]));
     for (const [json] of await database.query(query, [[...byId.keys()], publication])) {

@@ -1,9 +1,11 @@
 /** What the catalog says about the captured tables that logical replication cannot carry. */
 
-import { fullName, quoteTable, type TableName } from '../database.ts';
+import { fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
+import type { Scope } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
+import { blockedWrites, generatedColumns, type StoredColumns } from './generated-columns.ts';
 
 /** The condition that the table `c` has a replica identity. */
 export const hasIdentity = `(c.relreplident = 'f' or exists (select from pg_index where indrelid = c.oid and indimmediate
@@ -19,16 +21,12 @@ const childrenQuery = `select rn.nspname, r.relname, n.nspname, c.relname from $
   join pg_class c on c.oid = inhrelid join pg_namespace n on n.oid = c.relnamespace where r.relkind = 'r' order by 1, 2, 3, 4`;
 const keysQuery = `select rn.nspname, r.relname, indisprimary is not null, indimmediate, r.relkind = 'p' from ${roots}
   left join pg_index on indrelid = r.oid and indisprimary where ${isRoot} and r.relreplident = 'f' order by 1, 2`;
-const generatedQuery = `select rn.nspname, r.relname, attname,
-  exists (select from pg_index where indrelid = r.oid and (indisprimary or indisreplident) and attnum = any(indkey))
-  from ${roots} join pg_attribute on attrelid = r.oid where ${isRoot} and attgenerated <> '' and not attisdropped order by 1, 2, 3`;
 
 /** `isAdded` says whether the source is about to add a table to its publication, which the application would then feel. */
 export async function checkKinds(
   database: Postgres,
   filter: Filter,
   isAdded: (table: TableName) => boolean,
-  isPublished: (table: TableName, column: string) => boolean,
 ): Promise<Refusal[]> {
   const findings: Refusal[] = [];
   const warn = (message: string): void => void findings.push({ level: 'warning', message });
@@ -60,25 +58,60 @@ export async function checkKinds(
       );
   for (const [table, hasKey, isImmediate, isPartitioned] of await captured(keysQuery))
     if (isImmediate === 'f')
-      warn(
-        `${fullName(table)} has a deferrable primary key. If one transaction gives a row the key of another, the copy loses a row. Make the key NOT DEFERRABLE.`,
-      );
+      findings.push({
+        level: 'error',
+        message: `${fullName(table)} has a deferrable primary key. If one transaction gives a row the key of another, a copy loses a row. Make the key NOT DEFERRABLE, or leave the table out.`,
+        subject: table,
+      });
     else if (hasKey === 'f' && isPartitioned === 't')
       warn(
         `${fullName(table)} has no primary key. Give each new partition REPLICA IDENTITY FULL, or it refuses the application's UPDATE and DELETE.`,
       );
-  for (const [table, column = '', isKey] of await captured(generatedQuery)) {
-    if (isPublished(table, column)) continue;
-    const subject = `${fullName(table)}.${column} is generated, and the log lacks it.`;
-    if (isKey === 't')
+  return findings;
+}
+
+interface Publication {
+  readonly name: string;
+  readonly stored: StoredColumns;
+  /** By `nameKeyOf`. */
+  readonly scopes: ReadonlyMap<string, Scope>;
+  readonly isPublished: (table: TableName) => boolean;
+  /** Whether the source is about to add the table. */
+  readonly isAdded: (table: TableName) => boolean;
+}
+
+export async function checkGeneratedColumns(
+  database: Postgres,
+  filter: Filter,
+  publication: Publication,
+): Promise<Refusal[]> {
+  const { stored, scopes, isAdded, isPublished } = publication;
+  const findings: Refusal[] = [];
+  for (const column of await generatedColumns(database)) {
+    const { table, name, isVirtual, isKey } = column;
+    const isListed = scopes.get(nameKeyOf(table))?.omitted.includes(name) === false;
+    if (isListed || (!isVirtual && (stored === 'soon' || (stored === 'published' && !scopes.has(nameKeyOf(table))))))
+      continue;
+    const blocked =
+      isPublished(table) || isAdded(table) ? blockedWrites(database, column, publication.name) : undefined;
+    const subject = `${fullName(table)}.${name} is generated, and the log lacks it.`;
+    if (blocked !== undefined)
+      findings.push(
+        filter.hasTable(table) || isAdded(table) ? blocked : { level: 'warning', message: blocked.message },
+      );
+    else if (!filter.hasTable(table)) continue;
+    else if (isKey)
       findings.push({
         level: 'error',
         message: `${subject} It is in the key, so exclude the table.`,
         tables: [table],
         subject: table,
       });
-    else if (filter.hasColumn(table, column))
-      warn(`${subject} It is left out. Generate it in the copy too, and add it to column.exclude.list.`);
+    else if (filter.hasColumn(table, name))
+      findings.push({
+        level: 'warning',
+        message: `${subject} It is left out. Generate it in the copy too, and add it to column.exclude.list.`,
+      });
   }
   return findings;
 }

@@ -1,10 +1,10 @@
 /**
- * An update does not send large (TOAST) values that it left alone. Usually the event has Debezium's mark there, and the
- * sink keeps its value. That fails if the type has no room for the mark, or if the row has a new key. Then the value is
- * read from the table. If it has changed again meanwhile, a later event has the same value.
+ * An update does not send large (TOAST) values that it left alone. Usually the event has Debezium's mark there, and the sink keeps its
+ * value. That fails if the type has no room for the mark, if the row has a new key, or if compaction removes the record with the value.
+ * Then the value is read from the table. If it has changed again meanwhile, a later event has the same value.
  */
 import { ConnectConfigError } from '@ottla/connect';
-import { type Column, codeOf, columnsNamed, quoteTable, type Raw } from '../database.ts';
+import { type Column, codeOf, columnsNamed, quoteTable, type Raw, type Table } from '../database.ts';
 import type { Change } from '../source/change-log.ts';
 import { changesKey } from '../source/events.ts';
 import { markOf } from '../source/row-format.ts';
@@ -14,17 +14,22 @@ import { obstacleOf } from './row-security.ts';
 /** The table or the column was dropped or renamed after the change, the key has another type, or the user lacks a right. */
 const gone = ['42P01', '42703', '22P02', '42501'];
 
-/** `beforeRead` gets the changes whose values are about to be read. */
+interface Reading {
+  /** Whether a column of this table must have its value in each event. */
+  readonly needsValue: (table: Table, column: string) => boolean;
+  /** Gets the changes whose values are about to be read. */
+  readonly beforeRead: (incomplete: readonly Change[]) => Promise<void>;
+}
+
 export async function readUnchangedValues(
   database: Postgres,
   changes: Change[],
-  beforeRead: (incomplete: readonly Change[]) => Promise<void>,
+  { needsValue, beforeRead }: Reading,
 ): Promise<Change[]> {
-  if (!changes.some(({ after }) => after?.includes(undefined))) return changes;
-  await beforeRead(changes.filter((change) => columnsToRead(change).length > 0));
+  await beforeRead(changes.filter((change) => columnsToRead(change, needsValue).length > 0));
   for (const [place, change] of changes.entries()) {
     const { table, after } = change;
-    const missing = columnsToRead(change);
+    const missing = columnsToRead(change, needsValue);
     if (after === undefined || missing.length === 0) continue;
     const key = columnsNamed(table, table.key);
     const list = (columns: readonly Column[]): string => columns.map(({ name }) => database.quote(name)).join();
@@ -52,11 +57,14 @@ export async function readUnchangedValues(
   return changes;
 }
 
-function columnsToRead(change: Change): Column[] {
+function columnsToRead(change: Change, needsValue: Reading['needsValue']): Column[] {
   const { table, after } = change;
   if (after?.includes(undefined) !== true || table.key.length === 0) return [];
   const isMoved = changesKey(change);
   return table.columns.filter(
-    ({ type }, index) => after[index] === undefined && type !== undefined && (isMoved || markOf(type.schema) === null),
+    ({ name, type }, index) =>
+      after[index] === undefined &&
+      type !== undefined &&
+      (isMoved || markOf(type.schema) === null || needsValue(table, name)),
   );
 }

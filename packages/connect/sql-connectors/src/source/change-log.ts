@@ -146,7 +146,7 @@ export interface ChangeLog {
   /** The next changes of captured tables; none after a while, or at once without `waits`. */
   read(waits: boolean): Promise<Change[]>;
   /** Adds the values that the events of these changes need, and that the log lacks. */
-  complete?(changes: Change[]): Promise<Change[]>;
+  complete?(changes: Change[], mayBeCompacted: (table: TableName) => Promise<boolean>): Promise<Change[]>;
   offsetOf(position: LogPosition): JsonObject;
   /** The events before this position are committed, so the server may forget them. */
   confirm?(position: LogPosition): void;

@@ -166,7 +166,9 @@ export class ChangeSource implements SourceTask {
       this.#treatments = new WeakMap();
     }
     const wanted = changes.filter((change) => this.#isWanted(change));
-    for (const change of (await log.complete?.(wanted)) ?? wanted) this.#parts.events.add(change);
+    const mayBeCompacted = async (table: TableName): Promise<boolean> =>
+      (await this.#parts.context.mayBeCompacted?.(this.#parts.filter.topicOf(table))) ?? false;
+    for (const change of (await log.complete?.(wanted, mayBeCompacted)) ?? wanted) this.#parts.events.add(change);
     await this.#monitor.step();
     for (const gap of log.gaps.splice(0)) this.#nameGap(gap);
   }

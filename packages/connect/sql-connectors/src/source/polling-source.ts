@@ -9,22 +9,37 @@ import {
   type SourceTask,
   warn,
 } from '@ottla/connect';
-import { type CatalogTable, type Column, columnsNamed, type Database, fullName, type TableName } from '../database.ts';
+import {
+  type CatalogTable,
+  type Column,
+  columnsNamed,
+  type Database,
+  fullName,
+  type Raw,
+  type TableName,
+} from '../database.ts';
 import { heartbeatsPerCheck } from '../limits.ts';
 import { offsetsTableDefault, type PollingConfig } from '../settings.ts';
 import { Zone } from '../values/zones.ts';
 import { resetCommands } from './change-log.ts';
 import { matcherOf } from './filter.ts';
 import { clashesOf } from './names-check.ts';
+import { TransactionWait } from './open-transactions.ts';
 import { eased, type Refusal } from './refusals.ts';
 import { RowFormat, topicNameOf } from './row-format.ts';
-import { TableScan } from './table-scan.ts';
+import { type ScanOptions, Selection, TableScan } from './table-scan.ts';
 
 interface Reading {
   readonly scan: TableScan;
   readonly format: RowFormat;
   /** Whether no two rows have the same place in the order, so that a read can continue behind any row. */
   readonly isUnique: boolean;
+}
+
+interface Unread {
+  readonly name: TableName;
+  /** See `ScanOptions`. Undefined if the source does not wait for transactions. */
+  readonly limit?: Raw;
 }
 
 export class PollingSource implements SourceTask {
@@ -36,7 +51,9 @@ export class PollingSource implements SourceTask {
   readonly #checkDueMs = new Map<string, number>();
   /** By table: takes the warning about row security back. */
   readonly #hidden = new Map<string, () => void>();
-  #unread: TableName[] = [];
+  #unread: Unread[] = [];
+  /** Precedes the first table of a round. */
+  #wait: TransactionWait | undefined;
   #reading: Reading | undefined;
   #nextRoundMs = 0;
 
@@ -77,19 +94,55 @@ export class PollingSource implements SourceTask {
   }
 
   async #beginTable(): Promise<Reading | undefined> {
-    const [config, database, { clock, signal }] = [this.#config, this.#database, this.#context];
-    if (this.#unread.length === 0) {
-      await this.#context.sleep(Math.max(0, this.#nextRoundMs - clock.monotonicMs()));
-      if (signal.aborted) return undefined;
-      this.#nextRoundMs = clock.monotonicMs() + config['poll.interval.ms'];
-      this.#unread = await polledTables(config, database);
-      for (const { level, message } of eased(topicClashes(config, this.#unread), this.#context.positions))
-        if (level === 'warning') warn(this.#context, message);
-        else throw new ConnectConfigError(message);
-    }
-    const name = this.#unread.shift();
-    const table = name && (await describe(config, database, name));
+    const config = this.#config;
+    if (this.#unread.length === 0) await this.#beginRound();
+    if (this.#wait !== undefined && !(await this.#wait.hasEnded())) return undefined;
+    this.#wait = undefined;
+    const next = this.#unread.shift();
+    const table = next && (await describe(config, this.#database, next.name));
     if (table === undefined) return undefined;
+    const options = { ...(await this.#newRowsOf(table)), limit: next?.limit, rowsMax: config['batch.max.rows'] };
+    const scan = new TableScan(this.#database, table, options);
+    const isUnique = config.mode.endsWith('incrementing') || table.key.length > 0;
+    return { scan, format: this.#formatOf(scan), isUnique };
+  }
+
+  async #beginRound(): Promise<void> {
+    const config = this.#config;
+    const { clock, signal } = this.#context;
+    await this.#context.sleep(Math.max(0, this.#nextRoundMs - clock.monotonicMs()));
+    if (signal.aborted) return;
+    this.#nextRoundMs = clock.monotonicMs() + config['poll.interval.ms'];
+    const names = await polledTables(config, this.#database);
+    for (const { level, message } of eased(topicClashes(config, names), this.#context.positions))
+      if (level === 'warning') warn(this.#context, message);
+      else throw new ConnectConfigError(message);
+    if (!waitsForTransactions(config)) {
+      this.#unread = names.map((name) => ({ name }));
+      return;
+    }
+    this.#unread = await this.#withNewRows(names);
+    if (this.#unread.length > 0)
+      this.#wait = new TransactionWait(this.#database, this.#context, config.mode === 'incrementing');
+  }
+
+  async #withNewRows(names: readonly TableName[]): Promise<Unread[]> {
+    const unread: Unread[] = [];
+    for (const name of names) {
+      const table = await describe(this.#config, this.#database, name);
+      if (table === undefined) continue;
+      const { text, values } = new Selection(this.#database, table, await this.#newRowsOf(table)).lastValue;
+      const [[limit] = []] = await this.#database.query(text, values);
+      if (limit !== undefined) unread.push({ name, limit });
+    }
+    return unread;
+  }
+
+  /** It also shows the warnings about the table. */
+  async #newRowsOf(table: CatalogTable): Promise<ScanOptions> {
+    const config = this.#config;
+    const database = this.#database;
+    const { clock } = this.#context;
     this.#showHidden(table, await database.hiddenRowsOf?.(table));
     const order = orderOf(config, database, table);
     const conditions = order.map((column) => `${database.quote(column)} is not null`);
@@ -97,21 +150,23 @@ export class PollingSource implements SourceTask {
     const zone = time && Zone.concerns(time) ? Zone.of(config['db.timezone']) : undefined;
     // An hour that is about to be repeated, when summer time ends, is read only the second time.
     const aheadMs = Math.min(...[0, 3_600_000].map((laterMs) => zone?.offsetMs(clock.wallMs() + laterMs) ?? 0));
-    // More rows may still get the current value of the column, and sort before those that were read. A day is too long to wait.
-    if (time !== undefined)
-      conditions.push(
-        `${database.quote(time.name)} < ${database.ago(config['timestamp.delay.interval.ms'] + (time.sqlType === 'date' ? 0 : (time.tickMs ?? 0)) - aheadMs)}`,
-      );
+    // More rows may still get the current value of the column, and sort before those that were read.
+    if (time !== undefined) {
+      const delayMs = config['timestamp.delay.interval.ms'];
+      const tickMs = time.tickMs ?? 0;
+      const ageMs = time.sqlType === 'date' ? Math.max(delayMs, tickMs) : delayMs + tickMs;
+      conditions.push(`${database.quote(time.name)} < ${database.ago(ageMs - aheadMs)}`);
+    }
     const isDue = clock.monotonicMs() >= (this.#checkDueMs.get(fullName(table)) ?? 0);
     if (isDue)
       this.#checkDueMs.set(fullName(table), clock.monotonicMs() + heartbeatsPerCheck * config['poll.interval.ms']);
     for (const warning of isDue ? await warningsOf(config, database, table) : []) warn(this.#context, warning);
-    const scan = new TableScan(database, table, {
-      ...{ order, offset: this.#offsetOf(table), rowsMax: config['batch.max.rows'] },
-      ...{ condition: conditions.join(' and ') || undefined, isWanted: () => true },
-    });
-    const isUnique = config.mode.endsWith('incrementing') || table.key.length > 0;
-    return { scan, format: this.#formatOf(scan), isUnique };
+    return {
+      order,
+      offset: this.#offsetOf(table),
+      condition: conditions.join(' and ') || undefined,
+      isWanted: () => true,
+    };
   }
 
   /** A policy may be meant to choose the rows, so the visible ones are read. */
@@ -147,6 +202,7 @@ export class PollingSource implements SourceTask {
 export async function checkPolling(config: PollingConfig, database: Database): Promise<Refusal[]> {
   const tables = await polledTables(config, database);
   const findings = topicClashes(config, tables);
+  if (waitsForTransactions(config)) await database.openTransactions(true);
   for (const name of tables) {
     const table = await describe(config, database, name);
     if (table === undefined) continue;
@@ -158,6 +214,10 @@ export async function checkPolling(config: PollingConfig, database: Database): P
     for (const message of await warningsOf(config, database, table)) findings.push({ level: 'warning', message });
   }
   return findings;
+}
+
+function waitsForTransactions(config: PollingConfig): boolean {
+  return config.mode !== 'bulk' && config['wait.for.transactions'];
 }
 
 /** A query counts as a view. */
@@ -191,7 +251,7 @@ async function warningsOf(config: PollingConfig, database: Database, table: Cata
   const [time] = config.mode.startsWith('timestamp') ? columnsNamed(table, order) : [];
   if (time?.sqlType === 'date' && config['timestamp.delay.interval.ms'] < (time.tickMs ?? 0))
     warnings.push(
-      `${fullName(table)}.${time.name} has only days, so a row is missed if it changes on a day that was read already. To read each day after its end, set timestamp.delay.interval.ms to 1d.`,
+      `${fullName(table)}.${time.name} has only days, so a row is read only after its day has ended. Use a column with a time, or accept that by setting timestamp.delay.interval.ms to 1d.`,
     );
   if (config['numeric.mapping'] !== 'none' && config['decimal.handling.mode'] === 'precise')
     for (const { name } of table.columns.filter(({ sqlType }) => sqlType.startsWith('decimal')))

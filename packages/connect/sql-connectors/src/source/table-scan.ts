@@ -10,6 +10,8 @@ export interface ScanOptions {
   readonly offset: JsonObject | undefined;
   /** A further condition, without parameters. */
   readonly condition?: string | undefined;
+  /** The highest value of the first column of `order` that is read. */
+  readonly limit?: Raw | undefined;
   /** Columns that it refuses are not read, unless they are in the key or in `order`. */
   readonly isWanted: (column: CatalogTable['columns'][number]) => boolean;
 }
@@ -19,11 +21,13 @@ export class Selection {
   /** Has the columns that are read. */
   readonly table: Table;
   readonly statement: Statement;
+  /** The query for the value that the last of these rows has in the first column of the order. It has no row if they are none. */
+  readonly lastValue: Statement;
   /** The place behind the rows so far. Empty if the order cannot be continued. */
   offset: JsonObject;
   readonly #order: readonly string[];
 
-  constructor(database: Database, table: CatalogTable, { order, offset, condition, isWanted }: ScanOptions) {
+  constructor(database: Database, table: CatalogTable, { order, offset, condition, limit, isWanted }: ScanOptions) {
     const needed = [...order, ...table.key];
     const columns = table.columns.filter((one) => needed.includes(one.name) || (one.type && isWanted(one)));
     this.table = { ...table, columns };
@@ -33,13 +37,16 @@ export class Selection {
     const after = Array.isArray(last) ? database.after(sorted, last.map(rawOf)) : undefined;
     this.offset = last === undefined ? {} : { columns: this.#order, after: last };
     const list = (names: readonly string[]): string => names.map((name) => database.quote(name)).join();
-    const conditions = [after?.text, condition].flatMap((one) => (one === undefined ? [] : `(${one})`));
-    const text = [
-      `select ${list(columns.map(({ name }) => name))} from ${table.from}`,
-      ...(conditions.length === 0 ? [] : [`where ${conditions.join(' and ')}`]),
-      ...(this.#order.length === 0 ? [] : [`order by ${list(order)}`]),
-    ].join(' ');
-    this.statement = { text, values: after?.values ?? [] };
+    const beyond = limit === undefined ? undefined : database.after(sorted.slice(0, 1), [limit], after?.values.length);
+    const conditions = [after?.text, beyond && `not (${beyond.text})`, condition].flatMap((one) =>
+      one === undefined ? [] : `(${one})`,
+    );
+    const rows = `from ${table.from}${conditions.length === 0 ? '' : ` where ${conditions.join(' and ')}`}`;
+    const values = [...(after?.values ?? []), ...(beyond?.values ?? [])];
+    const sorting = this.#order.length === 0 ? '' : ` order by ${list(order)}`;
+    this.statement = { text: `select ${list(columns.map(({ name }) => name))} ${rows}${sorting}`, values };
+    const first = list(order.slice(0, 1));
+    this.lastValue = { text: `select ${first} ${rows} order by ${first} desc limit 1`, values };
   }
 
   /** Moves the offset behind these rows. */
