@@ -67,7 +67,10 @@ export const mistakeCases: Cases = {
           () => client.transaction((transaction) => queue.addMany([{ data: 1 }], { db, transaction })),
         ],
         [/delay/, () => queue.add(1, { db, delay: 'soon' })],
-        [/cannot be serialized/, () => queue.addMany([{ data: 1 }, { data: 1n }], { db })],
+        [
+          /cannot be serialized: value\.tags is an instance of Set/,
+          () => queue.addMany([{ data: 1 }, { data: { tags: new Set() } }], { db }),
+        ],
         [/bytes/, () => queue.add('x'.repeat(40 * 1024 * 1024), { db })],
         [/as \{ db \}/, () => producer.send(record, db as never)],
         [/as \{ db \}/, () => producer.send(record, { trx: db } as never)],

@@ -48,7 +48,25 @@ export const guideCases: Cases = {
     ),
   'the steps of the guide through Streams give the report that it shows': ({ server }) =>
     followSteps(server, blocksOf('streams-databases.md', '## Next steps'), 'countries, customers, purchases, revenue'),
+  'the guide through Streams gives the same report with ids of 64 bits': ({ server }) =>
+    followSteps(
+      server,
+      blocksOf('streams-databases.md', '## Next steps').map(withLargeIds),
+      'countries, customers, purchases, revenue',
+    ),
 };
+
+/** The ids 1, 2 and 3 become integers that are all rounded to the same number. */
+function withLargeIds(block: Block): Block {
+  if (block.file === 'sales.yaml')
+    return { ...block, text: `${block.text}slot.name: large_ids\npublication.name: large_ids\n` };
+  if (block.file === 'report.yaml') return { ...block, text: `${block.text}offsets.table: large_id_offsets\n` };
+  if (block.language !== 'sql') return block;
+  const text = block.text
+    .replaceAll('id int', 'id bigint')
+    .replace(/\b[123]\b/g, (id) => String(2n ** 60n + BigInt(id)));
+  return { ...block, text };
+}
 
 /** `tables`: those that the steps create. */
 async function followSteps(server: Server, blocks: readonly Block[], tables: string): Promise<void> {

@@ -27,6 +27,7 @@ export * from './ids.ts';
 export * from './instances.ts';
 export * from './job-id.ts';
 export { bucketFlags, joinCommand, plainJoinCommand } from './join-command.ts';
+export * from './json-values.ts';
 export { metricSeriesMax, restartGraceMs, retryGraceMs, workerTasksWaitingMax } from './limits.ts';
 export * from './listen-on.ts';
 export * from './memory/buffer-pool.ts';

@@ -1,4 +1,5 @@
 /** What the cluster says about single jobs. */
+import { readJson } from '@ottla/base';
 import type { JobDetails, JobEventDetails } from '@ottla/rpc';
 
 /** The states in which jobs can be listed. They are those of `QueueCounts`. */
@@ -247,7 +248,7 @@ function failuresOf({
 
 function valueOf(json = ''): unknown {
   try {
-    return json === '' ? undefined : JSON.parse(json);
+    return json === '' ? undefined : readJson(json);
   } catch {
     // A worker in another language may have sent plain text.
     return json;

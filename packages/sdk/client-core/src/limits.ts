@@ -119,3 +119,6 @@ export const stackCharsMax = 4_096;
 
 /** Errors in such a stack trace: the thrown one and its first causes. */
 export const stackErrorsMax = 5;
+
+/** `serdes.json` encodes text in one buffer of this size. A text that may not fit gets its own, which is a little slower. */
+export const jsonBufferBytes: number = 1024 * 1024;

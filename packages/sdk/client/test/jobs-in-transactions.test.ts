@@ -33,7 +33,11 @@ test('a commit waits for a job that nobody awaits, also at the first use of its 
 test('the caught failure of a job prevents the commit of an event, but not that of a dead letter', async () => {
   const { pool, orders, jobs, pay } = await shopOf('caught');
   const withBadJob = (write: (transaction: producer.Transaction) => Promise<unknown>) =>
-    settle(failureOf(pool.transaction((transaction) => jobs.add(1n, { transaction }).catch(() => write(transaction)))));
+    settle(
+      failureOf(
+        pool.transaction((transaction) => jobs.add(Number.NaN, { transaction }).catch(() => write(transaction))),
+      ),
+    );
 
   expect(await withBadJob(pay)).toBeInstanceOf(producer.SerializationError);
   expect(await settle(orders.last('caught'))).toBeUndefined();

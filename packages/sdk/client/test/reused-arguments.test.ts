@@ -144,7 +144,7 @@ test('strings keep their bytes while the producer reuses its blocks, also if the
 test('a class instance may change while its schema loads', async () => {
   class Reading {
     count = 1;
-    readonly samples = Float32Array.of(1);
+    readonly samples = Buffer.of(1);
   }
   const serde = { ...serdes.json, loadToSerialize: () => Promise.resolve() };
   const place = { topic: 'readings', partition: 0 };
@@ -167,7 +167,7 @@ test('a class instance may change while its schema loads', async () => {
   const job = await settle(queue.getJob(id));
   const appended = await settle(topic.last('reading'));
   const [sent] = await settle(consumer.poll(10_000));
-  const expected = { count: 1, samples: { 0: 1 } };
+  const expected = { count: 1, samples: { type: 'Buffer', data: [1] } };
   expect([job?.data, appended?.value, sent?.value]).toEqual([expected, expected, expected]);
 });
 

@@ -1,9 +1,11 @@
 /** Topics with a schema of Zod, together with the registry and with Streams. The expectations on types are checked by the compiler. */
 import { startNode } from '@ottla/node';
-import { defineTopic, SchemaRegistry } from '@ottla/schemas';
+import { defineTopic, jsonSchema, SchemaRegistry } from '@ottla/schemas';
 import { TestDriver, Topology } from '@ottla/streams';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
+import { z as z43 } from 'zod-4.3';
+import { z as z44 } from 'zod-4.4';
 
 test('dates are registered as text, and come back as dates', async () => {
   const node = await startNode({ memory: true });
@@ -24,6 +26,45 @@ test('dates are registered as text, and come back as dates', async () => {
   const { properties } = JSON.parse((await registry.version('events-value')).schema) as { properties: unknown };
   expect(properties).toEqual({ plain: text, coerced: text, created: text });
   expect(() => defineTopic('events', { registry, value: z.map(z.string(), z.date()) })).toThrow(/Map cannot be/);
+});
+
+const olderZods = [
+  ['4.3', z43 as unknown as typeof z],
+  ['4.4', z44 as unknown as typeof z],
+] as const;
+const eventOf = (zod: typeof z) => zod.object({ at: zod.date(), due: zod.coerce.date().optional() });
+
+test.each(olderZods)(
+  'Zod %s registers dates as text too, so a program still writes after its update',
+  async (_version, older) => {
+    const node = await startNode({ memory: true });
+    onTestFinished(() => node.stop());
+    const registry = new SchemaRegistry(`http://127.0.0.1:${node.ports.http}`);
+
+    for (const zod of [older, z]) {
+      await defineTopic('events', { registry, value: eventOf(zod) }).value.loadToSerialize?.('events', 'value');
+
+      const { version, schema } = await registry.version('events-value');
+      const text = { type: 'string', format: 'date-time' };
+      expect([version, JSON.parse(schema)]).toMatchObject([1, { properties: { at: text, due: text } }]);
+    }
+  },
+);
+
+test('each Zod writes to a subject that allows any value for a date', async () => {
+  const node = await startNode({ memory: true });
+  onTestFinished(() => node.stop());
+  const registry = new SchemaRegistry(`http://127.0.0.1:${node.ports.http}`);
+  const untyped = z.toJSONSchema(eventOf(z), { target: 'draft-07', io: 'input', unrepresentable: 'any' });
+  await jsonSchema(untyped, { registry }).loadToSerialize('events', 'value');
+  const event = { at: new Date(1) };
+
+  for (const zod of [...olderZods.map(([, older]) => older), z]) {
+    const { value } = defineTopic('events', { registry, value: eventOf(zod) });
+    await value.loadToSerialize?.('events', 'value');
+
+    expect(value.deserialize(value.serialize(event, 'events'), 'events')).toEqual(event);
+  }
 });
 
 test('an aggregate is written to a topic whose schema allows no null, and a deletion still is null', () => {

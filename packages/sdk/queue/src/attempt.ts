@@ -1,5 +1,5 @@
 /** One attempt at a job, from its bytes to its verdict. */
-import { counted } from '@ottla/base';
+import { counted, describeLoss, readJson, writeJson, writeJsonReporting } from '@ottla/base';
 import {
   type ClientPlatform,
   ClosedError,
@@ -128,7 +128,7 @@ function sendOwnOutcome(host: AttemptHost, job: HeldJob): void {
 
 /** Passes on what earlier attempts have left. Throws if no handler may start. */
 function resume(host: AttemptHost, job: HeldJob, { checkpoint, hasStalled, stalls }: WorkState): void {
-  if (checkpoint !== undefined) job.checkpoint = JSON.parse(checkpoint);
+  if (checkpoint !== undefined) job.checkpoint = readJson(checkpoint);
   if (hasStalled) host.reportStall(job);
   if (!hasTooManyStalls(job.lock)) return;
   throw new RejectJobError(
@@ -238,7 +238,7 @@ function reportExpiry(host: AttemptHost, job: HeldJob, delayMs: number): void {
 /** The work is done, so a result that cannot be kept must not make it run again. */
 function detailsOfResult(host: AttemptHost, job: HeldJob, result: unknown): OutcomeDetails {
   try {
-    return { value: jsonOf('the result', result) };
+    return unlessLossy(host, job, 'result', result);
   } catch (error) {
     host.report(error, job);
     return { reason: reasonOf(error) };
@@ -247,15 +247,15 @@ function detailsOfResult(host: AttemptHost, job: HeldJob, result: unknown): Outc
 
 function reportProgress(host: AttemptHost, job: HeldJob, value: unknown): void {
   if (!job.lock.group.readsOptions) throw new InvalidStateError(`progress ${needsLevel}`);
-  const json = jsonOf('the progress', value) ?? 'null';
-  if (!isLocked(job) || json === job.lock.progress) return;
+  const { value: json = 'null', reason } = unlessLossy(host, job, 'progress', value);
+  if (reason !== undefined || !isLocked(job) || json === job.lock.progress) return;
   job.lock.progress = json;
   host.send(job, WorkVerdict.renew, { value: json });
 }
 
 async function saveCheckpoint(host: AttemptHost, job: HeldJob, value: unknown): Promise<void> {
   const { lock } = job;
-  const json = jsonOf('the checkpoint', value) ?? 'null';
+  const json = jsonOf('checkpoint', () => writeJson(value, 'checkpoint')) ?? 'null';
   // After a blocked event loop, the lock may have expired before the worker has noticed it.
   if (!isLocked(job) || host.platform.clock.monotonicMs() >= lock.untilMs)
     throw unsavedError(job.id, 'the attempt has ended or lost its lock, so the handler should stop');
@@ -265,18 +265,40 @@ async function saveCheckpoint(host: AttemptHost, job: HeldJob, value: unknown): 
     lock.saves.add(save);
     host.send(job, WorkVerdict.checkpoint, { value: json, save });
   });
-  job.checkpoint = JSON.parse(json);
+  job.checkpoint = readJson(json);
   lock.hasAdvanced = json !== lock.state?.checkpoint;
 }
 
-function jsonOf(what: string, value: unknown): string | undefined {
+/** A handler may return a `Response` that nobody reads, or report 0 / 0 as its progress. That is no error of each job. */
+function unlessLossy(
+  host: AttemptHost,
+  job: HeldJob,
+  what: string,
+  value: unknown,
+): Pick<OutcomeDetails, 'value' | 'reason'> {
+  let loss = undefined as string | undefined;
+  const json = jsonOf(what, () => {
+    const text = writeJsonReporting(value, (part) => (loss ??= describeLoss(what, part)));
+    return loss === undefined ? text : undefined;
+  });
+  if (loss === undefined) return { value: json };
+  const reason = `the ${what} of the job is not kept: ${loss}`;
+  warnOnce(host.platform.logger, `queue.${what}.not_kept`, host.topic.name, () => ({
+    queue: host.topic.name,
+    job: job.id,
+    advice: `${reason}; if anybody reads it, convert it to plain JSON`,
+  }));
+  return { reason };
+}
+
+function jsonOf(what: string, write: () => string | undefined): string | undefined {
   try {
-    const json = JSON.stringify(value) as string | undefined;
+    const json = write();
     if (json === undefined || json.length <= jobValueCharsMax) return json;
     throw new RangeError(
       `its JSON has ${json.length} characters, and the limit is ${jobValueCharsMax}; store it elsewhere`,
     );
   } catch (cause) {
-    throw new SerializationError(`${what} of the job is not kept: ${reasonOf(cause)}`, { cause });
+    throw new SerializationError(`the ${what} of the job is not kept: ${reasonOf(cause)}`, { cause });
   }
 }

@@ -1,5 +1,6 @@
 import type { JobAdmin, JobEvent } from '@ottla/admin';
 import type { Timer } from '@ottla/base';
+import { readJson, writeJsonReporting } from '@ottla/base';
 import { type ClientPlatform, detach, reasonOf } from '@ottla/client-core';
 import { leaderCheckMs, partitionCountAgeMsMax } from './limits.ts';
 
@@ -142,6 +143,7 @@ export class EventFeed {
 export function copyOfEvent<Event extends object>(event: Event): Event {
   const copy = { ...event } as Record<string, unknown>;
   for (const name of ['result', 'progress'])
-    if (typeof copy[name] === 'object') copy[name] = JSON.parse(JSON.stringify(copy[name]));
+    if (typeof copy[name] === 'object')
+      copy[name] = readJson(writeJsonReporting(copy[name], () => undefined) as string);
   return copy as Event;
 }

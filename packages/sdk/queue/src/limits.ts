@@ -67,7 +67,7 @@ export const requeueMarginMs = 600_000;
 export const missingCodecDelayMs = 5_000;
 /** Calls of `onCompleted` that may run beyond a worker's concurrency. Above, it starts no job until some have ended. */
 export const completionCallsMax = 100;
-/** Bytes of the JSON of a step's result, a signal's value or a child's result. Above, the step or the child fails, and `signal` rejects. */
+/** Bytes of the JSON of a step's result, a signal's value or a child's result. Above, a handler that reads the result fails, and `signal` rejects. */
 export const stepValueBytesMax = 900_000;
 /** Characters of the name of a step or a signal, and of a signal's id. Above, the job fails permanently, and `signal` rejects. */
 export const stepNameCharsMax = 256;
@@ -91,3 +91,6 @@ export const journalSweepMs = 3_600_000;
 
 /** Milliseconds for which a journal keeps its entries after it or its queue's topic was replaced, so that the other one can be restored too. */
 export const replacedJournalKeptMs: number = 7 * 24 * 3_600_000;
+
+/** The list of the parts that a stored result lacks. With a longer one, the whole result counts as lost. */
+export const lostPartsCharsMax = 20_000;

@@ -12,7 +12,7 @@ export interface StepQueueOptions extends Omit<QueueOptions<Duration>, 'group' |
   readonly steps?: true | undefined;
 }
 
-/** The type of a value after `JSON.stringify` and `JSON.parse`: a `Date` becomes a string, and methods are left out. */
+/** The type of a value that was stored as JSON: a `Date` becomes a string, a bigint up to 2^53 a number, and methods are left out. */
 export type JsonOf<Value> = unknown extends Value
   ? Value
   : Value extends { toJSON(): infer Json }
@@ -21,16 +21,15 @@ export type JsonOf<Value> = unknown extends Value
       Value extends string | number | boolean | null | undefined | void
       ? Value
       : Value extends bigint
-        ? never
+        ? number | bigint
         : Value extends symbol | ((...parameters: never[]) => unknown)
           ? undefined
           : Value extends ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>
             ? Record<string, never>
             : Value extends readonly unknown[]
-              ? { [Index in keyof Value]: NullIfMissing<JsonOf<Value[Index]>> }
+              ? { [Index in keyof Value]: JsonOf<Value[Index]> }
               : { [Name in keyof Value as JsonName<Name, Value[Name]>]: JsonOf<Value[Name]> };
 
-type NullIfMissing<Item> = Item extends undefined ? null : Item;
 type JsonName<Name, Field> = Name extends symbol
   ? never
   : unknown extends Field
@@ -92,6 +91,7 @@ export interface StepJob<Data = unknown, Key = string | null> extends Job<Data, 
   /**
    * Runs the function, and stores its result as JSON of up to 900 KB. The function runs again only if it throws, or if the worker dies
    * before the result is stored. After the last attempt or a `RejectJobError`, the call throws a `StepFailedError`.
+   * A part of the result that JSON cannot hold, such as a `Response`, throws only when the handler reads it.
    */
   readonly step: <Value>(
     name: string,
@@ -157,7 +157,7 @@ export interface StepInfo {
   readonly attempts?: number | undefined;
   /** The result of a step, or the `Signal` that has ended a wait. */
   readonly result?: unknown;
-  /** The message of the last error, unless the call has completed. */
+  /** The message of the last error. For a completed step, the reason why a part of its result is not kept. */
   readonly error?: string | undefined;
   /** The stack trace of that error. */
   readonly stack?: string | undefined;

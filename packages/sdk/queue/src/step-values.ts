@@ -1,5 +1,13 @@
 /** The names, values and messages of jobs with steps, in the form in which they are stored. */
-import { assert, type JobPosition, jobIdOf, parseJobId, type TopicLife } from '@ottla/base';
+import {
+  assert,
+  type JobPosition,
+  jobIdOf,
+  parseJobId,
+  type TopicLife,
+  writeJson,
+  writeJsonReporting,
+} from '@ottla/base';
 import {
   InvalidOptionError,
   objectArgument,
@@ -41,7 +49,7 @@ export function signalMessageOf(
   const { id } = objectArgument('options', options, "an object, for example { id: 'event-42' }");
   const subject = signalSubject(nameArgument('the name of the signal', name));
   const fields = { subject, sentMs: nowMs, id: id === undefined ? undefined : nameArgument('id', id) };
-  return { subject, json: withValue(fields, jsonOfValue('the value of the signal', value)) };
+  return { subject, json: withValue(fields, jsonOfSignal(value)) };
 }
 
 export function nameArgument(what: string, name: string): string {
@@ -49,22 +57,27 @@ export function nameArgument(what: string, name: string): string {
   throw new InvalidOptionError(`${what} is ${shown(name)}; it can have at most ${stepNameCharsMax} characters`);
 }
 
-/** Undefined for a value without JSON, such as undefined. Throws a `SerializationError`. */
-export function jsonOfValue(what: string, value: unknown): string | undefined {
+/** Undefined for a value without JSON, such as undefined. */
+function jsonOfSignal(value: unknown): string | undefined {
   try {
-    const json = JSON.stringify(value) as string | undefined;
-    const bytes = json === undefined || json.length * 3 <= stepValueBytesMax ? 0 : Buffer.byteLength(json);
-    if (bytes <= stepValueBytesMax) return json;
-    throw new RangeError(
-      `its JSON has ${bytes} bytes, and the limit is ${stepValueBytesMax}; store it elsewhere, and pass on its address`,
-    );
+    return withinValueLimit(writeJson(value));
   } catch (cause) {
-    throw new SerializationError(`${what} cannot be stored: ${reasonOf(cause)}`, { cause });
+    throw new SerializationError(`the value of the signal cannot be stored: ${reasonOf(cause)}`, { cause });
   }
+}
+
+/** Returns the JSON, or throws a `RangeError`. */
+export function withinValueLimit(json: string | undefined): string | undefined {
+  const bytes = json === undefined || json.length * 3 <= stepValueBytesMax ? 0 : Buffer.byteLength(json);
+  if (bytes <= stepValueBytesMax) return json;
+  throw new RangeError(
+    `its JSON has ${bytes} bytes, and the limit is ${stepValueBytesMax}; store it elsewhere, and pass on its address`,
+  );
 }
 
 /** The JSON of an object with at least one field, and with a further field `value` that is JSON already. */
 export function withValue(fields: object, json: string | undefined): string {
-  const others = JSON.stringify(fields);
+  // The entry of a wait has the value of its signal among its fields.
+  const others = writeJsonReporting(fields, () => undefined) as string;
   return json === undefined ? others : `${others.slice(0, -1)},"value":${json}}`;
 }

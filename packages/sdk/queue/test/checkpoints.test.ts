@@ -101,7 +101,7 @@ test('a value that is too long or no JSON is rejected, and the saved one stays',
   await settle(job.saveCheckpoint(1));
 
   await expect(job.saveCheckpoint('x'.repeat(65_536))).rejects.toThrow('the limit is 65536');
-  await expect(job.saveCheckpoint(1n)).rejects.toThrow('the checkpoint of the job is not kept');
+  await expect(job.saveCheckpoint(Number.NaN)).rejects.toThrow('the checkpoint of the job is not kept');
 
   expect(job.checkpoint).toBe(1);
 });

@@ -336,7 +336,7 @@ test('a key or data that cannot be serialized is named', async () => {
   await expect(settle(queue.add('mail', { key: 42 as never }))).rejects.toThrow(
     'the key option of a job for jobs cannot be serialized: it is number 42',
   );
-  await expect(settle(queue.add(1n as never))).rejects.toThrow('the data of a job for jobs');
+  await expect(settle(queue.add(Number.NaN as never))).rejects.toThrow('the data of a job for jobs');
 });
 
 test.each(['grace', 'limit'])("drain removes nothing if it gets the %s of BullMQ's clean", async (option) => {

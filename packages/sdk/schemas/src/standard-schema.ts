@@ -76,28 +76,54 @@ interface Framings {
   readonly load: (topic: string, part?: RecordPart) => Promise<void> | undefined;
 }
 
+/** One way to describe a schema to the registry. */
+interface Form {
+  readonly document: object;
+  readonly serde: SchemaSerde<string>;
+  readonly keepsPatterns: boolean;
+}
+
 /**
- * Zod's patterns with flags are left out. A subject that has such a pattern without its flags may refuse that change, by
- * its level, its mode or an ACL. Then the pattern stays, so that a program that wrote to the subject still can.
+ * The best form comes first: Zod's patterns with flags are left out, and dates are text. A subject may refuse that change by its level, its
+ * mode or an ACL, if it has such a pattern without its flags, or allows any value for a date. A program that wrote to it then still can.
  */
+function formsOf(schema: StandardSchema, registry: SchemaRegistry | string): [Form, ...Form[]] {
+  const formOf = (document: object, keepsPatterns: boolean): Form => ({
+    document,
+    serde: jsonSchema<string>(document, { registry, jsonText: true }),
+    keepsPatterns,
+  });
+  if (schema['~standard'].vendor !== 'zod') return [formOf(jsonSchemaOf(schema), false)];
+  const forms: Form[] = [];
+  for (const dates of ['text', 'any'] as const)
+    for (const patterns of ['omitted', 'kept'] as const) {
+      const document = jsonSchemaOf(schema, exportOptionsOf(patterns, dates));
+      if (!forms.some((form) => isDeepStrictEqual(form.document, document)))
+        forms.push(formOf(document, patterns === 'kept'));
+    }
+  return forms as [Form, ...Form[]];
+}
+
 function framingsOf(schema: StandardSchema, registry: SchemaRegistry | string): Framings {
   const { vendor } = schema['~standard'];
-  const plain = jsonSchemaOf(schema, vendor === 'zod' ? exportOptionsOf('kept') : undefined);
-  const wanted = vendor === 'zod' ? jsonSchemaOf(schema, exportOptionsOf('omitted')) : plain;
-  const preferred = jsonSchema<string>(wanted, { registry, jsonText: true });
-  const flagless = isDeepStrictEqual(wanted, plain)
-    ? preferred
-    : jsonSchema<string>(plain, { registry, jsonText: true });
-  const kept = { key: new Set<string>(), value: new Set<string>() };
-  const of: Framings['of'] = (topic, part) => (kept[part].has(topic) ? flagless : preferred);
+  const [preferred, ...others] = formsOf(schema, registry);
+  const accepted = { key: new Map<string, Form>(), value: new Map<string, Form>() };
+  const of: Framings['of'] = (topic, part) => (accepted[part].get(topic) ?? preferred).serde;
 
   async function fallBack(refusal: unknown, topic: string, part: RecordPart): Promise<void> {
-    if (flagless === preferred || !isFinalRefusal(refusal)) throw refusal;
-    await flagless.loadToSerialize(topic, part)?.catch((thrown: unknown) => {
-      throw isFinalRefusal(thrown) ? refusal : thrown;
-    });
-    if (!kept[part].has(topic)) warnOfKeptPatterns(`${topic}-${part}`, refusal);
-    kept[part].add(topic);
+    if (!isFinalRefusal(refusal)) throw refusal;
+    for (const form of others) {
+      try {
+        await form.serde.loadToSerialize(topic, part);
+      } catch (thrown) {
+        if (isFinalRefusal(thrown)) continue;
+        throw thrown;
+      }
+      if (form.keepsPatterns && !accepted[part].has(topic)) warnOfKeptPatterns(`${topic}-${part}`, refusal);
+      accepted[part].set(topic, form);
+      return;
+    }
+    throw refusal;
   }
 
   return {

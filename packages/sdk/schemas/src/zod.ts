@@ -22,18 +22,22 @@ interface Patterned {
 /** What Zod passes to its option `override`, for each part of a schema. */
 interface Part {
   readonly zodSchema: Internals;
-  readonly jsonSchema: Patterned & { default?: unknown };
+  readonly jsonSchema: Patterned & { default?: unknown; type?: unknown };
 }
 
-/** The options with which Zod exports a schema. A date is described as the text that JSON has for it. */
-export function exportOptionsOf(flaggedPatterns: 'kept' | 'omitted'): Record<string, unknown> {
+/** The options with which Zod exports a schema. A date is described as the text that JSON has for it, or as any value. */
+export function exportOptionsOf(flaggedPatterns: 'kept' | 'omitted', dates: 'text' | 'any'): Record<string, unknown> {
+  const date = dates === 'text' ? { type: 'string', format: 'date-time' } : {};
   return {
     unrepresentable: ({ zodSchema }: Pick<Part, 'zodSchema'>) =>
-      zodSchema._zod?.def?.type === 'date' ? { type: 'string', format: 'date-time' } : 'throw',
+      zodSchema._zod?.def?.type === 'date' ? { ...date } : 'throw',
     override: (part: Part) => {
+      // Zod before 4.5 does not call that function, and leaves the schema of a date empty.
+      if (part.zodSchema._zod?.def?.type === 'date' && part.jsonSchema.type === undefined)
+        Object.assign(part.jsonSchema, date);
       // With `default(() => new Date())`, each start of the program would register another version.
       if (innermostOf(part.zodSchema)?.type === 'date') delete part.jsonSchema.default;
-      if (flaggedPatterns === 'omitted') omitFlaggedPatterns(part);
+      if (flaggedPatterns === 'omitted') omitFlaggedPatterns(part, dates === 'text');
     },
   };
 }
@@ -75,16 +79,17 @@ export function reviveDates(holder: object, name: PropertyKey, issues: readonly 
  * Zod writes `/^[a-z]+$/i` without its flag, and that pattern would refuse valid values. JSON
  * Schema has no flags, so such a pattern is left to Zod, like a refinement.
  */
-function omitFlaggedPatterns({ zodSchema, jsonSchema }: Part): void {
+function omitFlaggedPatterns({ zodSchema, jsonSchema }: Part, warns: boolean): void {
   const patterns = [zodSchema, ...(zodSchema._zod?.def?.checks ?? [])].flatMap((one) => one._zod?.def?.pattern ?? []);
   for (const pattern of patterns.filter(({ flags }) => /[imsv]/.test(flags)))
     for (const part of [jsonSchema, ...(jsonSchema.allOf ?? [])].filter((one) => one.pattern === pattern.source)) {
       delete part.pattern;
       part.$comment = `Only Zod checks the pattern ${String(pattern)}.`;
-      platformOf({}).logger.warn('serde.pattern.omitted', {
-        pattern: String(pattern),
-        hint: 'JSON Schema has no flags, so Zod checks this pattern and the broker does not; write it without flags, such as [a-zA-Z], for both',
-      });
+      if (warns)
+        platformOf({}).logger.warn('serde.pattern.omitted', {
+          pattern: String(pattern),
+          hint: 'JSON Schema has no flags, so Zod checks this pattern and the broker does not; write it without flags, such as [a-zA-Z], for both',
+        });
     }
 }
 

@@ -29,7 +29,7 @@ const counters: Readonly<Record<keyof StreamsCounts, readonly [name: string, hel
     'records_misplaced',
     'Input records of an operator with state that are not in the partition of their key.',
   ],
-  lossy: ['records_lossy', 'Keys and values of which a JSON serde has lost a part.'],
+  lossy: ['records_lossy', 'Always 0. A key or value that JSON cannot hold fails its record.'],
   missed: ['records_missed', 'Offsets of input topics that were deleted before they were read.'],
   unmatched: ['records_unmatched', 'Records of a stream for which a join with a table found no row.'],
   failed: ['records_failed', 'Records whose decoding, function or encoding has thrown.'],

@@ -78,7 +78,7 @@ test.each([
   [{ tags: new Set([1]) }, 'value.tags is an instance of Set'],
   [{ list: [1, Number.NaN] }, 'value.list[1] is NaN'],
   [{ ids: [1].values() }, 'value.ids is an instance of Array Iterator'],
-  [{ id: 1n }, 'value.id is a bigint'],
+  [{ ids: [undefined] }, 'value.ids[0] is undefined'],
 ])('an output that JSON would empty is refused by its path: %#', (value, message) => {
   expect(() => plainOutput.encode(value)).toThrow(message);
 });

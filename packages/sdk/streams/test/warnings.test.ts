@@ -1,52 +1,13 @@
 /** The warnings of the test driver, which are those of an instance. */
 import { silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { jsonTopic, type Serde, serdes, TestDriver, type TestDriverOptions, Topology } from '../src/index.ts';
-import { textsOf } from './texts.ts';
+import { TestDriver, type TestDriverOptions, Topology } from '../src/index.ts';
 
 function watched(topology: Topology, options: TestDriverOptions = {}): [TestDriver, string[]] {
   const lines: string[] = [];
   const warn = (event: string, fields: object = {}): void => void lines.push(`${event} ${JSON.stringify(fields)}`);
   return [new TestDriver(topology, { ...options, logger: { ...silentLogger, warn } }), lines];
 }
-
-test('a JSON topic gets the bytes of JSON.stringify, and a part that they lack is counted and named', () => {
-  const values = [{ at: new Date(0), absent: undefined }, { tags: new Set([1]) }, [Number.NaN], { plain: 1 }];
-  const topology = new Topology();
-  topology
-    .stream('in')
-    .flatMapValues((): unknown[] => values)
-    .to(jsonTopic('out'));
-  const [driver, lines] = watched(topology);
-
-  driver.write('in', { key: 'k', value: 'x' });
-
-  expect(textsOf(driver)).toEqual(values.map((value) => `k=${JSON.stringify(value)}`));
-  expect(driver.counts).toMatchObject({ lossy: 2, failed: 0 });
-  expect(lines).toEqual([
-    expect.stringMatching(/^streams.record.lossy .*offset 0 of in-0.* topic out.*value.tags is an instance of Set/),
-  ]);
-});
-
-test('a store and a key with the JSON serde name what they lose', () => {
-  const topology = new Topology();
-  topology
-    .stream('in')
-    .groupBy(() => [Infinity], { key: serdes.json as Serde<number[]> })
-    .aggregate<unknown>(
-      () => 0,
-      () => ({ seen: new Map([[1, 2]]) }),
-      { name: 'seen', value: serdes.json },
-    );
-  const [driver, lines] = watched(topology);
-
-  driver.write('in', { value: 'x' });
-
-  expect(lines).toEqual([
-    expect.stringMatching(/topic test-seen-repartition.*key\[0\] is Infinity/),
-    expect.stringMatching(/store seen.*value.seen is an instance of Map/),
-  ]);
-});
 
 test('a fixture that is written topic by topic, and a misspelled output, get warnings', () => {
   const topology = new Topology();

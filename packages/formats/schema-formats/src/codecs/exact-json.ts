@@ -1,9 +1,9 @@
 /** JSON whose integers beyond 2^53 are bigints. */
 
-import { type LargeInteger, messageOf, parseExactJson } from '@ottla/base';
+import { type LargeInteger, messageOf, parseExactJson, reportJsonLosses, stringifyWithBigints } from '@ottla/base';
 import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text.ts';
 import { nestingDepthMax } from '../limits.ts';
-import { CodecError, fail, inside, isDate, isFields, mismatch } from './codec.ts';
+import { CodecError, fail, inside } from './codec.ts';
 import { digitsMax, plainDepthMax } from './limits.ts';
 
 /** Strict JSON with the digits of its numbers. */
@@ -62,33 +62,20 @@ export function isPlainJson(value: unknown, depth = 0): boolean {
   );
 }
 
-/**
- * Refuses what JSON would write as `{}` or `null`, such as a `Map` or NaN. A value with `toJSON` chooses its own form.
- * Call it after `stringifyExact`, which refuses cycles.
- */
+/** Refuses what JSON would write as `{}` or `null`, such as a `Map` or NaN. Call it after `stringifyExact`, which refuses cycles. */
 export function refuseLossy(value: unknown): void {
-  const isInvalid =
-    typeof value === 'number' ? !Number.isFinite(value) : isDate(value) && Number.isNaN(value.getTime());
-  if (isInvalid) mismatch(value, 'a value that JSON can hold');
-  if (typeof value !== 'object' || value === null || 'toJSON' in value) return;
-  if (!Array.isArray(value) && !isFields(value))
-    mismatch(value, 'a value that JSON can hold, such as an object or an array');
-  for (const [step, member] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-    try {
-      refuseLossy(member);
-    } catch (thrown) {
-      throw inside(step, thrown);
-    }
-  }
+  reportJsonLosses(value, ({ path, what }) => {
+    const error = new CodecError(`expected a value that JSON can hold, found ${what}`);
+    throw path.reduceRight<unknown>((thrown, step) => inside(step, thrown), error);
+  });
 }
 
 export function stringifyExact(value: unknown): string {
   let text: unknown;
   try {
-    text = JSON.stringify(value);
-  } catch {
-    // A bigint, or a value that the second attempt refuses too.
-    text = withBigints(value);
+    text = stringifyWithBigints(value);
+  } catch (thrown) {
+    fail(messageOf(thrown));
   }
   return typeof text === 'string' ? text : fail(`JSON cannot hold a value of type ${typeof value}`);
 }
@@ -100,19 +87,5 @@ export class WrittenJson {
   constructor(value: unknown) {
     this.text = stringifyExact(value);
     refuseLossy(value);
-  }
-}
-
-/** Writes each bigint as a string with a mark that the value does not contain, and then removes marks and quotes. */
-function withBigints(value: unknown): string {
-  const marked = (mark: string): string =>
-    JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? `${mark}${member}` : member));
-  try {
-    const plain = marked('');
-    let mark = 'bigint#';
-    while (plain.includes(mark)) mark += '#'.repeat(mark.length);
-    return marked(mark).replace(new RegExp(`"${mark}(-?\\d+)"`, 'g'), '$1');
-  } catch (thrown) {
-    return fail(messageOf(thrown));
   }
 }

@@ -1,4 +1,5 @@
 /** `ottla queue jobs, job, cancel, promote, drain, remove-dead, signal`. */
+
 import {
   type DrainableJobState,
   drainableJobStates,
@@ -9,6 +10,7 @@ import {
   listableJobStates,
   type QueueDescription,
 } from '@ottla/admin';
+import { stringifyWithBigints } from '@ottla/base';
 import type { StepInfo } from '@ottla/queue';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -126,7 +128,7 @@ const waitColumns: Columns = {
 
 const completedColumns: Columns = {
   completed: ({ finishedAt }) => finishedAt?.toISOString() ?? '-',
-  result: ({ result, error = '-' }) => oneLine(result === undefined ? error : JSON.stringify(result)),
+  result: ({ result, error = '-' }) => oneLine(result === undefined ? error : stringifyWithBigints(result)),
 };
 
 const timeColumns: Columns = {
@@ -136,7 +138,7 @@ const timeColumns: Columns = {
   ran: ({ startedAt, finishedAt }) => spanText(startedAt, finishedAt),
   details: ({ waitsFor, result, error }) => {
     const wait = waitsFor && `waits for ${jobWaitReasons[waitsFor]}`;
-    return oneLine(error ?? wait ?? (result === undefined ? '-' : JSON.stringify(result)));
+    return oneLine(error ?? wait ?? (result === undefined ? '-' : stringifyWithBigints(result)));
   },
 };
 
@@ -316,7 +318,7 @@ function textOf(bytes: Uint8Array | null = null): string | null {
 
 function lineOf(value: unknown): string {
   if (value instanceof Date) return value.toISOString();
-  return typeof value === 'string' ? value.replace(/\p{Cc}+/gu, ' ') : JSON.stringify(value);
+  return typeof value === 'string' ? value.replace(/\p{Cc}+/gu, ' ') : stringifyWithBigints(value);
 }
 
 function oneLine(text: string, charsMax = 60): string {

@@ -1,6 +1,6 @@
 /** The steps in `ottla queue job`, and `ottla queue signal`. */
 import type { Admin, JobStatus } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
+import { messageOf, readJson, stringifyWithBigints } from '@ottla/base';
 import type { StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientOptionsOf, counted, withAdmin } from './client-options.ts';
@@ -41,7 +41,7 @@ export function sendSignal(
 
 function parsedValue(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return readJson(text);
   } catch (error) {
     throw new UsageError(`--value is not JSON (${messageOf(error)}); a text needs its own quotes, as in '"yes"'`);
   }
@@ -68,7 +68,7 @@ export function detailsOf({ state, attempts = 1, until, signals, children, error
     children !== undefined && `${children.ended} of ${counted(children.ids.length, 'job')} in ${children.queue} ended`,
     attempts > 1 && counted(attempts, 'attempt'),
     until !== undefined && `until ${until.toISOString()}`,
-    error ?? (result !== undefined && JSON.stringify(result)),
+    error ?? (result !== undefined && stringifyWithBigints(result)),
   ];
   return parts.filter((part) => part !== false).join('; ') || '-';
 }

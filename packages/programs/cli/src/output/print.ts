@@ -1,5 +1,5 @@
 /** Writes the text of all commands. Control characters are escaped here, so that no id can control the terminal or forge a line. */
-import { printable, printableJson } from '@ottla/base';
+import { printable, printableJson, stringifyWithBigints } from '@ottla/base';
 import { table } from './table.ts';
 
 /** Writes lines to standard output. */
@@ -20,7 +20,9 @@ export function printJson(value: unknown): void {
 /** JSON in one line. A map becomes an object. */
 export function jsonText(value: unknown): string {
   return printableJson(
-    JSON.stringify(value, (_key, part: unknown): unknown => (part instanceof Map ? Object.fromEntries(part) : part)),
+    stringifyWithBigints(value, (_key, part: unknown): unknown =>
+      part instanceof Map ? Object.fromEntries(part) : part,
+    ),
   );
 }
 

@@ -53,6 +53,16 @@ test('a job shows its steps and its wait as plain text, and a signal ends the wa
   expect((await run('queue', 'signal', 'orders', 'order-8', 'approved')).err).toContain('has no job order-8');
 });
 
+test('a 64-bit integer keeps its digits in a signal, and in the result that is shown', async () => {
+  await using queue = await queueWithWaitingJob('ids');
+
+  await run('queue', 'signal', 'ids', 'order-7', 'approved', '--value', '{"id":9007199254740993}');
+
+  expect(await queue.result('order-7', patiently)).toEqual({ id: 9007199254740993n });
+  for (const flags of [[], ['--json']])
+    expect((await run('queue', 'job', 'ids', 'order-7', ...flags)).out).toContain('{"id":9007199254740993}');
+});
+
 test('a queue without steps takes no signal, and a topic with the name of its journal is not deleted with it', async () => {
   await using queue = new Queue<string>('plain', { bootstrapServers: node.grpcBootstrap });
   await run('topic', 'create', 'plain.steps');

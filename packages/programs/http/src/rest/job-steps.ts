@@ -1,5 +1,5 @@
 /** The jobs of a queue with steps. Its group and its topic have the same name, so the paths name only the queue. */
-import { journalTopicOf } from '@ottla/base';
+import { journalTopicOf, readJson } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import { stepResultCharsMax } from '../limits.ts';
 import { existingJob } from './jobs.ts';
@@ -69,7 +69,7 @@ const sendSignal: Operation = {
     'id?': text('The job gets only the first signal with this id and name, so the request can be repeated.'),
   }),
   answer: members({ signalled: flag('False if the job has finished, or if there is none.') }),
-  run: async ({ c, param, input }) => {
+  run: async ({ c, param, input, text }) => {
     const { node, caller, clients } = c.var;
     const journal = journalTopicOf(param('queue'));
     // The SDK would first look the job up, and would not refuse a signal for a finished one.
@@ -81,7 +81,7 @@ const sendSignal: Operation = {
         { code: 'TOPIC_AUTHORIZATION_FAILED' },
       );
     const { signalJob } = await loadStepTools();
-    return { signalled: await signalJob(clients, param('queue'), param('job'), input) };
+    return { signalled: await signalJob(clients, param('queue'), param('job'), readJson(text) as typeof input) };
   },
 };
 

@@ -1,4 +1,5 @@
 /** JSON as the client has written it. Parsing and printing it again would round large numbers. */
+import { stringifyWithBigints } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell saves files. */
@@ -16,7 +17,7 @@ export function jsonText(body: Uint8Array): string {
 export type JsonBytes<Value> = Uint8Array & { readonly encodes?: Value };
 
 /** The body of an answer. As bytes, it needs no heap while it waits for its client. */
-export const jsonBytes = <Value>(answer: Value): JsonBytes<Value> => Buffer.from(`${JSON.stringify(answer)}\n`);
+export const jsonBytes = <Value>(answer: Value): JsonBytes<Value> => Buffer.from(`${stringifyWithBigints(answer)}\n`);
 
 /** The texts of the members of an object by name, or of the items of an array by index. `json` must be valid. */
 export function partsOf(json: string): Map<string, string> {

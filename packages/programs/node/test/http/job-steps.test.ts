@@ -46,6 +46,20 @@ test('the steps of a job are listed, a signal ends its wait, and its journal is 
   expect(await send('DELETE', '')).toMatchObject({ deletedTopics: expect.arrayContaining(['orders.steps']) });
 });
 
+test('a 64-bit integer keeps its digits in a signal and a step', async () => {
+  await using node = await startNode({ memory: true, settings: { 'offsets.topic.num.partitions': '1' } });
+  await using queue = new StepQueue('ids', { bootstrapServers: node.grpcBootstrap, keep: { completed: '1h' } });
+  queue.work(async (job) => (await job.waitFor('go')).value);
+  const id = await queue.add(1);
+  const url = `http://127.0.0.1:${node.ports.http}/api/v1/queues/ids/jobs/${id}`;
+  const body = '{"name":"go","value":[9007199254740993]}';
+
+  await fetch(`${url}/signals`, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+
+  expect(await queue.result(id, { timeout: '20s' })).toEqual([9007199254740993n]);
+  expect(await (await fetch(`${url}/steps`)).text()).toContain('[9007199254740993]');
+});
+
 // KEDA scales on `ready` and `active`. The alert and `doctor` read `oldestReadyMs`.
 test('a job that waits in its steps is not overdue, and its age begins when it is woken', async () => {
   await loadSteps();

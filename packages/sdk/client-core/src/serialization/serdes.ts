@@ -1,8 +1,8 @@
 /** The built-in serializers. Numbers are big-endian, as in Kafka's Java client. */
 
+import { readJson, writeJson } from '@ottla/base';
 import { shown } from '../arguments.ts';
-import { defaultClientPlatform } from '../main.ts';
-import { warnOnce } from '../warn-once.ts';
+import { jsonBufferBytes } from '../limits.ts';
 import type { Serde } from './serializer.ts';
 import { immediateSerializer } from './waiting-value.ts';
 
@@ -24,10 +24,13 @@ const bytes: Serde<Uint8Array | null> = {
   deserialize: (value) => value,
 };
 
-/** JSON. `undefined` stands for a record without a value, and `null` for the JSON value null. */
+/**
+ * JSON. `undefined` stands for a record without a value, and `null` for the JSON value null. An integer beyond 2^53 is a bigint. A part
+ * that JSON cannot hold, such as a `Set` or NaN, causes an error with its path.
+ */
 const json: Serde<unknown> = {
-  ...immediateSerializer((value) => (value === undefined ? null : encoder.encode(jsonOf(value)))),
-  deserialize: (value) => (value === null ? undefined : (JSON.parse(decoder.decode(value)) as unknown)),
+  ...immediateSerializer((value) => (value === undefined ? null : bytesOfJson(jsonOf(value)))),
+  deserialize: (value) => (value === null ? undefined : readJson(decoder.decode(value))),
 };
 
 /** A 32-bit integer in four bytes. */
@@ -68,20 +71,20 @@ function ofType<Value>(value: Value, type: 'string' | 'number' | 'bigint'): Valu
   throw new TypeError(`it is ${shown(value)}; this serializer needs a ${type} or null`);
 }
 
-/** `JSON.stringify` returns undefined for functions and symbols. */
+/** Functions and symbols have no JSON. */
 function jsonOf(value: unknown): string {
-  const text = JSON.stringify(value) as string | undefined;
-  if (text === '{}' && (value instanceof Map || value instanceof Set) && value.size > 0) warnOfLostEntries(value);
+  const text = writeJson(value);
   if (text !== undefined) return text;
   throw new TypeError(`it is ${shown(value)}, which JSON cannot hold`);
 }
 
-/** A serializer belongs to no client, so it has only the default logger. */
-function warnOfLostEntries({ constructor: { name } }: object): void {
-  warnOnce(defaultClientPlatform().logger, 'client.value.empty', name, () => ({
-    class: name,
-    advice: 'JSON stores a Map or a Set as {}; convert it with Object.fromEntries or Array.from first',
-  }));
+let jsonBuffer: Uint8Array | undefined;
+
+/** `encode` reads the text twice, to measure it first. A character has up to three bytes. */
+function bytesOfJson(text: string): Uint8Array {
+  if (3 * text.length > jsonBufferBytes) return encoder.encode(text);
+  jsonBuffer ??= new Uint8Array(jsonBufferBytes);
+  return jsonBuffer.slice(0, encoder.encodeInto(text, jsonBuffer).written);
 }
 
 function inView(size: number, write: (view: DataView) => void): Uint8Array {

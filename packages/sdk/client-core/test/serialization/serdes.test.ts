@@ -1,6 +1,6 @@
 /** Values are deserialized as they were serialized, and invalid bytes are refused. */
 import * as fc from 'fast-check';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type Serde, serdes } from '../../src/index.ts';
 
 /** Any JSON value as text, also with member names like `toString` and `__proto__`. */
@@ -74,13 +74,6 @@ describe('a serde', () => {
   });
 });
 
-it('JSON warns once about each kind of collection whose entries it leaves out', () => {
-  class Tags extends Set<number> {}
-  const logged: string[] = [];
-  const warn = vi.spyOn(console, 'warn').mockImplementation((line: string) => logged.push(line));
-  onTestFinished(() => warn.mockRestore());
-
-  for (const value of [{}, new Map(), new Tags([1]), new Tags([2])]) serdes.json.serialize(value, 'any');
-
-  expect(logged).toEqual([expect.stringContaining('Tags')]);
+it('JSON refuses a collection whose entries it would leave out, with its path', () => {
+  expect(() => serdes.json.serialize({ tags: new Set([1]) }, 'any')).toThrow('value.tags is an instance of Set');
 });

@@ -1,4 +1,5 @@
 /** Keys, as clients see them. */
+import { readJson } from '@ottla/base';
 import { copyBytes, isBytes, SerializationError, shown } from '@ottla/client-core';
 import { KeyEventKind, type Key as WireKey, type KeyEvent as WireKeyEvent } from '@ottla/rpc';
 
@@ -37,9 +38,9 @@ export function textOf({ value }: Pick<Key, 'value'>): string {
   return decoder.decode(value);
 }
 
-/** The value of a key, parsed as JSON. Throws if it is invalid. The caller must check the type of the result. */
+/** The value of a key, parsed as JSON. An integer beyond 2^53 is a bigint. Throws if it is invalid. The caller must check the type of the result. */
 export function jsonOf(key: Pick<Key, 'value'>): unknown {
-  return JSON.parse(textOf(key)) as unknown;
+  return readJson(textOf(key));
 }
 
 /** The bytes of a value. Throws a `SerializationError` for other types. */

@@ -15,6 +15,15 @@ export interface StoredError {
   readonly stack?: string | undefined;
 }
 
+/** A part of a result that JSON cannot hold. The stored value has null there. */
+export interface LostPart {
+  /** Empty for the whole result. */
+  readonly path: readonly (string | number)[];
+  readonly reason: string;
+  /** Set if the part is `undefined`, `NaN` or infinite, which a reader gets back. */
+  readonly primitive?: string;
+}
+
 interface CallEntry {
   readonly name: string;
   readonly kind: CallKind;
@@ -37,6 +46,7 @@ export interface Done extends CallEntry {
   readonly type: 'done';
   readonly finishedMs: number;
   readonly value?: unknown;
+  readonly lost?: readonly LostPart[] | undefined;
   /** The index of the signal in the inbox that `waitFor` has used. */
   readonly used?: number | undefined;
   /** The outcomes of the children follow from this many messages of the inbox. They can be too large for an entry. */
@@ -63,6 +73,7 @@ export type Entry = NewEntry & { readonly version: number };
 export interface Message {
   readonly subject: string;
   readonly value?: unknown;
+  readonly lost?: readonly LostPart[] | undefined;
   /** Set for a child that has failed. */
   readonly error?: string | undefined;
   /** Set for a signal. */

@@ -5,8 +5,9 @@ import { type Transaction, TransactionPool } from '@ottla/producer';
 import type { HeldJob } from '../held-job.ts';
 import { jobHeaders } from '../job-headers.ts';
 import { isLocked } from '../job-phase.ts';
+import { type KeptResult, keepResult } from '../kept-results.ts';
 import { stepPostponementMs } from '../limits.ts';
-import { type EncodedMessage, isChildSubject, jsonOfValue, withValue } from '../step-values.ts';
+import { type EncodedMessage, isChildSubject, withValue } from '../step-values.ts';
 import type { ParentHeader } from './entries.ts';
 import { isTransient, Journal, type JournalParts } from './journal.ts';
 
@@ -44,7 +45,7 @@ export class Journals {
     if (parent === undefined || runId === undefined || subject === undefined || group !== queue.group) return;
     // Anyone who may add a job can set the header, and must not send signals with the rights of this worker.
     if (!isChildSubject(subject)) return;
-    const message = childMessageOf(subject, failure, job.lock.result);
+    const message = childMessageOf(subject, failure, keepResult(job.lock.result));
     while (isLocked(job)) {
       try {
         await this.of(parent).post(runId, message);
@@ -65,14 +66,13 @@ export class Journals {
   }
 }
 
-/** A result that cannot be stored counts as a failure for the parent. */
-export function childMessageOf(subject: string, failure: string | undefined, result?: unknown): EncodedMessage {
+export function childMessageOf(
+  subject: string,
+  failure: string | undefined,
+  { json, lost }: KeptResult,
+): EncodedMessage {
   if (failure !== undefined) return { subject, json: JSON.stringify({ subject, error: failure }) };
-  try {
-    return { subject, json: withValue({ subject }, jsonOfValue('its result', result)) };
-  } catch (error) {
-    return childMessageOf(subject, reasonOf(error));
-  }
+  return { subject, json: withValue({ subject, lost }, json) };
 }
 
 /** Undefined for a dead letter, and for a header of another producer that has another form. */

@@ -22,6 +22,7 @@ import {
 import { checkNewJobs } from '../call-checks.ts';
 import type { Duration } from '../duration.ts';
 import type { Begun, Done, StoredError } from '../journal/entries.ts';
+import { guardLostParts } from '../kept-results.ts';
 import { awaitedMax, inboxCheckMs } from '../limits.ts';
 import { checkAttempts, type NewJob } from '../options.ts';
 import type { Queue } from '../queue.ts';
@@ -166,7 +167,7 @@ function moveOfChildren(state: RunState, { name, kind, allSettled }: ChildrenCal
 /** The entry after a step has thrown. A `RetryLaterError` uses no attempt. `chance` is from 0 to below 1. */
 export function entryOfFailure(
   { name, kind, attempts: attemptsMax, backoff }: StepCall,
-  attempt: { readonly number: number; readonly startedMs: number; readonly thrown: unknown; readonly isFinal: boolean },
+  attempt: { readonly number: number; readonly startedMs: number; readonly thrown: unknown },
   { nowMs, chance }: { readonly nowMs: number; readonly chance: number },
 ): Begun | Done {
   const { number: attempts, startedMs, thrown } = attempt;
@@ -175,17 +176,21 @@ export function entryOfFailure(
   if (postponedMs !== undefined)
     return { ...common, type: 'begun', attempts: attempts - 1, untilMs: nowMs + postponedMs };
   const error = { name: isError(thrown) ? thrown.name : 'Error', message: reasonOf(thrown), stack: stackOf(thrown) };
-  if (attempt.isFinal || isRejection(thrown) || attempts >= attemptsMax)
+  if (isRejection(thrown) || attempts >= attemptsMax)
     return { ...common, type: 'done', attempts, error, finishedMs: nowMs };
   return { ...common, type: 'begun', attempts, error, untilMs: nowMs + retryDelayMs(backoff, attempts, chance) };
 }
 
 /** What the call returns to the handler. Throws the `StepFailedError` of a call that has failed. */
-export function resultOf(state: RunState, call: Call, { name, error, value, messages }: Done): unknown {
+export function resultOf(state: RunState, call: Call, { name, error, value, lost, messages }: Done): unknown {
   if (error !== undefined) throw new StepFailedError(name, errorOf(error));
-  if (call.kind !== 'children') return value;
-  const settled = state.childOutcomes(name, messages).map((outcome): PromiseSettledResult<unknown> => {
-    if (outcome !== undefined && outcome.error === undefined) return { status: 'fulfilled', value: outcome.value };
+  if (call.kind !== 'children') return guardLostParts(`step ${name}`, value, lost);
+  const settled = state.childOutcomes(name, messages).map((outcome, index): PromiseSettledResult<unknown> => {
+    if (outcome !== undefined && outcome.error === undefined)
+      return {
+        status: 'fulfilled',
+        value: guardLostParts(`child ${index} of step ${name}`, outcome.value, outcome.lost),
+      };
     return { status: 'rejected', reason: new JobFailedError('failed', outcome?.error ?? 'its outcome is lost') };
   });
   if (call.allSettled) return settled;

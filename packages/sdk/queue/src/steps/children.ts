@@ -1,10 +1,13 @@
 /** Adds the children of a job, and finds those that have ended without telling it. */
+
 import type { JobStatus } from '@ottla/admin';
+import { stringifyWithBigints } from '@ottla/base';
 import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
 import type { HeldJob } from '../held-job.ts';
 import { parentKey } from '../job-headers.ts';
 import type { Begun, ParentHeader } from '../journal/entries.ts';
 import { childMessageOf, type Journals } from '../journal/journals.ts';
+import { keepResult, lostResult } from '../kept-results.ts';
 import { childSubject } from '../step-values.ts';
 import type { ChildrenCall } from './calls.ts';
 import type { RunLog } from './run-log.ts';
@@ -48,8 +51,8 @@ async function refuseDeadlock({ job, queue: name }: Parent, { queue, jobs }: Chi
     throw new InvalidOptionError(
       'a child has the queue and the customId of its parent, so it would be dropped as a duplicate',
     );
-  const key = JSON.stringify(job.key ?? null);
-  const sharesKey = key !== 'null' && jobs.some((child) => JSON.stringify(child.key) === key);
+  const key = stringifyWithBigints(job.key ?? null);
+  const sharesKey = key !== 'null' && jobs.some((child) => stringifyWithBigints(child.key) === key);
   if (sharesKey && (await queue.describe()).ordersByKey === true)
     throw new InvalidOptionError(
       `a child has the key of its parent, and would wait behind it in queue ${name} forever; give the child another key or queue, or set orderByKey: false`,
@@ -69,7 +72,9 @@ export async function findSilentChildren(parent: Parent, name: string, child: nu
     for (let id = children.ids[index]; id !== undefined; id = job?.duplicateOf)
       job = await jobs.get(id, { record: false }).catch(noneIfDeleted);
     if (job !== undefined && unfinished.includes(job.state)) return false;
-    const message = childMessageOf(childSubject(name, index), failureOf(job, children.queue), job?.result);
+    // The error of a completed job is the reason why its result was not kept.
+    const result = job?.error === undefined ? keepResult(job?.result) : lostResult(job.error);
+    const message = childMessageOf(childSubject(name, index), failureOf(job, children.queue), result);
     await log.journal.store(log.runId, [message]);
     return true;
   };
@@ -80,7 +85,7 @@ export async function findSilentChildren(parent: Parent, name: string, child: nu
 }
 
 function failureOf(job: JobStatus | undefined, queue: string): string | undefined {
-  if (job?.state === 'completed') return job.error;
+  if (job?.state === 'completed') return undefined;
   if (job?.state === 'cancelled') return 'it was cancelled';
   if (job !== undefined && job.state !== 'finished' && job.state !== 'duplicate') return job.error ?? 'it has failed';
   return `it has ended without telling its parent, and its outcome is unknown; it may have been cancelled, a duplicate, or run by an older worker. Give queue ${queue} the option keep.completed`;

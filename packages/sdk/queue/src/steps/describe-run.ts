@@ -48,12 +48,14 @@ function infoOf(state: RunState, entry: Begun | Done): StepInfo {
   };
   if (entry.type === 'begun')
     return { ...common, state: 'waiting', ...(entry.untilMs !== undefined && { until: new Date(entry.untilMs) }) };
+  const lost = entry.lost?.find(({ primitive }) => primitive === undefined);
   const hasTimedOut = kind === 'waitFor' && entry.used === undefined;
   return {
     ...common,
     state: error !== undefined ? 'failed' : hasTimedOut ? 'timedOut' : 'completed',
     finishedAt: new Date(entry.finishedMs),
     ...(entry.value !== undefined && { result: entry.value }),
+    ...(lost !== undefined && { error: `its result is not kept in full: ${lost.reason}` }),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Keeps the `RunState` of one job in step with its journal and its inbox. */
+import { readJson } from '@ottla/base';
 import { RejectJobError } from '@ottla/client-core';
 import type { Transaction } from '@ottla/producer';
 import type { Entry, Message, NewEntry } from '../journal/entries.ts';
@@ -42,7 +43,7 @@ export class RunLog {
 
   async readJournal(each?: (entry: Entry) => void): Promise<void> {
     for await (const record of this.journal.read(this.runId)) {
-      const entry = JSON.parse(record.value) as Entry;
+      const entry = readJson(record.value) as Entry;
       this.state.apply(entry, record.value.length);
       this.#lastEntry = record;
       each?.(entry);
@@ -60,7 +61,7 @@ export class RunLog {
           throw new RejectJobError(
             `the signals of the job and the results of its children exceed ${inboxCharsMax} characters; store large values elsewhere`,
           );
-        for (const message of JSON.parse(record.value) as Message[]) this.state.receive(message);
+        for (const message of readJson(record.value) as Message[]) this.state.receive(message);
       }
     });
     this.#reading = this.#nextRead;
@@ -78,7 +79,7 @@ export class RunLog {
    */
   write(entry: NewEntry, json?: string): void {
     const value = withValue({ ...entry, version: this.#version }, json);
-    this.state.apply(JSON.parse(value) as Entry, value.length);
+    this.state.apply(readJson(value) as Entry, value.length);
     if (this.#batch === undefined || this.#batch.chars + value.length > batchCharsMax) {
       const values: string[] = [];
       this.#inOrder(() => {
@@ -110,7 +111,7 @@ export class RunLog {
     );
     await this.stored;
     if (refusal !== undefined) throw refusal;
-    this.state.apply(JSON.parse(value) as Entry, value.length);
+    this.state.apply(readJson(value) as Entry, value.length);
   }
 
   #inOrder(append: () => Promise<Position | undefined>): void {

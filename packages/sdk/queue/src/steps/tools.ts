@@ -1,5 +1,7 @@
 /** Jobs with steps for the command line and the REST API. Unlike a `StepQueue`, these calls set nothing up, and decode no job data. */
+
 import type { Admin, JobStatus } from '@ottla/admin';
+import { readJson, stringifyWithBigints, writeJsonReporting } from '@ottla/base';
 import { type ClientOptions, InvalidOptionError, platformOf } from '@ottla/client-core';
 import type { KeyRecord } from '@ottla/keys';
 import type { Producer } from '@ottla/producer';
@@ -79,13 +81,19 @@ class BriefJournal extends Journal {
 
   override async *read(key: string, after?: Position): AsyncIterable<KeyRecord<string>> {
     for await (const record of super.read(key, after))
-      yield { ...record, value: JSON.stringify(this.#shortened(JSON.parse(record.value) as Entry | Message[])) };
+      yield {
+        ...record,
+        value: writeJsonReporting(
+          this.#shortened(readJson(record.value) as Entry | Message[]),
+          () => undefined,
+        ) as string,
+      };
   }
 
   #shortened(stored: Entry | Message[]): Entry | Message[] {
     if (Array.isArray(stored)) return stored.map((message) => ({ ...message, value: undefined }));
     if (stored.type !== 'done' || stored.value === undefined) return stored;
-    const chars = JSON.stringify(stored.value).length;
+    const chars = stringifyWithBigints(stored.value).length;
     if (chars <= this.#roomChars) {
       this.#roomChars -= chars;
       return stored;

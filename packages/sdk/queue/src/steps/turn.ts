@@ -21,9 +21,10 @@ import type { HeldJob } from '../held-job.ts';
 import { isLocked } from '../job-phase.ts';
 import type { Begun, Done } from '../journal/entries.ts';
 import type { Journals } from '../journal/journals.ts';
+import { keepResult } from '../kept-results.ts';
 import { delayMsMax, inboxCheckMs, journalMax } from '../limits.ts';
 import type { StepContext, StepJob } from '../step-job.ts';
-import { jsonOfValue, nameArgument } from '../step-values.ts';
+import { nameArgument } from '../step-values.ts';
 import {
   type Call,
   childrenCall,
@@ -303,11 +304,10 @@ export class Turn {
     const number = attempts + 1;
     // Otherwise a sender would try to wake the job until this step has ended.
     if (log.state.parkedOn.length > 0) log.write({ type: 'parked', subjects: [] });
-    let hasReturned = false;
     try {
       const result = await this.#traced(call, { idempotencyKey: `${queue}/${log.runId}/${name}`, attempt: number });
-      hasReturned = true;
       job.lock.hasAdvanced = true;
+      const { json, lost } = keepResult(result);
       const done = {
         type: 'done',
         name,
@@ -315,8 +315,9 @@ export class Turn {
         startedMs,
         finishedMs: platform.clock.wallMs(),
         attempts: number,
+        lost,
       } as const;
-      this.#write(pending, done, jsonOfValue('its result', result));
+      this.#write(pending, done, json);
     } catch (thrown) {
       // The step has followed the signal, and that is no failure of its own.
       if (job.signal.aborted) {
@@ -324,7 +325,7 @@ export class Turn {
         return;
       }
       const time = { nowMs: platform.clock.wallMs(), chance: platform.randomness.uint32() / 2 ** 32 };
-      const entry = entryOfFailure(call, { number, startedMs, thrown, isFinal: hasReturned }, time);
+      const entry = entryOfFailure(call, { number, startedMs, thrown }, time);
       if (entry.type === 'begun' && entry.error !== undefined)
         this.#parts.reportAttempt(new StepFailedError(name, isError(thrown) ? thrown : new Error(reasonOf(thrown))));
       this.#write(pending, entry);

@@ -10,8 +10,15 @@ afterEach(stop);
 
 const quiet = { onError: (): void => undefined };
 const jobsOf = <Data>(all: Data[]): { data: Data }[] => all.map((data) => ({ data }));
-const wordsOf = (outcome: PromiseSettledResult<unknown>): unknown =>
-  outcome.status === 'fulfilled' ? outcome.value : (outcome.reason as Error).message;
+function wordsOf(outcome: PromiseSettledResult<unknown>): unknown {
+  if (outcome.status === 'rejected') return (outcome.reason as Error).message;
+  try {
+    JSON.stringify(outcome.value);
+    return outcome.value;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
 
 test('the results of children come in their order, from a queue without steps or kept results', async () => {
   const parts = queueOf();

@@ -126,23 +126,23 @@ test('a child may have the key of its parent if keys have no order', async () =>
   ]);
 });
 
-test('a result at the limit is stored, and a larger one fails its step without a retry', async () => {
+test('a result at the limit is stored, and a larger one fails only its reader, without a retry', async () => {
   let calls = 0;
   const { queue } = working(async (job) => {
     const texts = await Promise.all(range(3).map((index) => job.step(`${index}`, () => 'é'.repeat(449_999))));
     await job.sleep('replay', '1s');
-    const failures = ['x'.repeat(899_999), 1n].map((value, index) =>
-      job.step(`bad ${index}`, () => ++calls && value).catch((error: unknown) => (error as Error).message),
-    );
-    return [texts.map(({ length }) => length), ...(await Promise.all(failures))];
+    const failure = await job
+      .step('large', () => ++calls && 'x'.repeat(899_999))
+      .then(String)
+      .catch((error: unknown) => (error as Error).message);
+    return [texts.map(({ length }) => length), failure];
   });
 
   expect(await run(queue, '')).toEqual([
     [449_999, 449_999, 449_999],
-    expect.stringContaining('its result cannot be stored: its JSON has 900001 bytes, and the limit is 900000'),
-    expect.stringContaining('BigInt'),
+    expect.stringContaining('was not stored: its JSON has 900001 bytes, and the limit is 900000'),
   ]);
-  expect(calls).toBe(2);
+  expect(calls).toBe(1);
 });
 
 test('a journal ends at its limit, and a replay of that length takes one delivery', async () => {

@@ -53,14 +53,14 @@ describe('a replay', () => {
   test('gives the first run the same decoded value as a later one', async () => {
     const seen: unknown[] = [];
     const { queue } = working(async (job) => {
-      seen.push(await job.step('a', () => ({ at: new Date(0), gone: undefined, list: [undefined], map: new Map() })));
+      seen.push(await job.step('a', () => ({ at: new Date(0), gone: undefined, list: [undefined], mean: Number.NaN })));
       seen.push(await job.step('b', (): unknown => undefined));
       await job.sleep('replay', '5s');
     });
 
     await run(queue, '');
 
-    const decoded = { at: '1970-01-01T00:00:00.000Z', list: [null], map: {} };
+    const decoded = { at: '1970-01-01T00:00:00.000Z', list: [undefined], mean: Number.NaN };
     expect(seen).toStrictEqual([decoded, undefined, decoded, undefined]);
   });
 

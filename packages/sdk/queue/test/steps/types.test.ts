@@ -10,7 +10,7 @@ test('the result of a step has the type that JSON gives back', () => {
       lines: { count: number }[];
       note: string | undefined;
     }>();
-    expectTypeOf(await job.step('b', (): [1, undefined] => [1, undefined])).toEqualTypeOf<[1, null]>();
+    expectTypeOf(await job.step('b', (): [1, undefined] => [1, undefined])).toEqualTypeOf<[1, undefined]>();
     expectTypeOf(await job.step('c', (): unknown => 1)).toEqualTypeOf<unknown>();
   }).toBeFunction();
 });

@@ -1,5 +1,7 @@
 /** Codecs: serdes as the operators use them, and the defaults for data without a serde. */
+
 import { deserialize, serialize } from 'node:v8';
+import { readJson, writeJson } from '@ottla/base';
 import { copyBytes, isBytes, type Serde, serdes, serializeAndCopy, shown } from '@ottla/client-core';
 import {
   binaryOf,
@@ -14,7 +16,7 @@ import {
 } from './ids.ts';
 import { JsonReader } from './json-reader.ts';
 import { native } from './slab.ts';
-import { checkCloneable, checkWritable, isJson, type LossListener, lossInJson } from './values.ts';
+import { checkCloneable, isJson, type LossListener } from './values.ts';
 
 export interface Header {
   readonly key: string;
@@ -65,19 +67,12 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
   if (format === 'json') {
     const reader = new JsonReader((bytes) => {
       const text = textOfBytes(bytes);
-      return text === undefined ? decode(bytes) : (JSON.parse(text) as unknown);
+      return text === undefined ? decode(bytes) : readJson(text);
     });
-    const reporting = <Encoded>(encoded: Encoded, value: unknown, onLoss: LossListener | undefined): Encoded => {
-      const loss = onLoss && lossInJson(value, part);
-      if (loss !== undefined) onLoss?.(loss);
-      return encoded;
-    };
     return {
       ...general,
-      encode: (value, _headers, onLoss) => reporting(bytesOfText(jsonOf(value)), value, onLoss),
-      // The serde warns of a Map or Set that would become an empty object.
-      pack: (value, onLoss) =>
-        isJson(value) ? binaryOfText(JSON.stringify(value)) : reporting(general.pack(value), value, onLoss),
+      encode: (value) => bytesOfText(jsonOf(value, part)),
+      pack: (value) => (value === undefined ? general.pack(value) : binaryOfText(jsonOf(value, part))),
       decode: (bytes) => (bytes === null ? decode(bytes) : reader.read(bytes)),
     };
   }
@@ -115,8 +110,7 @@ export const plainOutput: Codec = {
     if (typeof value === 'string') return bytesOfText(value);
     if (isBytes(value)) return copyBytes(value);
     if (typeof value === 'bigint') return bytesOfText(String(value));
-    checkWritable(value);
-    return bytesOfText(jsonOf(value));
+    return bytesOfText(jsonOf(value, 'value'));
   },
 };
 
@@ -152,8 +146,8 @@ function unpackValue(packed: string): unknown {
   return first === 0xff ? deserialize(bufferOfBinary(packed)) : JSON.parse(textOfBinary(packed));
 }
 
-function jsonOf(value: unknown): string {
-  const text = JSON.stringify(value) as string | undefined;
+function jsonOf(value: unknown, part: 'key' | 'value'): string {
+  const text = writeJson(value, part);
   if (text === undefined) throw new TypeError(`it is ${shown(value)}, which JSON cannot hold`);
   return text;
 }

@@ -1,6 +1,6 @@
 /**
  * The records of a topic are often small flat objects with the same fields. This reader expects the fields of an earlier record, and then
- * needs half the time of `JSON.parse`. It leaves all else to the general parser: other fields, nesting, spaces, escapes, and invalid JSON.
+ * needs half the time of `JSON.parse`. It leaves all else to the general parser: other fields, nesting, spaces, escapes, integers beyond 2^53, and invalid JSON.
  */
 import { flatBytesMax, flatFieldsMax, flatPauseRecords } from '../limits.ts';
 import { native } from './slab.ts';
@@ -76,11 +76,12 @@ function readFlat(bytes: Uint8Array, fields: readonly Field[]): object | undefin
     } else if (first === minus || isDigit(first)) {
       const digits = first === minus ? start + 1 : start;
       let whole = 0;
-      for (at = digits; isDigit(bytes[at] as number); at += 1) whole = whole * 10 + (bytes[at] as number) - zero;
+      for (at = digits; isDigit(bytes[at] as number); at += 1) whole = whole * 10 + ((bytes[at] as number) - zero);
       if (at === digits || (bytes[digits] === zero && at > digits + 1)) return undefined;
       const isPlain = bytes[at] !== point && first !== minus && at - digits <= exactDigitsMax;
       if (bytes[at] === point && isDigit(bytes[at + 1] as number))
         for (at += 1; isDigit(bytes[at] as number); ) at += 1;
+      if (whole > Number.MAX_SAFE_INTEGER) return undefined;
       value = isPlain ? whole : Number(text.slice(start, at));
     } else {
       value = literalAt(text, start);

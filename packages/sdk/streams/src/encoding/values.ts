@@ -16,11 +16,8 @@ export function isJson(value: unknown, depth = 0): boolean {
   return true;
 }
 
-/**
- * Gets the path and kind of a part that is not kept. With `methods`, the part comes back as a plain object. Otherwise `serdes.json` has
- * written it as null or an empty object, or has left it out.
- */
-export type LossListener = (loss: string, lost?: 'methods') => void;
+/** Gets the path and class of a part that comes back as a plain object. */
+export type LossListener = (loss: string) => void;
 
 /** Throws if a part of the value would not come back from the format of `structuredClone`. */
 export function checkCloneable(
@@ -36,7 +33,7 @@ export function checkCloneable(
   const kind = kindOf(value);
   if (hasSymbolKey(value)) throw refusal(path, 'an object with a symbol as key', storeAdvice);
   const className = kind === 'Object' ? classWithMethodsOf(value) : undefined;
-  if (className !== undefined) onLoss?.(`${path} is an instance of ${className}`, 'methods');
+  if (className !== undefined) onLoss?.(`${path} is an instance of ${className}`);
   if (kind === 'Object' || kind === 'Array') {
     for (const [name, member] of Object.entries(value)) checkCloneable(member, onLoss, pathOf(path, value, name), seen);
     return;
@@ -47,23 +44,6 @@ export function checkCloneable(
   if (types.isNativeError(value)) checkCloneable(value.cause, onLoss, `${path}.cause`, seen);
   if (types.isSet(value) || types.isMap(value))
     for (const [index, member] of [...value].entries()) checkCloneable(member, onLoss, `[...${path}][${index}]`, seen);
-}
-
-/** Throws if JSON would turn a part of an output into null or an empty object. Dates become text, and undefined fields are left out. */
-export function checkWritable(value: unknown): void {
-  const problem = unwritable(value, 0);
-  if (problem !== undefined) throw refusal(`value${problem.path}`, problem.what, topicAdvice);
-}
-
-/** The first part that the JSON of a key or value lacks, as in `value.tags is an instance of Set`. */
-export function lossInJson(data: unknown, part: 'key' | 'value'): string | undefined {
-  try {
-    const problem = unwritable(data, 0);
-    return problem && `${part}${problem.path} is ${problem.what}`;
-  } catch {
-    // The data is too deep for this search, but the caller has its JSON.
-    return undefined;
-  }
 }
 
 export function refusal(path: string, what: string, advice: string): TypeError {
@@ -87,7 +67,6 @@ export function hasSymbolKey(value: object): boolean {
 }
 
 const storeAdvice = 'convert it, or give the store a serde of your own that keeps it';
-const topicAdvice = 'convert it, or give the topic a serde of your own that keeps it';
 const cloned: ReadonlySet<string> = new Set(
   'Date Map Set RegExp Error ArrayBuffer Boolean Number String BigInt'.split(' '),
 );
@@ -99,26 +78,4 @@ function classWithMethodsOf(value: object): string | undefined {
     return undefined;
   if (Reflect.ownKeys(prototype).every((name) => name === 'constructor')) return classWithMethodsOf(prototype);
   return (prototype.constructor as { name?: string } | undefined)?.name || 'a class';
-}
-
-/** It builds a path only for a problem. */
-function unwritable(value: unknown, depth: number): { readonly path: string; readonly what: string } | undefined {
-  if (typeof value === 'string' || typeof value === 'boolean' || value === null || value === undefined)
-    return undefined;
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : { path: '', what: String(value) };
-  if (typeof value !== 'object') return { path: '', what: `a ${typeof value}` };
-  if (depth > jsonDepthMax) throw new TypeError('the value contains itself, which JSON cannot hold');
-  if (Object.getPrototypeOf(value) !== Object.prototype && !Array.isArray(value)) {
-    if (types.isDate(value) && Number.isNaN(value.getTime())) return { path: '', what: 'an invalid Date' };
-    if (!('toJSON' in value) && kindOf(value) !== 'Object')
-      return { path: '', what: `an instance of ${kindOf(value)}` };
-  }
-  if ('toJSON' in value && typeof value.toJSON === 'function') return undefined;
-  for (const name in value) {
-    const member = (value as Record<string, unknown>)[name];
-    const isHandled = typeof member === 'bigint' && 'toJSON' in BigInt.prototype;
-    const problem = isHandled || !Object.hasOwn(value, name) ? undefined : unwritable(member, depth + 1);
-    if (problem !== undefined) return { path: pathOf('', value, name) + problem.path, what: problem.what };
-  }
-  return undefined;
 }

@@ -18,7 +18,7 @@ export interface NoticeCounts {
   ahead: number;
   /** Input records of an operator with state that are not in the partition of their key. */
   misplaced: number;
-  /** Keys and values that lost data in `jsonTopic` or `serdes.json`, such as a `Set` or `NaN`. */
+  /** Always 0, because a key or value that JSON cannot hold fails its record. */
   lossy: number;
   /** Offsets of input topics that were deleted before they were read. */
   missed: number;
@@ -110,9 +110,8 @@ export class Notices {
     });
   }
 
-  /** A store may pack a value at the commit, so it has no `origin`. */
-  lossesIn(target: string, origin = (): string => 'a record'): LossListener {
-    return (loss, lost) => (lost === 'methods' ? this.#instance(target, loss) : this.#lossy(target, loss, origin));
+  lossesIn(target: string): LossListener {
+    return (loss) => this.#instance(target, loss);
   }
 
   /** Once for each target, and not counted: a program that reads only public fields loses nothing. */
@@ -124,13 +123,6 @@ export class Notices {
       reason: `${loss}, and comes back from ${target} as a plain object, without methods and private fields`,
       remedy: 'convert it to plain data',
     });
-  }
-
-  #lossy(target: string, loss: string, origin: () => string): void {
-    this.#note('lossy', target, () => ({
-      reason: `${origin()} has lost a part of its result in ${target}: ${loss}, which JSON cannot hold`,
-      remedy: 'convert that part to text, finite numbers, arrays or plain objects',
-    }));
   }
 
   misplaced({ topic, partition, offset }: PartitionPosition, expected: number): void {

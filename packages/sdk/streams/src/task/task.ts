@@ -270,7 +270,7 @@ export class Task implements TaskContext, Journal {
   writerTo(ref: TopicRef, keys: Codec, values: Codec): ReturnType<TaskContext['writerTo']> {
     const topic = this.#setup.plan.topicOf(ref);
     const writesHeaders = keys.writesHeaders || values.writesHeaders;
-    const onLoss = this.#setup.notices.lossesIn(`topic ${topic}`, this.#origin);
+    const onLoss = this.#setup.notices.lossesIn(`topic ${topic}`);
     const write: ResultWriter = (key, value, timestamp, partition, given = this.headers) => {
       const own = writesHeaders ? [...given] : undefined;
       const keyBytes = key === null ? null : keys.encode(key, own, onLoss);
