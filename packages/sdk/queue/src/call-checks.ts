@@ -57,7 +57,8 @@ export function warnIfNameComesFirst(
   options: AddOptions<unknown, AnyHeaders>,
 ): void {
   if (typeof data !== 'string') return;
-  if ('data' in options)
+  // `add(job.data, job)` passes the same data twice.
+  if ('data' in options && options.data !== data)
     throw new InvalidOptionError('add has no option "data"; the call is add(data, { name }), not add(name, { data })');
   if (options.name === undefined) return;
   warnOnce(logger, 'queue.add.ambiguous', queue, () => ({

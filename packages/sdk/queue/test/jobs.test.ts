@@ -318,6 +318,8 @@ test("BullMQ's forms of add and schedule are refused, and misplaced options get 
   await expect(settle(untyped.add('mail', {}, { delay: 5_000 }))).rejects.toThrow('add(data, { name');
   await expect(settle(untyped.schedule('s', { every: '1h' }, '', { attempts: 1 }))).rejects.toThrow('beside cron');
   await expect(settle(untyped.add('mail', { data: { to: 'ada' } }))).rejects.toThrow('not add(name, { data })');
+  await expect(settle(untyped.add('mail', { data: 'mail' }))).resolves.toBe('0-0');
+  warnings.length = 0;
   expect(() => untyped.work(() => undefined, { limiter: { max: 1 } })).toThrow('use the option rateLimit of the queue');
   expect(() => queueOf({ defaultJobOptions: { attempts: 1 } } as never)).toThrow('no option "defaultJobOptions"');
   void untyped.work(() => undefined, { maxStalledCount: 1, removeOnFail: 5 });
