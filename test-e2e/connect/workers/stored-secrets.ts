@@ -46,10 +46,10 @@ export async function storedSecrets({ grpc }: Place): Promise<void> {
       await untilTask(worker, /RUNNING/);
     });
     // Up to 0.10.0, workers without a key have stored one in the cluster.
-    await keys.set('/connect-keys/sealed', second);
+    await keys.put('/connect-keys/sealed', second);
     for await (const key of keys.list('/connect/'))
       if (textOf(key).includes('"by":"workers"'))
-        await keys.set(key.path, textOf(key).replace('"by":"workers"', '"by":"cluster"'));
+        await keys.put(key.path, textOf(key).replace('"by":"workers"', '"by":"cluster"'));
     await withWorker(undefined, (worker) => untilTask(worker, /RUNNING/));
     // A config that is applied again moves from the cluster's key to that of the workers.
     await withWorker(first, async (worker) => {

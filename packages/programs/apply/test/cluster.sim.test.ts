@@ -275,7 +275,7 @@ quotas: [{ user: u, request_rate: null }]`,
   );
 
   const { topics, queues, schedules, quotas } = await exported();
-  expect(topics).toHaveProperty('a', { partitions: 3, replicationFactor: 1, configs: { 'retention.ms': '90d' } });
+  expect(topics).toHaveProperty('a', { partitions: 3, configs: { 'retention.ms': '90d' } });
   expect(queues).toMatchObject({ q: { configs: { 'share.key.order.enable': false } } });
   expect(schedules).toEqual([{ topic: 'a', name: 's', every: '1h' }]);
   expect(quotas).toEqual([{ user: 'u', request_percentage: 2 }]);
