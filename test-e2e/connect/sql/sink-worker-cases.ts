@@ -2,7 +2,7 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { Admin, type OffsetQuestion } from '@ottla/admin';
 import { type Logger, silentLogger } from '@ottla/base';
-import { checkConnector } from '@ottla/connect-worker';
+import { checkConnector, runConnectors } from '@ottla/connect-worker';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { checkBacklog } from '../../support/connect-memory.ts';
@@ -84,7 +84,7 @@ export const sinkWorkerCases: Cases = {
     });
   },
 
-  'sink: records that were deleted unread are named, also after a restart': async (trial) => {
+  'sink: records that were deleted unread stop it, and are named once accepted': async (trial) => {
     await using sink = new SinkOnCluster(trial, await startCluster());
     await sink.admin.createTopics([{ name: 'items', partitions: 1 }]);
     await sink.write('items', 10, 1);
@@ -94,9 +94,27 @@ export const sinkWorkerCases: Cases = {
     const loss = /lacks up to 15 records of items, partition 0, before offset 25/;
 
     for (let start = 0; start < 2; start++)
-      await sink.run({}, () => sink.untilWarned(loss).then(() => sink.untilWritten(30)));
+      match(await sink.failure(), /would lack up to 15 records of items.*ottla connect rebuild sink items/);
+    await sink.untilWritten(10);
+    for (const config of [{ 'on.missed.records': 'warn' }, {}])
+      await sink.run(config, () => sink.untilWarned(loss).then(() => sink.untilWritten(30)));
 
     match(JSON.stringify(await checkConnector(sink.config, { client: sink.client })), loss);
+  },
+
+  'sink: a new one refuses a topic whose rows were deleted, until the advice is followed': async (trial) => {
+    await using sink = new SinkOnCluster(trial, await startCluster());
+    await sink.admin.createTopics([{ name: 'items', partitions: 1 }]);
+    await sink.write('items', 10, 1);
+    await sink.admin.deleteRecords({ topic: 'items', partition: 0 }, 5);
+
+    for (let start = 0; start < 2; start++) match(await sink.failure(), /new copy may lack rows.*retention.ms=-1/);
+
+    await sink.admin.alterConfigs({ type: 'topic', name: 'items' }, [
+      { operation: 'set', name: 'retention.ms', value: '-1' },
+    ]);
+    await sink.write('items', 10, 1);
+    await sink.run({}, () => sink.untilWritten(20));
   },
 
   'sink: tombstones that were removed unread are named, and the advice mends the table': async (trial) => {
@@ -237,6 +255,12 @@ class SinkOnCluster {
         throw new Error(`${String(cause)} ${this.warnings.join()}`);
       },
     );
+  }
+
+  /** Runs the sink until it fails, and returns the error as text. */
+  failure(): Promise<string> {
+    const options = { client: this.client, logger: silentLogger, signal: AbortSignal.timeout(60_000) };
+    return runConnectors([this.config], options).then(() => 'no failure', String);
   }
 
   async untilWritten(count: number): Promise<void> {

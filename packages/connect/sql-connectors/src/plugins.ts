@@ -26,6 +26,7 @@ const onlyRows = { 'snapshot.mode': 'initial_only', 'skipped.operations': [] } a
 
 const debezium = {
   takesSnapshots: true,
+  publishesTables: true,
   ignored: [
     'max.queue.*',
     'poll.interval.ms',

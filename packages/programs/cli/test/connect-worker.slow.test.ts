@@ -1,4 +1,5 @@
 /** Workers on a node in memory: the REST API, warnings, takeover and fencing. */
+import { Admin } from '@ottla/admin';
 import { RetriableError, type SinkRecord, type SourceContext } from '@ottla/connect';
 import { type ConnectOptions, checkConnector, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
 import { Consumer } from '@ottla/consumer';
@@ -292,3 +293,27 @@ test('a sink that begins at the end of the log commits that start before its fir
     expect(await consumer.committed([{ topic: 'tail', partition: 0 }])).toMatchObject([{ offset: 3 }]);
   });
 }, 60_000);
+
+test.each([
+  ['kept', true, {}, '-1'],
+  ['limited', true, { 'topic.creation.default.retention.ms': '1000000' }, '1000000'],
+  ['events', false, {}, '604800000'],
+])(
+  'the topic of a table does not expire unless the config chooses that: %s',
+  async (topic, publishesTables, config, retentionMs) => {
+    const start = () => ({ poll: async () => ({ records: [{ topic, key: 'a', value: {} }], done: true }) });
+    const options = optionsOf('tables');
+
+    await runConnectors([{ name: topic, 'connector.class': 'rows', ...config }], {
+      ...options,
+      plugins: [{ kind: 'source', name: 'rows', doc: 'Writes a row.', settings: {}, publishesTables, start }],
+      signal: new AbortController().signal,
+    });
+
+    const admin = new Admin(options.client);
+    const [found] = await admin.describeConfigs({ type: 'topic', name: topic }, ['retention.ms']);
+    await admin.close();
+    expect(found?.value).toBe(retentionMs);
+  },
+  60_000,
+);

@@ -88,6 +88,8 @@ export interface SourceConnector<Declared extends Settings = Settings> extends C
   readonly kind: 'source';
   /** Whether its tasks handle `SourceContext.snapshotRequests`. */
   readonly takesSnapshots?: boolean;
+  /** Set it if a record stays current until its row changes. The worker then creates topics whose records do not expire. */
+  readonly publishesTables?: boolean;
   /** Starts a task. If it throws, it must first release anything that it opened. */
   start(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
   /**
@@ -289,6 +291,8 @@ export interface SinkTask {
    * when it moves to another partition.
    */
   readonly needsKeyOrder?: boolean;
+  /** Set it if a missing record leaves a wrong copy. `on.missed.records` then defaults to `fail`. */
+  readonly needsAllRecords?: boolean;
   /** Whether one task must have all partitions of a topic, whatever `tasks.assignment` says. */
   readonly needsWholeTopics?: boolean;
   /** A sentence for the warning about a task that falls behind. Name the setting that lets it write more at once. */

@@ -5,7 +5,7 @@ import { OttlaClientError } from '@ottla/client-core';
  * - `invalidTopology`: the program describes something that cannot run.
  * - `incompatibleTopology`: it does not fit the topics or the state in the cluster.
  * - `recordFailed`: a record could not be processed; `cause` has the error.
- * - `inputMissed`: input was deleted before it was read, and `onMissedInput` is `stop`.
+ * - `inputMissed`: input was deleted before it was read. See `onMissedInput`.
  * - `notHere`: this instance does not have the state now; see `locate`.
  * - `stateInUse`: another instance uses the state directory or the application.
  */

@@ -65,7 +65,7 @@ export interface StreamsOptions<Time extends Duration = number, Size extends Byt
    * in both cases. Default: `process`.
    */
   readonly onAhead?: 'process' | 'fail';
-  /** What happens if input was deleted before it was read, for example by retention. Default: `warn`. */
+  /** What happens if input was deleted before it was read, for example by retention. Default: `stop` if the topology has stores, otherwise `warn`. */
   readonly onMissedInput?: 'warn' | 'stop';
   /** The number of other instances that keep a copy of each store, so that they take over quickly. Default: 0. */
   readonly standbys?: number;
@@ -111,7 +111,12 @@ type Resolved<Options> = {
 };
 type Defaulted = Resolved<Omit<StreamsOptions<Duration, ByteSize>, keyof ClientOptions | OptionalNames>>;
 type OptionalNames =
-  'stateDirectory' | 'address' | 'groupInstanceId' | 'replicationFactor' | 'maxDecompressedBatchBytes';
+  | 'onMissedInput'
+  | 'stateDirectory'
+  | 'address'
+  | 'groupInstanceId'
+  | 'replicationFactor'
+  | 'maxDecompressedBatchBytes';
 
 /** All options with their effective values. */
 export interface StreamsSettings extends Defaulted, Pick<StreamsOptions<Duration, ByteSize>, OptionalNames> {
@@ -147,6 +152,7 @@ export function resolveStreamsOptions(options: StreamsOptions<Duration, ByteSize
     );
   for (const name of ['stateDirectory', 'address', 'groupInstanceId'] as const)
     if (options[name] !== undefined) textArgument(name, options[name]);
+  if (options.onMissedInput !== undefined) wordArgument('onMissedInput', options.onMissedInput, ['warn', 'stop']);
   if (options.replicationFactor !== undefined) integerOption('replicationFactor', options.replicationFactor, 1);
   const transactionTimeoutMs = durationOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 10_000, 2);
   const client = { ...clientOptionsOf(options), openTelemetry: undefined };
@@ -174,7 +180,6 @@ export function resolveStreamsOptions(options: StreamsOptions<Duration, ByteSize
       partitionIdleMs: options.partitionIdleMs ?? 5_000,
       maxAheadMs: options.maxAheadMs ?? 3_600_000,
     }),
-    onMissedInput: wordArgument('onMissedInput', options.onMissedInput ?? 'warn', ['warn', 'stop']),
     standbys: integerOption('standbys', options.standbys ?? 0, 0),
     acceptedTopicIds: [options.acceptedTopicIds ?? []].flat(),
     retired: [options.retired ?? []].flat(),

@@ -244,9 +244,9 @@ test('input that was deleted before it was read stops the application, or is cou
   await sendKeys('missed', 'a a a');
   await settle(Promise.all(admin.deleteRecordsEach([{ topic: 'missed', partition: 0, beforeOffset: 3 }])));
 
-  const strict = instance(countingKeys('missed'), 'missed', { onMissedInput: 'stop' });
+  const strict = instance(countingKeys('missed'), 'missed');
   await expect(settle(strict.run())).rejects.toMatchObject({ code: 'inputMissed' });
-  const lenient = await started(countingKeys('missed'), 'missed');
+  const lenient = await started(countingKeys('missed'), 'missed', { onMissedInput: 'warn' });
 
   expect(countsOf(lenient)).toEqual({ a: 2 });
   expect(lenient.metrics().missed).toBe(2);

@@ -89,3 +89,35 @@ test('a record that is too large for a dead letter is not committed, and its let
   expect(committed).toBe(0);
   expect((await readAll('scans.dead')).map((letter) => letter === `k=${value}`)).toEqual([true]);
 });
+
+test('a new table refuses a topic whose rows have expired, and one that has read them starts', async () => {
+  const tableOf = (): Topology => {
+    const topology = new Topology();
+    topology.table('rows');
+    return topology;
+  };
+  await sendKeys('rows', 'apple');
+  await settle((await started(tableOf(), 'early')).close());
+  await pause(200_000);
+
+  await expect(settle(instance(tableOf(), 'late').start())).rejects.toThrow('its table may lack rows');
+
+  await started(tableOf(), 'early');
+  await set('rows', 'cleanup.policy', 'compact');
+  await started(tableOf(), 'late');
+});
+
+test('an application without stores continues past deleted input', async () => {
+  const copying = (): Topology => {
+    const topology = new Topology();
+    topology.stream('passing').to('passing-out');
+    return topology;
+  };
+  await create(1, 'passing', 'passing-out');
+  await sendKeys('passing', 'a');
+  await settle((await started(copying(), 'passing')).close());
+  await sendKeys('passing', 'b c');
+  await settle(admin.deleteRecords({ topic: 'passing', partition: 0 }, 2));
+
+  expect((await started(copying(), 'passing')).metrics().missed).toBe(1);
+});

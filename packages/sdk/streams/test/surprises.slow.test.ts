@@ -221,7 +221,7 @@ test('input that was deleted before it was read is counted, or stops the applica
   await expect(settle(instance(counting('short'), 'short', { onMissedInput: 'stop' }).run())).rejects.toThrow(
     /3 records of short-0, from offset 1/,
   );
-  const streams = await started(counting('short'), 'short', logged(lines));
+  const streams = await started(counting('short'), 'short', { ...logged(lines), onMissedInput: 'warn' });
 
   expect([countsOf(streams), streams.metrics().missed]).toEqual([{ a: 1, b: 1 }, 3]);
   expect(lines).toEqual([expect.stringMatching(/^streams.records.missed {"count":3/)]);

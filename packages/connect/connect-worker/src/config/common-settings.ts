@@ -105,6 +105,11 @@ const settings = {
     type: 'string',
     doc: "The sink's consumer group. Default: the workers' group name and the connector's name, joined by a dash.",
   },
+  'on.missed.records': {
+    type: 'enum',
+    allowed: ['fail', 'warn'],
+    doc: 'What a sink does if records were deleted before it read them. The default is `fail` for `sql-sink` and `mongodb-sink`, and otherwise `warn`.',
+  },
   'consumer.override.auto.offset.reset': {
     type: 'enum',
     allowed: ['earliest', 'latest', 'none'],
@@ -159,7 +164,7 @@ export const common: Configurable<typeof settings> = {
 
 const prefixes =
   /^((key|value|header)\.converter|transforms|predicates|errors\.(tolerance|log|retry|deadletterqueue)|topic\.creation|(producer|consumer|admin)\.override|transaction\.boundary)(\.|$)/;
-const sinkKeys = /^(topics(\.regex)?$|tasks\.assignment$|consumer\.override\.|offset\.flush\.)/;
+const sinkKeys = /^(topics(\.regex)?$|tasks\.assignment$|on\.missed\.records$|consumer\.override\.|offset\.flush\.)/;
 
 /** Whether the worker reads this key. A source may have its own `topics`. */
 export function isCommonKey(key: string, kind: 'source' | 'sink'): boolean {

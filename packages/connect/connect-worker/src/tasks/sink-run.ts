@@ -18,6 +18,7 @@ import { decodedRecordsPerTurn, rememberedSkipsMax, sinkCallMsMax } from '../lim
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { rejectInDrill } from './drill.ts';
+import { failsOnMissed, missedError, rejectExpiredTopics } from './incomplete-copy.ts';
 import { LagWatch } from './lag-watch.ts';
 import { historyOf, metadataOf, missedWarningOf, readEndOf, withGap } from './missed-records.ts';
 import { checkTombstones, type ReadPartition } from './missed-tombstones.ts';
@@ -124,6 +125,8 @@ class SinkFlow {
   readonly #lagWatch: LagWatch;
   #isOver = false;
   #rewinds = 0;
+  /** Fails the task before it writes the records behind a gap. */
+  #gapError: Error | undefined;
 
   constructor(parts: FlowParts) {
     this.#parts = parts;
@@ -156,6 +159,7 @@ class SinkFlow {
       if (subscription !== undefined) consumer.subscribe(subscription, listener);
       const waitMs = input.mayHaveMore ? 0 : Math.min(intervalMs, 200);
       const polled = topics.isSubscribed ? await consumer.poll(waitMs) : await run.context.sleep(waitMs).then(() => []);
+      if (this.#gapError !== undefined) throw this.#gapError;
       const reached = consumer.assignment().flatMap(({ topic, partition }) => {
         const owned = this.#owned.get(partitionKey({ topic, partition }));
         const offset = consumer.positionNow({ topic, partition });
@@ -184,13 +188,18 @@ class SinkFlow {
 
   /** The consumer has skipped offsets that the log does not have any more. */
   missed(gap: MissedOffsets): void {
-    const { context, spec } = this.#parts.run;
+    const { run, sink } = this.#parts;
     const owned = this.#owned.get(partitionKey(gap));
     if (owned === undefined) return;
-    const before = owned.history.missedCount;
-    owned.history = withGap(owned.history, gap, owned.startOffset, context.clock.wallMs());
+    const history = withGap(owned.history, gap, owned.startOffset, run.context.clock.wallMs());
+    const count = history.missedCount - owned.history.missedCount;
+    if (count > 0 && failsOnMissed(run, sink)) {
+      this.#gapError ??= missedError(run, gap, count);
+      return;
+    }
+    owned.history = history;
     owned.committed = undefined;
-    spec.runtime.metrics.missed.add(owned.history.missedCount - before, { connector: context.connector });
+    run.spec.runtime.metrics.missed.add(count, { connector: run.context.connector });
     this.#showLoss(owned);
   }
 
@@ -241,6 +250,9 @@ class SinkFlow {
     const assigned = new Set(consumer.assignment().map(partitionKey));
     for (const one of starts) if (assigned.has(partitionKey(one))) consumer.seek(one, one.offset);
     const sought = new Map(starts.map((one) => [partitionKey(one), one.offset]));
+    const isLatest = run.spec.pipeline.common['consumer.override.auto.offset.reset'] === 'latest';
+    const unread = partitions.filter((one, index) => committed[index] === undefined && !sought.has(partitionKey(one)));
+    if (!isLatest && sink.needsKeyOrder === true && failsOnMissed(run, sink)) await rejectExpiredTopics(run, unread);
     for (const [index, { topic, partition }] of partitions.entries()) {
       const history = historyOf(committed[index]?.metadata);
       const startOffset = committed[index]?.offset ?? 0;
@@ -258,7 +270,6 @@ class SinkFlow {
       });
       run.spec.events.usesTopic(run.spec.pipeline.scrubber.text(topic));
     }
-    const isLatest = run.spec.pipeline.common['consumer.override.auto.offset.reset'] === 'latest';
     // After a crash before the first flush, the next task would begin at a later end of the log.
     await this.#commit(
       partitions.flatMap(({ topic, partition }, index) => {

@@ -22,6 +22,8 @@ interface TopicParts {
   readonly isFirstStart: boolean;
 }
 
+const cleanupNames = ['cleanup.policy', 'retention.ms', 'retention.bytes'];
+
 export class SourceTopics {
   /** Whether the source can publish its data again. The rows of an outbox are usually deleted by then. */
   readonly mayDrop: boolean;
@@ -119,6 +121,10 @@ export class SourceTopics {
     const bytesMax = spec.pipeline.common['producer.override.max.request.size'];
     const settings = { ...topicSettingsOf(spec.pipeline, topic) };
     if (bytesMax > 1_048_576) settings['max.message.bytes'] ??= String(bytesMax + 1_024);
+    const { plugin } = spec.pipeline;
+    const hasTables = plugin.kind === 'source' && plugin.publishesTables === true && !this.#parts.isOutbox;
+    // Compaction is no default: it rejects the rows of a table that loses its key, and merges tables that are routed to one topic.
+    if (hasTables && cleanupNames.every((name) => settings[name] === undefined)) settings['retention.ms'] = '-1';
     const policy = settings['cleanup.policy'] ?? '';
     if (!hasKey && this.mayDrop && policy.includes('compact') && (await findTopic(admin, topic)) === undefined) {
       settings['cleanup.policy'] = 'delete';

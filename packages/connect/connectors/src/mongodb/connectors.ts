@@ -7,6 +7,7 @@ export const mongodbSource: SourceConnector = defineSource({
   doc: "Copies collections from a MongoDB replica set, then publishes their changes, in Debezium's format. Topics are named `PREFIX.DATABASE.COLLECTION`.",
   classNames: ['io.debezium.connector.mongodb.MongoDbConnector'],
   settings: sourceSettings,
+  publishesTables: true,
   ignored: [
     'max.queue.*',
     'poll.interval.ms',

@@ -35,6 +35,7 @@ export async function startSink(config: SinkConfig, context: SinkContext): Promi
   const database = connection.client.db(config.database, { writeConcern: { w: 'majority' } });
   return {
     needsKeyOrder: true,
+    needsAllRecords: true,
     behindAdvice: 'If the server is far away, raise max.batch.size.',
     batchRecordsMax: config['max.batch.size'] || sinkSettings['max.batch.size'].default,
     put: async (records) => {

@@ -34,6 +34,7 @@ interface Batch {
 export class TableSink implements SinkTask {
   readonly batchRecordsMax: number;
   readonly needsKeyOrder: boolean;
+  readonly needsAllRecords = true;
   readonly behindAdvice = 'If the database is far away, raise batch.size.';
   /** Another task would write rows of the old form after this one has changed the table. */
   readonly needsWholeTopics: boolean;

@@ -66,7 +66,10 @@ export function originalHeadersOf<Header extends { readonly key: string }>(heade
   const originIndex = headers.findLastIndex(({ key }) => originHeaders.includes(key));
   if (originIndex < 0) return [...headers];
   // Only a stream application writes a header before that of the topic.
-  const firstIndex = headers[originIndex]?.key === 'ottla.streams.topic' && headers[originIndex - 1]?.key === 'ottla.streams.error' ? originIndex - 1 : originIndex;
+  const firstIndex =
+    headers[originIndex]?.key === 'ottla.streams.topic' && headers[originIndex - 1]?.key === 'ottla.streams.error'
+      ? originIndex - 1
+      : originIndex;
   return headers.filter(({ key }, index) => index < firstIndex || !failurePrefixes.some((one) => key.startsWith(one)));
 }
 

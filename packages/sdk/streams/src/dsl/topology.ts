@@ -47,6 +47,7 @@ export class Topology {
     const given = optionsOf('table', options, ['timestamp', 'name', 'ttlMs']);
     const name = checkedName('a table', given['name'] ?? topicOf(topic).name);
     const storing = { name, value: undefined, ttlMs: optionalNumber(given, 'ttlMs', 1) };
+    if (storing.ttlMs === undefined) this.#graph.tableTopics.add(topicOf(topic).name);
     return storedTableOf(latest(this.#source(topic, given), storing));
   }
 

@@ -146,6 +146,8 @@ export class Graph {
   /** Parents come before their children. */
   readonly nodes: Node[] = [];
   readonly sources: Source[] = [];
+  /** The topics of `table()`, except those whose rows expire anyway. */
+  readonly tableTopics: Set<string> = new Set();
   readonly stores: Map<string, StoreSpec> = new Map();
   /** Options that have nothing to act on. A topology has no logger, so the application that runs it logs them. */
   readonly ignoredOptions: { readonly option: string; readonly advice: string }[] = [];

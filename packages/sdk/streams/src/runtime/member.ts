@@ -351,12 +351,13 @@ function isFull(tasks: readonly Task[]): boolean {
 }
 
 function reportMissed(
-  { settings, setup }: InstanceParts,
+  { plan, settings, setup }: InstanceParts,
   { topic, partition, offset, continuesAt }: MissedOffsets,
 ): void {
   const count = continuesAt - offset;
   const reason = `${counted(count, 'record')} of ${topic}-${partition}, from offset ${offset} on, had been deleted before the application read them`;
-  if (settings.onMissedInput === 'stop')
+  // A store would stay wrong for ever.
+  if ((settings.onMissedInput ?? (plan.changelogs().length > 0 ? 'stop' : 'warn')) === 'stop')
     throw new StreamsError('inputMissed', `${reason}; to go on without them, start it once with onMissedInput: 'warn'`);
   setup.notices.missed(`${topic}-${partition}`, reason, count);
 }

@@ -9,7 +9,6 @@ import type { StreamsSettings } from '../options.ts';
 import { TimePlan } from '../time/time-plan.ts';
 import { checkChangedTopics } from './changed-topics.ts';
 import { countCommitted } from './committed-records.ts';
-import { keepRows } from './global-retention.ts';
 import {
   type Manifest,
   manifestOf,
@@ -21,6 +20,7 @@ import {
   writeManifest,
 } from './manifest.ts';
 import { type InstanceParts, isPassing } from './parts.ts';
+import { checkRows, keepRows } from './table-retention.ts';
 
 /** The topics of an application, as they were when it joined its group. */
 export interface Layout {
@@ -62,6 +62,10 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   if (plan.stages.length === 0)
     return { taskCounts, topics, times, lifeIds: lifeIdsOf(await describe(admin, read), read) };
   const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : noManifest;
+  // Version 0.5.0 has stored no ids, although its tables have their rows.
+  const hasIds = Object.keys(stored.topicIds).length > 0 || Object.keys(stored.topics).length === 0;
+  for (const name of hasIds && settings.onMissedInput !== 'warn' ? plan.graph.tableTopics : [])
+    if (!(name in stored.topicIds)) await checkRows(admin, name, topics.get(name)?.partitions ?? 0);
   const manifest = isFirst ? await adopt(parts, stored, { topics, times }) : stored.topics;
   const wanted = internalTopics(plan, taskCounts, settings);
   // Another instance may have created topics and stored its manifest since the first list.

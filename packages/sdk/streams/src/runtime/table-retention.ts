@@ -1,6 +1,6 @@
 /**
- * Keeps the rows of a global table. Each start reads the table from its topic, and a topic that a producer has created deletes its records
- * after seven days. A row that nobody has changed since would be missing.
+ * Keeps the rows of a table that is read from its topic: a global table at each start, and any other at its first. A topic that a producer
+ * has created deletes its records after seven days. A row that nobody has changed since would be missing.
  */
 import type { Admin, ConfigDescription } from '@ottla/admin';
 import { isClusterError, StreamsError } from '../errors.ts';
@@ -10,20 +10,9 @@ const retentionNames = ['retention.ms', 'retention.bytes'];
 
 /** Turns off a retention that nobody has chosen for the topic. Throws if that is not allowed, or if rows may be gone already. */
 export async function keepRows({ admin, platform }: InstanceParts, topic: string, partitions: number): Promise<void> {
+  if (!(await checkRows(admin, topic, partitions))) return;
   const resource = { type: 'topic', name: topic } as const;
-  const configs = await admin.describeConfigs(resource).catch((thrown: unknown) => {
-    if (!isClusterError(thrown) || thrown.kafkaError !== 'TOPIC_AUTHORIZATION_FAILED') throw thrown;
-  });
-  if (configs !== undefined && !hasDefaultRetention(configs)) return;
-  const compact = `run "ottla config set topic ${topic} cleanup.policy=compact"`;
-  if (await hasDeletedRecords(admin, topic, partitions))
-    throw new StreamsError(
-      'incompatibleTopology',
-      configs === undefined
-        ? `records of topic ${topic} were deleted, so its table may lack rows; grant the describeConfigs permission on it, to show that it is compacted or has a retention of its own`
-        : `topic ${topic} is not compacted, and its oldest records were deleted, so its table may lack rows; ${compact}, and write those rows again`,
-    );
-  if (configs === undefined) return;
+  const compact = compactAdvice(topic);
   const changes = retentionNames.map((name) => ({ name, operation: 'set', value: '-1' }) as const);
   await admin.alterConfigs(resource, changes).catch((cause: unknown) => {
     if (!isClusterError(cause) || isPassing(cause)) throw cause;
@@ -35,6 +24,26 @@ export async function keepRows({ admin, platform }: InstanceParts, topic: string
     reason: 'a table is read from this topic, so it now keeps all its records',
     remedy: `to keep only the latest record of each key, ${compact}`,
   });
+}
+
+/** Throws if rows may be gone already. Returns whether the topic is known to have a retention that nobody has chosen. */
+export async function checkRows(admin: Admin, topic: string, partitions: number): Promise<boolean> {
+  const configs = await admin.describeConfigs({ type: 'topic', name: topic }).catch((thrown: unknown) => {
+    if (!isClusterError(thrown) || thrown.kafkaError !== 'TOPIC_AUTHORIZATION_FAILED') throw thrown;
+  });
+  if (configs !== undefined && !hasDefaultRetention(configs)) return false;
+  if (await hasDeletedRecords(admin, topic, partitions))
+    throw new StreamsError(
+      'incompatibleTopology',
+      configs === undefined
+        ? `records of topic ${topic} were deleted, so its table may lack rows; grant the describeConfigs permission on it, to show that it is compacted or has a retention of its own`
+        : `topic ${topic} is not compacted, and its oldest records were deleted, so its table may lack rows; ${compactAdvice(topic)}, and write those rows again`,
+    );
+  return configs !== undefined;
+}
+
+function compactAdvice(topic: string): string {
+  return `run "ottla config set topic ${topic} cleanup.policy=compact"`;
 }
 
 function hasDefaultRetention(configs: readonly ConfigDescription[]): boolean {
