@@ -180,8 +180,8 @@ const furtherParts = [
   simulation('deletion', '1-16'),
   // FAULT-902, FAULT-903, and two for FAULT-904.
   simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066]),
-  // FAULT-901.
-  simulation('mirror', '1-40', [31000273]),
+  // FAULT-901 and FAULT-905.
+  simulation('mirror', '1-40', [31000273, 1022926709]),
   simulation('standby', '1-10'),
   part('model', 'npm run -s model', { uses: background }),
   ...nodeLines.map(wholeOnNode),

@@ -1,5 +1,5 @@
 /** Brings checkpoints, stops and the steps of promotions from the leaders of partitions into the metadata. Whatever fails is repeated by the next call. */
-import { messageOf, succeeded } from '@ottla/base';
+import { messageOf, type Offset, succeeded } from '@ottla/base';
 import type { MirrorCheckpointReport, MirrorEndReport } from '@ottla/metadata-core';
 import { reportsPerCommandMax } from '../limits.ts';
 import { appendAbort } from './mirror-log.ts';
@@ -46,6 +46,10 @@ function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | 
     sourceEndOffset: copier.lag.sourceEndOffset,
     producers: log.producers.describe(),
     hadProducers: !log.producers.isBlank,
+    mayLackBatches:
+      partition.state.replicas.length > 1 &&
+      leaderEpoch > 0 &&
+      log.epochOfOffset((log.endOffset - 1) as Offset) !== leaderEpoch,
   });
   if (step.kind === 'report') return { topicId, partition: index, leaderEpoch, end: step.end };
   try {

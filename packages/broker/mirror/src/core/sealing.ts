@@ -19,6 +19,11 @@ export interface SealingFacts {
   readonly producers: readonly ProducerDescription[];
   /** False if no batch can have had a producer id. Expired states count, because a new replica reads them from the batches again. */
   readonly hadProducers: boolean;
+  /**
+   * Whether another replica may have copied batches that this leader lacks. Say this leader was elected with an empty log, and a replica
+   * with 63 uncommitted batches leads next. Their producers would survive a seal without a marker. A committed marker rules that replica out.
+   */
+  readonly mayLackBatches: boolean;
 }
 
 /** The producer of an abort marker. */
@@ -40,10 +45,11 @@ export function decideSealing(facts: SealingFacts): SealingStep {
     hadProducers || open.length === 0,
     'a partition that is sealed without markers has no open transaction (INV-MIRROR-2)',
   );
+  const needsMarkers = hadProducers || facts.mayLackBatches;
   if (stored === undefined)
     return {
       kind: 'report',
-      end: { endOffset, sourceEndOffset, abortedTransactions: open.length, isSealed: !hadProducers },
+      end: { endOffset, sourceEndOffset, abortedTransactions: open.length, isSealed: !needsMarkers },
     };
   const hasReset = producers.length === 0 && endOffset > stored.endOffset + stored.abortedTransactions;
   return hasReset

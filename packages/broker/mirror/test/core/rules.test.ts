@@ -124,7 +124,7 @@ test('a copy that may miss tombstones stops at a gap, and not before', () => {
 
 test('M1: the next leader adds a missing reset, also if all producers have expired', () => {
   const stored = { endOffset: 10, sourceEndOffset: 10, abortedTransactions: 1, isSealed: false };
-  const facts = { stored, sourceEndOffset: -1, producers: [], hadProducers: true };
+  const facts = { stored, sourceEndOffset: -1, producers: [], hadProducers: true, mayLackBatches: false };
 
   expect(decideSealing({ ...facts, endOffset: 11, highWatermark: 11 })).toEqual({
     kind: 'abort',
@@ -134,6 +134,20 @@ test('M1: the next leader adds a missing reset, also if all producers have expir
   expect(decideSealing({ ...facts, endOffset: 12, highWatermark: 12 })).toEqual({
     kind: 'report',
     end: { ...stored, isSealed: true },
+  });
+});
+
+test('FAULT-905 a leader without producers seals with a marker if another replica may have more batches', () => {
+  const empty = { endOffset: 0, highWatermark: 0, sourceEndOffset: -1, producers: [], hadProducers: false };
+  const end = { endOffset: 0, sourceEndOffset: -1, abortedTransactions: 0, isSealed: false };
+
+  expect(decideSealing({ ...empty, stored: undefined, mayLackBatches: false })).toMatchObject({
+    end: { isSealed: true },
+  });
+  expect(decideSealing({ ...empty, stored: undefined, mayLackBatches: true })).toEqual({ kind: 'report', end });
+  expect(decideSealing({ ...empty, stored: end, mayLackBatches: true })).toEqual({
+    kind: 'abort',
+    producers: [producerReset],
   });
 });
 
