@@ -30,8 +30,7 @@ const topic = 'big';
 
 test('a large log is read by time, truncated and reopened, in bounded memory', async ({ need, startNode }) => {
   need(findSpace(2.2 * scale));
-  // The records have old timestamps, and retention must delete them soon after they were written.
-  const node = await startNode({ flags: ['--set', 'log.retention.check.interval.ms=1000'] });
+  const node = await startNode();
 
   await new BigLog(node, scale * gibibyte).run();
 });
@@ -56,7 +55,6 @@ class BigLog {
     await this.checkReadsByTime();
     await this.restartAfterKill();
     await this.checkDeleteRecords();
-    await this.checkRetention('retention.ms', String(Date.now() - this.timeOf(this.at(0.5))), this.at(0.48));
     await this.checkRetention('retention.bytes', String(Math.floor(this.bytes * 0.2)), this.at(0.78));
     const start = await this.logStart();
     await this.restartAfterKill();

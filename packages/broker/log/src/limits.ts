@@ -410,3 +410,6 @@ export const DECIDED_KEYS_MAX = 256;
  * timestamp. Additional ones are only counted.
  */
 export const FLAWED_BATCHES_MAX = 100;
+
+/** A log whose last batches are this old gets a checkpoint, however few they are. So a crash extends their retention by at most this and the outage. */
+export const UNSAVED_ARRIVAL_MS_MAX = 3_600_000;

@@ -32,8 +32,8 @@ export interface LogSettings {
   /** `retention.ms`; -1: no limit. */
   readonly retentionMs: number;
   /**
-   * `log.retention.check.interval.ms`: a segment is not deleted for its age within this time after its last append, or
-   * within `retention.ms` if that is shorter.
+   * `log.retention.check.interval.ms`: a file whose records the bucket has is not deleted for its age within this time after its last
+   * append, or within `local.retention.ms` if that is shorter.
    */
   readonly retentionCheckIntervalMs: number;
   /** `retention.bytes`; -1: no limit. */

@@ -75,6 +75,23 @@ describe('retention', () => {
     expect([startBefore, log.startOffset]).toEqual([0, 6]);
   });
 
+  it('deletes the records of a quiet log although its node is killed each day', async () => {
+    let { rig, manager, log } = await withSegments({ retentionMs: 48 * hourMs });
+    for (let day = 0; day < 3; day += 1) {
+      await rig.time.advance(2 * hourMs);
+      await rig.run(manager.upkeep());
+      const nextStartMs = rig.nowMs + 22 * hourMs;
+      rig = rig.after(rig.disk.killProcess());
+      rig.time.jumpWall(nextStartMs - rig.nowMs);
+      ({ manager, log } = await rig.withManager());
+    }
+    log.noteHighWatermark(6 as Offset);
+
+    await rig.run(manager.upkeep());
+
+    expect(log.startOffset).toBe(6);
+  });
+
   it('deletes old records that were appended while the clock was far ahead', async () => {
     const { rig, manager, log } = await withSegments({ retentionMs: hourMs }, 1000);
     log.noteHighWatermark(6 as Offset);

@@ -140,7 +140,7 @@ test('the one command that doctor names replicates all older topics, and no chos
   await expect.poll(() => copiesOf(admin), patiently).toEqual({ a: [3, '2'], b: [3, '1'], scratch: [1, undefined] });
 }, 240_000);
 
-test("three chosen replicas need two copies of each write, except through Kafka's API", async () => {
+test("three chosen replicas need two copies of each write, also through Kafka's API", async () => {
   await using cluster = await startCluster({ metadataNodes: 1, brokers: 3 });
   const bootstrapServers = cluster.nodes[0]?.grpcBootstrap ?? '';
   await using admin = new Admin({ bootstrapServers });
@@ -165,5 +165,5 @@ test("three chosen replicas need two copies of each write, except through Kafka'
   expect(created).toMatchObject({ code: 0, err: '' });
   await expect
     .poll(() => copiesOf(admin), patiently)
-    .toEqual({ three: [3, '2'], two: [2, undefined], kafka: [3, undefined] });
+    .toEqual({ three: [3, '2'], two: [2, undefined], kafka: [3, '2'] });
 }, 120_000);

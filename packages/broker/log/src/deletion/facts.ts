@@ -34,7 +34,7 @@ export interface StoredSegment {
   readonly sizeBytes: number;
   /** -1 if no record has a timestamp. */
   readonly maxTimestampMs: number;
-  /** In the bucket: the time of the upload. */
+  /** A time by which its records had arrived in the partition. */
   readonly lastAppendMs: number;
 }
 

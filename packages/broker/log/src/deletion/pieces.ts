@@ -6,7 +6,7 @@ import type { LocalSegment } from './facts.ts';
 
 /** The segment as if it had been rolled at entries of its index. It stays whole if the index is not loaded. */
 export function piecesOf(segment: Segment): LocalSegment[] {
-  const { index, lastAppendMs, hasRecordTimes } = segment;
+  const { index, firstAppendMs, lastAppendMs, hasRecordTimes } = segment;
   if (index === undefined) return [segment];
   const pieces: LocalSegment[] = [];
   let position = 0;
@@ -17,7 +17,8 @@ export function piecesOf(segment: Segment): LocalSegment[] {
       endOffset,
       sizeBytes: endPosition - position,
       maxTimestampMs,
-      lastAppendMs,
+      // Records with current timestamps arrived at about that time. Imported ones stay as long as the whole segment.
+      lastAppendMs: maxTimestampMs >= firstAppendMs ? Math.min(maxTimestampMs, lastAppendMs) : lastAppendMs,
       hasRecordTimes,
     });
     position = endPosition;

@@ -8,6 +8,7 @@ import {
   CHECKPOINT_INTERVAL_MS,
   ENDED_PRODUCER_MS_MIN,
   SYNC_INTERVAL_OS_MS,
+  UNSAVED_ARRIVAL_MS_MAX,
 } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { removeDue } from '../writing/deletion.ts';
@@ -113,7 +114,23 @@ export class LogUpkeep {
     )
       return true;
     if (ageMs < CHECKPOINT_INTERVAL_MS) return false;
-    return this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN || this.#hasOldUnsavedTransaction;
+    return (
+      this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN ||
+      this.#hasOldUnsavedTransaction ||
+      this.#hasOldUnsavedArrival
+    );
+  }
+
+  /**
+   * Recovery takes its own time for the arrival of the batches after the checkpoint. Without a checkpoint, a quiet log on a node that is
+   * killed each week would never expire.
+   */
+  get #hasOldUnsavedArrival(): boolean {
+    const { checkpoint, offsets, segments, settings, shared } = this.#core;
+    if (settings.retentionMs < 0 || checkpoint.offset >= offsets.end) return false;
+    const { lastAppendMs, maxTimestampMs } = segments.active;
+    // After a recovery, only the timestamps show that the batches are old.
+    return shared.ports.clock.wallMs() - Math.min(lastAppendMs, maxTimestampMs) >= UNSAVED_ARRIVAL_MS_MAX;
   }
 
   /** Only a checkpoint keeps the age of an open transaction through a crash, because batches have the times of clients. */

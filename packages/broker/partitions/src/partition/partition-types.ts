@@ -29,7 +29,7 @@ export interface ReadWaiter {
 
 /** The circumstances of an append. The options of the log have its pooled memory, and its timestamps if they were read. */
 export interface Write
-  extends Partial<Pick<AppendOptions, 'bufferRef' | 'recordTimes' | 'keepsSequence' | 'gatherBytes'>> {
+  extends Partial<Pick<AppendOptions, 'bufferRef' | 'recordTimes' | 'keepsSequence' | 'gatherBytes' | 'arrivedMs'>> {
   /** Default: `client`. */
   readonly writer?: Writer;
   /** Default: `none`. */

@@ -268,7 +268,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
 
   /** The only way for a leader to write: admits the batches, appends them, and informs the replication rules. */
   append(batches: Uint8Array, nowMs: number, write: Write = {}): WriteOutcome {
-    const { writer = 'client', bufferRef, recordTimes, keepsSequence } = write;
+    const { writer = 'client', bufferRef, recordTimes, keepsSequence, arrivedMs } = write;
     const refusal = this.refusalOf(writer, write.acks);
     if (refusal !== undefined) {
       if (writer === 'client') this.noteRefused(batches);
@@ -278,7 +278,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     const { leaderEpoch, replicas } = this.#state;
     const { origin } = writerRules[writer];
     const gatherBytes = replicas.length > 1 ? write.gatherBytes : 0;
-    const options = { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence, gatherBytes };
+    const options = { leaderEpoch, origin, nowMs, arrivedMs, bufferRef, recordTimes, keepsSequence, gatherBytes };
     const outcome = this.log.append(batches, options);
     // That origin makes the log forget that it leads.
     if (origin === 'replica') this.log.startEpoch(leaderEpoch);

@@ -250,9 +250,8 @@ export class ReplicaFeed {
     subscription.written();
   }
 
-  /** Only a follower that catches up gets records that are already committed. */
-  #arrivedMs({ partition, nextOffset }: FeedSubscription, endOffset: Offset): number {
-    if (nextOffset >= partition.highWatermark || !this.#context.sendsArrivalTimes()) return 0;
+  #arrivedMs({ partition }: FeedSubscription, endOffset: Offset): number {
+    if (!this.#context.sendsArrivalTimes()) return 0;
     return Math.max(0, partition.log.arrivedByMs((endOffset - 1) as Offset));
   }
 

@@ -4,7 +4,9 @@ import { batchOf, startTestNode, storedBatches } from '@ottla/broker/testing';
 import { expect, test } from 'vitest';
 
 test('a record stamped eight days ago stays for retention.ms after its arrival, also across a restart', async () => {
-  const node = await startTestNode({ settings: { 'log.retention.check.interval.ms': '1s', 'log.retention.ms': '20s' } });
+  const node = await startTestNode({
+    settings: { 'log.retention.check.interval.ms': '1s', 'log.retention.ms': '20s' },
+  });
   await node.createTopic('t');
   const timestampMs = node.time.clock.wallMs() - 8 * 86_400_000;
   await node.settle((await node.connect()).produce('t', batchOf({ values: ['old'], timestampMs })));

@@ -7,8 +7,8 @@ import { trustedTimeAheadMsMax } from '../limits.ts';
  * Whether the timestamps and the record count in the header are plausible. If they are not, the broker reads the records, so a wrong
  * timestamp in the header never gets a batch rejected.
  *
- * Old versions of sarama leave the maximum at -1. A maximum in seconds would make retention delete the
- * batch at once, and one in microseconds would keep it for ever.
+ * Old versions of sarama leave the maximum at -1. A maximum in seconds would hide the batch from a search by time, and
+ * one in microseconds would keep it for ever.
  */
 export function hasPlausibleHeader(batch: Uint8Array, settings: LogSettings, nowMs: number): boolean {
   // A queue would try to deliver each of two billion records that 100 bytes claim to have.

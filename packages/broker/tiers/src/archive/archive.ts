@@ -264,6 +264,11 @@ export function ageOf({ maxTimestampMs, uploadedAtMs }: SegmentEntry, nowMs: num
   return maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : uploadedAtMs;
 }
 
+/** The time from which retention counts besides the timestamps. A late upload, as of a topic that is tiered after a year, must not extend it. */
+export function arrivalOf(segment: SegmentEntry): number {
+  return segment.arrivedMs ?? ageOf(segment, segment.uploadedAtMs);
+}
+
 function pageEntry(name: string, segments: readonly SegmentEntry[]): PageEntry {
   const [first, last] = [segments[0], segments.at(-1)];
   assert(first !== undefined && last !== undefined, 'a page has segments');

@@ -3,7 +3,7 @@ import type { Clock, LeaderEpoch, Offset } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { batchEndOffset, forEachBatch } from '@ottla/record-batch';
 import { copiedChunksMax } from '../limits.ts';
-import type { Archive } from './archive.ts';
+import { type Archive, arrivalOf } from './archive.ts';
 
 export interface Download {
   /** The beginning or the end of a segment. */
@@ -31,7 +31,7 @@ export async function continueDownload(
   download: Omit<Download, 'startOffset'>,
 ): Promise<void> {
   const { endOffset, clock } = download;
-  for await (const chunk of chunksOf(archive, { ...download, startOffset: log.endOffset })) {
+  for await (const { chunk, arrivedMs } of chunksOf(archive, { ...download, startOffset: log.endOffset })) {
     let from = 0;
     let to = 0;
     forEachBatch(chunk, (at, size) => {
@@ -40,7 +40,8 @@ export async function continueDownload(
     });
     if (to <= from) continue;
     const batches = chunk.subarray(from, to);
-    const outcome = log.append(batches, { origin: 'replica', leaderEpoch: -1 as LeaderEpoch, nowMs: clock.wallMs() });
+    const nowMs = clock.wallMs();
+    const outcome = log.append(batches, { origin: 'replica', leaderEpoch: -1 as LeaderEpoch, nowMs, arrivedMs });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
     download.copied?.(batches);
     if (log.describe().pendingBytes >= aheadOf(download) * batches.length) await log.sync();
@@ -51,15 +52,24 @@ export async function continueDownload(
   log.noteHighWatermark(endOffset as Offset);
 }
 
+interface Downloaded {
+  readonly chunk: Uint8Array;
+  readonly arrivedMs?: number;
+}
+
 /** The chunks of the range in order, downloaded ahead. Each error is thrown when its turn comes. */
-async function* chunksOf(archive: Archive, download: Download): AsyncGenerator<Uint8Array> {
+async function* chunksOf(archive: Archive, download: Download): AsyncGenerator<Downloaded> {
   const { startOffset, endOffset } = download;
   const entries = archive.chunks(startOffset);
-  const ahead: Promise<Uint8Array>[] = [];
+  const ahead: Promise<Downloaded>[] = [];
   for (let isListed = startOffset >= endOffset; ; ) {
     while (!isListed && ahead.length < aheadOf(download)) {
       const entry = entries.next();
-      const batches = entry.then((next) => (next.done === true ? new Uint8Array(0) : archive.batches(...next.value)));
+      const batches = entry.then(async (next) =>
+        next.done === true
+          ? { chunk: new Uint8Array(0) }
+          : { chunk: await archive.batches(...next.value), arrivedMs: arrivalOf(next.value[0]) },
+      );
       batches.catch(() => undefined);
       ahead.push(batches);
       isListed = await entry.then(

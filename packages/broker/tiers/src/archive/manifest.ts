@@ -26,6 +26,8 @@ export interface SegmentEntry extends PageEntry {
   readonly indexBytes: number;
   readonly producerBytes: number;
   readonly uploadedAtMs: number;
+  /** A time by which its records had arrived in the partition. Missing below feature level 16. */
+  readonly arrivedMs?: number | undefined;
 }
 
 export function indexRangeOf({ batchBytes, keyBytes = 0, indexBytes }: SegmentEntry): ObjectRange {

@@ -27,6 +27,8 @@ export interface Upload extends Pick<Platform, 'clock' | 'timers' | 'crc32c' | '
   /** Whether the last segment may be small. */
   readonly flushes: boolean;
   readonly segmentBytes: number;
+  /** Whether the feature level has `SegmentEntry.arrivedMs`. */
+  readonly storesArrivals: boolean;
   readonly memory: Budget;
   readonly newName: () => string;
   /** So far, compaction has removed records only because of newer ones below this offset. */
@@ -142,6 +144,7 @@ class SegmentReader {
     const [index, states] = [bucket.encode({ chunks, aborted: found.aborted }), bucket.encode(producers)];
     const entry = {
       ...{ name: newName(), startOffset, endOffset, uploadedAtMs },
+      arrivedMs: this.#upload.storesArrivals ? log.arrivedByMs((endOffset - 1) as Offset) : undefined,
       maxTimestampMs: Math.max(...chunks.map((chunk) => chunk.maxTimestampMs)),
       abortedOffset: found.aborted.reduce((lowest, one) => Math.min(lowest, one.startOffset), endOffset),
       openOffset: this.scan.producers.firstOpenTransaction ?? endOffset,

@@ -161,6 +161,7 @@ export class Archiver {
         endOffset: uploadEndOf(partition),
         flushes: isRewrite || flushes(facts),
         segmentBytes,
+        storesArrivals: hasCapability(context.metadata.image(), 'arrivalTimes'),
         newName,
         completeOffset: () => this.#completeOffset(),
       };

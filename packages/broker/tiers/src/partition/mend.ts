@@ -72,6 +72,7 @@ async function replace(
     endOffset,
     flushes: true,
     segmentBytes,
+    storesArrivals: lost.arrivedMs !== undefined,
     newName,
     completeOffset: () => log.endOffset,
     memory: context.uploadMemory,

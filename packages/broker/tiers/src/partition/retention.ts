@@ -1,6 +1,7 @@
 /** Reads the facts about the bucket that `decideStarts` of the log needs. It decides nothing. */
 import { expiryMs } from '@ottla/base';
 import type { ManifestFacts, StoredSegment } from '@ottla/log';
+import { arrivalOf } from '../archive/archive.ts';
 import { segmentsPerPage } from '../limits.ts';
 import type { PartitionArchive } from './partition-archive.ts';
 
@@ -11,8 +12,9 @@ export async function oldestSegments(of: PartitionArchive): Promise<ManifestFact
     return undefined;
   const archive = await (await of.open()).from(startOffset);
   const segments: StoredSegment[] = [];
-  for await (const { endOffset, batchBytes, maxTimestampMs, uploadedAtMs } of archive.segments(startOffset)) {
-    segments.push({ endOffset, sizeBytes: batchBytes, maxTimestampMs, lastAppendMs: uploadedAtMs });
+  for await (const segment of archive.segments(startOffset)) {
+    const { endOffset, batchBytes, maxTimestampMs } = segment;
+    segments.push({ endOffset, sizeBytes: batchBytes, maxTimestampMs, lastAppendMs: arrivalOf(segment) });
     if (segments.length === segmentsPerPage) break;
   }
   return { segments, sizeBytes: archive.manifest.bytes, endOffset: archive.manifest.endOffset };

@@ -1,5 +1,6 @@
 import { backgroundStep, type LeaderEpoch, messageOf, type Offset } from '@ottla/base';
 import type { EndingMarker } from '@ottla/coordinators';
+import { largestTimestamp } from '@ottla/log';
 import { archiveOf, noRestoreCounts, type RestoreCounts } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import {
@@ -30,6 +31,8 @@ export class PartitionFiller {
   readonly #leaderEpoch: LeaderEpoch;
   /** Equals the end of the log, unless a full disk has rolled appends back. An append would leave a gap then. */
   #endOffset: number;
+  /** Restored records expire by their timestamps, once the operator resumes the retention. The restore is not their arrival. */
+  #arrivedMs: number | undefined;
 
   constructor(context: StorageContext, partition: Partition) {
     this.#context = context;
@@ -47,6 +50,8 @@ export class PartitionFiller {
       await this.#waitFor('the uploads of the new topic', () => !this.#isAheadOfUploads);
       for (const piece of piecesOf(await this.#withoutDeleted(batches, startOffset), stepBytes)) {
         await backgroundStep(this.#context);
+        const timestampMs = largestTimestamp(piece, 0);
+        this.#arrivedMs = timestampMs < 0 ? undefined : Math.min(timestampMs, this.#context.clock.wallMs());
         this.#append(piece);
       }
       progressed(this.#endOffset - startOffset);
@@ -121,7 +126,7 @@ export class PartitionFiller {
     const { clock, crc32c } = this.#context;
     this.#mustBeCurrent();
     const restored = restoredBatches(batches, this.#leaderEpoch, crc32c);
-    const outcome = this.#partition.append(restored, clock.wallMs(), { writer: 'restore' });
+    const outcome = this.#partition.append(restored, clock.wallMs(), { writer: 'restore', arrivedMs: this.#arrivedMs });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
     this.#endOffset = outcome.endOffset;
   }

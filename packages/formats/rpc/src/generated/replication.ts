@@ -506,8 +506,8 @@ export interface ReplicaBatches {
    */
   readonly startOffset: number;
   /**
-   * For a follower that catches up: the time by which these batches had arrived at the leader. Retention counts from then, so a new
-   * replica does not keep old records for another full period. 0: they are new.
+   * The time by which these batches had arrived in the partition. Retention counts from then, so a new replica does not keep old
+   * records for another full period. 0: unknown.
    */
   readonly arrivedMs: number;
 }

@@ -31,12 +31,10 @@ test.each([
 
 test('nodes that all start 30 days later wait before they delete, also after a further restart', async () => {
   const world = await startScripted(1, { settings });
-  const topicId = await world.createTopic('t');
+  // The records that a crash recovers count from the next start, so their retention must end within the wait.
+  const topicId = await world.createTopic('t', { configs: { 'retention.ms': '5000' } });
   await world.produce('t', values);
   await world.control.pass(2000);
-  // A clean stop stores when the records arrived. Those that a crash recovers count from the next start.
-  for (const id of [1, 2, 3]) await world.settle(world.machine(id).stop());
-  await world.start(1, 2, 3);
 
   for (const jumpMs of [monthMs, 0]) {
     for (const id of [1, 2, 3]) world.machine(id).kill();
