@@ -40,7 +40,8 @@ export async function consumeAsMember(
     ...clientOptionsOf(flags),
     ...deserializers,
     groupId: group,
-    autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
+    // A start at the end would be committed, and the group's application would then skip all stored records.
+    autoOffsetReset: flags.offset === 'latest' ? 'latest' : 'earliest',
     isolationLevel: flags.isolationLevel,
     maxPollRecords: pollRecordsMax,
     requestTimeoutMs,

@@ -42,7 +42,7 @@ export function addConsumeCommand(program: Command): void {
     )
     .option(
       '--from-beginning',
-      'start at the first record; with --group, this applies only to partitions without a committed offset',
+      'start at the first record; a --group does so anyway in partitions without a committed offset',
     )
     .option(
       '--offset <number>',

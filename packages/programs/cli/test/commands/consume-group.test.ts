@@ -41,8 +41,7 @@ async function stateOf(group: string): Promise<readonly [number, number | undefi
 
 test('the next run continues behind the last printed record', async () => {
   await create('orders', ['a', 'b', 'c', 'd']);
-  const consume = async (...args: readonly string[]) =>
-    (await ottla('consume', 'orders', '--group', 'g', '--from-beginning', ...args)).out;
+  const consume = async (...args: readonly string[]) => (await ottla('consume', 'orders', '--group', 'g', ...args)).out;
 
   expect(await consume('--max-messages', '1')).toBe('a\n');
   expect(await stateOf('g')).toEqual([0, 1]);
