@@ -46,7 +46,7 @@ async function read(
 ): Promise<Copied[][]> {
   const options = { bootstrapServers: grpc, keyDeserializer: serdes.string, valueDeserializer: serdes.string };
   const consumer = new Consumer({ ...options, isolationLevel, autoOffsetReset: 'earliest' });
-  const uncommitted = new Consumer(options);
+  const uncommitted = new Consumer({ ...options, isolationLevel: 'read_uncommitted' });
   try {
     const partitions = await consumer.partitionsFor(topic);
     const ends = await uncommitted.endOffsets(partitions);

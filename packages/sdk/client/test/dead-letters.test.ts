@@ -328,3 +328,16 @@ test.each(kinds)('by %s, each record is handled in order or is dead, while membe
   expect(letters.size).toBeLessThan(20);
   expect(early).toEqual([]);
 });
+
+test('a run that starts while the cluster is down creates a topic that keeps its letters', async () => {
+  const { admin, consumer, deadLetterTopic, committed } = await shopOf('early', ['1']);
+  await settle(cluster.kill(0));
+  void consumer.run({ deadLetterTopic, eachRecord: broken });
+  await advance(120_000);
+
+  await settle(cluster.restart(0));
+  await advance(60_000);
+
+  const [described] = await settle(admin.describeTopics([deadLetterTopic]));
+  expect([await committed(), described?.configs.get('retention.ms')]).toEqual([1, '-1']);
+});

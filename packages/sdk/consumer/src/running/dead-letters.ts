@@ -26,6 +26,7 @@ export class DeadLetters {
   readonly #connection: Connection;
   readonly #producer: Promise<Producer>;
   #prepared: Promise<void> | undefined;
+  #isTopicKnown = false;
 
   /** `options` and `connection` are those of the consumer. */
   constructor(topic: string, groupId: string | undefined, options: ClientOptions<Duration>, connection: Connection) {
@@ -73,6 +74,13 @@ export class DeadLetters {
 
   /** Returns why the topic cannot be used. */
   async #ensureTopic(): Promise<ItemError | undefined> {
+    if (this.#isTopicKnown) return undefined;
+    const problem = await this.#createIfMissing();
+    this.#isTopicKnown = problem === undefined;
+    return problem;
+  }
+
+  async #createIfMissing(): Promise<ItemError | undefined> {
     const name = this.#topic;
     const problemOf = async (allowAutoCreate: boolean): Promise<ItemError | undefined> =>
       (await this.#connection.readMetadata({ topics: [name], allTopics: false, allowAutoCreate })).topics[0]?.error;
@@ -81,14 +89,18 @@ export class DeadLetters {
     const topics = [{ name, numPartitions: 0, replicationFactor: 0, assignments: [], configs }];
     const request = { topics, timeoutMs: 0, validateOnly: false };
     const created = await this.#connection.callAny(adminService.createTopics, request, `create topic ${name}`);
+    const failure = created.topics[0]?.error;
+    if (failure !== undefined && errorOfItem(failure, `topic ${name}`).retriable) return failure;
     // Another member may have been faster.
-    return created.topics[0]?.error && problemOf(true);
+    return failure && problemOf(true);
   }
 
   /** Resolves when the dead letter of the unit's record is stored. It is whole, because its record is committed next. */
   async store(unit: Unit<unknown, unknown>): Promise<void> {
-    // The producer would create the topic with the defaults of the cluster.
     await this.#prepared;
+    // The cluster may have been down at the start. The producer would create the topic with the default retention and size.
+    const problem = await this.#ensureTopic();
+    if (problem !== undefined) throw errorOfItem(problem, `the deadLetterTopic ${this.#topic}`);
     const producer = await this.#producer;
     const topic = this.#topic;
     const { key, value, headers, timestamp } = storedOf(unit);
