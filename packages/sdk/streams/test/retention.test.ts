@@ -1,5 +1,5 @@
 /** The topics whose records an application needs for longer than the default retention. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { liveMap, Topology } from '../src/index.ts';
 import {
   admin,
@@ -17,12 +17,7 @@ import {
   useCluster,
 } from './virtual-cluster.ts';
 
-useCluster({
-  ...fewPartitions,
-  'log.retention.ms': 60_000,
-  'log.roll.ms': 60_000,
-  'log.retention.check.interval.ms': 10_000,
-});
+useCluster({ ...fewPartitions, 'log.roll.ms': 60_000 });
 
 const set = (topic: string, name: string, value: string) =>
   settle(admin.alterConfigs({ type: 'topic', name: topic }, [{ name, operation: 'set', value }]));
@@ -34,18 +29,28 @@ async function keysOf(topic: string): Promise<string[]> {
   return keys;
 }
 
-test('a live map on a topic that a producer has created keeps its rows beyond the retention', async () => {
+test('a live map on a topic that a producer has created turns off its retention', async () => {
   await sendKeys('prices', 'apple');
-  await keysOf('prices');
-
-  await pause(200_000);
 
   expect(await keysOf('prices')).toEqual(['apple']);
+
+  const [described] = await settle(admin.describeTopics(['prices']));
+  expect(Object.fromEntries(described?.configs ?? [])).toEqual({ 'retention.ms': '-1', 'retention.bytes': '-1' });
 });
 
-test('a global table refuses a topic whose rows have expired, until the advice is followed', async () => {
+test("a live map does not lift the operator's retention for all topics", async () => {
+  const change = (operation: 'set' | 'delete') =>
+    settle(admin.alterConfigs({ type: 'broker', name: '' }, [{ name: 'log.retention.ms', operation, value: '60000' }]));
+  await change('set');
+  onTestFinished(() => change('delete'));
+  await sendKeys('limited', 'apple');
+
+  await expect(keysOf('limited')).rejects.toThrow('ottla config set topic limited cleanup.policy=compact');
+});
+
+test('a global table refuses a topic whose rows are gone, until the advice is followed', async () => {
   await sendKeys('expired', 'apple');
-  await pause(200_000);
+  await settle(admin.deleteRecords({ topic: 'expired', partition: 0 }, 1));
   const topology = new Topology();
   topology.globalTable('expired');
 

@@ -13,11 +13,15 @@ export async function keepRows({ admin, platform }: InstanceParts, topic: string
   if (!(await checkRows(admin, topic, partitions))) return;
   const resource = { type: 'topic', name: topic } as const;
   const compact = compactAdvice(topic);
+  const losing = `topic ${topic} is not compacted, so its table would lose each row that is older than the retention; ${compact}`;
+  // An operator may have set a limit for all topics, as for data protection. A reader must not lift that.
+  const limits = await admin.describeConfigs(resource, retentionNames);
+  if (limits.some(({ value, source }) => value !== '-1' && source !== 'default'))
+    throw new StreamsError('incompatibleTopology', losing);
   const changes = retentionNames.map((name) => ({ name, operation: 'set', value: '-1' }) as const);
   await admin.alterConfigs(resource, changes).catch((cause: unknown) => {
     if (!isClusterError(cause) || isPassing(cause)) throw cause;
-    const message = `topic ${topic} is not compacted, so its table would lose each row that is older than the retention; ${compact}`;
-    throw new StreamsError('incompatibleTopology', message, { cause });
+    throw new StreamsError('incompatibleTopology', losing, { cause });
   });
   platform.logger.warn('streams.retention.removed', {
     topic,
