@@ -47,6 +47,16 @@ export const postgresLateCommitCases: Cases = {
     deepStrictEqual(source.warnings, []);
   },
 
+  'polling does not wait for an idle session with an advisory lock': async (trial) => {
+    const source = await polling(trial, { mode: 'timestamp' });
+    await using leader = await sessionOf(trial);
+    await leader.query('select pg_advisory_lock(7)');
+
+    await trial.run('insert into FROM.items (n) values (1)');
+
+    deepStrictEqual(await numbersUntil(source, 1), [1]);
+  },
+
   'polling by id does not wait for a reader, nor for a writer that began after the last row': async (trial) => {
     const source = await polling(trial, { mode: 'incrementing' });
     await using reader = await sessionOf(trial);

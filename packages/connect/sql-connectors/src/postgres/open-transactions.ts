@@ -2,9 +2,12 @@
 import { ConnectConfigError } from '@ottla/connect';
 import { type Database, type OpenTransactions, withoutWaitAdvice } from '../database.ts';
 
-/** Autovacuum has no user, and a prepared transaction has no process. An insert and `nextval` take a `RowExclusiveLock`. */
+/**
+ * Autovacuum has no user, and a prepared transaction has no process. An insert and `nextval` take a `RowExclusiveLock`. An idle session
+ * can hold an advisory lock without a transaction.
+ */
 const locksQuery = (onlyWriters: boolean): string => `select distinct virtualtransaction, pid from pg_locks
-  where ${onlyWriters ? "mode = 'RowExclusiveLock'" : 'true'} and case when pid is null
+  where ${onlyWriters ? "mode = 'RowExclusiveLock'" : "locktype <> 'advisory'"} and case when pid is null
     then database = (select oid from pg_database where datname = current_database())
     else pid in (select pid from pg_stat_activity where datname = current_database() and usesysid is not null
       and pid <> pg_backend_pid() and application_name <> 'pg_dump') end`;
