@@ -174,7 +174,8 @@ const traitsByPrototype = new WeakMap<object, ClassTraits>();
 /** Describes an object whose own enumerable fields are not all of its content. */
 function hiddenContentOf(value: object): string | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === null) return undefined;
+  // Without a class, as `{}` in any realm. An `arguments` object has that prototype too, and must not decide for all of them.
+  if (prototype === null || (Object.getPrototypeOf(prototype) === null && tagOf(value) === 'Object')) return undefined;
   const { name, isBuiltIn, hasPrivateFields, hasGetters } =
     traitsByPrototype.get(prototype) ?? traitsOf(value, prototype);
   if (isBuiltIn) return `an instance of ${name}`;

@@ -278,7 +278,10 @@ function unlessLossy(
 ): Pick<OutcomeDetails, 'value' | 'reason'> {
   let loss = undefined as string | undefined;
   const json = jsonOf(what, () => {
-    const text = writeJsonReporting(value, (part) => (loss ??= describeLoss(what, part)));
+    const text = writeJsonReporting(value, (part) => {
+      // A handler that returns `Promise.all` of calls without results has no content there. It gets null for each.
+      if (part.what !== 'undefined') loss ??= describeLoss(what, part);
+    });
     return loss === undefined ? text : undefined;
   });
   if (loss === undefined) return { value: json };

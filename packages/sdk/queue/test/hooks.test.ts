@@ -165,3 +165,11 @@ test('slow calls of onCompleted hold up the worker instead of piling up', async 
   await advance(30_000);
   expect(calls).toBe(300);
 });
+
+test('a handler that returns the results of calls without results completes with nulls', async () => {
+  await start();
+  const queue = queueOf({ keep: { completed: '1h' } });
+  queue.work(() => Promise.all([sleep(1), sleep(2)]));
+
+  expect(await settle(queue.result(await settle(queue.add('mail'))))).toEqual([null, null]);
+});
