@@ -41,6 +41,7 @@ test("our sources publish Debezium's keys, operations and rows", async ({ need, 
     servers.map((server) => ({
       ...debeziumConfig(server, 'shop', `${side}_${server.system}`, place),
       'skipped.operations': 'none',
+      ...(server.isPostgres && { 'read.unchanged.values': 'false' }),
       'column.mask.hash.SHA-256.with.salt.first': 'shop.whole.a',
       'column.mask.hash.v2.SHA-256.with.salt.second': 'shop.whole.b',
     }));

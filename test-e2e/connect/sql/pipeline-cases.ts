@@ -250,7 +250,7 @@ export const postgresPipelineCases: Cases = {
     withPipeline(trial, async (pipeline) => {
       await trial.run(`create table FROM.items (id int primary key, n int, text text);
         insert into FROM.items select 1, 0, string_agg(md5(n::text), '') from generate_series(1, 2000) n`);
-      await pipeline.start({ 'topic.creation.default.cleanup.policy': 'compact' });
+      await pipeline.start({ 'topic.creation.default.cleanup.policy': 'compact', 'read.unchanged.values': 'false' });
       await pipeline.untilEqual('items');
 
       await trial.run('update FROM.items set n = 1');

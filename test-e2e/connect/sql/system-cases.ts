@@ -47,7 +47,7 @@ export const postgresCases: Cases = {
         create table TO.${table} (like FROM.${table} including all); alter table FROM.${table} replica identity ${identity};
         insert into FROM.${table} select id, 0, text, text::bytea, list from generate_series(1, 2) id,
           (select string_agg(md5(n::text), '') as text, array_agg(hashint4(n)) as list ${large}) large`);
-    const [source, sink] = [trial.source(), await trial.sink()];
+    const [source, sink] = [trial.source({ 'read.unchanged.values': 'false' }), await trial.sink()];
     await source.start();
     await source.readUntil(6);
     for (const table of Object.keys(tables))
@@ -57,6 +57,19 @@ export const postgresCases: Cases = {
 
     ok(eventsOf(source.records).some(({ after }) => after?.['text'] === '__debezium_unavailable_value'));
     for (const table of Object.keys(tables)) await trial.expectEqual(table);
+  },
+
+  'an update has the large value that it left alone': async (trial) => {
+    await trial.run(`create table FROM.items (id int primary key, n int, text text);
+      insert into FROM.items select 1, 0, string_agg(md5(n::text), '') from generate_series(1, 2000) n`);
+    const source = trial.source();
+    await source.start();
+    await source.readUntil(1);
+
+    await trial.run('update FROM.items set n = 1');
+
+    const [copied, updated] = eventsOf(await source.readUntil(2));
+    deepStrictEqual(updated?.after, { ...copied?.after, n: 1 });
   },
 
   'a partitioned table has one topic, and a generated column is left out': async (trial) => {

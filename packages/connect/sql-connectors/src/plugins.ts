@@ -86,6 +86,11 @@ const postgresSource = defineSource({
       allowed: ['filtered', 'all_tables', 'disabled'],
       doc: '`filtered` adds the captured tables to the publication, including those that are captured later. `all_tables` requires a superuser.',
     },
+    'read.unchanged.values': {
+      type: 'boolean',
+      default: true,
+      doc: "Whether a large value that an update has left unchanged is read from the table. With `false`, the event has Debezium's `__debezium_unavailable_value` instead, unless its topic is compacted.",
+    },
     'slot.failover': {
       type: 'boolean',
       default: false,

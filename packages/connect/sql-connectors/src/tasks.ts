@@ -50,6 +50,7 @@ interface PostgresConfig extends LogConfig {
   readonly 'publication.name': string | undefined;
   readonly 'publication.autocreate.mode': Names['autocreate'];
   readonly 'slot.failover': boolean;
+  readonly 'read.unchanged.values': boolean;
 }
 
 /** A sink reads no values. */
@@ -162,7 +163,8 @@ async function postgresParts(config: PostgresConfig, context: PluginContext, isS
   const filter = new Filter(config);
   const open = (): Promise<Postgres> => openPostgres(config, context);
   const openReplication = (): Promise<Postgres> => openPostgres(config, context, true);
-  const options = { ...logOptions(config, filter), ...namesOf(config, context), open, openReplication, isScoped };
+  const reading = { isScoped, readsUnchanged: config['read.unchanged.values'] };
+  const options = { ...logOptions(config, filter), ...namesOf(config, context), ...reading, open, openReplication };
   const database = await openPostgres(config, context);
   const writer = new PostgresWriter(database, 0);
   return { filter, log: new PostgresLog(database, options, context), encoderOf: writer.encoderOf.bind(writer) };

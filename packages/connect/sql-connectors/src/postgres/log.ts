@@ -32,6 +32,8 @@ export interface LogOptions extends CatalogOptions {
   readonly rowsMax: number;
   /** Whether a snapshot that nothing follows heeds the publication too. */
   readonly isScoped: boolean;
+  /** Otherwise an event has Debezium's mark for an unchanged large value, wherever a sink can keep its own. */
+  readonly readsUnchanged: boolean;
   readonly openReplication: () => Promise<Postgres>;
 }
 
@@ -210,11 +212,11 @@ export class PostgresLog implements ChangeLog {
       changes.flatMap(({ table, after }) => (after?.includes(undefined) === true ? table : [])),
     );
     if (incomplete.size === 0) return changes;
-    const { filter } = this.#options;
-    const compacted = new Set<TableName>();
-    for (const table of incomplete) if (await mayBeCompacted(table)) compacted.add(table);
+    const { filter, readsUnchanged } = this.#options;
+    const whole = new Set<TableName>();
+    for (const table of incomplete) if (readsUnchanged || (await mayBeCompacted(table))) whole.add(table);
     return readUnchangedValues(this.database, changes, {
-      needsValue: (table, column) => compacted.has(table) && filter.hasColumn(table, column),
+      needsValue: (table, column) => whole.has(table) && filter.hasColumn(table, column),
       beforeRead: (read) => this.#waitUntilVisible(read),
     });
   }

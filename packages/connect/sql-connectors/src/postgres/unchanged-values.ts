@@ -1,7 +1,7 @@
 /**
- * An update does not send large (TOAST) values that it left alone. Usually the event has Debezium's mark there, and the sink keeps its
- * value. That fails if the type has no room for the mark, if the row has a new key, or if compaction removes the record with the value.
- * Then the value is read from the table. If it has changed again meanwhile, a later event has the same value.
+ * An update does not send large (TOAST) values that it left alone, so they are read from the table. If one has changed again meanwhile, a
+ * later event has the same value. A user may ask for Debezium's mark instead, at which a sink keeps its value. That fails if the type has
+ * no room for the mark, if the row has a new key, or if compaction removes the record with the value, so those are always read.
  */
 import { ConnectConfigError } from '@ottla/connect';
 import { type Column, codeOf, columnsNamed, quoteTable, type Raw, type Table } from '../database.ts';
