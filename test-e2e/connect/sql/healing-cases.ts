@@ -59,9 +59,19 @@ export const healingCases: Cases = {
     await expectHealed(trial, source);
   },
 
+  'heals: the rows of a TRUNCATE are deleted without force': async (trial) => {
+    const source = await trial.withMarks(items(trial, 100), healing);
+
+    await trial.run('truncate table FROM.items; insert into FROM.items values (1, 0)');
+    await trial.settle(source);
+
+    strictEqual(itemsOf(source).filter(({ op }) => op === 'd').length, 99);
+    await expectHealed(trial, source);
+  },
+
   'heals: a large part of a copy is deleted only by force': async (trial) => {
     const source = await trial.withMarks(items(trial, 100), healing);
-    await trial.run('truncate table FROM.items; insert into FROM.items values (1, 0)');
+    await trial.run(`drop table FROM.items; ${items(trial, 1)}`);
     await untilWarned(source, /lacks 99 keys of its topic, which is more than 25% .* --force/);
 
     strictEqual((await source.snapshot('items')).state, 'refused');

@@ -186,7 +186,7 @@ export const changeSettings = {
     default: 25,
     min: 0,
     max: 100,
-    doc: 'Limits how many keys a copy may delete. If more than this percentage of the keys in the topic, and more than ten keys, are missing from the table, only `ottla connect snapshot --force` deletes them. 0 always requires `--force`, and 100 never does.',
+    doc: 'Limits how many keys a copy may delete. If more than this percentage of the keys in the topic, and more than ten keys, are missing from the table, only `ottla connect snapshot --force` deletes them, unless the source has seen a `TRUNCATE` of the table. 0 always requires `--force`, and 100 never does.',
   },
   'include.schema.changes': {
     type: 'boolean',

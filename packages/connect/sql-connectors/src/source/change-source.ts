@@ -185,7 +185,7 @@ export class ChangeSource implements SourceTask {
     if (!treatment.hasPublished) this.#adopt(table);
     treatment.hasPublished = true;
     if (!config['skipped.operations'].includes(op)) return true;
-    if (op === 't' && deletes) watch.differs(table, 'was truncated');
+    if (op === 't' && deletes) watch.truncated(table);
     return false;
   }
 

@@ -132,7 +132,12 @@ export class Recopies {
     }
     let { progress } = job;
     if (progress['hasBegun'] !== true) {
-      progress = { ...progress, hasBegun: true, earlier: watch.alertOf(table) };
+      progress = {
+        ...progress,
+        hasBegun: true,
+        earlier: watch.alertOf(table),
+        wasTruncated: watch.takeTruncated(table),
+      };
       watch.setWarning(table, copyingWarning(table));
     }
     const isShared = watch.isShared(table) || progress['mayBeShared'] === true;

@@ -192,7 +192,11 @@ export class Recopy {
     const { refuses, advice } = this.#limit;
     const writer = await sweep.hiddenWriter();
     const percentMax = writer === undefined ? this.#limit.percentMax : 0;
-    const rows = Math.max(rowsNeededToDelete(keys, percentMax), rowsNeededToRetire(formerKeys, percentMax));
+    const isExplained = this.progress['wasTruncated'] === true && percentMax > 0;
+    const rows = Math.max(
+      isExplained ? 0 : rowsNeededToDelete(keys, percentMax),
+      rowsNeededToRetire(formerKeys, percentMax),
+    );
     if (rows === 0 || (rows < Infinity && (await hasMoreRows(this.#parts.log, catalog, rows - 1)))) {
       this.#allowedKeys = keys;
       return true;

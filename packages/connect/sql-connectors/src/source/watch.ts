@@ -25,6 +25,8 @@ type Stored = {
   readonly isGone?: boolean;
   /** The first snapshot has found other keys in the topic. They may be those of another writer, so only a person may delete keys. */
   readonly isShared?: boolean;
+  /** The log has had a `TRUNCATE` since the last copy began, which explains any number of vanished keys. */
+  readonly isTruncated?: boolean;
   /** Columns that events have had, and that no review has looked for yet. */
   readonly logged?: readonly string[];
 };
@@ -139,6 +141,18 @@ export class Watch {
   /** `reason` continues a sentence that begins with the table. A reason that `recurs` causes no automatic copy, and hides none that does. */
   differs(table: TableName, reason: string, recurs = false): void {
     if (!recurs || !this.isDue(table)) this.#advise(table, `${fullName(table)} ${reason}, ${notShown}`, !recurs);
+  }
+
+  truncated(table: TableName): void {
+    this.#set(table, { isTruncated: true });
+    this.differs(table, 'was truncated');
+  }
+
+  /** For a copy that begins. A later `TRUNCATE` is left to the next copy. */
+  takeTruncated(table: TableName): boolean {
+    const isTruncated = this.#stored(table).isTruncated === true;
+    this.#set(table, { isTruncated: undefined });
+    return isTruncated;
   }
 
   lostTopic(table: TableName, topic: string): void {
