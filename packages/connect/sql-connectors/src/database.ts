@@ -31,7 +31,8 @@ export interface TypeModes {
   readonly time: 'adaptive' | 'adaptive_time_microseconds' | 'connect' | 'isostring';
   /** Confluent's `numeric.mapping`. */
   readonly numeric?: 'none' | 'precision_only' | 'best_fit' | 'best_fit_eager_double' | undefined;
-  readonly interval?: 'numeric' | 'string';
+  /** Undefined is like `numeric`, but rejects months. */
+  readonly interval?: 'numeric' | 'string' | undefined;
   readonly unsignedBigint?: 'long' | 'precise';
 }
 

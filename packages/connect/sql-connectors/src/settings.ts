@@ -71,9 +71,8 @@ export const typeSettings = {
   },
   'interval.handling.mode': {
     type: 'enum',
-    default: 'numeric',
     allowed: ['numeric', 'string'],
-    doc: 'How PostgreSQL intervals are represented. `numeric` uses microseconds, and counts a month as 30.4375 days. `string` uses ISO 8601, and is exact.',
+    doc: 'How PostgreSQL intervals are represented. `numeric` uses microseconds, and counts a month as 30.4375 days. `string` uses ISO 8601, and is exact. Without this setting, intervals are microseconds, and one with months or years is rejected.',
   },
   'bigint.unsigned.handling.mode': {
     type: 'enum',
@@ -317,6 +316,11 @@ export const sinkSettings = {
     type: 'boolean',
     default: true,
     doc: 'Whether tombstones and delete events delete their row. Otherwise they are skipped.',
+  },
+  'accept.rounding': {
+    type: 'boolean',
+    default: false,
+    doc: 'Whether text, floats and numbers without a schema are written to a column that rounds them. Otherwise such a record is rejected.',
   },
   'truncate.enabled': {
     type: 'boolean',

@@ -62,6 +62,7 @@ export function sourceConfigOf({ from }: Trial, { heals, hasLeastRights, publica
     'snapshot.delete.max.percent': '100',
     ...(heals && healing),
     ...(hasLeastRights && { 'database.user': from }),
+    ...(publication !== 'none' && { 'interval.handling.mode': 'numeric' }),
     ...(publication !== 'none' && { 'publication.name': from, 'publication.autocreate.mode': mode }),
   };
 }

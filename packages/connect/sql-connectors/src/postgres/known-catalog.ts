@@ -15,7 +15,7 @@ const knownTypes = new Set(
 /** Debezium's forms of these types have no room for all of a value. Inside a composite type or a range, they stay text. */
 const losses: Readonly<Record<string, string>> = {
   interval:
-    'becomes microseconds, with 30.4375 days in a month. To keep months and days, set interval.handling.mode to string.',
+    'becomes microseconds, with 30.4375 days in a month if interval.handling.mode is numeric. Without that setting, a value with months stops the source. To keep months and days, set interval.handling.mode to string.',
   timetz: 'is converted to UTC, and loses its zone.',
   varbit: 'loses the number of its leading zeros.',
   oid: 'is published as a number. If it refers to a large object, the content of that object is not read.',

@@ -149,7 +149,12 @@ function intervalType(modes: TypeModes): ColumnType {
     );
   // A year has 365.25 days, and a month is its twelfth.
   const units = [365.25 * dayMicros, 30.4375 * dayMicros, dayMicros, 3_600e6, 60e6, 1e6];
-  return fromText(named('int64', 'time.MicroDuration'), (text) =>
-    partsOf(text).reduce((sum, part, index) => sum + BigInt(Math.round(Number(part) * (units[index] ?? 0))), 0n),
-  );
+  return fromText(named('int64', 'time.MicroDuration'), (text) => {
+    const parts = partsOf(text).map(Number);
+    if (modes.interval === undefined && (parts[0] !== 0 || parts[1] !== 0))
+      throw new DataError(
+        `The interval ${text} has months, which have no fixed length. Set interval.handling.mode to string, or to numeric for months of 30.4375 days.`,
+      );
+    return parts.reduce((sum, part, index) => sum + BigInt(Math.round(part * (units[index] ?? 0))), 0n);
+  });
 }

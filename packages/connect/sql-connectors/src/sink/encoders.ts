@@ -23,6 +23,7 @@ interface EncoderParts {
   readonly writer: Pick<Writer, 'encoderOf'>;
   readonly timeZone: string;
   readonly widenings: readonly Widening[];
+  readonly acceptsRounding: boolean;
   /** Called for the first value that is rounded and written. */
   readonly rounded: () => void;
 }
@@ -54,6 +55,10 @@ export function checkedEncoderOf(schema: Schema, column: Column, parts: EncoderP
     if (isRounded && rounding.isRefused)
       throw new RangeError(
         `The column ${column.name} (${column.sqlType}) would round it. Widen the column and restart the task, or set auto.migrate to true.`,
+      );
+    if (isRounded && !parts.acceptsRounding && rounding.isNegligible?.(text) !== true)
+      throw new RangeError(
+        `The column ${column.name} (${column.sqlType}) would round it. Widen the column and restart the task, or set accept.rounding to true.`,
       );
     if (hasRounded) return raw;
     hasRounded = isRounded || (hasNanos && BigInt(value as bigint | number) % 1_000n !== 0n);

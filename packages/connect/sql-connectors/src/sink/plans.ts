@@ -230,6 +230,7 @@ export class Plans {
         writer: this.#writer,
         timeZone: this.#config['db.timezone'],
         widenings: this.#task.migrations === undefined ? [] : wideningsOf(field.schema, column, isOfTable),
+        acceptsRounding: this.#config['accept.rounding'],
         rounded: () =>
           this.#task.warn(
             `${fullName(table)}.${column.name} (${column.sqlType}) has rounded values. To keep all their digits, give it a wider type or text.`,

@@ -6,19 +6,26 @@ import { isInteger, itemOf, type Kind, kindOf } from './kinds.ts';
 export interface Rounding {
   /** Gets a value as it is sent to the server. */
   readonly rounds: (text: string) => boolean;
-  /**
-   * Otherwise the value is written, with a warning. Text and floats declare no precision, and 0.30000000000000004 in a column of cents
-   * is rarely a mistake.
-   */
+  /** Whether it is refused even with `accept.rounding`. Text and floats declare no precision, so their user may want them rounded. */
   readonly isRefused: boolean;
+  /** For a value that is rounded: whether it is written without `accept.rounding`, as 0.30000000000000004 is in a column of cents. */
+  readonly isNegligible?: (text: string) => boolean;
 }
+
+/** The digits of a float beyond these are noise of its binary form. */
+const floatDigits: Partial<Record<Kind, number>> = { float32: 7, float64: 15, number: 15 };
 
 /** Undefined if the column rounds no value of the field. */
 export function roundingOf(field: Schema, column: Column): Rounding | undefined {
   if (column.type === undefined) return undefined;
   const rounding = roundingOfItem(itemOf(field), itemOf(column.type.schema), column);
   if (rounding === undefined || field.type !== 'array') return rounding;
-  return { ...rounding, rounds: (text) => text.split('"').some(rounding.rounds) };
+  const { rounds, isNegligible = () => false } = rounding;
+  return {
+    ...rounding,
+    rounds: (text) => text.split('"').some(rounds),
+    isNegligible: (text) => text.split('"').filter(rounds).every(isNegligible),
+  };
 }
 
 function roundingOfItem(field: Schema, stored: Schema, { sqlType, secondDigits }: Column): Rounding | undefined {
@@ -31,7 +38,12 @@ function roundingOfItem(field: Schema, stored: Schema, { sqlType, secondDigits }
   if (secondDigits !== undefined) {
     const pattern = new RegExp(`\\.\\d{${secondDigits}}0*[1-9]`);
     // No column has more than microseconds, so a refusal could not be mended.
-    return { rounds: (text) => pattern.test(text), isRefused: from !== 'string' && secondDigits < 6 };
+    const isWidest = secondDigits >= 6;
+    return {
+      rounds: (text) => pattern.test(text),
+      isRefused: from !== 'string' && !isWidest,
+      isNegligible: () => isWidest,
+    };
   }
   // MySQL has floats with a fixed number of decimals.
   const scale = isInteger(to)
@@ -42,6 +54,10 @@ function roundingOfItem(field: Schema, stored: Schema, { sqlType, secondDigits }
   return {
     rounds: (text) => hasMoreDecimals(text, scale),
     isRefused: isInteger(to) ? from !== 'string' : from === 'decimal' && to === 'decimal',
+    isNegligible: (text) => {
+      const digits = floatDigits[from];
+      return digits !== undefined && !hasMoreDecimals(Number(text).toPrecision(digits), scale);
+    },
   };
 }
 

@@ -23,6 +23,7 @@ test.each<[string, number, string, unknown, Partial<TypeModes>?]>([
   ['timestamp', -1, '1969-12-31 23:59:59.999999', -1n],
   ['timestamptz', 3, '0044-03-15 12:00:00+00 BC', '-0043-03-15T12:00:00.000Z'],
   ['interval', -1, 'P1DT-1M0.5S', 86_340_500_000n],
+  ['interval', -1, 'P1M', 2_629_800_000_000n, { interval: 'numeric' }],
   ['interval', -1, 'P1MT2M', 'P0Y1M0DT0H2M0S', { interval: 'string' }],
 ])('%s with the modifier %i decodes %s', (name, modifier, text, value, other = {}) => {
   expect(builtInType(name, modifier, { ...modes, ...other }).decode(text)).toEqual(value);
@@ -30,6 +31,8 @@ test.each<[string, number, string, unknown, Partial<TypeModes>?]>([
 
 test('a value that its schema cannot hold is refused with advice', () => {
   expect(() => builtInType('numeric', -1, modes).decode('NaN')).toThrow('decimal.handling.mode');
+  for (const text of ['P1M', 'P-1Y'])
+    expect(() => builtInType('interval', -1, modes).decode(text)).toThrow('interval.handling.mode');
   expect(() => arrayType(builtInType('int4', -1, modes)).decode('{{1},{2}}')).toThrow('integer[][]');
 });
 

@@ -38,11 +38,12 @@ function columnOf(sqlType: string): Column {
   };
 }
 
-function outcomeOf(schema: Schema, value: unknown, column: Column, migrates: boolean): string {
+function outcomeOf(schema: Schema, value: unknown, column: Column, migrates: boolean, acceptsRounding = true): string {
   let outcome = 'exact';
   const encode = checkedEncoderOf(schema, column, {
     writer: { encoderOf: (one) => encoderOf(one, '') },
     timeZone: 'UTC',
+    acceptsRounding,
     widenings: migrates ? wideningsOf(schema, column, true) : [],
     rounded: () => {
       outcome = 'named';
@@ -94,10 +95,25 @@ test.each<[keyof typeof fields, unknown, string, string, string]>([
   ['text', 'much', 'decimal(8,2)', 'exact', 'string'],
   ['text', '😀😀', 'varchar(2)', 'exact', 'exact'],
   ['text', 'abc', 'varchar(2)', 'exact', 'string'],
-])('%s %s in %s is %s, and with auto.migrate %s', (field, value, sqlType, ...outcomes) => {
+])('%s %s in %s is %s with accept.rounding, and with auto.migrate %s', (field, value, sqlType, ...outcomes) => {
   expect([false, true].map((migrates) => outcomeOf(fields[field], value, columnOf(sqlType), migrates))).toEqual(
     outcomes,
   );
+});
+
+test.each<[keyof typeof fields, unknown, string, string]>([
+  ['number', 1.005, 'decimal(8,2)', 'refused'],
+  ['number', 0.123456789012, 'float', 'refused'],
+  ['float64', 0.125, 'double(7,2)', 'refused'],
+  ['int64', 2n ** 53n + 1n, 'double', 'refused'],
+  ['text', '1.505', 'decimal(8,2)', 'refused'],
+  ['text', '1.5000000000000000001', 'decimal(8,2)', 'refused'],
+  ['text', '2026-01-01T00:00:00.1234Z', 'datetime(3)', 'refused'],
+  ['number', 1.25, 'decimal(8,2)', 'exact'],
+  ['number', 0.1 + 0.2, 'decimal(8,2)', 'named'],
+  ['zoned', '2026-01-01T00:00:00.1234567Z', 'timestamp(6)', 'named'],
+])('by default, %s %s in %s is %s', (field, value, sqlType, outcome) => {
+  expect(outcomeOf(fields[field], value, columnOf(sqlType), false, false)).toBe(outcome);
 });
 
 test('text in a record that is no change event does not turn a timestamp into text', () => {
