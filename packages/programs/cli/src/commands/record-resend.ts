@@ -1,6 +1,7 @@
 /** `ottla record resend`: writes dead letters back to their topics, as their producers wrote them. */
 import { printable, silentLogger } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
+import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
 import { type Command, Option } from 'commander';
 import { canAsk, confirmOnTerminal } from '../input/confirmation.ts';
@@ -69,16 +70,17 @@ async function resend(topic: string, flags: ResendFlags): Promise<void> {
   // The consumer would wait for a cluster that is not running. This request fails immediately.
   await withAdmin(flags, (admin) => admin.describeCluster());
   const client = { ...clientOptionsOf(flags), logger: silentLogger };
-  const consumer = new Consumer({
-    ...client,
-    groupId: flags.group ?? `ottla-resend.${topic}`,
-    enableAutoCommit: false,
-  });
+  const groupId = flags.group ?? `ottla-resend.${topic}`;
+  const consumer = new Consumer({ ...client, groupId, enableAutoCommit: false });
+  const coordination = new Coordination(client);
   try {
     const places = await chosenPartitions(consumer, topic, flags.partition);
+    const [described] = await withAdmin(flags, (admin) => admin.describeTopics([topic]));
+    const path = `/resend/${topic}/${encodeURIComponent(groupId)}`;
+    const copy = { coordination, path, topicId: described?.topicId ?? '' };
     const resending = new Resending({
       read: () => readLetters(client, { places, offset: flags.offset, timestamp }),
-      resent: new ResentOffsets(consumer, await consumer.partitionsFor(topic)),
+      resent: new ResentOffsets(consumer, await consumer.partitionsFor(topic), copy),
       partitionCountOf: async (name) => (await consumer.partitionsFor(name)).length,
       target: flags.to,
       again: flags.again === true,
@@ -88,7 +90,7 @@ async function resend(topic: string, flags: ResendFlags): Promise<void> {
     if (flags.dryRun === true || resending.planned.topics.size === 0) report(resending, flags);
     else await write(topic, resending, flags);
   } finally {
-    await consumer.close();
+    await Promise.all([consumer.close(), coordination.close()]);
   }
 }
 

@@ -148,6 +148,21 @@ test('resends no letter twice unless asked, also after a range in the middle', a
   expect(await valuesOf('twice')).toBe('cdabea');
 });
 
+test('remembers its letters after the group has lost its offsets, but not for a new topic', async () => {
+  await withLetters('expired', ['a', 'b']);
+  await resend('expired-dead --yes --offset 1');
+  await admin.deleteGroups(['ottla-resend.expired-dead']);
+
+  await resend('expired-dead --yes');
+  expect(await valuesOf('expired')).toBe('ba');
+
+  await admin.deleteTopics(['expired-dead']);
+  await admin.createTopics([{ name: 'expired-dead', partitions: 1 }]);
+  await using writer = new Producer({ bootstrapServers: node.grpcBootstrap });
+  await writer.send({ topic: 'expired-dead', value: 'c', headers: from('expired') });
+  expect((await resend('expired-dead --yes')).out).toBe('resent 1 record to expired\n');
+});
+
 test('ends although its copies return to the topic that it reads', async () => {
   await withLetters('loop', ['a', 'b']);
 
