@@ -228,6 +228,16 @@ export const adviceCases: Cases = {
 };
 
 export const postgresAdviceCases: Cases = {
+  'advice: an unlogged partition is refused until it is logged': async (trial) => {
+    await trial.run(`create table FROM.items (id int primary key) partition by range (id);
+      create unlogged table FROM.part partition of FROM.items default`);
+
+    await rejects(trial.source().start(), /part of .*items is unlogged/);
+
+    await trial.run('alter table FROM.part set logged');
+    await trial.source().start();
+  },
+
   'advice: kinds of tables and types that the source does not know are named': async (trial) => {
     await trial.run(`create type FROM.pair as (span interval, other regclass[]); create domain FROM.spans as interval[];
       create table FROM.items (id int primary key, pair FROM.pair, spans FROM.spans, picture oid, fine tstzrange[]);
@@ -320,6 +330,17 @@ export const postgresAdviceCases: Cases = {
 };
 
 export const mysqlAdviceCases: Cases = {
+  'advice: a table that is versioned by transaction ids is refused until it is excluded': async (trial) => {
+    if (trial.server.system !== 'mariadb') return;
+    await trial.run(`create table FROM.others (id int primary key); create table FROM.items (id int primary key,
+      since bigint unsigned generated always as row start, till bigint unsigned generated always as row end,
+      period for system_time (since, till)) with system versioning`);
+
+    await rejects(trial.source().start(), /versioned by transaction ids/);
+
+    await trial.source({ 'table.exclude.list': '.*items' }).start();
+  },
+
   'changes from before DROP SYSTEM VERSIONING have no rows of the history': async (trial) => {
     if (trial.server.system !== 'mariadb') return;
     const source = await trial.withMarks(

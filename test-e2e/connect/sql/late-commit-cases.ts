@@ -30,6 +30,21 @@ export const lateCommitCases: Cases = Object.fromEntries(
 );
 
 export const postgresLateCommitCases: Cases = {
+  'polling is refused on a replica, unless it does not wait': async (trial) => {
+    const replica = await (trial.server.process as Postgres).another();
+    await using _ = { [Symbol.asyncDispose]: () => replica.close() };
+    await replica.query('create table items (id serial primary key, n int); insert into items (n) values (1)');
+    await replica.stop();
+    replica.standBy();
+    await replica.start();
+    const url = `postgresql://postgres@127.0.0.1:${replica.port}/postgres`;
+    const config = { mode: 'incrementing', 'connection.url': url, 'table.include.list': 'public.items' };
+
+    await rejects(async () => (await polling(trial, config)).readUntil(1), /is a replica.*wait\.for\.transactions/);
+
+    deepStrictEqual(await numbersUntil(await polling(trial, { ...config, 'wait.for.transactions': 'false' }), 1), [1]);
+  },
+
   'polling waits for a transaction that has its time, but has not written yet': async (trial) => {
     await trial.run(
       'create role FROM login; grant usage on schema FROM to FROM; alter default privileges in schema FROM grant select on tables to FROM',

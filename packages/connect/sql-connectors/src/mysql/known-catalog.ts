@@ -2,6 +2,7 @@
 import { type CatalogTable, columnsNamed, fullName } from '../database.ts';
 import { verifyAdvice } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
+import type { Refusal } from '../source/refusals.ts';
 import { type MySql, systemDatabases, tableKinds } from './database.ts';
 import { MySqlAccess } from './table-access.ts';
 
@@ -9,8 +10,9 @@ const knownEngines = ['InnoDB', 'MyISAM', 'Aria'];
 const tablesQuery = 'select table_schema, table_name, table_type, engine from information_schema.tables order by 1, 2';
 
 /** Unless the source `follows` the log, only a snapshot's limits count. */
-export async function unknownInCatalog(database: MySql, filter: Filter, follows: boolean): Promise<string[]> {
+export async function unknownInCatalog(database: MySql, filter: Filter, follows: boolean): Promise<Refusal[]> {
   const warnings: string[] = [];
+  const refusals: Refusal[] = [];
   const access = new MySqlAccess(database);
   for (const [schema, name, kind = null, engine] of await database.query(tablesQuery)) {
     const table = { schema: String(schema), name: String(name) };
@@ -34,8 +36,18 @@ export async function unknownInCatalog(database: MySql, filter: Filter, follows:
     if (described !== undefined) warnings.push(...warningsOf(described, filter, follows));
     if (described !== undefined && follows && /^MariaDB (?!10\.)/.test(database.product))
       warnings.push(...unloggedColumns(described, filter));
+    if (described !== undefined && follows && isVersionedByTransaction(described))
+      refusals.push({
+        level: 'error',
+        message: `${shown} is versioned by transaction ids, so the log has no rows of it. Add it to table.exclude.list.`,
+        tables: [table],
+      });
   }
-  return warnings;
+  return [...refusals, ...warnings.map((message) => ({ level: 'warning', message }) as const)];
+}
+
+function isVersionedByTransaction(table: CatalogTable): boolean {
+  return columnsNamed(table, [table.rowEnd ?? ''])[0]?.sqlType.startsWith('bigint') === true;
 }
 
 /** MariaDB 10.11 logs generated columns, and 11.8 leaves them out. The columns of system versioning stay. */
@@ -57,9 +69,5 @@ function warningsOf(table: CatalogTable, filter: Filter, follows: boolean): stri
     return [];
   });
   if (!follows) return warnings;
-  if (columnsNamed(table, [table.rowEnd ?? ''])[0]?.sqlType.startsWith('bigint') === true)
-    warnings.push(
-      `${shown} is versioned by transaction ids, so the log has no rows of it. Add it to table.exclude.list.`,
-    );
   return table.key.length === 0 ? [...warnings, ...filter.keyless(table)] : warnings;
 }

@@ -30,7 +30,7 @@ export async function checkServer(
   { filter, follows, acceptsCascades }: CheckOptions,
 ): Promise<Refusal[]> {
   const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
-  const warnings = await unknownInCatalog(database, filter, follows);
+  const ofCatalog = await unknownInCatalog(database, filter, follows);
   const findings: Refusal[] = follows ? await checkSettings(database) : [];
   if (follows && findings.every(({ level }) => level !== 'error'))
     findings.push(
@@ -38,11 +38,13 @@ export async function checkServer(
       ...(await cascades(database, tables, acceptsCascades)),
     );
   if (tables.length === 0)
-    warnings.push(
-      'No table that the user can see matches table.include.list. Write names with their database, as in shop.orders.',
-    );
+    ofCatalog.push({
+      level: 'warning',
+      message:
+        'No table that the user can see matches table.include.list. Write names with their database, as in shop.orders.',
+    });
   else findings.push({ level: 'ok', message: `Captured tables: ${tables.length}.` });
-  return [...findings, ...warnings.map((message) => ({ level: 'warning', message }) as const)];
+  return [...findings, ...ofCatalog];
 }
 
 /** The file, the position, the databases that are logged and ignored, and in MySQL the executed GTIDs. */

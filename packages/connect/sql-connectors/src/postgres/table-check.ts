@@ -41,7 +41,12 @@ export async function checkKinds(
     if (!filter.hasTable(root) && !isAdded(root)) continue;
     const subject = `The partition ${schema}.${name} of ${fullName(root)}`;
     const alter = `ALTER TABLE ${quoteTable(database, { schema, name })} REPLICA IDENTITY FULL`;
-    if (isUnlogged === 't') warn(`${subject} is unlogged or foreign, so its changes are not read.`);
+    if (isUnlogged === 't')
+      findings.push({
+        level: filter.hasTable(root) ? 'error' : 'warning',
+        message: `${subject} is unlogged or foreign, so its changes are not read. Make it an ordinary table, or exclude ${fullName(root)}.`,
+        tables: [root],
+      });
     else if (identified !== 't')
       findings.push({
         level: isAdded(root) ? 'error' : 'warning',
