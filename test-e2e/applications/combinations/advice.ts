@@ -38,8 +38,13 @@ export const advice: Readonly<Record<string, Advice>> = {
   },
   'missed records': {
     verdict: 'named',
-    message: /(consumer|streams)\.records\.missed/,
+    message: /consumer\.records\.missed/,
     text: 'Unread records were deleted. The application logs their offsets, and continues after them.',
+  },
+  'missed input': {
+    verdict: 'stopped',
+    message: /had been deleted before the application read them.*onMissedInput: 'warn'/,
+    text: "Unread records were deleted, so the application's state would be wrong. To continue without them, start it once with `onMissedInput: 'warn'`.",
   },
   'expired offsets': {
     verdict: 'named',
@@ -135,9 +140,9 @@ export const advice: Readonly<Record<string, Advice>> = {
     text: "The cluster has lost changes that the database has already discarded, so they cannot be read again. Set `snapshot.vanished.keys: delete`, and delete the source connector's offsets so that it copies its tables again. Then run `ottla connect rebuild` for each table.",
   },
   'sink lacks records': {
-    verdict: 'named',
-    message: /The sink lacks up to .* ottla connect rebuild/,
-    text: 'The sink warns that records were deleted before it read them. Run `ottla connect rebuild` to bring each table back in sync.',
+    verdict: 'stopped',
+    message: /The sink would lack up to .*on\.missed\.records.* ottla connect rebuild/,
+    text: 'Records were deleted before the sink read them. Start it once with `on.missed.records: warn`, and run `ottla connect rebuild` to bring each table back in sync.',
   },
   rebuild: {
     verdict: 'named',

@@ -28,7 +28,10 @@ export const connectors: Application = {
 class Shop implements Installation {
   readonly remedies: Installation['remedies'] = {
     'expired id': restart,
-    'sink lacks records': () => this.#rebuildAll(),
+    'sink lacks records': () => {
+      this.#sinkOnce = { 'on.missed.records': 'warn' };
+      this.#rebuildsAfterCopy = true;
+    },
     rebuild: ([, named]) => requestRebuild('reports', named!, this.#request()),
     'slot ahead': () => {
       this.#source['snapshot.vanished.keys'] = 'delete';
@@ -40,6 +43,8 @@ class Shop implements Installation {
   readonly #session: Session;
   readonly #source: Record<string, string>;
   readonly #sink: Record<string, string>;
+  /** Settings for the next start of the sink. */
+  #sinkOnce: Record<string, string> = {};
   #resetsOffsets = false;
   #rebuildsAfterCopy = false;
   #hasDeclared = false;
@@ -87,7 +92,8 @@ class Shop implements Installation {
       publisher: { start: startSource, check: () => this.#checkPublished() },
       start: () => {
         startSource();
-        background(runConnectors([this.#sink], options));
+        background(runConnectors([{ ...this.#sink, ...this.#sinkOnce }], options));
+        this.#sinkOnce = {};
       },
       check: async () => {
         await this.#checkDeclared();

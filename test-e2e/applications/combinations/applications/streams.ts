@@ -12,26 +12,35 @@ export const streams: Application = {
   topic,
   helperTopic: 'tally-seen-changelog',
   setUp: [`topic create ${topic} --partitions 2`, `topic create ${output}`],
-  install: ({ ledger, read, ottla }) => ({
-    remedies: {
-      'missed records': () => ledger.acceptLoss(),
-      reset: async ([, command]) => {
-        await ottla(`${command} --execute`);
-        ledger.acceptLoss();
-      },
-    },
-    open: ({ client, own, background }) => {
-      const producer = own(new Producer(client));
-      return {
-        write: ({ id, key }) => producer.send({ topic, key, value: String(id) }),
-        start: () => background(own(new Streams(tally(), { ...client, applicationId: 'tally' })).run()),
-        check: async () => {
-          const last = new Map((await read(output)).map(({ key, value }) => [key, JSON.parse(value) as number[]]));
-          ledger.expectOnce('aggregated', [...last.values()].flat(), 'topic');
+  install: ({ ledger, read, ottla }) => {
+    let once: { onMissedInput?: 'warn' } = {};
+    return {
+      remedies: {
+        'missed input': () => {
+          once = { onMissedInput: 'warn' };
+          ledger.acceptLoss();
         },
-      };
-    },
-  }),
+        reset: async ([, command]) => {
+          await ottla(`${command} --execute`);
+          ledger.acceptLoss();
+        },
+      },
+      open: ({ client, own, background }) => {
+        const producer = own(new Producer(client));
+        return {
+          write: ({ id, key }) => producer.send({ topic, key, value: String(id) }),
+          start: () => {
+            background(own(new Streams(tally(), { ...client, ...once, applicationId: 'tally' })).run());
+            once = {};
+          },
+          check: async () => {
+            const last = new Map((await read(output)).map(({ key, value }) => [key, JSON.parse(value) as number[]]));
+            ledger.expectOnce('aggregated', [...last.values()].flat(), 'topic');
+          },
+        };
+      },
+    };
+  },
 };
 
 /** Lists instead of counts, so that a loss and a repetition cannot cancel each other. */
