@@ -103,7 +103,7 @@ test('a new table refuses a topic whose rows have expired, and one that has read
   };
   await sendKeys('rows', 'apple');
   await settle((await started(tableOf(), 'early')).close());
-  await pause(200_000);
+  await settle(admin.deleteRecords({ topic: 'rows', partition: 0 }, 1));
 
   await expect(settle(instance(tableOf(), 'late').start())).rejects.toThrow('its table may lack rows');
 
