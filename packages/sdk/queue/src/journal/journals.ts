@@ -5,11 +5,11 @@ import { type Transaction, TransactionPool } from '@ottla/producer';
 import type { HeldJob } from '../held-job.ts';
 import { jobHeaders } from '../job-headers.ts';
 import { isLocked } from '../job-phase.ts';
-import { type KeptResult, keepResult } from '../kept-results.ts';
 import { stepPostponementMs } from '../limits.ts';
 import { type EncodedMessage, isChildSubject, withValue } from '../step-values.ts';
 import type { ParentHeader } from './entries.ts';
 import { isTransient, Journal, type JournalParts } from './journal.ts';
+import { type KeptResult, keepResult } from './kept-results.ts';
 
 type Transactions = Pick<TransactionPool, 'transaction'>;
 

@@ -22,7 +22,7 @@ import {
 import { checkNewJobs } from '../call-checks.ts';
 import type { Duration } from '../duration.ts';
 import type { Begun, Done, StoredError } from '../journal/entries.ts';
-import { guardLostParts } from '../kept-results.ts';
+import { guardLostParts } from '../journal/kept-results.ts';
 import { awaitedMax, inboxCheckMs } from '../limits.ts';
 import { checkAttempts, type NewJob } from '../options.ts';
 import type { Queue } from '../queue.ts';

@@ -7,7 +7,7 @@ import type { HeldJob } from '../held-job.ts';
 import { parentKey } from '../job-headers.ts';
 import type { Begun, ParentHeader } from '../journal/entries.ts';
 import { childMessageOf, type Journals } from '../journal/journals.ts';
-import { keepResult, lostResult } from '../kept-results.ts';
+import { keepResult, lostResult } from '../journal/kept-results.ts';
 import { childSubject } from '../step-values.ts';
 import type { ChildrenCall } from './calls.ts';
 import type { RunLog } from './run-log.ts';

@@ -21,7 +21,7 @@ import type { HeldJob } from '../held-job.ts';
 import { isLocked } from '../job-phase.ts';
 import type { Begun, Done } from '../journal/entries.ts';
 import type { Journals } from '../journal/journals.ts';
-import { keepResult } from '../kept-results.ts';
+import { keepResult } from '../journal/kept-results.ts';
 import { delayMsMax, inboxCheckMs, journalMax } from '../limits.ts';
 import type { StepContext, StepJob } from '../step-job.ts';
 import { nameArgument } from '../step-values.ts';

@@ -4,9 +4,9 @@
  */
 import { describeLoss, writeJsonReporting } from '@ottla/base';
 import { RejectJobError, reasonOf } from '@ottla/client-core';
-import type { LostPart } from './journal/entries.ts';
-import { lostPartsCharsMax } from './limits.ts';
-import { withinValueLimit } from './step-values.ts';
+import { lostPartsCharsMax } from '../limits.ts';
+import { withinValueLimit } from '../step-values.ts';
+import type { LostPart } from './entries.ts';
 
 export interface KeptResult {
   readonly json: string | undefined;
