@@ -172,7 +172,14 @@ const furtherParts = [
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
   simulation('queues', '1-16'),
-  part('simulate-voters', 'npm run -s simulate -- --scenario voters --seeds 1-30', { uses: background }),
+  // The second seed is for FAULT-906.
+  part(
+    'simulate-voters',
+    ['--seeds 1-30', '--seed 1100079198']
+      .map((flags) => `npm run -s simulate -- --scenario voters ${flags}`)
+      .join('; '),
+    { uses: background },
+  ),
   simulation('metadata-restores', '1-40'),
   simulation('balancer', '1-16'),
   simulation('keys', '1-30'),

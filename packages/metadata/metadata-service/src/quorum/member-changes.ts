@@ -17,11 +17,12 @@ import {
   type Timers,
 } from '@ottla/base';
 import { hasCapability, type MemberChange, type MetadataImage } from '@ottla/metadata-core';
-import { emptyMembership, membersMax, type NodeId } from '@ottla/raft-core';
+import { emptyMembership, isVoter, membersMax, type NodeId } from '@ottla/raft-core';
 import { MembershipDriver } from '@ottla/raft-node';
-import { memberChangeMsMax, membersWithoutHostsMax } from '../limits.ts';
+import { memberChangeMsMax, membersWithoutHostsMax, peerProbeMsMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
 import { probeNewMembers } from '../probes/probe-new-members.ts';
+import { tryProbePeer } from '../probes/probe-peer.ts';
 import type { NewMember } from '../probes/validate-new-member.ts';
 import { type ChangingLeader, mistakeOf, type PlannedMembers, planLearner, planMembers } from './member-change.ts';
 import { inProgressText, stalledText, takenOverText, unfinishedText, votersText } from './member-change-text.ts';
@@ -74,7 +75,7 @@ export class MemberChanges {
     return await this.#begin(change, false, (own) => this.#run(own));
   }
 
-  /** Adds a node that never votes, or changes its address. A voter becomes a learner. */
+  /** Adds a node that never votes, or changes its address. A voter becomes a learner if it has only the role broker now. */
   async addLearner(learner: MemberChange['add'][number]): Promise<ProtocolOutcome> {
     if (this.#isLearner(learner)) return success;
     const change: MemberChange = { add: [learner], remove: [] };
@@ -88,11 +89,19 @@ export class MemberChanges {
       await other.ended;
     }
     return await this.#begin(change, true, async (own) => {
+      if (await this.#keepsVote(learner)) return alreadyVotes(learner.id);
       const member = this.#options.leading();
       if (member === undefined) return notLeading;
       const planned = planLearner(this.#stateOf(member), learner);
       return 'code' in planned ? planned : await this.#drive(own, member, planned);
     });
+  }
+
+  /** FAULT-906: a standby's request to join can wait on a node that is cut off, until the standby has taken a lost voter's place. */
+  async #keepsVote({ id, address }: MemberChange['add'][number]): Promise<boolean> {
+    const { peers, leading } = this.#options;
+    if (peers === undefined || !isVoter(leading()?.status().membership ?? emptyMembership, id as NodeId)) return false;
+    return (await tryProbePeer(peers.rpc, address, peerProbeMsMax))?.onlyBroker !== true;
   }
 
   #isLearner({ id, address }: MemberChange['add'][number]): boolean {
@@ -220,6 +229,13 @@ function concernsSame(one: MemberChange, other: MemberChange): boolean {
 
 function listOf(ids: readonly number[]): string {
   return ids.length === 1 ? `Node ${ids.join()}` : `Nodes ${ids.join(', ')}`;
+}
+
+function alreadyVotes(nodeId: number): ProtocolOutcome {
+  return outcome(
+    ErrorCode.DUPLICATE_VOTER,
+    `Node ${nodeId} votes in this cluster, and has not confirmed that it has only the role broker now. Nothing was changed.`,
+  );
 }
 
 function singleNodeRefusal(nodeId: number): ProtocolOutcome {

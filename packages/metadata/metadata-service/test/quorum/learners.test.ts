@@ -188,3 +188,13 @@ test('a voter that is restarted as only a broker becomes a learner and keeps its
   expect(statusOf(cluster, leader).membership).toMatchObject({ voters: rest, learners: [former] });
   expect(made.kind).toBe('committed');
 });
+
+test('FAULT-906: a request to join that arrives after its node has become a voter does not take the vote away', async () => {
+  const { cluster, leader } = await begun([]);
+  const id = three.find((one) => one !== leader) ?? 0;
+
+  const late = await admit(cluster, leader, { id, address: `n${id}:9094`, isNew: false });
+
+  expect(statusOf(cluster, leader).membership).toMatchObject({ voters: three, learners: [] });
+  expect(late.code).toBe(ErrorCode.DUPLICATE_VOTER);
+});

@@ -28,6 +28,7 @@ export class MetadataNemesis {
   /** A machine is being added, removed or replaced. No other such change begins meanwhile. */
   #isChangingMembers = false;
   #leaving: Member | undefined;
+  #joining: Member | undefined;
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -146,6 +147,12 @@ export class MetadataNemesis {
   async #start(member: Member): Promise<void> {
     const result = await member.machine.start();
     if (result.kind !== 'refused' || this.#busy.has(member) || member === this.#leaving) return;
+    // A new leader has undone its addition while it was down. The operator follows the advice of the refusal.
+    if (member === this.#joining && messageOf(result.error).includes('was removed from cluster')) {
+      member.machine.wipe();
+      await this.#start(member);
+      return;
+    }
     const message = `${member.host} with an intact disk does not start: ${messageOf(result.error)}`;
     this.#options.control.report({ invariant: 'start', message });
   }
@@ -211,8 +218,10 @@ export class MetadataNemesis {
     const known = cluster.members.map(({ id, peerAddress }) => `${id}@${peerAddress}`).join();
     const member = cluster.addMachine();
     member.machine.changedSettings = { 'metadata.nodes': known };
+    this.#joining = member;
     void this.#start(member);
     await this.#changeVoters([member], replaced);
+    this.#joining = undefined;
   }
 
   /** Repeats the request until the change is done. */
