@@ -68,7 +68,7 @@ export class HostsWorkload implements ClusterExtension {
       else await Promise.race([move(options), pause(answerWithinMs)]);
       await pause(chance.between(1, pauseMsMax));
     }
-    this.#stranded.lose(await loseHost(options));
+    this.#stranded.lose(await loseHost(options, this.#stranded));
     await emptyLostHost(options);
   }
 
@@ -138,8 +138,8 @@ async function move(options: MembershipOptions): Promise<void> {
 }
 
 /** Returns the brokers of the lost host. */
-async function loseHost(options: MembershipOptions): Promise<readonly Member[]> {
-  const { cluster, crashes } = options;
+async function loseHost(options: MembershipOptions, stranded: StrandedPartitions): Promise<readonly Member[]> {
+  const { cluster, crashes, pause } = options;
   const brokers = anyHost(options);
   for (const broker of brokers) cluster.retire(broker);
   // A restart that has begun would bring the broker back.
@@ -147,6 +147,7 @@ async function loseHost(options: MembershipOptions): Promise<readonly Member[]> 
     await crashes.restarted(broker);
     await broker.supervisor.up();
   }
+  while (stranded.awaitsCopiesFrom(brokers)) await pause(pauseMsMax);
   announce(options, brokers, 'is lost');
   for (const { machine } of brokers) {
     machine.resume();

@@ -15,7 +15,18 @@ import type { MembershipOptions } from './membership.ts';
 export class StrandedPartitions {
   /** The partitions that have committed a record, as `topicId/index`. */
   readonly #used = new Set<string>();
+  /** The complete replicas of the partitions whose logs were compared, until they have two again. Empty during the comparison. */
+  readonly #compared = new Map<string, readonly number[]>();
   #lost: readonly Member[] = [];
+
+  /**
+   * A comparison elects the longest log. The others may be old copies, so they cannot lead until they have its end, even if that was never
+   * committed (docs/operations/runbook-partitions.md). The loss of the winner in that moment needs an unclean election.
+   */
+  awaitsCopiesFrom(brokers: readonly Member[]): boolean {
+    const isAmong = (id: number): boolean => brokers.some((member) => member.id === id);
+    return [...this.#compared.values()].some((complete) => complete.every(isAmong));
+  }
 
   lose(brokers: readonly Member[]): void {
     this.#lost = [...this.#lost, ...brokers];
@@ -26,11 +37,17 @@ export class StrandedPartitions {
       for (const { topicId, partition, highWatermark } of machine.node?.logs.logs.values() ?? [])
         if (highWatermark > 0) this.#used.add(`${topicId}/${partition}`);
     const metadata = cluster.members.find(({ machine }) => machine.node !== undefined)?.machine.node?.metadata;
-    if (metadata === undefined || this.#lost.length === 0) return;
+    if (metadata === undefined) return;
+    const compared = new Set(this.#compared.keys());
+    this.#compared.clear();
     const isLost = (id: number): boolean => this.#lost.some((member) => member.id === id);
     for (const { id, name: topic, partitions } of metadata.image().topics.values()) {
       for (const [index, state] of partitions.entries()) {
-        if (state.leader >= 0 || this.#used.has(`${id}/${index}`)) continue;
+        const key = `${id}/${index}`;
+        if (state.comparison !== undefined) this.#compared.set(key, []);
+        else if (compared.has(key) && completeReplicas(state).length < 2)
+          this.#compared.set(key, completeReplicas(state));
+        if (this.#lost.length === 0 || state.leader >= 0 || this.#used.has(key)) continue;
         const awaitsLost = state.comparison !== undefined && state.replicas.some(isLost);
         if (!awaitsLost && !completeReplicas(state).every(isLost)) continue;
         note(`elects a leader of ${topic}-${index}, which waits for a lost replica`);
