@@ -38,13 +38,10 @@ export {
   TimedOutError,
 } from '@ottla/client-core';
 export { CommitUnknownError, ProducerFencedError, TransactionFailedError } from '@ottla/producer';
-export type { AddedJob } from './added-job.ts';
-export type { QueueEvent, QueueListener } from './event-feed.ts';
-export { groupConfigsOf } from './group-configs.ts';
+export type { AddedJob } from './adding/added-job.ts';
+export type { QueueEvent, QueueListener } from './events/event-feed.ts';
 export type { BatchHandler, BatchJob, Job, JobHandler, Priority } from './job.ts';
-export type { JobInfo, QueueTopic } from './job-codec.ts';
-export { journalTopicConfigs } from './journal-topic.ts';
-export type { KeepLimit, KeepOptions, TopicRetention } from './keep.ts';
+export type { KeepLimit, KeepOptions, TopicRetention } from './options/keep.ts';
 export type {
   AddManyOptions,
   AddOptions,
@@ -55,9 +52,12 @@ export type {
   RateLimit,
   ScheduleTimes,
   WorkOptions,
-} from './options.ts';
+} from './options/options.ts';
 export { Queue } from './queue.ts';
+export type { JobInfo, QueueTopic } from './records/job-codec.ts';
 export type { RequeuedJob } from './requeue.ts';
+export { groupConfigsOf } from './setup/group-configs.ts';
+export { journalTopicConfigs } from './setup/journal-topic.ts';
 export type {
   ChildrenOptions,
   JsonOf,
@@ -75,6 +75,6 @@ export type {
 } from './step-job.ts';
 export { loadSteps, StepQueue } from './step-queue.ts';
 export type { StepClients } from './steps/tools.ts';
-export type { StopReason, UntilEmptyOptions } from './until-empty.ts';
-export type { BatchOptions } from './work-settings.ts';
-export type { Worker } from './worker.ts';
+export type { StopReason, UntilEmptyOptions } from './worker/until-empty.ts';
+export type { BatchOptions } from './worker/work-settings.ts';
+export type { Worker } from './worker/worker.ts';

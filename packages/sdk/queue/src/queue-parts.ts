@@ -2,8 +2,8 @@
 import type { JobAdmin } from '@ottla/admin';
 import type { AbortOptions, CallGuard, ClientOptions, ClientPlatform, Duration } from '@ottla/client-core';
 import type * as journals from './journal/journals.ts';
-import type { WorkSettings } from './work-settings.ts';
-import type { Worker } from './worker.ts';
+import type { WorkSettings } from './worker/work-settings.ts';
+import type { Worker } from './worker/worker.ts';
 
 export interface QueueParts {
   readonly client: ClientOptions<Duration>;

@@ -33,27 +33,18 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import type { Receipt, RecordMetadata } from '@ottla/producer';
-import { type AddedJob, addedJob } from './added-job.ts';
-import { checkNewJobs, refuseReplacing, warnIfNameComesFirst } from './call-checks.ts';
-import { withCommonOptions } from './common-options.ts';
-import { deleteQueue } from './delete-queue.ts';
-import { type Duration, timeLimitMsOf } from './duration.ts';
-import { EventFeed, type QueueListener } from './event-feed.ts';
-import { checkMaxActive } from './group-configs.ts';
+import { type AddedJob, addedJob } from './adding/added-job.ts';
+import { withCommonOptions } from './adding/common-options.ts';
+import { JobSender } from './adding/job-sender.ts';
+import { OutboxJobs } from './adding/outbox-jobs.ts';
+import { deleteSchedule, putSchedule } from './adding/put-schedule.ts';
+import { EventFeed, type QueueListener } from './events/event-feed.ts';
+import { JobResults } from './events/job-results.ts';
 import type { BatchHandler, JobHandler } from './job.ts';
-import {
-  type AnyTopic,
-  decodeJob,
-  decodeListed,
-  type JobInfo,
-  type JobRecord,
-  type QueueTopic,
-  withReceipt,
-} from './job-codec.ts';
-import { JobResults } from './job-results.ts';
-import { JobSender } from './job-sender.ts';
 import type { Journals } from './journal/journals.ts';
 import { closeMs } from './limits.ts';
+import { checkNewJobs, refuseReplacing, warnIfNameComesFirst } from './options/call-checks.ts';
+import { type Duration, timeLimitMsOf } from './options/duration.ts';
 import {
   type AddManyOptions,
   type AddOptions,
@@ -65,15 +56,24 @@ import {
   queueOptionNames,
   type ScheduleTimes,
   type WorkOptions,
-} from './options.ts';
-import { OutboxJobs } from './outbox-jobs.ts';
-import { deleteSchedule, putSchedule } from './put-schedule.ts';
+} from './options/options.ts';
 import { hasStepsKey, loadJournals, queueParts } from './queue-parts.ts';
-import { resolveQueueSettings } from './queue-settings.ts';
+import {
+  type AnyTopic,
+  decodeJob,
+  decodeListed,
+  type JobInfo,
+  type JobRecord,
+  type QueueTopic,
+  withReceipt,
+} from './records/job-codec.ts';
 import { type RequeuedJob, requeue } from './requeue.ts';
-import { SetUp } from './set-up.ts';
-import { type BatchOptions, batchSettingsOf, type WorkSettings, workSettingsOf } from './work-settings.ts';
-import { Worker } from './worker.ts';
+import { deleteQueue } from './setup/delete-queue.ts';
+import { checkMaxActive } from './setup/group-configs.ts';
+import { resolveQueueSettings } from './setup/queue-settings.ts';
+import { SetUp } from './setup/set-up.ts';
+import { type BatchOptions, batchSettingsOf, type WorkSettings, workSettingsOf } from './worker/work-settings.ts';
+import { Worker } from './worker/worker.ts';
 
 /**
  * A job queue for any number of workers. The topic and its share group are created on first use.

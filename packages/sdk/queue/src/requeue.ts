@@ -6,8 +6,8 @@ import type { Admin, JobAdmin, JobDescription } from '@ottla/admin';
 import { type Clock, counted, type JobPosition, jobIdOf, parseJobId, type TopicLife } from '@ottla/base';
 import { RequestFailedError } from '@ottla/client-core';
 import type { Producer } from '@ottla/producer';
-import { idHeaders, jobHeaders } from './job-headers.ts';
 import { requeuedJobs, requeueMarginMs } from './limits.ts';
+import { idHeaders, jobHeaders } from './records/job-headers.ts';
 
 /** A job that `requeue` has found. With `validateOnly`, a job that can be moved has neither `newId` nor `keptBecause`. */
 export interface RequeuedJob {

@@ -1,10 +1,10 @@
 /** Jobs with steps, as applications see them. */
 import type { AbortOptions, AnyHeaders, Backoff } from '@ottla/client-core';
-import type { Duration } from './duration.ts';
 import type { Job } from './job.ts';
-import type { JobInfo } from './job-codec.ts';
-import type { NewJob, QueueOptions, WorkOptions } from './options.ts';
+import type { Duration } from './options/duration.ts';
+import type { NewJob, QueueOptions, WorkOptions } from './options/options.ts';
 import type { Queue } from './queue.ts';
+import type { JobInfo } from './records/job-codec.ts';
 
 /** The options of a queue with steps. Its share group always has its name, and `maxStalls` is 25 by default. */
 export interface StepQueueOptions extends Omit<QueueOptions<Duration>, 'group' | 'steps'> {

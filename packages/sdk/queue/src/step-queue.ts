@@ -6,14 +6,14 @@ import {
   objectArgument,
   shown,
 } from '@ottla/client-core';
-import type { QueueTopic } from './job-codec.ts';
 import { Queue } from './queue.ts';
 import { hasStepsKey, loadJournals, type QueueParts, queueParts } from './queue-parts.ts';
+import type { QueueTopic } from './records/job-codec.ts';
+import { runIdOf, signalMessageOf } from './records/step-values.ts';
 import type { SignalOptions, StepHandler, StepJobInfo, StepQueueOptions, StepWorkOptions } from './step-job.ts';
-import { runIdOf, signalMessageOf } from './step-values.ts';
 import type * as steps from './steps/index.ts';
-import { workSettingsOf } from './work-settings.ts';
-import type { Worker } from './worker.ts';
+import { workSettingsOf } from './worker/work-settings.ts';
+import type { Worker } from './worker/worker.ts';
 
 let loading: Promise<typeof steps> | undefined;
 

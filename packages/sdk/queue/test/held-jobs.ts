@@ -1,5 +1,5 @@
 import type { Offset } from '@ottla/base';
-import { HeldJob, type JobLock, lockTimesOf } from '../src/held-job.ts';
+import { HeldJob, type JobLock, lockTimesOf } from '../src/delivery/held-job.ts';
 
 export interface JobShape extends Partial<JobLock> {
   readonly partition?: number;

@@ -2,11 +2,11 @@
 import { ErrorCode } from '@ottla/base';
 import { WorkVerdict } from '@ottla/rpc';
 import { describe, expect, test } from 'vitest';
-import { CheckpointSaves } from '../src/checkpoint-saves.ts';
-import { JobLedger } from '../src/job-ledger.ts';
-import { LeaderRefresh } from '../src/leader-refresh.ts';
-import { isNeeded, type Outcome, settlementOf } from '../src/outcome.ts';
-import { OutcomeQueue } from '../src/outcome-queue.ts';
+import { CheckpointSaves } from '../src/delivery/checkpoint-saves.ts';
+import { JobLedger } from '../src/delivery/job-ledger.ts';
+import { LeaderRefresh } from '../src/delivery/leader-refresh.ts';
+import { isNeeded, type Outcome, settlementOf } from '../src/delivery/outcome.ts';
+import { OutcomeQueue } from '../src/delivery/outcome-queue.ts';
 import { group, heldJob } from './held-jobs.ts';
 
 const { accept, retry, renew, begin, checkpoint, postpone, putBack } = WorkVerdict;

@@ -1,8 +1,8 @@
 /** The transitions of held jobs, without a node or a clock. */
 import { expect, test } from 'vitest';
-import type { HeldJob } from '../src/held-job.ts';
-import { endLock, enter, isLocked } from '../src/job-phase.ts';
-import { type CoreSettings, WorkerCore } from '../src/worker-core.ts';
+import type { HeldJob } from '../src/delivery/held-job.ts';
+import { endLock, enter, isLocked } from '../src/delivery/job-phase.ts';
+import { type CoreSettings, WorkerCore } from '../src/worker/worker-core.ts';
 import { group, heldJob } from './held-jobs.ts';
 
 function coreWith(jobs: readonly HeldJob[], chosen: Partial<CoreSettings> = {}) {

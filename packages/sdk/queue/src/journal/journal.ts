@@ -5,7 +5,7 @@ import { type ClientOptions, type ClientPlatform, type Duration, OttlaClientErro
 import { type Appended, confirmedReadsKey, KeyedTopic, type KeyRecord } from '@ottla/keys';
 import type { Producer, Transaction } from '@ottla/producer';
 import { partitionCountAgeMsMax, stepValueBytesMax } from '../limits.ts';
-import { type EncodedMessage, runIdOf } from '../step-values.ts';
+import { type EncodedMessage, runIdOf } from '../records/step-values.ts';
 import type { Entry } from './entries.ts';
 
 export interface JournalParts {

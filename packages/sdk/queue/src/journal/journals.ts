@@ -2,11 +2,11 @@
 import { wait } from '@ottla/base';
 import { InvalidStateError, reasonOf } from '@ottla/client-core';
 import { type Transaction, TransactionPool } from '@ottla/producer';
-import type { HeldJob } from '../held-job.ts';
-import { jobHeaders } from '../job-headers.ts';
-import { isLocked } from '../job-phase.ts';
+import type { HeldJob } from '../delivery/held-job.ts';
+import { isLocked } from '../delivery/job-phase.ts';
 import { stepPostponementMs } from '../limits.ts';
-import { type EncodedMessage, isChildSubject, withValue } from '../step-values.ts';
+import { jobHeaders } from '../records/job-headers.ts';
+import { type EncodedMessage, isChildSubject, withValue } from '../records/step-values.ts';
 import type { ParentHeader } from './entries.ts';
 import { isTransient, Journal, type JournalParts } from './journal.ts';
 import { type KeptResult, keepResult } from './kept-results.ts';

@@ -5,7 +5,7 @@
 import { describeLoss, writeJsonReporting } from '@ottla/base';
 import { RejectJobError, reasonOf } from '@ottla/client-core';
 import { lostPartsCharsMax } from '../limits.ts';
-import { withinValueLimit } from '../step-values.ts';
+import { withinValueLimit } from '../records/step-values.ts';
 import type { LostPart } from './entries.ts';
 
 export interface KeptResult {

@@ -19,15 +19,15 @@ import {
   shown,
   stackOf,
 } from '@ottla/client-core';
-import { checkNewJobs } from '../call-checks.ts';
-import type { Duration } from '../duration.ts';
 import type { Begun, Done, StoredError } from '../journal/entries.ts';
 import { guardLostParts } from '../journal/kept-results.ts';
 import { awaitedMax, inboxCheckMs } from '../limits.ts';
-import { checkAttempts, type NewJob } from '../options.ts';
+import { checkNewJobs } from '../options/call-checks.ts';
+import type { Duration } from '../options/duration.ts';
+import { checkAttempts, type NewJob } from '../options/options.ts';
 import type { Queue } from '../queue.ts';
+import { childSubject, nameArgument, signalSubject } from '../records/step-values.ts';
 import type { ChildrenOptions, StepContext, StepOptions, WaitForOptions } from '../step-job.ts';
-import { childSubject, nameArgument, signalSubject } from '../step-values.ts';
 import type { RunState } from './run-state.ts';
 
 export interface StepCall {

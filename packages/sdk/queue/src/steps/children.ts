@@ -3,12 +3,12 @@
 import type { JobStatus } from '@ottla/admin';
 import { stringifyWithBigints } from '@ottla/base';
 import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
-import type { HeldJob } from '../held-job.ts';
-import { parentKey } from '../job-headers.ts';
+import type { HeldJob } from '../delivery/held-job.ts';
 import type { Begun, ParentHeader } from '../journal/entries.ts';
 import { childMessageOf, type Journals } from '../journal/journals.ts';
 import { keepResult, lostResult } from '../journal/kept-results.ts';
-import { childSubject } from '../step-values.ts';
+import { parentKey } from '../records/job-headers.ts';
+import { childSubject } from '../records/step-values.ts';
 import type { ChildrenCall } from './calls.ts';
 import type { RunLog } from './run-log.ts';
 

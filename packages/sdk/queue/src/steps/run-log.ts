@@ -6,7 +6,7 @@ import type { Entry, Message, NewEntry } from '../journal/entries.ts';
 import { inboxOf, type Journal, type Position } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
 import { inboxCharsMax, stepValueBytesMax } from '../limits.ts';
-import { withValue } from '../step-values.ts';
+import { withValue } from '../records/step-values.ts';
 import { RunState } from './run-state.ts';
 
 /** Entries that share an append. */

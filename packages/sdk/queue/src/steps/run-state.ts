@@ -1,6 +1,6 @@
 /** What the journal and the inbox of one job say, and what follows from them for each call of its handler. It does no I/O. */
 import type { Begun, Done, Entry, Message } from '../journal/entries.ts';
-import { childSubject, signalSubject } from '../step-values.ts';
+import { childSubject, signalSubject } from '../records/step-values.ts';
 
 /** A call with an outcome. A handler gets the outcomes by rising `order`. */
 export interface Outcome {

@@ -10,13 +10,13 @@ import {
   Tracing,
   warnOnce,
 } from '@ottla/client-core';
-import type { HeldJob } from '../held-job.ts';
+import type { HeldJob } from '../delivery/held-job.ts';
 import { isTransient } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
 import { stepPostponementMs } from '../limits.ts';
-import { runIdOf } from '../step-values.ts';
-import type { WorkSettings } from '../work-settings.ts';
-import { type ReportParts, report } from '../worker-report.ts';
+import { runIdOf } from '../records/step-values.ts';
+import type { WorkSettings } from '../worker/work-settings.ts';
+import { type ReportParts, report } from '../worker/worker-report.ts';
 import { RunLog } from './run-log.ts';
 import { sweepRegularly } from './sweep.ts';
 import { type Ending, Turn } from './turn.ts';

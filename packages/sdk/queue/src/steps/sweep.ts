@@ -8,8 +8,8 @@ import { wait } from '@ottla/base';
 import { InvalidStateError, OttlaClientError, reasonOf } from '@ottla/client-core';
 import { isTransient } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
-import { offsetsOf } from '../journal-topic.ts';
 import { journalSweepMs, replacedJournalKeptMs } from '../limits.ts';
+import { offsetsOf } from '../setup/journal-topic.ts';
 
 interface Mark {
   readonly atMs: number;

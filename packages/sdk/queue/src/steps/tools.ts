@@ -8,8 +8,8 @@ import type { Producer } from '@ottla/producer';
 import type { Entry, Message } from '../journal/entries.ts';
 import { Journal, type JournalParts, type Position } from '../journal/journal.ts';
 import { addMsDefault } from '../limits.ts';
+import { runIdOf, signalMessageOf } from '../records/step-values.ts';
 import type { StepJobInfo } from '../step-job.ts';
-import { runIdOf, signalMessageOf } from '../step-values.ts';
 import { describeRun } from './describe-run.ts';
 
 /** The caller closes them. Only a signal uses the producer. */

@@ -17,14 +17,14 @@ import {
   type Tracing,
   warnOnce,
 } from '@ottla/client-core';
-import type { HeldJob } from '../held-job.ts';
-import { isLocked } from '../job-phase.ts';
+import type { HeldJob } from '../delivery/held-job.ts';
+import { isLocked } from '../delivery/job-phase.ts';
 import type { Begun, Done } from '../journal/entries.ts';
 import type { Journals } from '../journal/journals.ts';
 import { keepResult } from '../journal/kept-results.ts';
 import { delayMsMax, inboxCheckMs, journalMax } from '../limits.ts';
+import { nameArgument } from '../records/step-values.ts';
 import type { StepContext, StepJob } from '../step-job.ts';
-import { nameArgument } from '../step-values.ts';
 import {
   type Call,
   childrenCall,

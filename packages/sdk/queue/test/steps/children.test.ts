@@ -1,7 +1,7 @@
 import { Producer } from '@ottla/producer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Queue, RejectJobError } from '../../src/index.ts';
-import { runIdOf } from '../../src/step-values.ts';
+import { runIdOf } from '../../src/records/step-values.ts';
 import { admin, advance, connection, endOffset, kept, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
 import { begin, hourMs, range, run, skip, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
