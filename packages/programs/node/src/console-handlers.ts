@@ -1,8 +1,8 @@
 /** The handlers that mount the web console in an application. They load the rest with their first request. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Mount, type MountPoint, mountPointKey } from './http/mount/mount-point.ts';
+import type { Node } from './launch/start-node.ts';
 import { NodeError } from './node-error.ts';
-import type { Node } from './start-node.ts';
 
 /** The options of `consoleHandler` and `consoleFetchHandler`. */
 export interface ConsoleHandlerOptions<AppRequest> {

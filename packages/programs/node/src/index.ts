@@ -5,15 +5,16 @@ export type { Cluster } from './embedded/cluster.ts';
 export type { ClusterClock } from './embedded/cluster-clock.ts';
 export type { ClusterClientPlatform } from './embedded/machine.ts';
 export type { FailingApi } from './embedded/planned-errors.ts';
+export * from './embedded/start-cluster.ts';
 export { resolveImageSettings } from './image/start-in-image.ts';
-export * from './memory-disk.ts';
+export * from './launch/memory-disk.ts';
+export * from './launch/start-node.ts';
 export * from './node/assemble.ts';
 export type { NodePorts } from './node/ports-file.ts';
 export { RestartNeeded } from './node/restart-needed.ts';
 export * from './node-error.ts';
-export { banner } from './process-io.ts';
-export * from './run-brokers.ts';
-export * from './run-node.ts';
+export { banner } from './process/process-io.ts';
+export * from './process/run-node.ts';
 export { replaceAuthority } from './security/replace-authority.ts';
 export {
   initSecurity,
@@ -48,5 +49,4 @@ export {
 export { type RestoredSnapshot, type RestoreSnapshotOptions, restoreSnapshot } from './snapshot/restore-snapshot.ts';
 export { type SnapshotDescription, type SnapshotWriter, snapshotWriter } from './snapshot/snapshot-file.ts';
 export * from './snapshot/verify-backup.ts';
-export * from './start-cluster.ts';
-export * from './start-node.ts';
+export * from './supervisor/run-brokers.ts';

@@ -2,13 +2,13 @@
 
 import type { ErrorName } from '@ottla/base';
 import type { ByteSize, Client, ConnectOptions } from '@ottla/client';
+import { httpAddressOf, OwnClients } from '../launch/own-clients.ts';
+import { unlessTimersStall } from '../launch/real-timers.ts';
+import type { Node } from '../launch/start-node.ts';
 import { clusterClientsCloseMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
-import { httpAddressOf, OwnClients } from '../own-clients.ts';
-import { unlessTimersStall } from '../real-timers.ts';
 import type { TestSecurity } from '../security/test-security.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
-import type { Node } from '../start-node.ts';
 import { type ClusterClock, realClusterClock } from './cluster-clock.ts';
 import type { ClusterClientPlatform, Machine, MachineNode, Machines } from './machine.ts';
 import type { FailingApi, PlannedErrors } from './planned-errors.ts';

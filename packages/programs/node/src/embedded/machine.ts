@@ -1,8 +1,8 @@
 /** The machines of a cluster in the caller's process: each has a disk, and a node that can be killed and paused. */
 import type { Logger, Platform } from '@ottla/base';
+import type { Node } from '../launch/start-node.ts';
 import type { NodePorts } from '../node/ports-file.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
-import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { PlannedErrors } from './planned-errors.ts';
 

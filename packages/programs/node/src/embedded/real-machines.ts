@@ -14,9 +14,9 @@ import {
 import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { type Life, LinkFaults, livingBytes, livingFiles, livingStores, RpcLinks } from '@ottla/platform-virtual';
 import { createGrpcNetwork, createMemoryRpc, unaryCall } from '@ottla/rpc';
-import { createMemoryDisk, type MemoryDisk } from '../memory-disk.ts';
+import { createMemoryDisk, type MemoryDisk } from '../launch/memory-disk.ts';
+import { type Node, type ProcessControl, startNodeWith } from '../launch/start-node.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
-import { type Node, type ProcessControl, startNodeWith } from '../start-node.ts';
 import { realClusterClock } from './cluster-clock.ts';
 import type { ClusterClientPlatform, Machine, MachineNode, Machines, MachinesOptions } from './machine.ts';
 import { NodeProcess, nodeWithStop } from './node-process.ts';

@@ -4,7 +4,7 @@ import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSy
 import { hostname } from 'node:os';
 import { fileSystemError, hostAndPort, messageOf, type SettingSource } from '@ottla/base';
 import { NodeError } from '../node-error.ts';
-import type { OnReady } from '../process-io.ts';
+import type { OnReady } from '../process/process-io.ts';
 import { isWildcard } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';

@@ -17,8 +17,8 @@ import { defaultNodeId, type NodeIdentity, randomId } from '../node/identity/ide
 import { openHttp } from '../node/node-status.ts';
 import { StartWatch } from '../node/start-watch.ts';
 import { Undo } from '../node/undo.ts';
-import { announce, loggerOf, type RunOptions, type StartOutput, whenStopIsRequested } from '../process-io.ts';
-import { runNode } from '../run-node.ts';
+import { announce, loggerOf, type RunOptions, type StartOutput, whenStopIsRequested } from '../process/process-io.ts';
+import { runNode } from '../process/run-node.ts';
 import { openNodeTls } from '../security/node-tls.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
 import { httpApiOffBecause } from '../settings/http-api-off.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { type Node, type StartNodeOptions, startNode } from '../../src/start-node.ts';
+import { type Node, type StartNodeOptions, startNode } from '../../src/launch/start-node.ts';
 
 export const topic = 'orders';
 export const partitions = 6;

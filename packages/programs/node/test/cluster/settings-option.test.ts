@@ -2,8 +2,8 @@
 import { createNodeRandomness } from '@ottla/platform-node';
 import { expect, test } from 'vitest';
 import { freePorts } from '../../src/cluster/free-ports.ts';
+import { chosenPorts, withSettingsAsOptions } from '../../src/cluster/start-cluster-settings.ts';
 import { startCluster, startNode } from '../../src/index.ts';
-import { chosenPorts, withSettingsAsOptions } from '../../src/start-cluster-settings.ts';
 
 test('a node and a cluster listen on the ports of their settings', async () => {
   const [ofNode = 0, ofCluster = 0] = await freePorts('127.0.0.1', 2, createNodeRandomness());

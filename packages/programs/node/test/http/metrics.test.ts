@@ -2,7 +2,7 @@
 import type { RpcChannel } from '@ottla/base';
 import { Acks, adminService, logService, messagesService } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Node, startNode } from '../../src/start-node.ts';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 import { channelTo, talk } from '../listeners/grpc-client.ts';
 
 let node: Node;

@@ -2,7 +2,7 @@
 import type { RpcChannel, RpcError, RpcMethod, RpcStream } from '@ottla/base';
 import { nodeClock, nodeTimers } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
-import type { Node } from '../../src/start-node.ts';
+import type { Node } from '../../src/launch/start-node.ts';
 
 export function channelTo(node: Node): RpcChannel {
   const network = createGrpcNetwork({ clock: nodeClock, timers: nodeTimers });

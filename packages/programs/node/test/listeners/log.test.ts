@@ -3,7 +3,7 @@ import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { forEachBatch, RecordBatchBuilder } from '@ottla/record-batch';
 import { adminService, ConfigOperation, ConfigResourceType, IsolationLevel, logService } from '@ottla/rpc';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Node, startNode } from '../../src/start-node.ts';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 import { channelTo, talk } from './grpc-client.ts';
 
 let node: Node;

@@ -8,7 +8,7 @@ import {
   type SubscribeRequest,
 } from '@ottla/rpc';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Node, startNode } from '../../src/start-node.ts';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 import { channelTo, talk } from './grpc-client.ts';
 
 let node: Node;

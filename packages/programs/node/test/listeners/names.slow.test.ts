@@ -13,7 +13,7 @@ import {
   type PublishRecord,
 } from '@ottla/rpc';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Node, startNode } from '../../src/start-node.ts';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 import { channelTo, talk } from './grpc-client.ts';
 
 let node: Node;

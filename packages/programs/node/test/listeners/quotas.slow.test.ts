@@ -4,7 +4,7 @@ import { createNodeCompression, nodeClock, nodeCrc32c } from '@ottla/platform-no
 import { RecordBatchBuilder } from '@ottla/record-batch';
 import { Acks, adminService, IsolationLevel, logService, messagesService } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type Node, startNode } from '../../src/start-node.ts';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 import { channelTo, talk } from './grpc-client.ts';
 
 let node: Node;

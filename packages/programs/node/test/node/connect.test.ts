@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { expect, it, onTestFinished } from 'vitest';
-import { OwnClients } from '../../src/own-clients.ts';
-import { startCluster } from '../../src/start-cluster.ts';
-import { startNode } from '../../src/start-node.ts';
+import { startCluster } from '../../src/embedded/start-cluster.ts';
+import { OwnClients } from '../../src/launch/own-clients.ts';
+import { startNode } from '../../src/launch/start-node.ts';
 
 it('a node lets the running job of its client finish before it stops', async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'ottla-node-'));

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createDefaultLogger } from '../../src/default-logger.ts';
 import { startNode } from '../../src/index.ts';
+import { createDefaultLogger } from '../../src/launch/default-logger.ts';
 
 function printedLines(): unknown[] {
   const lines: unknown[] = [];

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { startNode } from '../../src/start-node.ts';
+import { startNode } from '../../src/launch/start-node.ts';
 
 let dataDir: string;
 let file: string;

@@ -5,7 +5,7 @@ import type { Duration, Queue, QueueOptions } from '@ottla/queue';
 import { createRecordingLogger } from '@ottla/testing';
 import { expect, it, vi } from 'vitest';
 import type { Cluster } from '../../src/embedded/cluster.ts';
-import { startCluster } from '../../src/start-cluster.ts';
+import { startCluster } from '../../src/embedded/start-cluster.ts';
 
 const idleSeconds = 30;
 const queuesOfKind = 3;

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync, statS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startNode } from '../../src/start-node.ts';
+import { startNode } from '../../src/launch/start-node.ts';
 
 async function runningNode({ hasOwnJournal = false } = {}) {
   const root = mkdtempSync(join(tmpdir(), 'ottla-lost-'));

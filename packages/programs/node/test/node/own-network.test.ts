@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { silentLogger } from '@ottla/base';
 import { type Client, connect } from '@ottla/client';
 import { describe, expect, it } from 'vitest';
-import { type Node, startNode } from '../../src/start-node.ts';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 
 const settings = { 'offsets.topic.num.partitions': 1 };
 const ways = {

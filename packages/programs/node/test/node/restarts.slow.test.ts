@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { silentLogger } from '@ottla/base';
 import { type Client, connect } from '@ottla/client';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type Node, startNode } from '../../src/launch/start-node.ts';
 import type { NodePorts } from '../../src/node/ports-file.ts';
-import { type Node, startNode } from '../../src/start-node.ts';
 
 /** No session ends by itself within a test. The application's locks and transactions are as long. */
 const settings = {

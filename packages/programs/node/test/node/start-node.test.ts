@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createRecordingLogger } from '@ottla/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startNode } from '../../src/start-node.ts';
+import { startNode } from '../../src/launch/start-node.ts';
 
 let dataDir: string;
 beforeEach(async () => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { startNode } from '../../src/launch/start-node.ts';
 import { NodeNames } from '../../src/security/peer-identity.ts';
 import type { NodeSettings } from '../../src/settings/node-settings.ts';
 import { resolveNodeSettings } from '../../src/settings/resolve.ts';
 import { openPorts } from '../../src/settings/security.ts';
-import { startNode } from '../../src/start-node.ts';
 import { brokerCount } from '../../src/supervisor/broker-count.ts';
 import { brokerSource, checkLayout, type HostLayout } from '../../src/supervisor/broker-settings.ts';
 

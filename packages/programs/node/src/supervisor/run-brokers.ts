@@ -1,13 +1,13 @@
 /** The two programs behind `ottla start`: what a user starts, and what a supervisor starts. One broker loads no supervisor. */
 import { existsSync } from 'node:fs';
-import { joinedSettings, withResolvedHost } from './joined-settings.ts';
-import { brokersFolderOf } from './node/further-brokers.ts';
-import { NodeError } from './node-error.ts';
-import { whenHostMoves } from './own-host-watch.ts';
-import { loggerOf, type OnReady, type RunOptions } from './process-io.ts';
-import { runNode } from './run-node.ts';
-import { hostSettings, wantedBrokers } from './settings/host-settings.ts';
-import type { NodeSettings, RoutedHost } from './settings/node-settings.ts';
+import { joinedSettings, withResolvedHost } from '../launch/joined-settings.ts';
+import { brokersFolderOf } from '../node/further-brokers.ts';
+import { NodeError } from '../node-error.ts';
+import { whenHostMoves } from '../process/own-host-watch.ts';
+import { loggerOf, type OnReady, type RunOptions } from '../process/process-io.ts';
+import { runNode } from '../process/run-node.ts';
+import { hostSettings, wantedBrokers } from '../settings/host-settings.ts';
+import type { NodeSettings, RoutedHost } from '../settings/node-settings.ts';
 
 /** Like `runNode`, with the setting `brokers`. */
 export async function runBrokers(given: NodeSettings, options: RunOptions): Promise<number> {
@@ -15,7 +15,7 @@ export async function runBrokers(given: NodeSettings, options: RunOptions): Prom
   const isGiven = given.resolved.values.get(hostSettings.brokers.name)?.source !== undefined;
   const hasSeveralBrokers =
     isGiven && (wantedBrokers(given.resolved) !== 1 || existsSync(brokersFolderOf(given.dataDir)));
-  const run = hasSeveralBrokers ? (await import('./supervisor/run-host.ts')).runHost : runNode;
+  const run = hasSeveralBrokers ? (await import('./run-host.ts')).runHost : runNode;
   const named = await withResolvedHost(given);
   if (named.host !== given.host)
     loggerOf(given, options).info('host.all_addresses', {
@@ -65,5 +65,5 @@ function exitCodeIfStopped(error: unknown): number {
 
 /** Runs the broker that the parent process orders. `prepare` gets its settings before it starts. */
 export async function runSupervised(version: string, prepare: (settings: NodeSettings) => void): Promise<number> {
-  return (await import('./supervisor/supervised-broker.ts')).runSupervisedBroker(version, prepare);
+  return (await import('./supervised-broker.ts')).runSupervisedBroker(version, prepare);
 }

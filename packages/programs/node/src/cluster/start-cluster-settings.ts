@@ -1,9 +1,9 @@
 /** The entries in the `settings` of `startCluster` that cannot have the same value on each node, or that have an option of their own. */
 import { formatSetting } from '@ottla/base';
-import type { StartClusterOptions } from './cluster/cluster-options.ts';
-import type { NodePorts } from './node/ports-file.ts';
-import { NodeError } from './node-error.ts';
-import { nodeSettings } from './settings/node-settings.ts';
+import type { NodePorts } from '../node/ports-file.ts';
+import { NodeError } from '../node-error.ts';
+import { nodeSettings } from '../settings/node-settings.ts';
+import type { StartClusterOptions } from './cluster-options.ts';
 
 /** As for the brokers of one host, so that the default ports 9092 to 9095 do not collide. */
 const portStep = 10;

@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import type { StartedCluster } from '@ottla/apply';
 import { type Logger, messageOf } from '@ottla/base';
-import { NodeError } from './node-error.ts';
-import type { TestSecurity } from './security/test-security.ts';
+import { NodeError } from '../node-error.ts';
+import type { TestSecurity } from '../security/test-security.ts';
 
 interface ApplyOptions {
   readonly apply?: string | URL;

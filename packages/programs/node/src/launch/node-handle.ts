@@ -4,22 +4,22 @@ import type { ClientProtocol } from '@ottla/broker';
 import { clusterIdentityOf } from '@ottla/broker';
 import type { ConnectOptions } from '@ottla/client';
 import type { PrometheusMetrics } from '@ottla/platform-node';
+import type { HoldingsFile } from '../holdings/holdings-file.ts';
+import type { HttpListener } from '../http/http-listener.ts';
+import { mountPointKey } from '../http/mount/mount-point.ts';
+import type { AssembledNode } from '../node/assemble.ts';
+import { singleNodeWarnings } from '../node/cluster-warnings.ts';
+import type { DirectoryWatch } from '../node/directory-watch.ts';
+import type { HttpApi } from '../node/http-api.ts';
+import type { NodeStatus } from '../node/node-status.ts';
+import { type NodePorts, writePortsFile } from '../node/ports-file.ts';
+import type { NodeTls } from '../security/node-tls.ts';
+import { interBrokerListener } from '../settings/client-listeners.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
 import { removeAddressFile, writeAddressFile } from './address-file.ts';
-import type { HoldingsFile } from './holdings/holdings-file.ts';
-import type { HttpListener } from './http/http-listener.ts';
-import { mountPointKey } from './http/mount/mount-point.ts';
-import type { AssembledNode } from './node/assemble.ts';
-import { singleNodeWarnings } from './node/cluster-warnings.ts';
-import type { DirectoryWatch } from './node/directory-watch.ts';
-import type { HttpApi } from './node/http-api.ts';
-import type { NodeStatus } from './node/node-status.ts';
-import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { httpAddressOf, OwnClients } from './own-clients.ts';
 import type { OwnNetwork } from './own-network.ts';
 import type { Node } from './running-node.ts';
-import type { NodeTls } from './security/node-tls.ts';
-import { interBrokerListener } from './settings/client-listeners.ts';
-import type { NodeSettings } from './settings/node-settings.ts';
 
 /** Also writes the files from which tools learn the addresses. */
 export async function handleOf(

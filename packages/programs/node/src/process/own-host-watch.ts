@@ -8,9 +8,9 @@
  * The node moves only to an address from which it reaches a peer. While its VPN is down, it keeps its address and waits.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ownHostCheckMs } from './limits.ts';
-import { machineAddresses, reachesPeer } from './own-host.ts';
-import type { RoutedHost } from './settings/node-settings.ts';
+import { ownHostCheckMs } from '../limits.ts';
+import { machineAddresses, reachesPeer } from '../own-host.ts';
+import type { RoutedHost } from '../settings/node-settings.ts';
 
 interface WatchOptions {
   readonly current: RoutedHost;

@@ -7,22 +7,22 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatSetting, hostAndPort, type SettingSource, silentLogger } from '@ottla/base';
 import { createNodeRandomness } from '@ottla/platform-node';
-import { startAndApply } from './apply-option.ts';
-import { type ClusterSize, type StartClusterOptions, sizeOf } from './cluster/cluster-options.ts';
-import { withFreePorts } from './cluster/free-ports.ts';
-import { type Cluster, startMembers } from './embedded/cluster.ts';
-import type { MachinePlace, Machines, MachinesOptions } from './embedded/machine.ts';
-import { PlannedErrors } from './embedded/planned-errors.ts';
-import { createRealMachines } from './embedded/real-machines.ts';
-import { type NodeIdentity, randomId } from './node/identity/identity.ts';
-import type { NodePorts } from './node/ports-file.ts';
-import { NodeError } from './node-error.ts';
-import { checkRealTimers } from './real-timers.ts';
-import { withTestSecurity } from './security/test-security.ts';
-import { nodeSettings } from './settings/node-settings.ts';
-import { withPlainSettings } from './settings/plain-settings.ts';
-import { resolveNodeSettings } from './settings/resolve.ts';
-import { chosenPorts, settingIn, withSettingsAsOptions } from './start-cluster-settings.ts';
+import { type ClusterSize, type StartClusterOptions, sizeOf } from '../cluster/cluster-options.ts';
+import { withFreePorts } from '../cluster/free-ports.ts';
+import { chosenPorts, settingIn, withSettingsAsOptions } from '../cluster/start-cluster-settings.ts';
+import { startAndApply } from '../launch/apply-option.ts';
+import { checkRealTimers } from '../launch/real-timers.ts';
+import { type NodeIdentity, randomId } from '../node/identity/identity.ts';
+import type { NodePorts } from '../node/ports-file.ts';
+import { NodeError } from '../node-error.ts';
+import { withTestSecurity } from '../security/test-security.ts';
+import { nodeSettings } from '../settings/node-settings.ts';
+import { withPlainSettings } from '../settings/plain-settings.ts';
+import { resolveNodeSettings } from '../settings/resolve.ts';
+import { type Cluster, startMembers } from './cluster.ts';
+import type { MachinePlace, Machines, MachinesOptions } from './machine.ts';
+import { PlannedErrors } from './planned-errors.ts';
+import { createRealMachines } from './real-machines.ts';
 
 /** Users call it through `lazy-exports.ts`, which has its documentation. */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
@@ -70,7 +70,7 @@ async function startVirtual(options: StartClusterOptions, size: ClusterSize): Pr
     );
   if (options.httpPort !== undefined)
     throw new NodeError('invalidSettings', "httpPort needs real connections: use clock: 'real'");
-  const { createVirtualMachines } = await import('./embedded/virtual-machines.ts');
+  const { createVirtualMachines } = await import('./virtual-machines.ts');
   const places = idsOf(size).map((id) => ({
     name: nameOf(id),
     host: nameOf(id),

@@ -2,12 +2,12 @@
 import { isatty } from 'node:tty';
 import { hostAndPort, printable, usesTls } from '@ottla/base';
 import { createPinoLogger, type FlushingLogger } from '@ottla/platform-node';
-import { loopbackWarnings, securityWarnings } from './node/cluster-warnings.ts';
-import type { ClientListener } from './settings/client-listeners.ts';
-import { httpApiOffBecause } from './settings/http-api-off.ts';
-import type { NodeSettings } from './settings/node-settings.ts';
-import { expectsPeers } from './settings/peer-port.ts';
-import type { Node } from './start-node.ts';
+import type { Node } from '../launch/start-node.ts';
+import { loopbackWarnings, securityWarnings } from '../node/cluster-warnings.ts';
+import type { ClientListener } from '../settings/client-listeners.ts';
+import { httpApiOffBecause } from '../settings/http-api-off.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { expectsPeers } from '../settings/peer-port.ts';
 
 /** A node, or the first broker of a host. */
 interface Started extends Pick<Node, 'nodeId' | 'clusterId' | 'host' | 'ports' | 'remarks' | 'hasCreatedCluster'> {

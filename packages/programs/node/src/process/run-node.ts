@@ -5,12 +5,12 @@
 
 import { isError, messageOf, printable, settingValue } from '@ottla/base';
 import { releaseFreeMemoryWhenIdle } from '@ottla/platform-node';
-import { RestartNeeded } from './node/restart-needed.ts';
-import { NodeError } from './node-error.ts';
+import { type Node, type PlatformChoice, startNodeWith } from '../launch/start-node.ts';
+import { RestartNeeded } from '../node/restart-needed.ts';
+import { NodeError } from '../node-error.ts';
+import { environmentWarnings } from '../settings/environment-warnings.ts';
+import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
 import { announce, loggerOf, type StartOutput, whenStopIsRequested } from './process-io.ts';
-import { environmentWarnings } from './settings/environment-warnings.ts';
-import { type NodeSettings, nodeSettings } from './settings/node-settings.ts';
-import { type Node, type PlatformChoice, startNodeWith } from './start-node.ts';
 
 /** Starts a node, prints its addresses, and resolves with the exit code when the node has stopped. */
 export async function runNode(settings: NodeSettings, output: StartOutput): Promise<number> {

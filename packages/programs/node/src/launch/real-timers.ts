@@ -1,7 +1,7 @@
 /** A node in the process of a test needs timers that run. With fake timers, its start and its stop would wait for ever. */
 import { fakeTimersProblem } from '@ottla/base';
 import { nodeTimers } from '@ottla/platform-node';
-import { NodeError } from './node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 /** Rejects if fake timers stand still. */
 export async function checkRealTimers(): Promise<void> {

@@ -1,8 +1,8 @@
 /** A build of an application can ship a node without the files that it loads later. Such a node starts, and fails at their first use. */
 import { existsSync } from 'node:fs';
 import { missingNativeModules } from '@ottla/platform-node';
-import { consoleFile } from './http/console-files.ts';
-import { httpEntry, workerEntry } from './worker-entry.ts';
+import { consoleFile } from '../http/console-files.ts';
+import { httpEntry, workerEntry } from '../worker-entry.ts';
 
 const remedy =
   "Keep the package ottla out of the bundle, and deploy it with its dependencies. In Next.js, set serverExternalPackages: ['ottla']. " +

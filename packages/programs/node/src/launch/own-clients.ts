@@ -1,8 +1,8 @@
 /** The clients that `connect` of a node or a cluster has created, and that its `stop` closes. */
 import { hostAndPort } from '@ottla/base';
 import type { ByteSize, Client, ConnectOptions } from '@ottla/client';
-import { NodeError } from './node-error.ts';
-import { isWildcard } from './settings/client-listeners.ts';
+import { NodeError } from '../node-error.ts';
+import { isWildcard } from '../settings/client-listeners.ts';
 
 export class OwnClients {
   /** Includes the clients that are still connecting or closing. */

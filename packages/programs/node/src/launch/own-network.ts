@@ -9,12 +9,12 @@ import { AsyncResource } from 'node:async_hooks';
 import { isIP } from 'node:net';
 import type { RpcChannel, RpcChannelOptions, RpcNetwork, Timers } from '@ottla/base';
 import { createMemoryRpc } from '@ottla/rpc';
-import type { HoldingsFile } from './holdings/holdings-file.ts';
-import { watchHoldings } from './holdings/watch-holdings.ts';
-import type { AssembledNode } from './node/assemble.ts';
-import { advertisedOf } from './node/client-listeners.ts';
-import { type ClientListener, interBrokerListener } from './settings/client-listeners.ts';
-import type { NodeSettings } from './settings/node-settings.ts';
+import type { HoldingsFile } from '../holdings/holdings-file.ts';
+import { watchHoldings } from '../holdings/watch-holdings.ts';
+import type { AssembledNode } from '../node/assemble.ts';
+import { advertisedOf } from '../node/client-listeners.ts';
+import { type ClientListener, interBrokerListener } from '../settings/client-listeners.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
 
 export class OwnNetwork {
   /** The node listens here too. Undefined if its clients keep the socket. */

@@ -1,7 +1,7 @@
 /** Apart from `node-handle.ts`, whose declarations would publish the types of the node's parts. */
 import type { ByteSize, Client, ConnectOptions } from '@ottla/client';
-import type { NodePorts } from './node/ports-file.ts';
-import type { TestSecurity } from './security/test-security.ts';
+import type { NodePorts } from '../node/ports-file.ts';
+import type { TestSecurity } from '../security/test-security.ts';
 
 /** A running node. */
 export interface Node {

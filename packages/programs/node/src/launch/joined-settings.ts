@@ -2,16 +2,16 @@
 import { resolve } from 'node:path';
 import { formatSetting, settingValue } from '@ottla/base';
 import { createFileSystemWithoutNativeCalls } from '@ottla/platform-node';
-import { hasNoLog, readIdentity } from './node/identity/identity.ts';
-import { NodeError } from './node-error.ts';
-import { loopbackBehind, ownHostTowards } from './own-host.ts';
-import { isWildcard, peerHost } from './settings/client-listeners.ts';
-import { joinTargets, namesPeers } from './settings/joining.ts';
-import { type NodeSettings, nodeSettings, type RoutedHost } from './settings/node-settings.ts';
-import { hearsPeers } from './settings/peer-port.ts';
-import { resolveNodeSettings } from './settings/resolve.ts';
-import { isLoopback, openPorts } from './settings/security.ts';
-import { nodeIdMark, tlsSettings } from './settings/tls-settings.ts';
+import { hasNoLog, readIdentity } from '../node/identity/identity.ts';
+import { NodeError } from '../node-error.ts';
+import { loopbackBehind, ownHostTowards } from '../own-host.ts';
+import { isWildcard, peerHost } from '../settings/client-listeners.ts';
+import { joinTargets, namesPeers } from '../settings/joining.ts';
+import { type NodeSettings, nodeSettings, type RoutedHost } from '../settings/node-settings.ts';
+import { hearsPeers } from '../settings/peer-port.ts';
+import { resolveNodeSettings } from '../settings/resolve.ts';
+import { isLoopback, openPorts } from '../settings/security.ts';
+import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
 
 /** Throws a `NodeError` (`invalidSettings`) if a needed setting cannot be found out. */
 export async function joinedSettings(

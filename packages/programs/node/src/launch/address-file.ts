@@ -10,10 +10,10 @@ import {
   nodeAddressPath,
   usesTls,
 } from '@ottla/base';
-import type { NodePorts } from './node/ports-file.ts';
+import type { NodePorts } from '../node/ports-file.ts';
+import { interBrokerListener, isWildcard } from '../settings/client-listeners.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
 import { httpAddressOf } from './own-clients.ts';
-import { interBrokerListener, isWildcard } from './settings/client-listeners.ts';
-import type { NodeSettings } from './settings/node-settings.ts';
 
 /** Never rejects, because a node must also start on a full volume. */
 export async function writeAddressFile(
