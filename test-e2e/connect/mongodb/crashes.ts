@@ -37,7 +37,11 @@ export async function copyUnderCrashes(
   const workers: ConnectWorker[] = [];
   const addWorker = async (): Promise<void> =>
     void workers.push(
-      await startConnectWorker({ grpc: cluster.bootstrap(), flags: ['--session-timeout', isSmall ? '3s' : '10s'] }),
+      await startConnectWorker({
+        grpc: cluster.bootstrap(),
+        env: { CONNECT_MONGODB: server.uri },
+        flags: ['--session-timeout', isSmall ? '3s' : '10s'],
+      }),
     );
   const writer = new Writer(from, documents);
   const startMs = performance.now();
@@ -50,7 +54,7 @@ export async function copyUnderCrashes(
   try {
     await Promise.all([writer.fill(), addWorker(), isSmall || addWorker()]);
     const writing = writer.run();
-    await createConnectors(workers[0]!, server, isSmall);
+    await createConnectors(workers[0]!, isSmall);
     const copied = (share: number): Promise<unknown> =>
       until(
         `${share} of the documents are copied`,
@@ -103,7 +107,8 @@ export async function copyUnderCrashes(
   }
 }
 
-async function createConnectors(worker: ConnectWorker, { uri }: Mongodb, isSmall: boolean): Promise<void> {
+async function createConnectors(worker: ConnectWorker, isSmall: boolean): Promise<void> {
+  const uri = `\${env:CONNECT_MONGODB}`;
   // With its schema, each event has kilobytes.
   const lean = { 'key.converter.schemas.enable': 'false', 'value.converter.schemas.enable': 'false' };
   const shared = { 'errors.retry.delay.max.ms': '500', ...(!isSmall && lean) };

@@ -138,7 +138,7 @@ export async function logins(): Promise<void> {
   const logger = createConnectLogger({ level: 'warn', destination: { write: (line) => void log.push(line) } });
   const worker = await startWorker({ client: own, port: 0, plugins, logger, secretKey });
   const pem = readFileSync(join(cluster.security!.directory, 'node-1.pem'));
-  const encrypted = await startWorker({ client: own, port: 0, plugins, https: { cert: pem, key: pem } });
+  const encrypted = await startWorker({ client: own, port: 0, plugins, secretKey, https: { cert: pem, key: pem } });
   try {
     for (const name of ['reader', 'stranger', 'late']) await admin.users.create(name, `${name}-password`);
     await admin.acls.create([

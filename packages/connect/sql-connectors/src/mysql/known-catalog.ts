@@ -34,8 +34,7 @@ export async function unknownInCatalog(database: MySql, filter: Filter, follows:
       );
     const described = await database.describe(table);
     if (described !== undefined) warnings.push(...warningsOf(described, filter, follows));
-    if (described !== undefined && follows && /^MariaDB (?!10\.)/.test(database.product))
-      warnings.push(...unloggedColumns(described, filter));
+    if (described !== undefined && follows) refusals.push(...unloggedColumns(database.product, described, filter));
     if (described !== undefined && follows && isVersionedByTransaction(described))
       refusals.push({
         level: 'error',
@@ -51,11 +50,13 @@ function isVersionedByTransaction(table: CatalogTable): boolean {
 }
 
 /** MariaDB 10.11 logs generated columns, and 11.8 leaves them out. The columns of system versioning stay. */
-function unloggedColumns(table: CatalogTable, filter: Filter): string[] {
+export function unloggedColumns(product: string, table: CatalogTable, filter: Filter): Refusal[] {
+  if (!/^MariaDB (?!10\.)/.test(product)) return [];
   return table.columns.flatMap(({ name, isGenerated, sqlType }) => {
     const isPeriod = table.rowEnd !== undefined && sqlType === 'timestamp(6)';
     if (!isGenerated || isPeriod || !filter.hasColumn(table, name)) return [];
-    return `${fullName(table)}.${name} is generated, and this version of MariaDB may leave it out of its log. Changes then have null there. Generate it in the copy too, and add it to column.exclude.list.`;
+    const message = `${fullName(table)}.${name} is generated, and this version of MariaDB may leave it out of its log. Changes then have null there. Generate it in the copy too, and add it to column.exclude.list.`;
+    return { level: 'error', message, tables: [table] } as const;
   });
 }
 
