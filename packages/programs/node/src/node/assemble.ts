@@ -1,7 +1,7 @@
 /**
  * Assembles a node from a platform and its settings. It does all I/O through `Platform`, so the simulator assembles the same node on a
  * virtual one. The order of the phases protects records and access. For example, no log is opened before the metadata is checked, so
- * outdated metadata cannot delete one. See "A node's start" in docs/internals/architecture.md.
+ * outdated metadata cannot delete one. See "A node's start" in docs/internals/paths.md.
  */
 import { type NetworkAddress, NetworkError, type Platform } from '@ottla/base';
 import { type Broker, brokerSettings, NodeClock } from '@ottla/broker';
