@@ -53,8 +53,8 @@ interface PostgresConfig extends LogConfig {
   readonly 'read.unchanged.values': boolean;
 }
 
-/** A sink reads no values. */
-const anyModes: TypeModes = { decimal: 'precise', time: 'adaptive' };
+/** A sink reads values only to compare them, and an interval with months must not fail that. */
+const anyModes: TypeModes = { decimal: 'precise', time: 'adaptive', interval: 'numeric' };
 
 /** With `isScoped`, a mere snapshot has only the rows and columns of the publication. */
 export async function startPostgres(

@@ -69,7 +69,7 @@ it('each node of a cluster leads to the coordinator', async () => {
   await clock.settle(producer.close());
 });
 
-it('consume leaves out aborted records and open transactions only with read_committed', async () => {
+it('consume leaves out aborted records and open transactions, unless it reads uncommitted ones', async () => {
   await using node = await startNode({ memory: true, settings });
   await using producer = new Producer({ bootstrapServers: node.grpcBootstrap, transactionalId: 'copier' });
   for (const value of ['aborted', 'committed', 'open']) {
@@ -77,8 +77,15 @@ it('consume leaves out aborted records and open transactions only with read_comm
     await transaction.send({ topic: 'orders', partition: 0, value });
     if (value !== 'open') await (value === 'aborted' ? transaction.abort() : transaction.commit());
   }
-  const all = ['consume', 'orders', '--from-beginning', '--exit-at-end', '--bootstrap-server', node.grpcBootstrap];
-  const committed = [...all, '--isolation-level', 'read_committed'];
+  const committed = [
+    'consume',
+    'orders',
+    '--from-beginning',
+    '--exit-at-end',
+    '--bootstrap-server',
+    node.grpcBootstrap,
+  ];
+  const all = [...committed, '--isolation-level', 'read_uncommitted'];
 
   expect(await ottla(...all)).toMatchObject({ code: 0, out: 'aborted\ncommitted\nopen\n' });
   expect(await ottla(...committed)).toMatchObject({ code: 0, out: 'committed\n' });

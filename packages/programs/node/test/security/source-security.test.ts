@@ -64,7 +64,9 @@ test.each<[string, SourceConfig]>([
 });
 
 test('a key in the file of the certificate is a secret', () => {
-  expect(sealSource(portsOf(), 'old', mutual).stored.settings).toEqual(anonymous);
+  const ports = portsOf({ 'mirror.secret.key': '1'.repeat(64) });
+
+  expect(sealSource(ports, 'old', mutual).stored.settings).toEqual(anonymous);
 });
 
 test('a token provider is the module that the operator has named', async () => {
