@@ -73,7 +73,7 @@ class Plain extends WorkerHost {
     if (data === 'bad') throw new Error('no address');
     if (data === 'later') throw new RetryLaterError('1h');
     await sleep(data === 'slow' ? 11_000 : 1_000);
-    return data === 'unkept' ? new Set([1]) : data.toUpperCase();
+    return data === 'unkept' ? 'x'.repeat(2 ** 20) : data.toUpperCase();
   }
 }
 
