@@ -40,7 +40,7 @@ export class NodeAdmin {
 
   /** Asks one broker to examine its machine and its partitions. Undefined if no such broker is in service. */
   examine(nodeId: number, options?: AbortOptions): Promise<ExaminedNode | undefined> {
-    return this.#guard.run(
+    return this.#guard.read(
       'examine',
       options,
       async () => (await examineNodes(this.#connection, await this.#brokers(nodeId), []))[0],

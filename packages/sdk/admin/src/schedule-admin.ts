@@ -88,7 +88,7 @@ export class ScheduleAdmin {
         value,
       } = objectArgument('the schedule', given, 'an object');
       // With `timezone` in place of `timeZone`, the schedule would run in UTC.
-      this.#guard.checkFields(given, { of: 'put', names: scheduleNames });
+      this.#guard.checkFields(given, { of: 'put', names: scheduleNames, isWrite: true });
       if (typeof cron !== 'string' || typeof timeZone !== 'string')
         throw new InvalidOptionError('cron and timeZone must be text');
       const schedule = {

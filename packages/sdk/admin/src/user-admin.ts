@@ -36,7 +36,7 @@ export class UserAdmin {
 
   /** The users who may have two valid passwords, one for each SCRAM mechanism. `changePassword` leaves them with one. */
   listUnpaired(options?: AbortOptions): Promise<readonly string[]> {
-    return this.#guard.run(
+    return this.#guard.read(
       'listUnpaired',
       options,
       async () => (await this.#call(usersService.listUsers, {}, 'list the users')).unpaired,

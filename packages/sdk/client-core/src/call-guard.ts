@@ -5,6 +5,7 @@
  * - rejects instead of throwing, and with a client error,
  * - rejects at a fault of the client's background work,
  * - counts as in flight, so that `close(timeout)` can wait for it, unless it only reads,
+ * - rejects the transaction of a database, whose rollback would not undo it, unless it only reads,
  * - has an unknown outcome if `close` ends it, again unless it only reads.
  *
  * The lint rule `guarded-calls` finds a method that skips the guard.
@@ -26,6 +27,8 @@ interface CallRule extends Pick<KnownOptions, 'restricting'> {
   readonly names?: Readonly<Record<string, true>>;
   /** The method reads the signal itself, because it must clean up before it rejects. */
   readonly readsSignal?: true;
+  /** The method starts something that lasts, such as a session. Like a read, it may get an application's context with its database. */
+  readonly allowsDatabase?: true;
 }
 
 type NamesOf<Options> = Exclude<keyof NonNullable<Options>, 'signal'>;
@@ -60,7 +63,7 @@ export class CallGuard {
     work: (options: Options) => Promise<Result>,
   ): Promise<Result> {
     return this.track(options, () =>
-      abortable(this.#check(call, options), () => work(this.#copyOptions(call, options))),
+      abortable(this.#check(call, options, 'write'), () => work(this.#copyOptions(call, options))),
     );
   }
 
@@ -71,7 +74,7 @@ export class CallGuard {
     work: (options: Options) => Promise<Result>,
   ): Promise<Result> {
     return this.#withClientErrors(options, () =>
-      abortable(this.#check(call, options), () => work(this.#copyOptions(call, options))),
+      abortable(this.#check(call, options, 'read'), () => work(this.#copyOptions(call, options))),
     );
   }
 
@@ -82,7 +85,7 @@ export class CallGuard {
     work: (options: Options) => Promise<Result>[],
     kind: 'read' | 'write' = 'write',
   ): Promise<Result>[] {
-    const signal = this.#check(call, options);
+    const signal = this.#check(call, options, kind);
     if (signal !== undefined) checkSignal(signal);
     return work(this.#copyOptions(call, options)).map((one) => {
       const result = (): Promise<Result> => abortable(signal, () => one);
@@ -99,7 +102,7 @@ export class CallGuard {
     options: Options,
     work: (options: Options) => AsyncGenerator<Item, void, undefined>,
   ): AsyncGenerator<Item, void, undefined> {
-    const signal = this.#check(call, options);
+    const signal = this.#check(call, options, 'read');
     const items = work(this.#copyOptions(call, options));
     return signal === undefined ? items : untilAborted(items, signal);
   }
@@ -115,7 +118,7 @@ export class CallGuard {
   }
 
   /** Returns the signal, unless the method reads it. */
-  #check(call: string | CallRule, options: unknown): AbortSignal | undefined {
+  #check(call: string | CallRule, options: unknown, kind: 'read' | 'write'): AbortSignal | undefined {
     // The transactions of Knex and postgres.js are functions.
     if (!isOptions(options) && typeof options !== 'function') return undefined;
     const {
@@ -123,8 +126,10 @@ export class CallGuard {
       names,
       restricting = [],
       readsSignal,
+      allowsDatabase,
     }: CallRule = typeof call === 'string' ? { method: call } : call;
-    const known = { event: this.#event, of: method, names: { ...names, signal: true }, restricting, advice };
+    const isWrite = kind === 'write' && allowsDatabase !== true;
+    const known = { event: this.#event, of: method, names: { ...names, signal: true }, restricting, advice, isWrite };
     checkCallOptions(this.#platform.logger, options, known);
     return readsSignal === true ? undefined : ((options as AbortOptions).signal ?? undefined);
   }

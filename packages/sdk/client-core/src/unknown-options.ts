@@ -33,6 +33,8 @@ export interface KnownOptions<Options = unknown> {
    * and so is one that only another library has, such as `grace` of a drain.
    */
   readonly restricting?: readonly string[];
+  /** The call changes something that a rollback of the caller's database would not undo, so it rejects a transaction of one. */
+  readonly isWrite?: boolean;
   /** The options of the constructor, if this is a call. The unknown option may belong there. */
   readonly outer?: KnownOptions;
 }
@@ -74,23 +76,6 @@ const safetyOptions = [
  * in plain text, and `brokers` would write to a node on this machine.
  */
 const decisiveOptions = ['bootstrapServers', 'tls', 'sasl', 'enableAutoCommit', 'rateLimit'];
-
-/** Calls that change an application's jobs or keys, and cannot join a transaction. */
-const immediateWrites = [
-  'cancel',
-  'promote',
-  'drain',
-  'freeId',
-  'redrive',
-  'removeDead',
-  'unschedule',
-  'pause',
-  'resume',
-  'put',
-  'compareAndSet',
-  'delete',
-  'deletePrefix',
-];
 
 /** Logs a warning for each unknown option. Throws an `InvalidOptionError` for one that would change the result. */
 export function warnOfUnknownOptions(logger: Logger, options: object, known: KnownOptions): void {
@@ -177,7 +162,7 @@ function rejectDatabase(value: unknown, known: KnownOptions): void {
   if (!isDatabaseHandle(value)) return;
   const subject = 'transaction of a database';
   if ('db' in known.names) throw cannotHonour(subject, known, 'pass it in the options of the call, as { db }');
-  if ('transaction' in known.names || immediateWrites.includes(known.of))
+  if ('transaction' in known.names || known.isWrite === true)
     throw cannotHonour(
       subject,
       known,

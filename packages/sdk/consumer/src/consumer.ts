@@ -129,7 +129,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<(CommittedOffset | undefined)[]> {
-    return this.#guard.run('committed', options, () =>
+    return this.#guard.read('committed', options, () =>
       this.#ofGroup('committed').coordinator.fetch(
         placesArgument('partitions', places),
         waitArgument('timeoutMs', timeoutMs),
@@ -144,7 +144,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
 
   /** The partitions of a topic. Rejects if the topic does not exist. */
   partitionsFor(topic: string, options?: AbortOptions): Promise<TopicPartition[]> {
-    return this.#guard.run('partitionsFor', options, async () => {
+    return this.#guard.read('partitionsFor', options, async () => {
       this.#assertOpen();
       return partitionsOf(this.#parts.metadata, topic);
     });
@@ -263,7 +263,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<number> {
-    return this.#guard.run('position', options, () =>
+    return this.#guard.read('position', options, () =>
       findPosition(this.#owner(place), this.#parts, waitArgument('timeoutMs', timeoutMs)),
     );
   }
@@ -334,7 +334,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<(OffsetAndTimestamp | undefined)[]> {
-    return this.#guard.run('offsetsForTimes', options, async () => {
+    return this.#guard.read('offsetsForTimes', options, async () => {
       this.#assertOpen();
       const requested = questions.map(({ timestamp, ...place }) => ({ ...place, at: { timestamp } }));
       return Promise.all(this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs)));
@@ -347,7 +347,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
-    return this.#guard.run('beginningOffsets', options, () => this.#bounds(places, { at: 'earliest', timeoutMs }));
+    return this.#guard.read('beginningOffsets', options, () => this.#bounds(places, { at: 'earliest', timeoutMs }));
   }
 
   /** The offset after the last readable record, for each partition. */
@@ -356,7 +356,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
-    return this.#guard.run('endOffsets', options, () => this.#bounds(places, { at: 'latest', timeoutMs }));
+    return this.#guard.read('endOffsets', options, () => this.#bounds(places, { at: 'latest', timeoutMs }));
   }
 
   /**
@@ -368,12 +368,17 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     places: readonly TopicPartition[],
     options: { readonly at: OffsetAt; readonly timeoutMs?: Duration } & AbortOptions,
   ): Promise<OffsetAndTimestamp | undefined>[] {
-    return this.#guard.runEach({ method: 'lookUp', names: { at: true, timeoutMs: true } }, options, (options) => {
-      this.#assertOpen();
-      const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
-      const requested = places.map((place) => ({ ...place, at }));
-      return this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs));
-    });
+    return this.#guard.runEach(
+      { method: 'lookUp', names: { at: true, timeoutMs: true } },
+      options,
+      (options) => {
+        this.#assertOpen();
+        const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
+        const requested = places.map((place) => ({ ...place, at }));
+        return this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs));
+      },
+      'read',
+    );
   }
 
   /**

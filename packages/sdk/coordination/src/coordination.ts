@@ -231,7 +231,7 @@ export class Coordination {
   /** Opens a session and keeps it alive until it is closed. */
   openSession(options: SessionOptions<Duration> & AbortOptions = {}): Promise<Session> {
     return this.#guard.run(
-      { method: 'openSession', names: { timeoutMs: true, owner: true }, readsSignal: true },
+      { method: 'openSession', names: { timeoutMs: true, owner: true }, readsSignal: true, allowsDatabase: true },
       options,
       async (options) => {
         const timeoutMs = durationOption(

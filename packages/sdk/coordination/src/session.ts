@@ -77,7 +77,7 @@ export class Session {
    */
   campaign(name: string, value: Value = '', options: CampaignOptions = {}): Promise<Leadership> {
     return this.#guard.run(
-      { method: 'campaign', readsSignal: true },
+      { method: 'campaign', readsSignal: true, allowsDatabase: true },
       options,
       async ({ signal }) =>
         new Leadership(await this.#contend({ name, lock: false, value: bytesOf(value), waitMs: undefined, signal })),
@@ -92,7 +92,7 @@ export class Session {
    */
   lock(name: string, options: LockOptions<Duration> = {}): Promise<Lock> {
     return this.#guard.run(
-      { method: 'lock', names: { waitMs: true, value: true }, readsSignal: true },
+      { method: 'lock', names: { waitMs: true, value: true }, readsSignal: true, allowsDatabase: true },
       options,
       async ({ waitMs: wait, value = '', signal }) => {
         const waitMs = wait === undefined ? undefined : durationOption('waitMs', wait, 0);

@@ -102,7 +102,7 @@ export class Streams {
    * result. The signal closes the application.
    */
   run(options?: AbortOptions): Promise<void> {
-    return this.#guard.run({ method: 'run', readsSignal: true }, options, () => {
+    return this.#guard.run({ method: 'run', readsSignal: true, allowsDatabase: true }, options, () => {
       this.#isObserved = true;
       return this.#closeAtAbort(options?.signal, () => (this.#running ??= this.#run()));
     });
@@ -114,7 +114,7 @@ export class Streams {
    * The signal closes an application that is still starting.
    */
   start(options?: AbortOptions): Promise<void> {
-    return this.#guard.run({ method: 'start', readsSignal: true }, options, () =>
+    return this.#guard.run({ method: 'start', readsSignal: true, allowsDatabase: true }, options, () =>
       this.#closeAtAbort(options?.signal, () => this.#start()),
     );
   }
@@ -151,7 +151,7 @@ export class Streams {
 
   /** Finds the instance whose views have a key. */
   locate(store: string | { readonly name: string }, key: unknown, options?: AbortOptions): Promise<KeyLocation> {
-    return this.#guard.run('locate', options, async () => {
+    return this.#guard.read('locate', options, async () => {
       const { plan, settings } = this.#input;
       const spec = specOf(plan.graph, store);
       const instance = this.#started();
@@ -175,7 +175,7 @@ export class Streams {
    * waits for the windows and timers that become due with those records, which can take `partitionIdleMs`.
    */
   waitFor(written?: PartitionPosition, options: WaitOptions = {}): Promise<void> {
-    return this.#guard.run('waitFor', options, async ({ signal }) => {
+    return this.#guard.read('waitFor', options, async ({ signal }) => {
       const { plan } = this.#input;
       const instance = this.#started();
       const layout = instance.layout as Layout;

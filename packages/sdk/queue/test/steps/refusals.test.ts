@@ -209,3 +209,22 @@ test('a worker does not start while the retention of the journal could delete st
 
   expect(await settle(queue.result('0-0'))).toBe(7);
 });
+
+test('a call that a rollback would not undo refuses the transaction of a database, and a read accepts it', async () => {
+  const queue = stepQueueOf();
+  const id = await settle(queue.add(''));
+  const options: object = { db: { query: (): void => undefined } };
+
+  const outcomes = await settle(
+    Promise.allSettled([
+      queue.signal(id, 'go', 1, options),
+      queue.requeue(options),
+      queue.setMaxActive(1, options),
+      queue.cancel(id, options),
+    ]),
+  );
+
+  const refusal = { reason: { message: expect.stringContaining('make this call after the commit') } };
+  expect(outcomes).toMatchObject([refusal, refusal, refusal, refusal]);
+  expect(await settle(queue.counts(options))).toMatchObject({ ready: 1 });
+});
