@@ -17,14 +17,24 @@ export interface VoterDirectoriesOptions {
  * Requests pass from any directory. If node 3 was down while node 2 got a new disk, only the appends of node 2 as the leader can tell it
  * about that.
  */
-const countedKinds: ReadonlySet<Message['kind']> = new Set([
-  'preVoteReply',
-  'voteReply',
-  'appendAccepted',
-  'appendRejected',
-  'heartbeatReply',
-  'snapshotReply',
-]);
+const isCounted: Readonly<Record<Message['kind'], boolean>> = {
+  preVote: false,
+  preVoteReply: true,
+  vote: false,
+  voteReply: true,
+  append: false,
+  appendAccepted: true,
+  appendRejected: true,
+  heartbeat: false,
+  heartbeatReply: true,
+  commitNotice: false,
+  snapshotChunk: false,
+  snapshotReply: true,
+  timeoutNow: false,
+  newerTerm: false,
+  readRequest: false,
+  readReply: false,
+};
 
 export class VoterDirectories {
   readonly #options: VoterDirectoriesOptions;
@@ -44,7 +54,7 @@ export class VoterDirectories {
   /** Whether Raft may get this message. */
   accepts({ kind, from }: Message, directoryId: string | undefined, membership: Membership): boolean {
     const stored = membership.directories?.get(from);
-    if (stored !== undefined) return stored === directoryId || !countedKinds.has(kind);
+    if (stored !== undefined) return stored === directoryId || !isCounted[kind];
     if (directoryId && this.#seen.get(from) !== directoryId && membersOf(membership).includes(from))
       this.#seen.set(from, directoryId);
     return true;
