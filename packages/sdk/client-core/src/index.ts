@@ -35,6 +35,7 @@ export * from './main.ts';
 export * from './metadata/late-answers.ts';
 export * from './metadata/leader-calls.ts';
 export * from './metadata/metadata-view.ts';
+export * from './metric-family.ts';
 export * from './missing-codec.ts';
 export * from './older-nodes.ts';
 export { openObserved } from './open-observed.ts';

@@ -1,4 +1,5 @@
 /** The metrics of a consumer, and their text for Prometheus. */
+import { type MetricFamily, metricFamiliesText } from '@ottla/client-core';
 import type { ConsumerParts } from './consumer-parts.ts';
 import { identity } from './ownership/assignment.ts';
 import type { TopicPartition } from './record.ts';
@@ -60,39 +61,30 @@ const counters: Readonly<Record<keyof RunCounts, readonly [name: string, help: s
 };
 
 export function prometheusText(groupId: string, metrics: ConsumerMetrics): string {
-  // Unlike the name of a topic, a group id can be any text.
-  const group = groupId.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n');
-  const family = (
-    name: string,
-    help: string,
-    samples: readonly (readonly [labels: string, value: number])[],
-  ): string[] => [
-    `# HELP ottla_consumer_${name} ${help}`,
-    `# TYPE ottla_consumer_${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
-    ...samples.map(([labels, value]) => `ottla_consumer_${name}{group="${group}"${labels}} ${value}`),
-  ];
-  const single = (name: string, help: string, value: number | boolean): string[] =>
-    family(name, help, [['', Number(value)]]);
+  const single = (name: string, help: string, value: number | boolean): MetricFamily => ({
+    name,
+    help,
+    samples: [{ value: Number(value) }],
+  });
   const { membership, isRunning, partitions, oldestHandler, retrying } = metrics;
-  const lines = [
-    ...single('member', '1 while the consumer is a member of its group.', membership === 'member'),
-    ...single('running', '1 while run or runInBatches is under way.', isRunning),
-    ...family(
-      'unfinished_records',
-      'Records of an assigned partition that are in a handler, wait for one, or are not read yet.',
-      partitions.flatMap(({ topic, partition, unfinished }) =>
-        unfinished === undefined ? [] : [[`,topic="${topic}",partition="${partition}"`, unfinished] as const],
+  return metricFamiliesText('ottla_consumer_', { group: groupId }, [
+    single('member', '1 while the consumer is a member of its group.', membership === 'member'),
+    single('running', '1 while run or runInBatches is under way.', isRunning),
+    {
+      name: 'unfinished_records',
+      help: 'Records of an assigned partition that are in a handler, wait for one, or are not read yet.',
+      samples: partitions.flatMap(({ topic, partition, unfinished }) =>
+        unfinished === undefined ? [] : [{ labels: { topic, partition }, value: unfinished }],
       ),
-    ),
-    ...single(
+    },
+    single(
       'oldest_handler_seconds',
       'How long the oldest running handler has run.',
       (oldestHandler?.forMs ?? 0) / 1000,
     ),
-    ...single('retrying', 'Partitions or keys that wait for a retry.', retrying),
-    ...Object.entries(counters).flatMap(([field, [name, help]]) =>
+    single('retrying', 'Partitions or keys that wait for a retry.', retrying),
+    ...Object.entries(counters).map(([field, [name, help]]) =>
       single(`${name}_total`, help, metrics[field as keyof RunCounts]),
     ),
-  ];
-  return `${lines.join('\n')}\n`;
+  ]);
 }

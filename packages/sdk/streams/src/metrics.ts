@@ -1,4 +1,5 @@
 /** The metrics of an instance, and their text for Prometheus. */
+import { metricFamiliesText } from '@ottla/client-core';
 import type { StreamsCounts } from './runtime/parts.ts';
 
 /** A task of this instance. */
@@ -39,38 +40,33 @@ const counters: Readonly<Record<keyof StreamsCounts, readonly [name: string, hel
   rejoins: ['rejoins', 'How often the instance has dropped its uncommitted work and joined again.'],
 };
 
-/** An application id has no character that a label must escape. */
 export function prometheusText(applicationId: string, metrics: StreamsMetrics): string {
-  const family = (
-    name: string,
-    help: string,
-    samples: readonly (readonly [labels: string, value: number])[],
-  ): string[] => [
-    `# HELP ottla_streams_${name} ${help}`,
-    `# TYPE ottla_streams_${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
-    ...samples.map(([labels, value]) => `ottla_streams_${name}{application="${applicationId}"${labels}} ${value}`),
-  ];
   const { tasks, standbys } = metrics;
-  const lines = [
-    ...Object.entries(counters).flatMap(([field, [name, help]]) =>
-      family(`${name}_total`, help, [['', metrics[field as keyof StreamsCounts] ?? 0]]),
-    ),
-    ...family(
-      'tasks',
-      'The tasks of the instance.',
-      ['restoring', 'running'].map((wanted) => [
-        `,state="${wanted}"`,
-        tasks.filter(({ state }) => state === wanted).length,
-      ]),
-    ),
-    ...family(
-      'task_lag',
-      'The offsets that a task has left: of its changelogs while it restores, else of its inputs.',
-      tasks.flatMap(({ stage, partition, state, lag }) =>
-        lag === undefined ? [] : [[`,stage="${stage}",partition="${partition}",state="${state}"`, lag] as const],
+  return metricFamiliesText('ottla_streams_', { application: applicationId }, [
+    ...Object.entries(counters).map(([field, [name, help]]) => ({
+      name: `${name}_total`,
+      help,
+      samples: [{ value: metrics[field as keyof StreamsCounts] ?? 0 }],
+    })),
+    {
+      name: 'tasks',
+      help: 'The tasks of the instance.',
+      samples: ['restoring', 'running'].map((state) => ({
+        labels: { state },
+        value: tasks.filter((task) => task.state === state).length,
+      })),
+    },
+    {
+      name: 'task_lag',
+      help: 'The offsets that a task has left: of its changelogs while it restores, else of its inputs.',
+      samples: tasks.flatMap(({ stage, partition, state, lag }) =>
+        lag === undefined ? [] : [{ labels: { stage, partition, state }, value: lag }],
       ),
-    ),
-    ...family('standbys', 'The changelog partitions of which the instance keeps a copy.', [['', standbys.length]]),
-  ];
-  return `${lines.join('\n')}\n`;
+    },
+    {
+      name: 'standbys',
+      help: 'The changelog partitions of which the instance keeps a copy.',
+      samples: [{ value: standbys.length }],
+    },
+  ]);
 }

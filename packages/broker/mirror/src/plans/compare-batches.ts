@@ -1,4 +1,5 @@
 /** Compares batches of the source with those of the copy. */
+import { sameBytes } from '@ottla/base';
 import {
   BatchField,
   type BatchRecord,
@@ -55,7 +56,7 @@ function comparePair(
   if (
     source !== undefined &&
     copy !== undefined &&
-    isEqual(source.subarray(BatchField.magic), copy.subarray(BatchField.magic))
+    sameBytes(source.subarray(BatchField.magic), copy.subarray(BatchField.magic))
   )
     return 0;
   const theirs = recordsOf(source, range);
@@ -97,16 +98,11 @@ function recordsOf(batch: Uint8Array | undefined, range: Range): Map<number, Bat
 function isSameRecord(one: BatchRecord, other: BatchRecord): boolean {
   return (
     one.timestampMs === other.timestampMs &&
-    isEqual(one.key, other.key) &&
-    isEqual(one.value, other.value) &&
+    sameBytes(one.key, other.key) &&
+    sameBytes(one.value, other.value) &&
     one.headers.length === other.headers.length &&
-    one.headers.every(({ key, value }, at) => key === other.headers[at]?.key && isEqual(value, other.headers[at].value))
+    one.headers.every(
+      ({ key, value }, at) => key === other.headers[at]?.key && sameBytes(value, other.headers[at].value),
+    )
   );
-}
-
-function isEqual(one: Uint8Array | null, other: Uint8Array | null): boolean {
-  if (one === null || other === null) return one === other;
-  if (one.length !== other.length) return false;
-  for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false;
-  return true;
 }

@@ -1,5 +1,5 @@
 /** Recognises an append that is stored already. All that it needs is in the headers of the log, so each later leader decides alike. */
-import { ErrorCode, outcome } from '@ottla/base';
+import { ErrorCode, outcome, sameBytes } from '@ottla/base';
 import { type KeyIndex, type KeyRecord, readKey } from '@ottla/log';
 import type { NewRecord } from '@ottla/record-batch';
 import { deduplicatedRecordsMax } from '../limits.ts';
@@ -140,7 +140,7 @@ async function* recordsOf(
 
 function hasId({ headers }: KeyRecord, id: Uint8Array): boolean {
   const last = headers.at(-1);
-  return last?.key === appendIdHeader && isSame(last.value, id);
+  return last?.key === appendIdHeader && sameBytes(last.value, id);
 }
 
 function stampOf({
@@ -157,13 +157,8 @@ function isSameContent(stored: Content, sent: Content): boolean {
   const storedHeaders = comparedOf(stored);
   const sentHeaders = comparedOf(sent);
   return (
-    isSame(stored.value, sent.value) &&
+    sameBytes(stored.value, sent.value) &&
     storedHeaders.length === sentHeaders.length &&
-    storedHeaders.every(({ key, value }, at) => key === sentHeaders[at]?.key && isSame(value, sentHeaders[at].value))
+    storedHeaders.every(({ key, value }, at) => key === sentHeaders[at]?.key && sameBytes(value, sentHeaders[at].value))
   );
-}
-
-function isSame(one: Uint8Array | null, other: Uint8Array | null): boolean {
-  if (one === null || other === null) return one === other;
-  return one.length === other.length && one.every((byte, at) => byte === other[at]);
 }

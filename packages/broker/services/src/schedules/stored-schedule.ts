@@ -93,14 +93,10 @@ export async function storeSchedule(
 }
 
 export function toBase64(bytes: Uint8Array | undefined): string | null {
-  return bytes === undefined ? null : btoa(String.fromCharCode(...bytes));
+  return bytes === undefined ? null : Buffer.from(bytes).toString('base64');
 }
 
 export function fromBase64(text: string | null): Uint8Array | undefined {
-  if (text === null) return undefined;
-  // `Uint8Array.from` with a function is many times slower, and a listing converts every schedule.
-  const binary = atob(text);
-  const bytes = new Uint8Array(binary.length);
-  for (let at = 0; at < bytes.length; at += 1) bytes[at] = binary.charCodeAt(at);
-  return bytes;
+  // The copy is a plain array, apart from the memory that small Buffers share.
+  return text === null ? undefined : new Uint8Array(Buffer.from(text, 'base64'));
 }

@@ -1,6 +1,6 @@
 /** Creates the topics that tasks write, and names those that belong to a connector. */
 import type { Admin, TopicDescription } from '@ottla/admin';
-import { murmur2, type TopicLife } from '@ottla/base';
+import { murmur2, shellWord, type TopicLife } from '@ottla/base';
 import { deadLetterTopicConfigs, OttlaClientError } from '@ottla/client-core';
 import { ConnectConfigError, type OffsetScope, type RawConfig } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
@@ -99,6 +99,5 @@ export async function declareUses(
 /** Undefined if the connector cannot rebuild a table. */
 export function rebuildCommandOf({ group }: Runtime, { plugin, name }: Pipeline, topic: string): string | undefined {
   if (plugin.kind !== 'sink' || plugin.rebuild === undefined) return undefined;
-  const word = /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
-  return `ottla connect rebuild ${word} ${topic}${group === 'connect' ? '' : ` --group ${group}`} --execute`;
+  return `ottla connect rebuild ${shellWord(name)} ${topic}${group === 'connect' ? '' : ` --group ${group}`} --execute`;
 }

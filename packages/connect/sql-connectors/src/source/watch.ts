@@ -1,6 +1,6 @@
 /** The warnings of a change source. One about a table whose topic differs from it is stored, until the table is copied again. */
 
-import { counted } from '@ottla/base';
+import { counted, shellWord } from '@ottla/base';
 import {
   ConnectConfigError,
   type Finding,
@@ -242,8 +242,4 @@ export class Watch {
     entry.retract?.();
     entry.retract = warning === undefined ? undefined : warn(this.#parts.context, warning);
   }
-}
-
-function shellWord(text: string): string {
-  return /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

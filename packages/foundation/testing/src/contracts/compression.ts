@@ -2,7 +2,7 @@
  * The contract that every implementation of the compression port must satisfy. Tests with frames of other programs and
  * with damaged data belong to the implementation.
  */
-import { CodecId, type Compression, CompressionError, type DecompressionLimits } from '@ottla/base';
+import { CodecId, type Compression, CompressionError, type DecompressionLimits, sameBytes } from '@ottla/base';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
@@ -22,7 +22,7 @@ export function compressionContract(create: () => Compression): void {
         fc.integer({ min: 1, max: 64 }),
         (part, times) => {
           const original = repeat(part, times);
-          expect(equal(port.decompress(codec, port.compress(codec, original), roomy), original)).toBe(true);
+          expect(sameBytes(port.decompress(codec, port.compress(codec, original), roomy), original)).toBe(true);
         },
       );
       fc.assert(property, runs);
@@ -34,7 +34,7 @@ export function compressionContract(create: () => Compression): void {
       const compressed = port.compress(codec, repeat(original, 3).subarray(2000, 4000));
       const context = new Uint8Array(compressed.length + 20).fill(0xff);
       context.set(compressed, 7);
-      expect(equal(port.decompress(codec, context.subarray(7, 7 + compressed.length), roomy), original)).toBe(true);
+      expect(sameBytes(port.decompress(codec, context.subarray(7, 7 + compressed.length), roomy), original)).toBe(true);
     });
 
     it.each(compressing)('%s keeps no reference to its input (FAULT-73)', (_name, codec) => {
@@ -46,7 +46,7 @@ export function compressionContract(create: () => Compression): void {
       const input = compressed.slice();
       const output = port.decompress(codec, input, roomy);
       input.fill(0xbb);
-      expect(equal(output, original)).toBe(true);
+      expect(sameBytes(output, original)).toBe(true);
     });
 
     it.each(compressing)('%s produces up to exactly the maximum size (FAULT-141)', (_name, codec) => {
@@ -112,8 +112,4 @@ function repeat(part: Uint8Array, times: number): Uint8Array {
   const whole = new Uint8Array(part.length * times);
   for (let index = 0; index < times; index += 1) whole.set(part, index * part.length);
   return whole;
-}
-
-function equal(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, index) => byte === right[index]);
 }

@@ -1,6 +1,5 @@
 /** Plans changes to the queues of elections and locks: join and resign. */
-import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { sameBytes } from '../coordination/same-bytes.ts';
+import { ErrorCode, outcome, type ProtocolOutcome, sameBytes, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';

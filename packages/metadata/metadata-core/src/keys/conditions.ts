@@ -1,5 +1,5 @@
 /** Evaluates the conditions of a transaction against an image. */
-import { sameBytes } from '../coordination/same-bytes.ts';
+import { sameBytes } from '@ottla/base';
 import { leaderOf } from '../elections/read.ts';
 import type { MetadataImage } from '../image.ts';
 import type { KeyState } from '../state/key.ts';

@@ -1,5 +1,7 @@
 /** Asks what the planned changes of topics do to their uses. */
+
 import type { TopicOperation } from '@ottla/admin';
+import { shellWord } from '@ottla/base';
 import type { Problem } from '../apply-error.ts';
 import type { ClusterFile } from '../model.ts';
 import type { Change, Step } from '../plan/change.ts';
@@ -59,7 +61,7 @@ export async function consultUses(
 function forcedCommand({ kind, action, name, steps }: Change): string {
   if (action === 'delete') return `ottla topic delete ${name} --force`;
   const configs = Object.entries(configsOf(steps));
-  const set = configs.flatMap(([config, value]) => (value === null ? [] : quoted(`${config}=${value}`)));
+  const set = configs.flatMap(([config, value]) => (value === null ? [] : shellWord(`${config}=${value}`)));
   const unset = configs.flatMap(([config, value]) => (value === null ? config : []));
   if (kind === 'broker') {
     const [verb, words] = set.length > 0 ? ['set', set] : ['unset', unset];
@@ -72,8 +74,6 @@ function forcedCommand({ kind, action, name, steps }: Change): string {
   ];
   return `ottla topic alter ${name} ${flags.join(' ')} --force`;
 }
-
-const quoted = (word: string): string => (/^[\w.,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 function operationsOf(step: Step, isForKeep: boolean): TopicOperation[] {
   if (step.kind === 'deleteTopic') return [{ kind: 'delete' }];

@@ -1,9 +1,11 @@
 /** `ottla cluster balancer status | pause | resume | mode | adopt`. */
+
 import type { Admin, BalancerMode, BalancerMove, BalancerStatus } from '@ottla/admin';
 import { topicsText } from '@ottla/base';
 import { Argument, type Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printJson, printLines } from '../output/print.ts';
+import { sizeText } from '../output/size-text.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
 import { uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
@@ -86,11 +88,6 @@ function printMoves(flags: ClientFlags, { moves, morePlanned, state }: BalancerS
 function progressText({ state, copiedBytes, sizeBytes }: BalancerMove): string {
   const percent = sizeBytes === 0 ? '' : ` ${Math.min(99, Math.floor((100 * copiedBytes) / sizeBytes))} %`;
   return `${state === 'stalled' ? 'STALLED' : state}${percent}`;
-}
-
-function sizeText(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return power === 0 ? `${bytes} B` : `${(bytes / 1024 ** power).toFixed(1)} ${'KMGT'.charAt(power - 1)}iB`;
 }
 
 function pause(flags: ClientFlags): Promise<void> {

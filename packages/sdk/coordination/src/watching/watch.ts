@@ -1,4 +1,5 @@
 /** The events of watches and elections, as applications see them. */
+import { sameBytes } from '@ottla/base';
 import type { Candidate, LeaderEvent } from '@ottla/rpc';
 import { changeOf, type Key, type KeyChange, keyOf } from '../keys/key.ts';
 import type { WatchUpdate } from './follow.ts';
@@ -73,9 +74,5 @@ export function leaderFrom({ sessionId, value, token }: Candidate): Leader {
 
 function isSame(one: Leader | undefined, other: Leader | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
-  return one.token === other.token && one.value.length === other.value.length && isEqual(one.value, other.value);
-}
-
-function isEqual(one: Uint8Array, other: Uint8Array): boolean {
-  return one.every((byte, at) => byte === other[at]);
+  return one.token === other.token && sameBytes(one.value, other.value);
 }

@@ -1,6 +1,6 @@
 /** Queues with one `group` have one set of options, because the cluster stores them as configs of the group. */
 import type { Admin, ConfigDescription } from '@ottla/admin';
-import { queueOptionPair } from '@ottla/base';
+import { queueOptionPair, shellWord } from '@ottla/base';
 import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
 import { deadLetterConfig } from './group-configs.ts';
 
@@ -53,8 +53,4 @@ async function otherTopicsOf({ admin, group, topic }: GroupMember): Promise<stri
     if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
     throw error;
   }
-}
-
-function shellWord(text: string): string {
-  return /^[\w.:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,3 +1,4 @@
+import { sameBytes } from '@ottla/base';
 import type { JoinGroupRequestProtocol } from '@ottla/kafka-protocol';
 import { memberBytes, nameBytes } from '../../limits.ts';
 import type { RequestId } from '../../machine.ts';
@@ -40,7 +41,7 @@ export function hasProtocols(member: Member, protocols: readonly JoinGroupReques
     member.protocols.length === protocols.length &&
     member.protocols.every((own, index) => {
       const other = protocols[index];
-      return other !== undefined && own.name === other.name && isEqual(own.metadata, other.metadata);
+      return other !== undefined && own.name === other.name && sameBytes(own.metadata, other.metadata);
     })
   );
 }
@@ -64,8 +65,4 @@ export function protocolBytes(protocols: readonly JoinGroupRequestProtocol[]): n
 export function classicMemberBytes({ id, instanceId, clientId, protocols, assignment }: Member): number {
   const chars = id.length + (instanceId?.length ?? 0) + clientId.length;
   return memberBytes + chars + protocolBytes(protocols) + assignment.length;
-}
-
-function isEqual(one: Uint8Array, other: Uint8Array): boolean {
-  return one.length === other.length && one.every((byte, index) => byte === other[index]);
 }
