@@ -20,6 +20,7 @@ const mechanisms: ListSetting<SaslMechanism> = {
   default: [],
   allowed: [...passwordMechanisms, 'OAUTHBEARER'],
   applies: 'restart',
+  recorded: true,
 };
 
 const adminPasswordFile = text(

@@ -13,6 +13,10 @@ export function text(name: string, documentation: string, initial = ''): StringS
   return { kind: 'string', name, documentation, default: initial, charsMax: 4096, applies: 'restart' };
 }
 
+function recordedText(name: string, documentation: string, initial = ''): StringSetting {
+  return { ...text(name, documentation, initial), recorded: true };
+}
+
 const keysUrl = text(
   'sasl.oauthbearer.jwks.endpoint.url',
   "The `https:`, `http:` or `file:` URL of the token issuer's public keys (JWKS). If empty, only the tokens of `sasl.oauthbearer.issuers` are accepted.",
@@ -21,23 +25,29 @@ const keysTruststore = text(
   'sasl.oauthbearer.jwks.truststore.location',
   'The PEM file with the CAs to trust when the JWKS URL uses `https:`. If empty, the node uses the public CAs that Node.js trusts.',
 );
-const issuer = text('sasl.oauthbearer.expected.issuer', "The value that a token's `iss` claim must have.");
+const issuer = recordedText('sasl.oauthbearer.expected.issuer', "The value that a token's `iss` claim must have.");
 const audiences: ListSetting = {
   kind: 'list',
   name: 'sasl.oauthbearer.expected.audience',
   documentation: "The accepted audiences. A token's `aud` claim must contain one of them.",
   default: [],
   applies: 'restart',
+  recorded: true,
 };
-const userClaim = text('sasl.oauthbearer.sub.claim.name', 'The token claim that contains the user name.', 'sub');
+const userClaim = recordedText(
+  'sasl.oauthbearer.sub.claim.name',
+  'The token claim that contains the user name.',
+  'sub',
+);
 const userPrefix: StringSetting = {
   ...text(
     'sasl.oauthbearer.user.prefix',
     'A prefix for the user names from tokens, such as `sso:`. A token that names a local user is refused. With a prefix, the `admin` of the issuer is `User:sso:admin` in ACLs and `super.users`. With a prefix, a name from the `email` claim also requires `email_verified`.',
   ),
+  recorded: true,
   charsMax: 64,
 };
-const audienceClaim = text(
+const audienceClaim = recordedText(
   'sasl.oauthbearer.audience.claim.name',
   'The token claim that contains the audience. Use `client_id` for access tokens of Amazon Cognito that have no `aud`.',
   'aud',
@@ -49,6 +59,7 @@ const groupClaims: ListSetting = {
     "The token claims that contain the user's groups, such as `groups` or the nested `realm_access.roles`. Groups get the same prefix as user names, so `ops` may be `Group:sso:ops` in ACLs and `super.users`.",
   default: [],
   applies: 'restart',
+  recorded: true,
 };
 const keysTokenFile = text(
   'sasl.oauthbearer.jwks.token.file',

@@ -15,6 +15,7 @@ const superUsers: StringSetting = {
     'The users who have all permissions, separated by semicolons, such as User:admin;User:root. Group:NAME stands for the members of a group. If this is set, the node enforces ACLs for all other users. Clients without a login are treated as User:ANONYMOUS.',
   default: '',
   applies: 'restart',
+  recorded: true,
 };
 const authorizerClass: EnumSetting = {
   kind: 'enum',
@@ -24,6 +25,7 @@ const authorizerClass: EnumSetting = {
   default: '',
   allowed: ['', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'kafka.security.authorizer.AclAuthorizer'],
   applies: 'restart',
+  recorded: true,
 };
 const allowsWithoutAcls: BooleanSetting = {
   kind: 'boolean',
@@ -31,6 +33,7 @@ const allowsWithoutAcls: BooleanSetting = {
   documentation: 'Whether a resource that has no ACLs for any user is open to all users.',
   default: false,
   applies: 'restart',
+  recorded: true,
 };
 
 export const authorizerSettingDeclarations: readonly SettingDeclaration[] = [

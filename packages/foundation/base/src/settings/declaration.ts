@@ -17,6 +17,11 @@ export interface SettingBase {
   readonly applies: 'dynamic' | 'restart';
   /** Whether the value is secret. It is then hidden in responses, logs and metrics. */
   readonly sensitive?: boolean;
+  /**
+   * Whether recovery points record this security setting, so that `ottla restore` can print it. Not for secrets, URLs that may contain
+   * one, or paths.
+   */
+  readonly recorded?: boolean;
 }
 
 /**

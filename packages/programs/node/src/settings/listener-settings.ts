@@ -52,6 +52,7 @@ const securityProtocolMap: ListSetting = {
   kind: 'list',
   default: [],
   applies: 'restart',
+  recorded: true,
 };
 
 /** One declaration per setting. */

@@ -22,27 +22,6 @@ const titles = {
 
 type Protection = keyof typeof titles;
 
-/** Neither secrets, nor URLs that may contain one, nor paths of the old machines. */
-const recordedSettings: readonly string[] = [
-  'security.protocol',
-  'listener.security.protocol.map',
-  'http.security.protocol',
-  'security.inter.broker.protocol',
-  'security.allow.plaintext',
-  'ssl.client.auth',
-  'ssl.principal.mapping.rules',
-  'sasl.enabled.mechanisms',
-  'sasl.oauthbearer.expected.issuer',
-  'sasl.oauthbearer.expected.audience',
-  'sasl.oauthbearer.sub.claim.name',
-  'sasl.oauthbearer.user.prefix',
-  'sasl.oauthbearer.audience.claim.name',
-  'sasl.oauthbearer.groups.claim.names',
-  'super.users',
-  'authorizer.class.name',
-  'allow.everyone.if.no.acl.found',
-];
-
 export function securityOfNode(settings: NodeSettings): PointSecurity {
   const { resolved, listeners, security } = settings;
   const { isEnforced, allowsWithoutAcls } = authorizerSettings(resolved);
@@ -55,10 +34,9 @@ export function securityOfNode(settings: NodeSettings): PointSecurity {
       acls: isEnforced,
       denyByDefault: isEnforced && !allowsWithoutAcls,
     }),
-    settings: recordedSettings.flatMap((name) => {
-      const given = resolved.values.get(name);
-      return given?.source === undefined ? [] : [[name, String(given.value)] as const];
-    }),
+    settings: [...resolved.values.values()]
+      .filter(({ declaration, source }) => declaration.recorded === true && source !== undefined)
+      .map(({ declaration, value }) => [declaration.name, String(value)] as const),
   };
 }
 

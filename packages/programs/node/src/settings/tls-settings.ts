@@ -8,6 +8,10 @@ function text(name: string, documentation: string, value = ''): StringSetting {
   return { name, documentation, kind: 'string', default: value, charsMax: 4_096, applies: 'restart' };
 }
 
+function recordedText(name: string, documentation: string, value = ''): StringSetting {
+  return { ...text(name, documentation, value), recorded: true };
+}
+
 function pemOnly(name: string): EnumSetting<'PEM'> {
   const documentation =
     'The file format. Only PEM is supported, so convert JKS and PKCS12 files with `keytool` and `openssl pkcs12`.';
@@ -33,15 +37,15 @@ interface TlsSettingDeclarations {
 }
 
 export const tlsSettings: TlsSettingDeclarations = {
-  protocol: text(
+  protocol: recordedText(
     'security.protocol',
     'The default protocol for listeners: PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both). It does not apply to a listener that has an entry in `listener.security.protocol.map`, or that is named after a protocol other than PLAINTEXT. If empty, Kafka listeners use PLAINTEXT, and gRPC listeners use the same protocol as the inter-broker Kafka listener.',
   ),
-  httpProtocol: text(
+  httpProtocol: recordedText(
     'http.security.protocol',
     'The protocol for `http.port`. If empty, the port uses the same protocol as the inter-broker gRPC listener. /livez and /readyz are always available over plain HTTP too.',
   ),
-  peerProtocol: text(
+  peerProtocol: recordedText(
     'security.inter.broker.protocol',
     'The protocol for `peer.port`: PLAINTEXT, or SSL for mutual TLS with node certificates. SASL_SSL is treated as SSL. If empty, the port uses SSL when the inter-broker Kafka or gRPC listener uses TLS.',
   ),
@@ -52,6 +56,7 @@ export const tlsSettings: TlsSettingDeclarations = {
     kind: 'boolean',
     default: false,
     applies: 'restart',
+    recorded: true,
   },
   dropProtections: {
     name: 'security.drop.protections',
@@ -61,7 +66,7 @@ export const tlsSettings: TlsSettingDeclarations = {
     default: [],
     applies: 'restart',
   },
-  peerName: text(
+  peerName: recordedText(
     'peer.certificate.name',
     `The DNS name that identifies a certificate as belonging to a node. \`${nodeIdMark}\` stands for the node id. The peer port accepts only certificates with this name, and each certificate is valid only for the id in its name. If you leave out \`${nodeIdMark}\`, the nodes can share one certificate, but any node can then claim any id.`,
     `node-${nodeIdMark}.ottla.internal`,
@@ -89,8 +94,9 @@ export const tlsSettings: TlsSettingDeclarations = {
     default: 'none',
     allowed: ['none', 'requested', 'required'],
     applies: 'restart',
+    recorded: true,
   },
-  mappingRules: text(
+  mappingRules: recordedText(
     'ssl.principal.mapping.rules',
     "Rules that map a certificate's subject to a user name, such as `RULE:^CN=([^,]+).*$/$1/L,DEFAULT`. The first rule that matches the whole subject applies. L and U convert the name to lower or upper case, and DEFAULT uses the subject unchanged. A certificate that matches no rule is rejected.",
     'DEFAULT',
@@ -103,6 +109,7 @@ export const tlsSettings: TlsSettingDeclarations = {
     allowed: ['TLSv1.2', 'TLSv1.3'],
     itemsMin: 1,
     applies: 'restart',
+    recorded: true,
   },
 };
 
