@@ -1,5 +1,7 @@
 /** Decides whether a container of the image stands in for one of Kafka, and with which settings. Pure. */
+
 import type { SettingSource } from '@ottla/base';
+import { dataEntries } from '../node/data-entries.ts';
 import { translateListeners } from './kafka-listeners.ts';
 import { translateLogins } from './kafka-logins.ts';
 import { translateValues } from './kafka-values.ts';
@@ -15,7 +17,7 @@ export interface StartPlan {
 }
 
 /** A data directory has this file if it was created by an image that reads the variables for Kafka. */
-export const markerName = 'kafka-variables';
+export const markerName: string = dataEntries.kafkaVariables;
 
 /** The content of that file. Version 0.6.0 left it empty. */
 export const markerText = '2\n';

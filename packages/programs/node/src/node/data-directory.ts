@@ -2,10 +2,12 @@
  * Creates a data directory, checks that it is writable, and locks it for this process. Each error is one sentence with
  * the directory and the repair.
  */
+
 import { type DirectoryLock, directoryOf, type FileSystem, FileSystemError, type Platform, wait } from '@ottla/base';
 import { keepAliveTimers } from '@ottla/platform-node';
 import { stoppingHolderPollMs, stoppingHolderWaitMsMax, waitingLogMsFirst } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
+import { dataEntries } from './data-entries.ts';
 import type { StartWatch } from './start-watch.ts';
 
 /** Like `takeDataDirectory`, but waits for a holder that is stopping. A file watcher starts the new process without waiting for the old one. */
@@ -68,7 +70,7 @@ async function makeDurably(files: FileSystem, directory: string): Promise<void> 
 }
 
 async function mustBeWritable(files: FileSystem, directory: string): Promise<void> {
-  const path = `${directory}/.write-test`;
+  const path = `${directory}/${dataEntries.writeTest}`;
   const file = await files.open(path, 'write');
   await file.close();
   await files.remove(path).catch((error: unknown) => {

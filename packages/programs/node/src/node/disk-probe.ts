@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { FileSystem, ResolvedSettings } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
+import { dataEntries } from './data-entries.ts';
 
 const probeBytes = 512;
 
@@ -40,7 +41,7 @@ async function probeDirectory(
   calling: (directory: string) => void,
 ): Promise<void> {
   calling(directory);
-  const file = await files.open(`${directory}/disk-probe.tmp`, 'write');
+  const file = await files.open(`${directory}/${dataEntries.diskProbe}`, 'write');
   try {
     calling(directory);
     await file.write([new Uint8Array(probeBytes)], 0);

@@ -1,14 +1,16 @@
 /** The subdirectories of a host's further brokers: `brokers/1`, `brokers/2` and so on. The first broker has the data directory itself. */
+
 import type { FileSystem } from '@ottla/base';
 import { NodeError } from '../node-error.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
+import { dataEntries } from './data-entries.ts';
 
 /** Follows the index in the name of a subdirectory that the supervisor has kept after the removal of its broker. */
 export const removedMark = '.removed-';
 
 export function brokersFolderOf(directory: string): string {
-  return `${directory}/brokers`;
+  return `${directory}/${dataEntries.brokers}`;
 }
 
 export function brokerDirectoryAt(directory: string, index: number): string {

@@ -1,13 +1,15 @@
 /** What a recovery, the removal of a broker or a start from an older copy has left in the data directory. Only an operator deletes it. */
+
 import { type FileSystem, messageOf, type Platform } from '@ottla/base';
 import { type NodeFinding, olderCopyPrefix } from '@ottla/broker';
 import { atMost } from '@ottla/metadata-service';
 import { setAsideListMsMax } from '../limits.ts';
+import { dataEntries } from './data-entries.ts';
 import { brokersFolderOf, removedMark } from './further-brokers.ts';
 import { setAsideStores } from './metadata-repair.ts';
 
 /** The name of the old metadata store after `ottla recover`. Further ones get a number. */
-export const beforeRecoveryName = 'metadata.before-recovery';
+export const beforeRecoveryName: string = dataEntries.metadataBeforeRecovery;
 
 const check = 'kept directories';
 

@@ -2,15 +2,17 @@
  * The file `last-time` has a recent time that the node has trusted. Without it, a restart would end the wait after a jump, and a single node
  * that boots with a wrong clock would delete at once.
  */
+
 import { alignedTimers, FileSystemError, messageOf, type Platform } from '@ottla/base';
 import type { NodeClock } from '@ottla/broker';
 import { replaceFile } from '@ottla/log';
 import { lastTimeRetryMs, lastTimeSaveMs, unsuspiciousStopMsMax } from '../limits.ts';
+import { dataEntries } from './data-entries.ts';
 import { hostDirectoryOf } from './further-brokers.ts';
 
 type Ports = Pick<Platform, 'files' | 'timers' | 'logger'> & { readonly clock: NodeClock };
 
-const fileName = 'last-time';
+const fileName = dataEntries.lastTime;
 
 /**
  * A further broker also reads the file of its host. A new one has none of its own, and would delete the records that are moved to it, while

@@ -1,6 +1,8 @@
 /** `ports.json`: the ports of the running node's listeners, for callers that set port 0. */
+
 import type { FileSystem } from '@ottla/base';
 import { writeFileAtomically } from '@ottla/raft-node';
+import { dataEntries } from './data-entries.ts';
 
 /** The port of each listener. */
 export interface NodePorts {
@@ -18,5 +20,5 @@ export interface NodePorts {
 export async function writePortsFile(files: FileSystem, directory: string, ports: NodePorts): Promise<void> {
   const { kafka, grpc, peer, http } = ports;
   const text = `${JSON.stringify({ kafka, grpc, peer, http })}\n`;
-  await writeFileAtomically(files, directory, 'ports.json', new TextEncoder().encode(text));
+  await writeFileAtomically(files, directory, dataEntries.ports, new TextEncoder().encode(text));
 }

@@ -2,6 +2,7 @@
  * Keeps a node from serving with fewer protections than it or its cluster had. The metadata has those of the cluster, also for new nodes.
  * The file `protections` has those of this node: without its certificate it cannot reach the metadata, and would wait with an open peer port.
  */
+
 import { FileSystemError, messageOf, type Platform, settingValue, succeeded, type Timer, wait } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import {
@@ -18,6 +19,7 @@ import { configuredProtections, missingProtections, settingsBehind } from '../se
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
 import { tlsSettings } from '../settings/tls-settings.ts';
+import { dataEntries } from './data-entries.ts';
 import type { NodeIdentity } from './identity/identity.ts';
 import type { StartWatch } from './start-watch.ts';
 
@@ -34,7 +36,7 @@ interface JoinedCluster {
   readonly members: () => readonly number[];
 }
 
-const fileName = 'protections';
+const fileName = dataEntries.protections;
 const { allowPlaintext, dropProtections } = tlsSettings;
 
 export class ProtectionGuard {

@@ -2,8 +2,10 @@
  * A file that holds some space of a volume back. A start, a change of the metadata and a deletion all write a little before they can free
  * anything, so without it a volume that another program has filled would stay full.
  */
+
 import { randomBytes } from 'node:crypto';
 import { type FileSystem, FileSystemError } from '@ottla/base';
+import { dataEntries } from './data-entries.ts';
 
 const chunkBytes = 1024 * 1024;
 
@@ -51,5 +53,5 @@ export async function resizeReserve(files: FileSystem, directory: string, bytes:
 }
 
 function pathIn(directory: string): string {
-  return `${directory}/reserve`;
+  return `${directory}/${dataEntries.reserve}`;
 }

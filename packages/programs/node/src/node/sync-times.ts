@@ -1,11 +1,12 @@
 import type { Clock, FileSystem } from '@ottla/base';
+import { dataEntries } from './data-entries.ts';
 
 const syncs = 10;
 const bytesPerSync = 4096;
 
 /** Writes and syncs a small file some times in a directory. Returns the milliseconds of each sync. */
 export async function syncTimes(files: FileSystem, clock: Clock, directory: string): Promise<readonly number[]> {
-  const path = `${directory}/sync-times.tmp`;
+  const path = `${directory}/${dataEntries.syncTimes}`;
   const file = await files.open(path, 'write');
   const times: number[] = [];
   try {

@@ -2,6 +2,7 @@
  * Makes a cluster of one node from a member whose majority is lost forever. The member keeps its id, its cluster id and its
  * records. Its metadata log is replaced by a new one, which has all entries of the old log.
  */
+
 import { resolve } from 'node:path';
 import { type DirectoryLock, type FileSystem, messageOf } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
@@ -13,6 +14,7 @@ import {
   levelKeyValueStores as stores,
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
+import { dataEntries } from '../node/data-entries.ts';
 import { brokerDirectoryAt, furtherBrokersIn } from '../node/further-brokers.ts';
 import {
   amendIdentity,
@@ -152,7 +154,7 @@ async function replaceLog(
   return oldMetadata;
 }
 
-const newName = 'metadata.recovered';
+const newName = dataEntries.recoveredMetadata;
 
 /** An earlier recovery ended between its two renames. */
 async function finishInterrupted(files: FileSystem, directory: string): Promise<void> {

@@ -1,9 +1,11 @@
 /** The data directory of a host, as far as the supervisor reads and changes it. */
+
 import { resolve } from 'node:path';
 import { type DirectoryLock, type FileSystem, FileSystemError } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
+import { dataEntries } from '../node/data-entries.ts';
 import { brokerDirectoryAt, brokersFolderOf, furtherBrokersIn, removedMark } from '../node/further-brokers.ts';
 import { matchingIdentity, type NodeIdentity } from '../node/identity/identity.ts';
 import { setAsideStores } from '../node/metadata-repair.ts';
@@ -11,7 +13,7 @@ import { makeRoomForStart } from '../node/reserve-file.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 
 /** This file tells a later start that the supervisor, and no operator, has cordoned the broker, and may have removed it. */
-const leavingName = 'leaving';
+const leavingName = dataEntries.leaving;
 
 export interface HostContent {
   /** That of the first broker. Undefined in a new directory. */

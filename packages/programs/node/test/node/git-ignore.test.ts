@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -38,4 +38,17 @@ it('a directory with files of the user, such as the root of a project, gets no .
   await runOnce();
 
   expect(existsSync(file)).toBe(false);
+});
+
+it('a directory gets a .gitignore with what a recovery, an operator or a crash has left in it', async () => {
+  await runOnce();
+  rmSync(file);
+  for (const name of ['brokers', 'metadata.before-recovery', 'metadata.before-recovery-2'])
+    mkdirSync(join(dataDir, name));
+  for (const name of ['new-node', 'sync-times.tmp', 'node.json.new', '.gitignore.new'])
+    writeFileSync(join(dataDir, name), '');
+
+  await runOnce();
+
+  expect(existsSync(file)).toBe(true);
 });

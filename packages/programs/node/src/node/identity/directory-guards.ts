@@ -1,13 +1,15 @@
 /** Two files by which a data directory and its operator tell each other that a start may not, or may, go on. */
+
 import { type FileSystem, settingValue } from '@ottla/base';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { NodeError } from '../../node-error.ts';
 import { joinSettings } from '../../settings/joining.ts';
 import type { NodeSettings } from '../../settings/node-settings.ts';
+import { dataEntries } from '../data-entries.ts';
 
 /** The operator creates it on the volume, so it is missing whenever the volume is. */
-const permissionName = 'new-node';
-const claimName = 'claimed';
+const permissionName = dataEntries.newNode;
+const claimName = dataEntries.claimed;
 
 /** For a directory without an identity. */
 export async function mustAllowNewNode(files: FileSystem, directory: string, settings: NodeSettings): Promise<void> {

@@ -2,10 +2,12 @@
  * The identity of a data directory: `node.json` with node id, cluster id and directory id. It is written atomically.
  * These ids never change once it has a log. The directory of another cluster or node is refused.
  */
+
 import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
 import type { Place } from '@ottla/raft-core';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { NodeError } from '../../node-error.ts';
+import { dataEntries } from '../data-entries.ts';
 import { furtherBrokersIn } from '../further-brokers.ts';
 
 /** The content of `node.json`. */
@@ -44,9 +46,9 @@ export interface WantedIdentity {
 }
 
 /** The folder in which a restore from a bucket builds the logs and the metadata. */
-export const unfinishedRestoreName = 'restoring';
+export const unfinishedRestoreName: string = dataEntries.unfinishedRestore;
 
-const fileName = 'node.json';
+const fileName = dataEntries.identity;
 const formatVersion = 1;
 export const defaultNodeId = 1;
 
