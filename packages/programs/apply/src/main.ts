@@ -1,9 +1,8 @@
 /** Reads a cluster file and its schema files from the real disk, as editors save them. */
-import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, resolve } from 'node:path';
-import { fileSystemError, messageOf, wideEncodingOf } from '@ottla/base';
+import { decodeText, fileSystemError, messageOf, wideEncodingOf } from '@ottla/base';
 import { ApplyError } from './apply-error.ts';
 import { parseClusterFile } from './file/cluster-file.ts';
 import { clusterFileBytesMax } from './limits.ts';
@@ -44,12 +43,11 @@ async function readText(path: string, stream: AsyncIterable<Buffer> = createRead
 
 /** Drops a byte-order mark. */
 function decode(path: string, bytes: Buffer): string {
+  const text = decodeText(bytes);
+  if (text !== undefined) return text;
   const wide = wideEncodingOf(bytes);
-  if (wide === 'UTF-16' && bytes.length % 2 === 0)
-    return new TextDecoder(bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : 'utf-16le').decode(bytes);
   if (wide !== undefined)
     throw new Error(`${path} is ${wide === 'UTF-16' ? 'damaged ' : ''}${wide} text; save it as UTF-8`);
-  if (isUtf8(bytes)) return new TextDecoder().decode(bytes);
   const line =
     bytes
       .toString()

@@ -1,7 +1,6 @@
 /** Reads small text files, as editors save them. */
-import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
-import { fileSystemError, wideEncodingOf } from '@ottla/base';
+import { decodeText, fileSystemError, wideEncodingOf } from '@ottla/base';
 import { ConnectConfigError } from '@ottla/connect';
 import { connectorConfigBytesMax } from '../limits.ts';
 
@@ -21,10 +20,11 @@ export function readSmallFile(path: string): Buffer {
 
 /** UTF-8 or UTF-16, without the byte-order mark. Java also saves `.properties` in ISO 8859-1. */
 export function textOfFile(bytes: Buffer, path: string): string {
+  const text = decodeText(bytes);
+  if (text !== undefined) return text;
   const wide = wideEncodingOf(bytes);
-  if (wide === 'UTF-16')
-    return new TextDecoder(bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : 'utf-16le').decode(bytes);
-  if (wide === undefined && isUtf8(bytes)) return new TextDecoder().decode(bytes);
   if (wide === undefined && path.endsWith('.properties')) return bytes.toString('latin1');
-  throw new ConnectConfigError(`${path} is ${wide ?? 'not UTF-8'} text. Save it as UTF-8.`);
+  throw new ConnectConfigError(
+    `${path} is ${wide === 'UTF-16' ? 'damaged ' : ''}${wide ?? 'not UTF-8'} text. Save it as UTF-8.`,
+  );
 }

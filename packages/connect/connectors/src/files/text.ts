@@ -3,7 +3,7 @@
  * decoding, so that invalid text in one record does not shift the others.
  */
 import { isAscii } from 'node:buffer';
-import { byteOrderMarkLength, wideEncodingOf } from '@ottla/base';
+import { byteOrderMarkLength, utf16VariantOf, wideEncodingOf } from '@ottla/base';
 import { DataError } from '@ottla/connect';
 
 /** A line, or a row of CSV. */
@@ -34,8 +34,7 @@ export function detectEncoding(head: Buffer, configured: string): Encoding {
   if (wide === 'UTF-32') throw new DataError('it is UTF-32 text. Save it as UTF-8.');
   if (wide === undefined)
     return byteOrderMarkLength(head) === 0 ? { name: configured, markBytes: 0 } : { name: 'utf-8', markBytes: 3 };
-  const name = head[0] === 0xfe || head[0] === 0 ? 'utf-16be' : 'utf-16le';
-  return { name, markBytes: /^(fffe|feff)/.test(magic) ? 2 : 0 };
+  return { name: utf16VariantOf(head), markBytes: /^(fffe|feff)/.test(magic) ? 2 : 0 };
 }
 
 /** With a `separator`, line breaks in quoted cells do not end a piece. LF, CRLF and CR are line breaks. */

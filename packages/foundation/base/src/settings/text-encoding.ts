@@ -1,7 +1,31 @@
-/** Detects text that is not UTF-8, so that an error message can name the encoding of a file. It decodes nothing. */
+/** Decodes text files, and detects their encoding, so that an error message can name it. */
+
+/** Every runtime has it, but this package is compiled without the types of any. */
+declare const TextDecoder: new (encoding: string, options: { fatal: boolean }) => { decode(bytes: Uint8Array): string };
 
 /** Bytes that are examined if there is no byte-order mark. */
 const sampleBytes = 64;
+
+/**
+ * The text of a file as editors and shells save it: UTF-8 or UTF-16, without the byte-order mark. Undefined if the bytes are in
+ * another encoding, or damaged.
+ */
+export function decodeText(bytes: Uint8Array): string | undefined {
+  const wide = wideEncodingOf(bytes);
+  if (wide === 'UTF-32') return undefined;
+  const decoder = new TextDecoder(wide === undefined ? 'utf-8' : utf16VariantOf(bytes), { fatal: true });
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    // The caller knows the file, and reports it.
+    return undefined;
+  }
+}
+
+/** For text that `wideEncodingOf` has recognised as UTF-16. */
+export function utf16VariantOf(bytes: Uint8Array): 'utf-16be' | 'utf-16le' {
+  return bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : 'utf-16le';
+}
 
 /** The length of a UTF-8 byte-order mark (EF BB BF) at the beginning of `bytes`: 3 or 0. */
 export function byteOrderMarkLength(bytes: Uint8Array): 0 | 3 {

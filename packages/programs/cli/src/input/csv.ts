@@ -1,6 +1,6 @@
 /** Rows of CSV as programs and spreadsheets write it. */
 import { isUtf8 } from 'node:buffer';
-import { foreignEncodingOf, messageOf, wideEncodingOf } from '@ottla/base';
+import { decodeText, foreignEncodingOf, messageOf, wideEncodingOf } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
 
 /** A row that is not empty, without empty cells at its end. */
@@ -50,14 +50,10 @@ export async function readCsv<Result>(bytes: Buffer, read: (rows: readonly CsvRo
 
 /** PowerShell's `>` and Excel's "Unicode text" write UTF-16. The decoder drops a byte-order mark. */
 function textOf(bytes: Buffer): string {
-  if (wideEncodingOf(bytes) === 'UTF-16') {
-    if (bytes.length % 2 !== 0) throw new UsageError('the file is incomplete UTF-16 text; save it as UTF-8');
-    const isBigEndian = bytes[0] === 0xfe || bytes[0] === 0;
-    return new TextDecoder('utf-16le').decode(isBigEndian ? Buffer.from(bytes).swap16() : bytes);
-  }
   if (bytes.toString('latin1', 0, 4) === 'PK\u0003\u0004')
     throw new UsageError('the file is a workbook or a ZIP archive; save the sheet as CSV');
-  const encoding = foreignEncodingOf(bytes, isUtf8);
-  if (encoding !== undefined) throw new UsageError(`the file is ${encoding}; save it as UTF-8`);
-  return new TextDecoder().decode(bytes);
+  const text = decodeText(bytes);
+  if (text !== undefined) return text;
+  const incomplete = wideEncodingOf(bytes) === 'UTF-16' ? 'incomplete ' : '';
+  throw new UsageError(`the file is ${incomplete}${foreignEncodingOf(bytes, isUtf8)}; save it as UTF-8`);
 }

@@ -1,8 +1,7 @@
 /** Schema files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark, with any line ends. */
-import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { extname } from 'node:path';
-import { wideEncodingOf } from '@ottla/base';
+import { decodeText, wideEncodingOf } from '@ottla/base';
 import { type SchemaType, schemaLengthMax } from '@ottla/schema-formats';
 import { inputError } from '../files/input-file.ts';
 import { UsageError } from '../usage-error.ts';
@@ -22,9 +21,7 @@ export async function readSchemaFile(
   path: string,
   type: SchemaType | undefined,
 ): Promise<{ type: SchemaType; schema: string }> {
-  const schema = textOf(await bytesOf(path), path)
-    .replace(/^\uFEFF/, '')
-    .replace(/\r\n?/g, '\n');
+  const schema = textOf(await bytesOf(path), path).replace(/\r\n?/g, '\n');
   return { schema, type: type ?? typesByEnding.get(extname(path).toLowerCase()) ?? typeOfText(schema) };
 }
 
@@ -48,11 +45,9 @@ async function bytesOf(path: string): Promise<Buffer> {
 function textOf(bytes: Buffer, path: string): string {
   if (bytes.toString('latin1', 0, 4) === 'Obj\x01')
     throw new UsageError(`${path} is an Avro data file; give its schema, which usually has the ending .avsc`);
-  const encoding = wideEncodingOf(bytes);
-  if (encoding === 'UTF-16' && bytes.length % 2 === 0)
-    return (bytes[0] === 0xfe || bytes[0] === 0 ? bytes.swap16() : bytes).toString('utf16le');
-  if (encoding === undefined && isUtf8(bytes)) return bytes.toString();
-  throw new UsageError(`${path} is ${encoding ?? 'not UTF-8'} text; save it as UTF-8`);
+  const text = decodeText(bytes);
+  if (text !== undefined) return text;
+  throw new UsageError(`${path} is ${wideEncodingOf(bytes) ?? 'not UTF-8'} text; save it as UTF-8`);
 }
 
 /** Only Avro has these types at the top. The parser reports a text that is none of the formats. */

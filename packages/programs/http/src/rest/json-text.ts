@@ -1,16 +1,12 @@
 /** JSON as the client has written it. Parsing and printing it again would round large numbers. */
-import { stringifyWithBigints } from '@ottla/base';
+import { decodeText, stringifyWithBigints } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 
-/** Decodes UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell saves files. */
+/** Decodes UTF-8, or UTF-16 as Windows PowerShell saves files. */
 export function jsonText(body: Uint8Array): string {
-  const mark = ((body[0] ?? 0) << 8) | (body[1] ?? 0);
-  try {
-    if (mark === 0xfeff) return new TextDecoder('utf-16le', { fatal: true }).decode(Buffer.from(body).swap16());
-    return new TextDecoder(mark === 0xfffe ? 'utf-16le' : 'utf-8', { fatal: true }).decode(body);
-  } catch {
-    throw new HttpError(400, 'the body is not UTF-8; save it as UTF-8, and send binary keys and values as base64');
-  }
+  const text = decodeText(body);
+  if (text !== undefined) return text;
+  throw new HttpError(400, 'the body is not UTF-8; save it as UTF-8, and send binary keys and values as base64');
 }
 
 /** JSON in UTF-8. The member `encodes` exists only for the compiler. */
