@@ -83,8 +83,10 @@ function withDatabase(system: System, find: () => Found<unknown>): WithFlows {
 
 async function changeFlow(stage: Stage, server: Server): Promise<Flow> {
   await server.run('create table shop.orders (id int primary key)');
+  // An earlier release does not know this setting.
+  const { 'accept.unlogged.cascades': _, ...config } = server.source('shop');
   return {
-    ...source(stage, 'db.shop.orders', { 'connector.class': server.sourceName, ...server.source('shop') }),
+    ...source(stage, 'db.shop.orders', { 'connector.class': server.sourceName, ...config }),
     add: (ids) => server.run(`insert into shop.orders values ${ids.map((id) => `(${id})`).join()}`),
   };
 }
