@@ -13,6 +13,9 @@ interface Listed {
   readonly epochs: LogHistory['epochs'];
 }
 
+/** A segment does not hold these times. The present time in their stead can only make retention wait longer. */
+type Times = Pick<SegmentEntry, 'uploadedAtMs' | 'arrivedMs'>;
+
 /**
  * The archive of the pointer, without pages. `keys` are those of the partition, in ascending order. Only the segments that the newest
  * readable manifest does not list are downloaded. Throws `notFound` unless the result has exactly the committed offsets and bytes.
@@ -21,7 +24,7 @@ export async function relist(
   place: ArchivePlace,
   pointer: ArchivePointer,
   keys: readonly string[],
-  nowMs: number,
+  times: Times,
 ): Promise<Archive> {
   const { era, version, firstOffset, endOffset, completeOffset, bytes } = pointer;
   const newestFirst = (kind: string): { readonly name: string; readonly era: number }[] =>
@@ -39,7 +42,7 @@ export async function relist(
   let reached = endOffset;
   for (const { name } of newestFirst('segments')) {
     if (reached <= firstOffset) break;
-    const listed = known.get(name) ?? (await unlessLost(readSegment(place, name, nowMs)));
+    const listed = known.get(name) ?? (await unlessLost(readSegment(place, name, times)));
     if (listed !== undefined && !byEnd.has(listed.entry.endOffset)) byEnd.set(listed.entry.endOffset, listed);
     for (let next = byEnd.get(reached); next !== undefined && reached > firstOffset; next = byEnd.get(reached)) {
       chain.push(next);
@@ -82,8 +85,7 @@ async function knownSegments(
   return new Map();
 }
 
-/** The time of the upload is unknown. `nowMs` can only make retention wait longer. */
-async function readSegment({ bucket, folder }: ArchivePlace, name: string, nowMs: number): Promise<Listed | undefined> {
+async function readSegment({ bucket, folder }: ArchivePlace, name: string, times: Times): Promise<Listed | undefined> {
   const key = `${folder}segments/${name}`;
   const bytes = await bucket.whole(key);
   const producersAt = lastDocumentAt(bytes, bytes.length);
@@ -100,7 +102,7 @@ async function readSegment({ bucket, folder }: ArchivePlace, name: string, nowMs
   for (const { position, length, crc } of chunks) {
     const batches = bytes.subarray(position, position + length);
     if (bucket.checksum(batches) !== crc) return undefined;
-    forEachBatch(batches, (at) => void scan.note(batches, at, nowMs));
+    forEachBatch(batches, (at) => void scan.note(batches, at, times.uploadedAtMs));
   }
   const keyBytes = chunks.reduce((sum, { keys }) => sum + (keys?.length ?? 0), 0);
   const entry: SegmentEntry = {
@@ -111,7 +113,7 @@ async function readSegment({ bucket, folder }: ArchivePlace, name: string, nowMs
     keyBytes: keyBytes === 0 ? undefined : keyBytes,
     indexBytes,
     producerBytes,
-    uploadedAtMs: nowMs,
+    ...times,
     maxTimestampMs: Math.max(...chunks.map((chunk) => chunk.maxTimestampMs)),
     abortedOffset: aborted.reduce((lowest, one) => Math.min(lowest, one.startOffset), endOffset),
     openOffset: new HistoryScan(endOffset, { epochs: [], producers }).producers.firstOpenTransaction ?? endOffset,

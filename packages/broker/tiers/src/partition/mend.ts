@@ -3,6 +3,7 @@
  * log has. A lost list is built again from the segments, and a lost segment is uploaded again if the leader still has its records.
  */
 import { assert } from '@ottla/base';
+import { hasCapability } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { objectBytesOf, type SegmentEntry } from '../archive/manifest.ts';
 import { relist } from '../archive/relist.ts';
@@ -27,7 +28,9 @@ export async function mend(of: PartitionArchive, change: Change, reported: reado
     ...(committed?.manifest.pages ?? []).map(({ name }) => `pages/${name}`),
   ];
   const hasLostList = listed === undefined || lists.some((path) => isLost(path));
-  let archive = listed ?? (await relist(place, before, [...sizes.keys()], context.clock.wallMs()));
+  const nowMs = context.clock.wallMs();
+  const arrivedMs = hasCapability(context.metadata.image(), 'arrivalTimes') ? nowMs : undefined;
+  let archive = listed ?? (await relist(place, before, [...sizes.keys()], { uploadedAtMs: nowMs, arrivedMs }));
   let segments = 0;
   for (const lost of archive.manifest.segments.filter((one) => isLost(`segments/${one.name}`, objectBytesOf(one)))) {
     const replaced = await unlessLost(replace(of, change, archive, lost));

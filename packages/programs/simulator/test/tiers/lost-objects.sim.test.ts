@@ -100,7 +100,12 @@ test.each(['manifests', 'pages'])(
       const { pages, segments, epochs } = read(pointerOf(world).manifest);
       return [
         epochs,
-        [...pages.flatMap(({ name }) => read(name)), ...segments].map((one) => ({ ...one, uploadedAtMs: 0 })),
+        // The times are those of the repair. Without one of arrival, records with old timestamps would expire at once.
+        [...pages.flatMap(({ name }) => read(name)), ...segments].map((one) => ({
+          ...one,
+          uploadedAtMs: 0,
+          arrivedMs: 'arrivedMs' in one,
+        })),
       ];
     };
     const before = listed();
