@@ -21,7 +21,7 @@ export const prefetchMs = 50;
 export const unbegunMsMax = 250;
 /** Milliseconds between two checks of a worker's locks. */
 export const lockCheckMs = 100;
-/** Milliseconds between two requests for the leaders of the topic: usually, and while a node does not answer. */
+/** Milliseconds between two requests for the leaders of the topic: usually, and while a node does not respond. */
 export const leaderCheckMs = { usual: 5_000, failing: 250 } as const;
 /** Milliseconds without a confirmation after which a node may have lost its partitions. */
 export const confirmationMsMax = 1_000;
@@ -51,14 +51,14 @@ export const messageCharsMax = 200_000;
 export const unconfirmedCharsMax = 4_000_000;
 /** Milliseconds of the time limit of an attempt, or of a wait for a result. Above: `InvalidOptionError`. */
 export const timeoutMsMax: number = 24 * 86_400_000;
-/** Milliseconds for which a queue relies on the number of its partitions, to place jobs by their id and to read events. */
+/** Milliseconds for which a queue relies on the number of its partitions, to choose the partition of a job by its id and to read events. */
 export const partitionCountAgeMsMax = 10_000;
 /** Milliseconds after which `result` looks its job up again. A drain, a reset and retention end jobs without an event. */
 export const resultCheckMs = 10_000;
 /** Milliseconds for which a handler may go on after its timeout. Then the worker warns. */
 export const abortedHandlerMsMax = 1_000;
 /** Ids of jobs whose partition a queue remembers, to warn if an id goes to two partitions. Then it forgets them all. */
-export const placedIdsMax = 1_000;
+export const cachedIdPartitionsMax = 1_000;
 /** Jobs of a partition that one call of `requeue` moves, and that it moves at once. The next call moves further ones. */
 export const requeuedJobs = { countMax: 100_000, atOnce: 16 } as const;
 /** Milliseconds before its due time from which `requeue` leaves a job alone. Such a job soon frees the disk by itself. */
@@ -80,8 +80,8 @@ export const awaitedMax: Readonly<Record<'children' | 'signals', number>> = { ch
 /** The default of `maxStalls` in a queue with steps. A run that lasts for weeks meets many deployments. */
 export const stepStallsDefault = 25;
 /**
- * Milliseconds after which a waiting job looks for messages that have not woken it. A parent looks after as long as it has waited, within
- * these bounds. While one of its steps runs, a job cannot be woken, and looks after `whileRunning`.
+ * Milliseconds after which a waiting job checks for messages that have not woken it. A parent checks after as long as it has waited, within
+ * these bounds. While one of its steps runs, a job cannot be woken, and checks after `whileRunning`.
  */
 export const inboxCheckMs = { min: 10_000, max: 3_600_000, whileRunning: 1_000 } as const;
 /** Milliseconds for which a worker postpones a job with steps: if its journal is out of reach or has changed, and if its version is newer. */

@@ -235,7 +235,7 @@ test.each([1, 5])(
   },
 );
 
-test('untilEmpty runs the jobs that handlers add, leaves delayed ones, and says why it has stopped', async () => {
+test('untilEmpty runs the jobs that handlers add, leaves delayed ones, and reports why it has stopped', async () => {
   await start();
   const queue = queueOf({ partitions: 2 });
   const seen: string[] = [];

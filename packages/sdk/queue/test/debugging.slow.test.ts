@@ -62,7 +62,7 @@ test('a TypeError has its stack, causes, worker and earlier attempts in the log,
   });
 });
 
-test('a dead letter that would be too large keeps its job, and says that it has no stack trace', async () => {
+test('a dead letter that would be too large keeps its job, and reports that it has no stack trace', async () => {
   await start();
   const configs = { 'errors.deadletterqueue.group.enable': 'true', 'max.message.bytes': '2000' };
   await settle(admin.createTopics([{ name: 'dlq.jobs', partitions: 1, configs }]));

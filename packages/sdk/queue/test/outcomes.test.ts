@@ -132,9 +132,9 @@ describe('a response', () => {
 });
 
 describe('the ledger', () => {
-  const answers = (ledger: JobLedger, endOffset: number, attempt = 1): unknown[] =>
+  const outcomesOf = (ledger: JobLedger, endOffset: number, attempt = 1): unknown[] =>
     ledger
-      .answer({ partition: 0, leaderEpoch: 0, lockedBeforeMs: 0, ranges: [{ startOffset: 0, endOffset, attempt }] })
+      .outcomesFor({ partition: 0, leaderEpoch: 0, lockedBeforeMs: 0, ranges: [{ startOffset: 0, endOffset, attempt }] })
       .map((one) => [one.startOffset, one.endOffset, one.verdict, one.delayMs]);
 
   test('denies only the attempts that the worker neither holds nor has started', () => {
@@ -149,17 +149,17 @@ describe('the ledger', () => {
 
     for (const job of jobs.slice(1)) ledger.giveUp(job);
 
-    expect(answers(ledger, 5)).toEqual([
+    expect(outcomesOf(ledger, 5)).toEqual([
       [2, 3, postpone, 7],
       [3, 4, putBack, undefined],
       [4, 5, putBack, undefined],
     ]);
-    expect(answers(ledger, 2, 2)).toEqual([[1, 2, putBack, undefined]]);
+    expect(outcomesOf(ledger, 2, 2)).toEqual([[1, 2, putBack, undefined]]);
     // A redriven job has its first attempt again.
     const redriven = heldJob(1);
     ledger.admit(redriven);
     ledger.giveUp(redriven);
-    expect(answers(ledger, 2)).toEqual([[1, 2, putBack, undefined]]);
+    expect(outcomesOf(ledger, 2)).toEqual([[1, 2, putBack, undefined]]);
   });
 
   test('does not deny a started job that it had to forget', () => {
@@ -171,7 +171,7 @@ describe('the ledger', () => {
       ledger.giveUp(job);
     }
 
-    expect(answers(ledger, 10_002)).toEqual([[10_001, 10_002, putBack, undefined]]);
+    expect(outcomesOf(ledger, 10_002)).toEqual([[10_001, 10_002, putBack, undefined]]);
   });
 
   test.each([

@@ -54,7 +54,7 @@ test.each([{ isCongested: true }, { mayStart: false }])('no job starts while the
   expect(advance()).toEqual(['start 0']);
 });
 
-test('a reserved job takes up its place, and starts only after its confirmation', () => {
+test('a reserved job takes up its slot, and starts only after its confirmation', () => {
   const job = heldJob(0, { isReserved: true });
   const { core, advance, phases } = coreWith([job, heldJob(1)]);
   expect([advance(), advance()]).toEqual([['announce 0'], []]);

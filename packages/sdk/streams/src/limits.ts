@@ -43,7 +43,7 @@ export const behindCallsMsMax = 10_000;
 export const hungCallMsMax = 60_000;
 
 /** How long a starting instance waits for a node to remove its killed predecessor from the group. Above: it asks the next node, or lets that session time out. */
-export const predecessorAnswerMsMax = 2_000;
+export const predecessorResponseMsMax = 2_000;
 
 /** The entries that a scan reads from a store at a time. */
 export const pageEntriesMax = 1_024;
@@ -66,13 +66,13 @@ export const errorTextCharsMax = 1_000;
 /** Changelogs keep deletions this long. Local state that is older and behind its changelog is restored from the start. */
 export const deletionsKeptMs = 86_400_000;
 
-/** The pause between two looks at the members of the group, for standbys. */
+/** The pause between two checks of the members of the group, for standbys. */
 export const standbyCheckMs = 2_000;
 
 /** The pause between two deletions of processed records from repartition topics. */
 export const purgeIntervalMs = 30_000;
 
-/** The pause between two looks at committed offsets, while a caller waits for them. */
+/** The pause between two checks of committed offsets, while a caller waits for them. */
 export const progressCheckMs = 50;
 
 /** The pause before an instance joins its group again after a failure. */
@@ -102,9 +102,9 @@ export const repartitionLagMax = 500_000;
 /** The times of its writers that the reader of a repartition topic keeps while it catches up. With more, the last one is replaced. */
 export const waitingTimesMax = 1_000;
 
-/** The pause between two looks at the times that the tasks of the application have committed. */
+/** The pause between two checks of the times that the tasks of the application have committed. */
 export const timeCheckMs = 100;
-/** The longest pause between two looks at the inputs of a quiet task. With a short idle timeout, it is a tenth of that. */
+/** The longest pause between two checks of the inputs of a quiet task. With a short idle timeout, it is a tenth of that. */
 export const activityCheckMsMax = 1_000;
 
 /** The pause between two log lines about late, dropped or other such records of one kind and cause. */
@@ -137,7 +137,7 @@ export const indexedIdBytes = 320;
 /** The cache that a store assumes before its first commit. */
 export const firstCacheBytes: number = 4 * 2 ** 20;
 
-/** The empty places in the arrays of a value that `internalRecordsOf` reads. With more, it throws. */
+/** The empty slots in the arrays of a value that `internalRecordsOf` reads. With more, it throws. */
 export const cloneHolesMax = 10_000;
 
 /** The spans of results that wait for the commit. With more, the oldest end at once, since an SDK drops spans that end in a burst. */

@@ -37,7 +37,7 @@ import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { Instance, type InstanceInput } from './runtime/instance.ts';
 import { addressMark } from './runtime/member.ts';
 import type { Layout } from './runtime/topics.ts';
-import type { Shelf } from './state/storage.ts';
+import type { StorePartition } from './state/storage.ts';
 import { newCounts } from './task/task.ts';
 
 /** The instance that has a key. */
@@ -146,7 +146,7 @@ export class Streams {
   view<Key, Value>(table: WindowedTable<Key, Value>): WindowView<Key, Value>;
   view<Key = string, Value = unknown>(store: string | Queryable<Key, Value>): View<Key, Value>;
   view(store: string | { readonly name: string }): unknown {
-    return viewOf(specOf(this.#input.plan.graph, store), (spec, packedKey) => this.#shelvesOf(spec, packedKey));
+    return viewOf(specOf(this.#input.plan.graph, store), (spec, packedKey) => this.#storePartitionsOf(spec, packedKey));
   }
 
   /** Finds the instance whose views have a key. */
@@ -161,7 +161,7 @@ export class Streams {
       );
       if (isOwn === true || spec.global !== undefined) return { partition, isLocal: true, address: settings.address };
       const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false });
-      const owner = group?.members.find(({ partitions }) => partitions.some((place) => place.partition === partition));
+      const owner = group?.members.find(({ partitions }) => partitions.some((topicPartition) => topicPartition.partition === partition));
       const address = owner?.clientId.split(addressMark)[1];
       return { partition, isLocal: false, address: address === undefined ? undefined : decodeURI(address) };
     });
@@ -265,21 +265,21 @@ export class Streams {
         continue;
       const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false }).catch(() => []);
       const own = group?.state === 'Stable' && group.members.find(({ memberId }) => memberId === member.id);
-      const running = new Set(member.assigned.flatMap(({ task, places }) => (task ? places.map(partitionKey) : [])));
-      if (!own || !own.partitions.every((place) => running.has(partitionKey(place)))) continue;
+      const running = new Set(member.assigned.flatMap(({ task, partitions }) => (task ? partitions.map(partitionKey) : [])));
+      if (!own || !own.partitions.every((topicPartition) => running.has(partitionKey(topicPartition)))) continue;
       member.isConfirmed = true;
       return;
     }
   }
 
-  #shelvesOf(spec: StoreSpec, packedKey: string | undefined): Shelf[] {
+  #storePartitionsOf(spec: StoreSpec, packedKey: string | undefined): StorePartition[] {
     const { member, parts, globals } = this.#started();
     if (spec.global !== undefined && globals.isReloading)
       throw new StreamsError(
         'notHere',
         `a replaced topic is being loaded again, so table ${spec.name} may be incomplete; try again`,
       );
-    if (spec.global !== undefined) return [parts.setup.shelfOf(spec, 0)];
+    if (spec.global !== undefined) return [parts.setup.storePartitionOf(spec, 0)];
     const own = member?.assigned.filter(({ stage }) => stage.stores.includes(spec));
     const wanted = packedKey === undefined ? undefined : this.#partitionOf(spec, packedKey);
     const needed = own?.filter(({ partition }) => wanted === undefined || partition === wanted);
@@ -296,7 +296,7 @@ export class Streams {
       );
     // A producer with its own partitioner may have put the key into another partition.
     const others = own?.filter((assigned) => assigned.task !== undefined && !needed.includes(assigned)) ?? [];
-    return [...needed, ...others].map(({ partition }) => parts.setup.shelfOf(spec, partition));
+    return [...needed, ...others].map(({ partition }) => parts.setup.storePartitionOf(spec, partition));
   }
 
   #partitionOf(spec: StoreSpec, packedKey: string): number {

@@ -25,7 +25,7 @@ import { Plan } from './graph/plan.ts';
 import type { Queryable } from './operators/processor.ts';
 import { checkedPolicy, timeOptionsOf } from './options.ts';
 import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
-import { memoryStorage, type Shelf } from './state/storage.ts';
+import { memoryStorage, type StorePartition } from './state/storage.ts';
 import { CallRunner } from './task/call-runner.ts';
 import { globalChange } from './task/global-rows.ts';
 import type { InputRecord } from './task/input.ts';
@@ -115,7 +115,7 @@ export class TestDriver {
       recordBytesMax: 2 ** 20,
       ...{ counts, notices: new Notices(counts, this.#logger, 'test'), rules: new Map(), ...timeOptionsOf(options) },
       wallMs: () => this.#wallMs,
-      shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
+      storePartitionOf: ({ name }, partition) => storage.storePartition(`${name}/${partition}`),
       skipped: () => undefined,
     };
     this.#partitions = checkedNumber('partitions', options.partitions ?? 1, 1);
@@ -211,18 +211,18 @@ export class TestDriver {
   view<Key, Value>(table: WindowedTable<Key, Value>): WindowView<Key, Value>;
   view<Key = string, Value = unknown>(store: string | Queryable<Key, Value>): View<Key, Value>;
   view(store: string | { readonly name: string }): unknown {
-    return viewOf(specOf(this.#setup.plan.graph, store), (spec) => this.#shelvesOf(spec));
+    return viewOf(specOf(this.#setup.plan.graph, store), (spec) => this.#storePartitionsOf(spec));
   }
 
   /** The entries that a store has, with those for its time and timers. Use it to test that state stays bounded. */
   entryCount(store: string | { readonly name: string }): number {
-    const shelves = this.#shelvesOf(specOf(this.#setup.plan.graph, store));
-    return shelves.reduce((sum, shelf) => sum + shelf.range('', '\u0100', Infinity).length, 0);
+    const storePartitions = this.#storePartitionsOf(specOf(this.#setup.plan.graph, store));
+    return storePartitions.reduce((sum, storePartition) => sum + storePartition.range('', '\u0100', Infinity).length, 0);
   }
 
   /** A task with the committed state, at the end of its inputs. */
-  #start(place: Pick<Task, 'stage' | 'partition'>): Task {
-    const task = new Task(this.#setup, this.#times, place, (topic) => this.#partitionsOf(topic));
+  #start(taskId: Pick<Task, 'stage' | 'partition'>): Task {
+    const task = new Task(this.#setup, this.#times, taskId, (topic) => this.#partitionsOf(topic));
     for (const input of task.inputs) {
       input.position = this.#endOffsets.get(`${input.topic}/${task.partition}`) ?? 0;
       task.time.resume(input, this.#metadata.get(`${input.topic}/${task.partition}`) ?? '');
@@ -243,9 +243,9 @@ export class TestDriver {
     }
   }
 
-  #shelvesOf(spec: StoreSpec): Shelf[] {
+  #storePartitionsOf(spec: StoreSpec): StorePartition[] {
     const owners = this.#tasks.filter(({ stage }) => stage.stores.includes(spec)).map(({ partition }) => partition);
-    return (spec.global === undefined ? owners : [0]).map((partition) => this.#setup.shelfOf(spec, partition));
+    return (spec.global === undefined ? owners : [0]).map((partition) => this.#setup.storePartitionOf(spec, partition));
   }
 
   #run(): void {
@@ -258,7 +258,7 @@ export class TestDriver {
         const processed = this.#process(task);
         isBusy ||= processed > 0 || task.outputs.length > 0 || task.calls.length > calls;
         for (const [spec, store] of task.stores) {
-          this.#setup.shelfOf(spec, task.partition).write(store.takeChanges(), undefined);
+          this.#setup.storePartitionOf(spec, task.partition).write(store.takeChanges(), undefined);
           store.trim(0);
         }
         for (const output of task.outputs.splice(0)) this.#deliver(output, true);
@@ -301,14 +301,14 @@ export class TestDriver {
       timestamp,
       headers,
     };
-    const { plan, shelfOf } = this.#setup;
+    const { plan, storePartitionOf } = this.#setup;
     if (isReadable && !plan.inputs('internal').includes(topic)) {
       if (!this.#unread.has(topic)) this.#unread.set(topic, []);
       this.#unread.get(topic)?.push(record);
     }
     for (const spec of plan.globals) {
       const change = spec.name === topic ? globalChange(spec, record, this.#setup) : undefined;
-      if (change !== undefined) shelfOf(spec, 0).write([change], undefined);
+      if (change !== undefined) storePartitionOf(spec, 0).write([change], undefined);
     }
     for (const input of this.#tasks.flatMap((task) => (task.partition === partition ? task.inputs : []))) {
       if (input.topic !== topic) continue;

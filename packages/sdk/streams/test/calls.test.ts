@@ -42,7 +42,7 @@ test.each<[string, number, (words: Words) => Words]>([
   ['stateless', 1_200, (words) => words],
   ['stateful', 4_500, (words) => words.toTable('latest').toStream().dropNulls()],
 ])('%s: a slow call in 25 leaves each record at most %i ms behind', async (name, behindMsMax, before) => {
-  // 100 records a second keep 6.9 of the 10 places busy.
+  // 100 records a second keep 6.9 of the 10 slots busy.
   const call: Call = (word) => after(Number(word) % 25 === 0 ? 1_000 : 30, word);
   await create(1, name, `${name}-out`);
   await started(

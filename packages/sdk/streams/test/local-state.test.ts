@@ -1,4 +1,4 @@
-/** Which local state an instance keeps, follows or drops, and where its tasks continue. The test takes the place of the member. */
+/** Which local state an instance keeps, follows or drops, and where its tasks continue. The test stands in for the member. */
 import type { GroupDescription } from '@ottla/admin';
 import { Consumer } from '@ottla/consumer';
 import { expect, onTestFinished, test } from 'vitest';
@@ -49,7 +49,7 @@ async function opened(topology: Topology, applicationId: string, options: Partia
     state,
     layout,
     stage,
-    changelog: (partition: number) => state.placeOf(stage.stores[0]!, partition, layout),
+    changelog: (partition: number) => state.changelogOf(stage.stores[0]!, partition, layout),
   };
 }
 
@@ -70,7 +70,7 @@ test.each([
   const isKept = ({ behind = 0, ageMs = 0, lifeId = changelog.lifeId }): boolean => {
     advance(changelog, [['key', 'value']], 10, 1_000);
     clearIfStale({ ...changelog, lifeId }, 10 + behind, 1_000 + ageMs);
-    return !changelog.shelf.isEmpty;
+    return !changelog.storePartition.isEmpty;
   };
 
   expect(isKept({ behind: 100, ageMs: deletionsKeptMs })).toBe(true);
@@ -103,7 +103,7 @@ test.each(['memory', 'disk'])('state in %s is removed only after its task has en
   const isKeptAfter = async (delayMs: number): Promise<boolean> => {
     await pause(delayMs);
     if (state.needsArranging) await settle(state.arrange(groupOf({ own: [], other: [0] }), 'own', layout));
-    return !changelog(0).shelf.isEmpty;
+    return !changelog(0).storePartition.isEmpty;
   };
   const restore = state.restore(stage, 0, layout);
   await settle(restore.done);
@@ -125,7 +125,7 @@ test('a restore that is released at once follows nothing', async () => {
   restore.release();
   await settle(restore.done);
 
-  expect(changelog(0).shelf.isEmpty).toBe(true);
+  expect(changelog(0).storePartition.isEmpty).toBe(true);
   expect(state.standbys).toEqual([]);
 });
 
@@ -141,7 +141,7 @@ test('a restore continues after failed fetches, and while another one begins', a
 
   await settle(Promise.all([restore.done, state.restore(stage, 1, layout).done]));
 
-  expect(changelog(0).shelf.get('key')).toBe('value');
+  expect(changelog(0).storePartition.get('key')).toBe('value');
 });
 
 test('each stage has standbys for its own number of partitions', async () => {
@@ -163,21 +163,21 @@ test('an instance that is not in its group keeps its state, because its tasks ma
 
   await settle(state.arrange(groupOf({ other: [0] }), 'own', layout));
 
-  expect(changelog(0).shelf.isEmpty).toBe(false);
+  expect(changelog(0).storePartition.isEmpty).toBe(false);
 });
 
 test('a task does not use the standby of an earlier life of its changelog', async () => {
   await create(1, 'lives');
   const { state, layout, stage, changelog } = await opened(countingKeys('lives'), 'lives', { standbys: 1 });
-  const { topic, shelf } = changelog(0);
+  const { topic, storePartition } = changelog(0);
   const earlier = { ...layout, lifeIds: new Map([[topic, 'earlier']]) };
   await settle(producer.send({ topic, key: 'new', value: 'value' }));
-  advance(state.placeOf(stage.stores[0]!, 0, earlier), [['old', 'value']], 1, cluster.clock.wallMs());
+  advance(state.changelogOf(stage.stores[0]!, 0, earlier), [['old', 'value']], 1, cluster.clock.wallMs());
   await settle(state.arrange(groupOf({ own: [], other: [0] }), 'own', earlier));
 
   await settle(state.restore(stage, 0, layout).done);
 
-  expect(shelf.range('a', 'z', 10)).toEqual([['new', 'value']]);
+  expect(storePartition.range('a', 'z', 10)).toEqual([['new', 'value']]);
 });
 
 test('a task waits for the backlog of each input, and its successor continues at its offsets and event times', async () => {

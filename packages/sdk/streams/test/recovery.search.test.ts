@@ -136,8 +136,8 @@ test('the state of a task that has moved stays on disk for a while, and is then 
     const other = await started(counting('moved'), 'moved');
     await pause(10_000);
     await slowly(Promise.all([streams.close(), other.close()]));
-    const shelves = [await onDisk(stateDirectory, 'moved', 0), await onDisk(stateDirectory, 'moved', 1)];
-    return shelves.filter(({ rows }) => rows.length > 0).length;
+    const storePartitions = [await onDisk(stateDirectory, 'moved', 0), await onDisk(stateDirectory, 'moved', 1)];
+    return storePartitions.filter(({ rows }) => rows.length > 0).length;
   };
 
   expect(await filledWith(3_600_000)).toBe(2);
@@ -146,8 +146,8 @@ test('the state of a task that has moved stays on disk for a while, and is then 
 
 async function onDisk(directory: string, name: string, partition: number): Promise<{ rows: Row[]; offset: number }> {
   const storage = await openDiskStorage(directory, name, 'reader');
-  const shelf = storage.shelf(`counts/${partition}`);
-  const found = { rows: shelf.range('', '\u0100', 100), offset: shelf.checkpoint?.offsets[partition] ?? 0 };
+  const storePartition = storage.storePartition(`counts/${partition}`);
+  const found = { rows: storePartition.range('', '\u0100', 100), offset: storePartition.checkpoint?.offsets[partition] ?? 0 };
   await storage.close();
   return found;
 }

@@ -67,7 +67,7 @@ export class Simulation {
         recordBytesMax: 2 ** 20,
       },
       ...{ onError: 'stop', onAhead: 'process', maxAheadMs: Infinity, wallMs: () => 0, skipped: () => undefined },
-      shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
+      storePartitionOf: ({ name }, partition) => storage.storePartition(`${name}/${partition}`),
     };
     this.runners = plan.stages.flatMap((stage) =>
       Array.from({ length: this.#times.taskCounts[stage.index]! }, (_, partition) => ({
@@ -118,7 +118,7 @@ export class Simulation {
     } while (task.calls.length > 0);
     const { hasChanges } = task;
     for (const output of task.outputs.splice(0)) this.append(output);
-    for (const [spec, store] of task.stores) this.#setup.shelfOf(spec, partition).write(store.takeChanges(), undefined);
+    for (const [spec, store] of task.stores) this.#setup.storePartitionOf(spec, partition).write(store.takeChanges(), undefined);
     for (const input of task.inputs)
       this.committed.set(`${input.topic}/${partition}`, {
         offset: input.nextOffset,
@@ -165,10 +165,10 @@ export class Simulation {
     }
   }
 
-  #start(place: Pick<Runner, 'stage' | 'partition'>): Pick<Runner, 'task' | 'board'> {
-    const task = new Task(this.#setup, this.#times, place, (topic) => this.#partitionsOf(topic));
+  #start(taskId: Pick<Runner, 'stage' | 'partition'>): Pick<Runner, 'task' | 'board'> {
+    const task = new Task(this.#setup, this.#times, taskId, (topic) => this.#partitionsOf(topic));
     for (const input of task.inputs) {
-      const { offset = 0, metadata = '' } = this.committed.get(`${input.topic}/${place.partition}`) ?? {};
+      const { offset = 0, metadata = '' } = this.committed.get(`${input.topic}/${taskId.partition}`) ?? {};
       input.position = offset;
       task.time.resume(input, metadata);
     }

@@ -1,4 +1,4 @@
-/** A store on each kind of shelf, against a map. */
+/** A store on each kind of store partition, against a map. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,9 +23,9 @@ test.each(['memory', 'disk'])(
   'a store in %s has the entries of a sorted map, also with very long keys',
   async (kind) => {
     const storage = kind === 'disk' ? await openDiskStorage(newDirectory(), 'app', 'one') : memoryStorage('one');
-    const [shelf, other] = [storage.shelf('a'), storage.shelf('b')];
+    const [storePartition, other] = [storage.storePartition('a'), storage.storePartition('b')];
     storage.transaction(() => other.write([['', 'other']], undefined));
-    const store = new Store(shelf, anyValue, {
+    const store = new Store(storePartition, anyValue, {
       undo: undefined,
       recordBytesMax: 10_000,
       horizonMs: 0,
@@ -53,14 +53,14 @@ test.each(['memory', 'disk'])(
         const expected = [...model.keys()].filter((one) => one >= id && one < to).sort();
         expect([...store.scan(id, to)].map(({ value }) => value)).toEqual(expected.map((one) => model.get(one)));
       } else {
-        storage.transaction(() => shelf.write(store.takeChanges(), undefined));
+        storage.transaction(() => storePartition.write(store.takeChanges(), undefined));
         store.trim(20_000);
       }
     }
 
     expect(store.list('', entriesEnd)).toHaveLength(model.size);
-    shelf.clear();
-    expect([shelf.range('', entriesEnd, 1), other.get('')]).toEqual([[], 'other']);
+    storePartition.clear();
+    expect([storePartition.range('', entriesEnd, 1), other.get('')]).toEqual([[], 'other']);
     await storage.close();
   },
 );
@@ -69,14 +69,14 @@ test('a state directory keeps rows, checkpoints and its identity, and serves one
   const directory = newDirectory();
   const checkpoint = { topicId: 'id', offsets: { 0: 7 }, wallMs: 1 };
   const first = await openDiskStorage(directory, 'app', 'one');
-  const shelf = first.shelf('a');
-  first.transaction(() => shelf.write([['k', 'v']], checkpoint));
+  const storePartition = first.storePartition('a');
+  first.transaction(() => storePartition.write([['k', 'v']], checkpoint));
 
   await expect(openDiskStorage(directory, 'app', 'two')).rejects.toMatchObject({ code: 'stateInUse' });
   await first.close();
   const second = await openDiskStorage(directory, 'app', 'two');
 
-  expect([second.instanceId, second.shelf('a').get('k'), second.shelf('a').checkpoint]).toEqual([
+  expect([second.instanceId, second.storePartition('a').get('k'), second.storePartition('a').checkpoint]).toEqual([
     'one',
     'v',
     checkpoint,
@@ -105,13 +105,13 @@ test('each value comes back from its packed form', () => {
 });
 
 test('a timeline with an index finds the same entries as one without, over restarts and with a small cache', () => {
-  const shelf = memoryStorage('one').shelf('a');
+  const storePartition = memoryStorage('one').storePartition('a');
   const journal = { undo: undefined, recordBytesMax: 1_000, horizonMs: 0, changed: 0, unsentBytes: 0 };
   const below = seeded(1);
   let found = 0;
 
   for (let run = 0; run < 6; run += 1) {
-    const store = new Store(shelf, anyValue, journal);
+    const store = new Store(storePartition, anyValue, journal);
     const [indexed, plain] = [Timeline.indexed(store, 20, 'l'), new Timeline(store, 20, 'l')];
     store.trim(indexedIdBytes * (run % 2 === 0 ? 1_000 : 15));
     for (let step = 0; step < 300; step += 1) {
@@ -124,7 +124,7 @@ test('a timeline with an index finds the same entries as one without, over resta
       expect(ids).toEqual(plain.between(...range).map((entry) => entry.id));
       found += ids.length;
     }
-    shelf.write(store.takeChanges(), undefined);
+    storePartition.write(store.takeChanges(), undefined);
   }
 
   expect(found).toBeGreaterThan(5_000);

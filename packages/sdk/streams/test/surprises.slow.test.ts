@@ -286,7 +286,7 @@ test('map becomes mapValues, and a release with another store is rolled back and
   expect(countsOf(await started(release(2), 'deploy', { retired: ['counts-repartition'] }))).toEqual({ k: 6 });
 });
 
-test('an application that has begun with keys of version 1 keeps them, and says so once', async () => {
+test('an application that has begun with keys of version 1 keeps them, and reports so once', async () => {
   await create(1, 'former');
   await settle(
     admin.createTopics([{ name: 'former-topology', partitions: 1, configs: { 'cleanup.policy': 'compact' } }]),

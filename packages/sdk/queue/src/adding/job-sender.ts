@@ -129,16 +129,16 @@ export class JobSender {
     try {
       const { retentionMs, support } = await prepared;
       if (delayMs > 0) checkDelay(topic.name, delayMs, retentionMs);
-      let placed = records ?? encode();
+      let partitioned = records ?? encode();
       if (hasOptions && support !== undefined) {
         if (support.status === 'rejected') throw support.reason;
         const { partitions, hasIdPeriods, hasMaxWait } = support.value;
         if (needsMaxWait && !hasMaxWait) throw levelTooLow('maxWait needs feature level 14', '0.9.0');
         if (needsIdPeriods && !hasIdPeriods)
           throw levelTooLow('deduplicateFor and debounce need feature level 13', '0.8.0');
-        placed = placed.map((record, index) => this.#placeById(record, checked[index]?.customId, partitions));
+        partitioned = partitioned.map((record, index) => this.#partitionById(record, checked[index]?.customId, partitions));
       }
-      const writing = write(placed);
+      const writing = write(partitioned);
       producer = this.#producer;
       return await writing;
     } catch (error) {
@@ -167,7 +167,7 @@ export class JobSender {
   }
 
   /** Each partition finds its own duplicates, so jobs with one id must meet there. A key takes precedence, for the order of its jobs. */
-  #placeById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
+  #partitionById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
     if (customId === undefined) return record;
     if ((parseJobId(customId)?.partition ?? Infinity) < partitions) throw looksLikeJobId(customId);
     const partition = partitionOfKey(record.key ?? Buffer.from(customId), partitions);

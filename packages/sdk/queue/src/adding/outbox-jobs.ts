@@ -63,7 +63,7 @@ export class OutboxJobs {
       Object.entries(parts.options).filter(([name]) => setUpOptions.includes(name)),
     );
     this.#canSerialize = key.loadToSerialize === undefined && value.loadToSerialize === undefined;
-    offerJobPlacement(queue, (job) => this.#place(job));
+    offerJobPlacement(queue, (job) => this.#partitionOf(job));
   }
 
   /** Whether the jobs of a call go to the outbox. Throws an `InvalidOptionError` for a misplaced or empty `db`. */
@@ -134,7 +134,7 @@ export class OutboxJobs {
   }
 
   /** Takes a job without data through the steps of `add`, up to the write. The queue of a relay has bytes as keys. */
-  #place({ key, headers }: OutboxJob): Promise<number | undefined> {
+  #partitionOf({ key, headers }: OutboxJob): Promise<number | undefined> {
     const textOf = (header: string): string | undefined => {
       const bytes = headers.findLast(([name]) => name === header)?.[1] ?? undefined;
       return bytes && Buffer.from(bytes).toString();

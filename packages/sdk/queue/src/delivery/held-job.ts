@@ -55,11 +55,11 @@ export class HeldJob implements Job<unknown, unknown> {
   readonly #lock: JobLock;
   readonly #rank: number;
 
-  constructor(place: { id: string; partition: number; offset: number; attempt: number }, lock: JobLock) {
-    this.partition = place.partition;
-    this.offset = place.offset;
-    this.attempt = place.attempt;
-    this.id = place.id;
+  constructor(delivery: { id: string; partition: number; offset: number; attempt: number }, lock: JobLock) {
+    this.partition = delivery.partition;
+    this.offset = delivery.offset;
+    this.attempt = delivery.attempt;
+    this.id = delivery.id;
     this.timestamp = lock.record?.timestampMs ?? -1;
     this.headers = textsOf(lock.record?.headers ?? []);
     this.customId = this.headers[jobHeaders.customId];
@@ -67,7 +67,7 @@ export class HeldJob implements Job<unknown, unknown> {
     this.stalls = lock.state?.stalls ?? 0;
     this.isLastAttempt =
       hasTooManyStalls(lock) ||
-      place.attempt >=
+      delivery.attempt >=
         (numberIn(lock.group.readsOptions ? this.options : {}, jobHeaders.attempts, 255) ?? lock.group.attemptsMax);
     this.#lock = lock;
     this.#rank = priorityRankOf(this.options);
@@ -198,11 +198,11 @@ export function jobsOf(
   const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
   const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers, stallsMax, prefetchMax };
   const jobs: HeldJob[] = [];
-  let place = 0;
+  let rangeIndex = 0;
   let nextState = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
   const add = (record: BatchRecord | undefined, fault?: string, isCodecMissing = false): void => {
-    const { attempt = 0, endOffset = 0, isReserved = false } = ranges[place] ?? {};
+    const { attempt = 0, endOffset = 0, isReserved = false } = ranges[rangeIndex] ?? {};
     const lock: JobLock = {
       record,
       fault,
@@ -222,7 +222,7 @@ export function jobsOf(
     if (nextState < states.length && states[nextState]?.offset === next) lock.state = states[nextState++];
     if (attempt > 1) lock.failures = failures.find(({ offset }) => offset === next)?.attempts;
     jobs.push(new HeldJob({ id: idOf(next), partition, offset: next, attempt }, lock));
-    next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);
+    next = next + 1 < endOffset ? next + 1 : (ranges[++rangeIndex]?.startOffset ?? Infinity);
   };
   forEachBatch(batches, (at) => {
     try {

@@ -58,7 +58,7 @@ export class JobLedger {
   }
 
   /** Returns the jobs whose attempt must not count. The node asks again about those that do not fit into one message. */
-  answer({ partition, ranges, lockedBeforeMs }: WorkInquiry): WorkOutcome[] {
+  outcomesFor({ partition, ranges, lockedBeforeMs }: WorkInquiry): WorkOutcome[] {
     const outcomes: WorkOutcome[] = [];
     for (const { startOffset, endOffset, attempt } of ranges)
       for (let offset = startOffset; offset < endOffset && outcomes.length < outcomesPerMessageMax; offset += 1) {

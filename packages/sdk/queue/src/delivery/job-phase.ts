@@ -16,7 +16,7 @@ export type JobPhase =
   | 'waiting'
   /** The lock may be short or lost, so no handler may start until the node has renewed it. */
   | 'renewing'
-  /** The job has a place among the handlers. A reserved job stays here until the node has confirmed its start. */
+  /** The job has one of the worker's slots. A reserved job stays here until the node has confirmed its start. */
   | 'starting'
   | 'running'
   /** The handler still runs after its timeout, and the outcome waits for it. */

@@ -147,7 +147,7 @@ export class LeaderStreams implements WorkStreamEvents {
     }
     for (const inquiry of response.inquiries) {
       this.#fenceOthers(stream, inquiry);
-      stream.answer(this.#ledgerOf(inquiry).answer(inquiry));
+      stream.respond(this.#ledgerOf(inquiry).outcomesFor(inquiry));
     }
     if (response.cancellations.length > 0) this.#events.cancelled(response.cancellations);
     this.flushSoon();

@@ -70,7 +70,7 @@ export class OutcomeQueue {
     return [...this.#unsent.splice(0), ...this.#toRetry.splice(0)];
   }
 
-  /** Congestion lasts until the backlog is nearly gone, because the answers to inquiries wait behind it and end with their stream. */
+  /** Congestion lasts until the backlog is nearly gone, because the responses to inquiries wait behind it and end with their stream. */
   measure(inFlight: () => readonly Outcome[]): void {
     if (this.#unconfirmedChars <= messageCharsMax) return;
     const all = [...inFlight(), ...this.#toRetry, ...this.#unsent];

@@ -89,8 +89,8 @@ export class WorkStream {
     this.#write({ recordsMax, outcomes: wire, stops: stops && needsConfirmation }, outcomes);
   }
 
-  /** Answers an inquiry. If that fails, the node asks again. */
-  answer(outcomes: readonly WorkOutcome[]): void {
+  /** Responds to an inquiry. If that fails, the node asks again. */
+  respond(outcomes: readonly WorkOutcome[]): void {
     if (outcomes.length === 0 || this.#state === 'ending' || this.#state === 'over') return;
     this.#unconfirmed.push({ outcomes: [], sentMs: this.#nowMs() });
     this.#write({ recordsMax: this.#recordsMax, outcomes, stops: false }, []);

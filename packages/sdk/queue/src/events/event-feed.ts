@@ -92,7 +92,7 @@ export class EventFeed {
   }
 
   async #followNewPartitions(reading: Reading): Promise<void> {
-    // The loops of the known partitions report a cluster that does not answer.
+    // The loops of the known partitions report a cluster that does not respond.
     const count = await this.#jobs.partitionCount().catch(() => 0);
     for (; reading.partitions < count; reading.partitions += 1)
       detach(this.#platform.timers, this.#follow(reading, reading.partitions, { sequence: 0 }));

@@ -113,7 +113,7 @@ export class Journal {
     await this.#parts.sender.producer.send({ topic: this.topic, partition, key, value });
   }
 
-  /** A job that is not woken in time finds its message at its next look. So a stored message counts as sent. */
+  /** A job that is not woken in time finds its message at its next check. So a stored message counts as sent. */
   async #wake(runId: string, messages: readonly EncodedMessage[]): Promise<void> {
     const { platform, timeoutMs } = this.#parts;
     const untilMs = platform.clock.monotonicMs() + timeoutMs;

@@ -8,7 +8,7 @@ import {
   rejectUnknownOptions,
   warnOnce,
 } from '@ottla/client-core';
-import { placedIdsMax } from '../limits.ts';
+import { cachedIdPartitionsMax } from '../limits.ts';
 import { type AddOptions, jobOptionNames } from './options.ts';
 
 export function checkNewJobs(jobs: readonly object[]): void {
@@ -77,7 +77,7 @@ export function samePartitionCheck(
   let knownCount = 0;
   return (customId, partition, partitionCount) => {
     // Added partitions move an id although its key is the same. The workers warn of that.
-    if (partitionCount !== knownCount || partitions.size >= placedIdsMax) partitions.clear();
+    if (partitionCount !== knownCount || partitions.size >= cachedIdPartitionsMax) partitions.clear();
     knownCount = partitionCount;
     if ((partitions.get(customId) ?? partition) !== partition)
       warnOnce(logger, 'queue.duplicate.undetected', queue, () => ({

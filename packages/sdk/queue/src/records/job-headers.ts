@@ -94,7 +94,7 @@ export function headerEntries(headers: AnyHeaders): [string, HeaderValue][] {
   });
 }
 
-/** The id of a job, and the headers that say what happens to other jobs with that id. */
+/** The id of a job, and the headers that determine what happens to other jobs with that id. */
 export const idHeaders: readonly string[] = [
   jobHeaders.customId,
   jobHeaders.keepOneMore,
@@ -111,7 +111,7 @@ function isPassedOn(header: string, options: AddOptions<unknown, AnyHeaders>): b
   return !idHeaders.includes(header) && header !== jobHeaders.parent;
 }
 
-/** The header that says what happens to jobs with one id. `debounce` includes the effect of `keepOneMore`. */
+/** The header that determines what happens to jobs with one id. `debounce` includes the effect of `keepOneMore`. */
 function duplicatesHeaderOf(options: AddOptions<unknown, AnyHeaders>): [string, string] | undefined {
   const { customId, keepOneMore = false, deduplicateFor, debounce } = options;
   const keepsLater = flagOption('keepOneMore', keepOneMore) || debounce !== undefined;

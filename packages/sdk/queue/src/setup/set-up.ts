@@ -92,7 +92,7 @@ export class SetUp {
     if (this.#parts.isClosed()) throw new ClosedError(`queue ${this.#parts.topic} is closed`);
   }
 
-  /** False also if no node answers. */
+  /** False also if no node responds. */
   isTopicMissing(): Promise<boolean> {
     return this.#parts.admin.describeTopics([this.#parts.topic], { sizes: false }).then(
       () => false,

@@ -1,4 +1,4 @@
-/** What the journal and the inbox of one job say, and what follows from them for each call of its handler. It does no I/O. */
+/** What the journal and the inbox of one job contain, and what follows from them for each call of its handler. It does no I/O. */
 import type { Begun, Done, Entry, Message } from '../journal/entries.ts';
 import { childSubject, signalSubject } from '../records/step-values.ts';
 

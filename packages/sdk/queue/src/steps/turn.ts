@@ -84,7 +84,7 @@ export class Turn {
   /** The number of calls that run, read or write. */
   #busy = 0;
   /** The failures that the handler has got since its last call. */
-  readonly #unanswered = new Set<string>();
+  readonly #unhandledFailures = new Set<string>();
   /** When the last read of the inbox began. */
   #inboxMs: number;
   #ending: Ending | undefined;
@@ -154,7 +154,7 @@ export class Turn {
     try {
       next.resolve(resultOf(this.#parts.log.state, next.call, next.entry));
     } catch (error) {
-      this.#unanswered.add(next.call.name);
+      this.#unhandledFailures.add(next.call.name);
       next.reject(error);
     }
   }
@@ -185,7 +185,7 @@ export class Turn {
         if (this.#names.has(name))
           throw new InvalidOptionError('the name is used twice in one job; in a loop, add an index or an id to it');
         this.#names.add(name);
-        this.#unanswered.clear();
+        this.#unhandledFailures.clear();
         this.#begin({ call: callOf(), resolve, reject });
       } catch (cause) {
         this.#refuse(name, cause);
@@ -242,13 +242,13 @@ export class Turn {
     const { call } = pending;
     const { log, platform } = this.#parts;
     // Children that this turn adds have had no time to end without a report.
-    const looksForChildren = call.kind === 'children' && log.state.begun(call.name) !== undefined;
+    const checksChildren = call.kind === 'children' && log.state.begun(call.name) !== undefined;
     while (this.#ending === undefined && log.state.outcome(call.name) === undefined) {
       const nowMs = platform.clock.wallMs();
       const move = nextMove(log.state, call, nowMs);
       if (move.type === 'wait') {
         const { child } = move;
-        if (child === undefined || !looksForChildren || !(await findSilentChildren(this.#parts, call.name, child)))
+        if (child === undefined || !checksChildren || !(await findSilentChildren(this.#parts, call.name, child)))
           return void this.#waiting.set(pending, move);
         await this.#readInbox();
       } else if (move.type === 'done' && this.#mayMissSignal(move)) await this.#readInbox();
@@ -262,7 +262,7 @@ export class Turn {
     }
   }
 
-  /** An outcome gets its place in line at once, so the order is that of the journal. */
+  /** An outcome is queued at once, so the order is that of the journal. */
   #write(pending: Pending, entry: Begun | Done, json?: string): void {
     const { log } = this.#parts;
     log.write(entry, json);
@@ -348,7 +348,7 @@ export class Turn {
     return span.run(start);
   }
 
-  /** While a step runs, the job cannot be postponed. So this worker ends its sleeps, and looks for its messages. */
+  /** While a step runs, the job cannot be postponed. So this worker ends its sleeps, and checks for its messages. */
   async #watchWaits(): Promise<void> {
     const { clock } = this.#parts.platform;
     const dueMsOf = ({ untilMs, subjects }: Wait): number =>
@@ -410,7 +410,7 @@ export class Turn {
     const failure = stepFailureIn(thrown);
     if (failure === undefined || postponementMsOf(thrown) !== undefined) return thrown;
     const error = failure === thrown ? new RejectJobError(failure.message, { cause: failure.cause }) : thrown;
-    if ((isRejection(error) || job.isLastAttempt) && this.#unanswered.has(failure.step) && !job.signal.aborted)
+    if ((isRejection(error) || job.isLastAttempt) && this.#unhandledFailures.has(failure.step) && !job.signal.aborted)
       log.write({ type: 'reset', names: log.state.failedFrom(failure.step) });
     return error;
   }

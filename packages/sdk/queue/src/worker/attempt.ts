@@ -43,7 +43,7 @@ export interface AttemptHost {
   timedOut(job: HeldJob, handling: Promise<unknown>): void;
   /** Sends a progress or a checkpoint. */
   send(job: HeldJob, verdict: WorkVerdict, details: OutcomeDetails): void;
-  /** Stores the outcome of a child where its parent looks for it. */
+  /** Stores the outcome of a child where its parent checks for it. */
   tellParent(job: HeldJob, failure: string | undefined): Promise<void>;
   reportStall(job: HeldJob): void;
   report(error: unknown, job: HeldJob | undefined): void;

@@ -50,7 +50,7 @@ test.each(cases)(
         await sleepUpTo(1.5 * faultAtMs);
         waitsMs.push(await signalUntilStored(queue, id, `${name} of ${run}`));
       }
-      // A job that has missed its wake-up looks only after an hour.
+      // A job that has missed its wake-up checks only after an hour.
       return queue.result(id, { timeout: '2m' });
     };
     await settle(workers.start(queue, ids));

@@ -1,4 +1,4 @@
-/** How jobs with steps look after days, and when their journals are deleted. */
+/** Jobs with steps that run for days, and when their journals are deleted. */
 import { queueRisks } from '@ottla/admin';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { StepHandler } from '../../src/index.ts';
@@ -39,7 +39,7 @@ test('a job that has waited for days is not ready, and its age counts from its w
   for (const { ready, oldestReadyMs } of [signalled, slept]) expect([ready, oldestReadyMs < 15_000]).toEqual([1, true]);
 });
 
-test('hourly looks add nothing to the journal, and use no attempt', async () => {
+test('hourly checks add nothing to the journal, and use no attempt', async () => {
   let starts = 0;
   const { queue } = working((job) => ++starts && job.waitFor('go'), { attempts: 1 });
   const id = await begin(queue, '');

@@ -38,7 +38,7 @@ test('no wake-up is lost, at whichever moment of the parking the signal comes', 
   expect(errors).toEqual([]);
 });
 
-test('a signal wakes a job that has had its last look at the inbox, and is not postponed yet', async () => {
+test('a signal wakes a job that has had its last check of the inbox, and is not postponed yet', async () => {
   const sender = stepQueueOf();
   for (let writes = 1; writes <= 4; writes += 1) {
     const process = new FrozenProcess(writes);

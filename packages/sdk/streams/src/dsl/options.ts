@@ -1,4 +1,4 @@
-/** Topics, windows and the options of operators. Durations are in milliseconds of event time, unless they say otherwise. */
+/** Topics, windows and the options of operators. Durations are in milliseconds of event time, unless another unit is given. */
 import type { Deserializer, Duration, Serde, Serializer } from '@ottla/client-core';
 
 /**

@@ -62,7 +62,7 @@ export function mapAsync(flow: Flow, given: unknown, options: unknown): Flow {
   const create: Node['create'] = (task, forward) => (key, value, timestamp) =>
     task.defer({
       ...{ node: result.node, concurrency },
-      lane: key === null ? undefined : flow.key.pack(key),
+      orderingKey: key === null ? undefined : flow.key.pack(key),
       start: () => map(value, key),
       finish: (mapped) => forward(key, mapped ?? null, timestamp),
     });

@@ -4,7 +4,7 @@ import { millisecondsOf, shown } from '@ottla/client-core';
 import type { Codec, Header } from '../encoding/codec.ts';
 import { InternalKeys } from '../encoding/keys.ts';
 import { invalidTopology } from '../errors.ts';
-import type { Shelf } from '../state/storage.ts';
+import type { StorePartition } from '../state/storage.ts';
 import type { Store } from '../state/store.ts';
 
 /** Takes a record. For a change of a table, `old` is the previous value, if an operator has asked for it. */
@@ -71,8 +71,8 @@ export interface StoreSpec {
 export interface AsyncCall {
   readonly node: Node;
   readonly concurrency: number;
-  /** Calls with the same lane run one after another. */
-  readonly lane: string | undefined;
+  /** Calls with the same ordering key run one after another. */
+  readonly orderingKey: string | undefined;
   readonly start: () => unknown;
   readonly finish: (result: unknown) => void;
 }
@@ -108,7 +108,7 @@ export interface TaskContext {
   /** Counts and logs a record whose windows have closed. */
   late(spec: StoreSpec, timestamp: number): void;
   store(spec: StoreSpec): Store;
-  globalShelf(spec: StoreSpec): Shelf;
+  globalStorePartition(spec: StoreSpec): StorePartition;
   receiverOf(node: Node): Receiver;
   /** A function that writes records to the topic. */
   writerTo(
@@ -118,7 +118,7 @@ export interface TaskContext {
   ): (key: unknown, value: unknown, timestamp: number, partition?: number) => void;
   /**
    * Passes on a result that time has made due. If it fails, it is the failed record. Otherwise each record that advances the time would
-   * fail in its place.
+   * fail instead.
    */
   emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void;
   /** Has no effect if the store has no idle timeout. `close` must not advance the store beyond `limitMs`. */

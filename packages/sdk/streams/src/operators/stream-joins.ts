@@ -248,11 +248,11 @@ export function joinGlobal(
   keyOf: (key: unknown, value: unknown) => unknown,
 ): Flow {
   const create: Node['create'] = (task, forward) => {
-    const shelf = task.globalShelf(spec);
+    const storePartition = task.globalStorePartition(spec);
     return lookUp(task, forward, { ...joining, name: `the join with ${spec.name}` }, (key, value) => {
       const wanted = resultOf(keyOf(key, value));
       if (wanted === null) return undefined;
-      const stored = shelf.get(entryId(spec.key.pack(wanted)));
+      const stored = storePartition.get(entryId(spec.key.pack(wanted)));
       return stored === undefined ? null : spec.value.unpack(stored.slice(timeChars));
     });
   };

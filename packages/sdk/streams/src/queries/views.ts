@@ -1,4 +1,4 @@
-/** Queries. They read shelves, so they see only committed state. */
+/** Queries. They read store partitions, so they see only committed state. */
 import type { Windowed } from '../dsl/options.ts';
 import { entriesEnd, entryId, packedKeyOf, sizedId, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
@@ -7,7 +7,7 @@ import { pageEntriesMax } from '../limits.ts';
 import { segmentMsOf, windowOf } from '../operators/moving-windows.ts';
 import { idsOf } from '../operators/processing.ts';
 import type { KeyRange } from '../operators/processor.ts';
-import type { Row, Shelf } from '../state/storage.ts';
+import type { Row, StorePartition } from '../state/storage.ts';
 
 /** The rows of a table or store. */
 export interface View<Key, Value> {
@@ -26,8 +26,8 @@ export interface WindowView<Key, Value> {
   windows(key: Key, range?: { readonly fromMs?: number; readonly toMs?: number }): [Windowed<Key>, Value][];
 }
 
-/** Finds the shelves of a store that can be read now: all, or those that may have a key. */
-export type ShelfFinder = (spec: StoreSpec, packedKey?: string) => readonly Shelf[];
+/** Finds the store partitions of a store that can be read now: all, or those that may have a key. */
+export type StorePartitionFinder = (spec: StoreSpec, packedKey?: string) => readonly StorePartition[];
 
 export function specOf(graph: Graph, store: string | { readonly name: string }): StoreSpec {
   const name = typeof store === 'string' ? store : store.name;
@@ -36,7 +36,7 @@ export function specOf(graph: Graph, store: string | { readonly name: string }):
   throw invalidTopology(`there is no store ${name}; the topology has ${[...graph.stores.keys()].join(', ') || 'none'}`);
 }
 
-export function viewOf(spec: StoreSpec, find: ShelfFinder): View<unknown, unknown> | WindowView<unknown, unknown> {
+export function viewOf(spec: StoreSpec, find: StorePartitionFinder): View<unknown, unknown> | WindowView<unknown, unknown> {
   const unpacked = (stored: string): unknown => spec.value.unpack(stored.slice(timeChars));
   const { windows } = spec;
   if (windows !== undefined)
@@ -44,7 +44,7 @@ export function viewOf(spec: StoreSpec, find: ShelfFinder): View<unknown, unknow
       windows: (key, { fromMs = -Infinity, toMs = Infinity } = {}) => {
         const packedKey = spec.key.pack(key);
         return find(spec, packedKey)
-          .flatMap((shelf) => windowsOf(shelf, windows, packedKey, fromMs))
+          .flatMap((storePartition) => windowsOf(storePartition, windows, packedKey, fromMs))
           .filter(({ start }) => start >= fromMs && start <= toMs)
           .map(({ start, end, stored }) => [{ key, start, end }, unpacked(stored)]);
       },
@@ -52,23 +52,23 @@ export function viewOf(spec: StoreSpec, find: ShelfFinder): View<unknown, unknow
   return {
     get: (key) => {
       const packedKey = spec.key.pack(key);
-      for (const shelf of find(spec, packedKey)) {
-        const stored = shelf.get(entryId(packedKey));
+      for (const storePartition of find(spec, packedKey)) {
+        const stored = storePartition.get(entryId(packedKey));
         if (stored !== undefined) return unpacked(stored);
       }
       return undefined;
     },
     *range(range = {}) {
       const [from, to] = idsOf(spec.key, range);
-      for (const [id, stored] of merged(find(spec).map((shelf) => rowsOf(shelf, from, to))))
+      for (const [id, stored] of merged(find(spec).map((storePartition) => rowsOf(storePartition, from, to))))
         yield [spec.key.unpack(packedKeyOf(id)), unpacked(stored)];
     },
   };
 }
 
-/** Ids begin with a time. So it looks for the key once under each time that the shelf has. */
+/** Ids begin with a time. So the key is looked up once for each time in the store partition. */
 function windowsOf(
-  shelf: Shelf,
+  storePartition: StorePartition,
   windows: NonNullable<StoreSpec['windows']>,
   packedKey: string,
   fromMs: number,
@@ -76,24 +76,24 @@ function windowsOf(
   const { kind, sizeMs } = windows;
   const found: { start: number; end: number; stored: string }[] = [];
   for (let from = timeId(fromMs - segmentMsOf(windows)); ; ) {
-    const [first] = shelf.range(from, entriesEnd, 1);
+    const [first] = storePartition.range(from, entriesEnd, 1);
     if (first === undefined) return found;
     const start = timeAt(first[0], 0);
     from = timeId(start + 1);
     if (kind === 'fixed') {
-      const stored = shelf.get(timeId(start) + packedKey);
+      const stored = storePartition.get(timeId(start) + packedKey);
       if (stored !== undefined) found.push({ start, end: start + sizeMs, stored });
       continue;
     }
     const prefix = timeId(start) + sizedId(packedKey);
-    for (const [id, stored] of rowsOf(shelf, prefix, `${prefix}\xff`))
+    for (const [id, stored] of rowsOf(storePartition, prefix, `${prefix}\xff`))
       found.push({ ...windowOf(id, kind, sizeMs), stored });
   }
 }
 
-function* rowsOf(shelf: Shelf, from: string, to: string): Generator<Row, void> {
+function* rowsOf(storePartition: StorePartition, from: string, to: string): Generator<Row, void> {
   for (let next = from; ; ) {
-    const rows = shelf.range(next, to, pageEntriesMax);
+    const rows = storePartition.range(next, to, pageEntriesMax);
     yield* rows;
     const last = rows[pageEntriesMax - 1];
     if (last === undefined) return;

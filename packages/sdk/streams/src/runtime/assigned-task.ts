@@ -27,7 +27,7 @@ interface Feed extends TopicPartition {
 export class AssignedTask {
   readonly stage: Stage;
   readonly partition: number;
-  readonly places: readonly TopicPartition[];
+  readonly partitions: readonly TopicPartition[];
   readonly restore: Restore;
   /** Set by `start`. */
   task: Task | undefined;
@@ -43,21 +43,21 @@ export class AssignedTask {
   #oldestCall: { readonly call: unknown; readonly sinceMs: number } | undefined;
   #bounds: readonly { readonly start: number; readonly end: number; readonly metadata: string }[] | undefined;
 
-  constructor(consumer: Consumer, stage: Stage, places: readonly TopicPartition[], restore: Restore) {
+  constructor(consumer: Consumer, stage: Stage, partitions: readonly TopicPartition[], restore: Restore) {
     this.#consumer = consumer;
     this.stage = stage;
-    this.partition = places[0]?.partition ?? 0;
-    this.places = places;
+    this.partition = partitions[0]?.partition ?? 0;
+    this.partitions = partitions;
     this.restore = restore;
   }
 
   /** Resolves when `start` can start the task. */
   async prepare(): Promise<void> {
     await this.restore.done;
-    const starts = await Promise.all(this.places.map((place) => this.#consumer.position(place)));
+    const starts = await Promise.all(this.partitions.map((topicPartition) => this.#consumer.position(topicPartition)));
     const [ends, committed] = await Promise.all([
-      this.#consumer.endOffsets(this.places),
-      this.#consumer.committed(this.places),
+      this.#consumer.endOffsets(this.partitions),
+      this.#consumer.committed(this.partitions),
     ]);
     this.#bounds = starts.map((start, index) => ({
       start,
@@ -78,7 +78,7 @@ export class AssignedTask {
         start = 0,
         end = 0,
         metadata = '',
-      } = bounds[this.places.findIndex(({ topic }) => topic === input.topic)] ?? {};
+      } = bounds[this.partitions.findIndex(({ topic }) => topic === input.topic)] ?? {};
       input.position = start;
       task.time.resume(input, metadata);
       return {
@@ -174,7 +174,7 @@ export class AssignedTask {
 
   /** After the last commit. A partition that stays assigned must return the records that were not processed. */
   rewind(): void {
-    this.#consumer.pause(this.places);
+    this.#consumer.pause(this.partitions);
     for (const { topic, partition, input } of this.#feeds) this.#consumer.seek({ topic, partition }, input.nextOffset);
   }
 

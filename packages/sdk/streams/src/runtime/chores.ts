@@ -112,8 +112,8 @@ async function releaseWallTimers({ platform, plan }: InstanceParts, member: Memb
   const wallMs = platform.clock.wallMs();
   const due = member.assigned.filter(({ task }) => task !== undefined && task.dueWallTimers(wallMs).length > 0);
   if (due.length === 0) return;
-  const partitions = due.flatMap(({ stage, places }) => {
-    if (!stage.sources.some(({ topic }) => topic.isInternal)) return places;
+  const partitions = due.flatMap(({ stage, partitions }) => {
+    if (!stage.sources.some(({ topic }) => topic.isInternal)) return partitions;
     // Behind a repartition topic, the record may still be in any partition of the inputs.
     const inputs = new Set(stage.stores.flatMap((spec) => layout.times.inputsOf(spec)));
     return partitionsOf(
@@ -139,11 +139,11 @@ async function closeIdle(
   activity: InputActivity,
 ): Promise<void> {
   const startMs = platform.clock.monotonicMs();
-  const needsLook = ({ pendingHooks, lastRecordMs }: AssignedTask): boolean => {
+  const needsCheck = ({ pendingHooks, lastRecordMs }: AssignedTask): boolean => {
     const waitedMs = startMs - Math.max(lastRecordMs, activity.observedAtMs);
     return pendingHooks.some(({ timeoutMs }) => waitedMs >= Math.min(timeoutMs / 10, activityCheckMsMax));
   };
-  if (!member.assigned.some(needsLook)) return;
+  if (!member.assigned.some(needsCheck)) return;
   activity.observe(await progress.snapshot(member.layout, member.layout.times.watched), startMs);
   const inputTimeOf = ({ sources, timeoutMs }: IdleHook): number => activity.timeOf(sources, timeoutMs);
   const dueIn = ({ pendingHooks, lastRecordMs }: AssignedTask): IdleHook[] =>

@@ -1,14 +1,14 @@
-/** Copies the committed records of partitions to shelves, in the background: for restores, standbys and global tables. */
+/** Copies the committed records of partitions to store partitions, in the background: for restores, standbys and global tables. */
 import { type ClientOptions, type ClientPlatform, type Duration, OttlaClientError, wait } from '@ottla/client-core';
 import { Consumer, type ConsumerRecord, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import { deletionsKeptMs, markerPollMs, pollMsMax, pollRecordsMax, rejoinPauseMs } from '../limits.ts';
-import type { Change, Shelf, Storage } from '../state/storage.ts';
+import type { Change, StorePartition, Storage } from '../state/storage.ts';
 
 export type RawRecord = ConsumerRecord<Uint8Array | null, Uint8Array | null>;
 
 export interface Followed extends TopicPartition {
   readonly lifeId: string;
-  readonly shelf: Shelf;
+  readonly storePartition: StorePartition;
   /** Whether all records of the topic are written in transactions. */
   readonly hasMarkers: boolean;
   readonly changeOf: (record: RawRecord) => Change | undefined;
@@ -28,7 +28,7 @@ export class Follower {
   readonly #parts: FollowerParts;
   readonly #consumer: Consumer;
   readonly #followed = new Map<string, Followed>();
-  readonly #waiting = new Set<{ readonly place: Followed; readonly offset: number; readonly resolve: () => void }>();
+  readonly #waiting = new Set<{ readonly source: Followed; readonly offset: number; readonly resolve: () => void }>();
   #loop: Promise<void> | undefined;
   #isClosed = false;
 
@@ -41,37 +41,37 @@ export class Follower {
     });
   }
 
-  get places(): Followed[] {
+  get partitions(): Followed[] {
     return [...this.#followed.values()];
   }
 
-  /** Continues at the checkpoint of the shelf. Has no effect if the partition is followed. */
-  add(place: Followed): void {
-    if (this.#followed.has(partitionKey(place)) || this.#isClosed) return;
-    this.#followed.set(partitionKey(place), place);
-    this.#consumer.assign(this.places);
-    this.#consumer.seek(place, offsetOf(place));
+  /** Continues at the checkpoint of the store partition. Has no effect if the partition is followed. */
+  add(source: Followed): void {
+    if (this.#followed.has(partitionKey(source)) || this.#isClosed) return;
+    this.#followed.set(partitionKey(source), source);
+    this.#consumer.assign(this.partitions);
+    this.#consumer.seek(source, offsetOf(source));
     this.#loop ??= this.#run().catch(this.#parts.failed);
   }
 
-  /** The shelf gets no more writes from here, and calls of `reached` resolve. */
-  remove(place: TopicPartition): void {
-    if (!this.#followed.delete(partitionKey(place)) || this.#isClosed) return;
-    this.#consumer.assign(this.places);
+  /** The store partition gets no more writes from here, and calls of `reached` resolve. */
+  remove(source: TopicPartition): void {
+    if (!this.#followed.delete(partitionKey(source)) || this.#isClosed) return;
+    this.#consumer.assign(this.partitions);
     this.#release();
   }
 
   /** Stops following the partitions whose topic is in another life. Returns whether there were any. */
   removeOtherLives(lifeIds: ReadonlyMap<string, string>): boolean {
-    const stale = this.places.filter(({ topic, lifeId }) => lifeIds.get(topic) !== lifeId);
-    for (const place of stale) this.remove(place);
+    const stale = this.partitions.filter(({ topic, lifeId }) => lifeIds.get(topic) !== lifeId);
+    for (const source of stale) this.remove(source);
     return stale.length > 0;
   }
 
-  /** Resolves when the shelf has all records below the offset, or the partition is not followed. */
-  reached(place: Followed, offset: number): Promise<void> {
+  /** Resolves when the store partition has all records below the offset, or the partition is not followed. */
+  reached(source: Followed, offset: number): Promise<void> {
     return new Promise((resolve) => {
-      this.#waiting.add({ place, offset, resolve });
+      this.#waiting.add({ source, offset, resolve });
       this.#release();
       if (this.#waiting.size > 0) this.#consumer.wakeup();
     });
@@ -87,7 +87,7 @@ export class Follower {
 
   #release(): void {
     for (const waiter of this.#waiting) {
-      if (this.#followed.has(partitionKey(waiter.place)) && offsetOf(waiter.place) < waiter.offset) continue;
+      if (this.#followed.has(partitionKey(waiter.source)) && offsetOf(waiter.source) < waiter.offset) continue;
       this.#waiting.delete(waiter);
       waiter.resolve();
     }
@@ -97,7 +97,7 @@ export class Follower {
     const { platform, load } = this.#parts;
     while (!this.#isClosed) {
       const records = await this.#poll();
-      const positions = this.places.map((place) => ({ place, offset: this.#consumer.positionNow(place) }));
+      const positions = this.partitions.map((source) => ({ source, offset: this.#consumer.positionNow(source) }));
       if (load !== undefined) await load(records);
       this.#write(records, positions);
       this.#release();
@@ -116,43 +116,43 @@ export class Follower {
     }
   }
 
-  #write(records: readonly RawRecord[], positions: readonly { place: Followed; offset: number | undefined }[]): void {
+  #write(records: readonly RawRecord[], positions: readonly { source: Followed; offset: number | undefined }[]): void {
     const { storage, platform, counts } = this.#parts;
-    const moved = positions.flatMap(({ place, offset = 0 }) => {
-      if (offset <= offsetOf(place) || this.#followed.get(partitionKey(place)) !== place) return [];
+    const moved = positions.flatMap(({ source, offset = 0 }) => {
+      if (offset <= offsetOf(source) || this.#followed.get(partitionKey(source)) !== source) return [];
       const changes: Change[] = [];
       for (const record of records) {
-        const change = record.partition === place.partition && record.topic === place.topic && place.changeOf(record);
+        const change = record.partition === source.partition && record.topic === source.topic && source.changeOf(record);
         if (change) changes.push(change);
       }
       counts.restored += changes.length;
-      return [{ place, offset, changes }];
+      return [{ source, offset, changes }];
     });
     if (moved.length === 0) return;
     storage.transaction(() => {
-      for (const { place, offset, changes } of moved) advance(place, changes, offset, platform.clock.wallMs());
+      for (const { source, offset, changes } of moved) advance(source, changes, offset, platform.clock.wallMs());
     });
   }
 }
 
-/** The offset of the next record that the shelf needs. */
-export function offsetOf({ shelf, partition }: Followed): number {
-  return shelf.checkpoint?.offsets[partition] ?? 0;
+/** The offset of the next record that the store partition needs. */
+export function offsetOf({ storePartition, partition }: Followed): number {
+  return storePartition.checkpoint?.offsets[partition] ?? 0;
 }
 
 /** Only within a transaction of the storage. */
-export function advance(place: Followed, changes: readonly Change[], offset: number, wallMs: number): void {
-  const { shelf, lifeId, partition } = place;
-  shelf.write(changes, { topicId: lifeId, offsets: { ...shelf.checkpoint?.offsets, [partition]: offset }, wallMs });
+export function advance(source: Followed, changes: readonly Change[], offset: number, wallMs: number): void {
+  const { storePartition, lifeId, partition } = source;
+  storePartition.write(changes, { topicId: lifeId, offsets: { ...storePartition.checkpoint?.offsets, [partition]: offset }, wallMs });
 }
 
 /**
- * Empties a shelf that cannot continue at its checkpoint: its topic is in another life, or compaction may have removed deletions that it has
+ * Empties a store partition that cannot continue at its checkpoint: its topic is in another life, or compaction may have removed deletions that it has
  * not seen. With transactions, a single offset behind the checkpoint is a marker.
  */
-export function clearIfStale(place: Followed, endOffset: number, wallMs: number): void {
-  const { checkpoint } = place.shelf;
-  const behind = endOffset - offsetOf(place);
-  const isOld = wallMs - (checkpoint?.wallMs ?? 0) > deletionsKeptMs && behind > (place.hasMarkers ? 1 : 0);
-  if (checkpoint?.topicId !== place.lifeId || behind < 0 || isOld) place.shelf.clear();
+export function clearIfStale(source: Followed, endOffset: number, wallMs: number): void {
+  const { checkpoint } = source.storePartition;
+  const behind = endOffset - offsetOf(source);
+  const isOld = wallMs - (checkpoint?.wallMs ?? 0) > deletionsKeptMs && behind > (source.hasMarkers ? 1 : 0);
+  if (checkpoint?.topicId !== source.lifeId || behind < 0 || isOld) source.storePartition.clear();
 }

@@ -39,33 +39,33 @@ export class GlobalTables {
   /** Follows all partitions that are not followed yet. Resolves when the tables have all records that were written before. */
   async #follow(topics: Layout['topics']): Promise<void> {
     const { plan, setup, admin, platform } = this.#parts;
-    const places = plan.globals
+    const partitions = plan.globals
       .flatMap((spec) => {
         const partitions = topics.get(spec.name)?.partitions ?? 0;
         const lifeId = this.#lifeIds.get(spec.name) ?? '';
         return Array.from(
           { length: partitions },
           (_, partition): Followed => ({
-            ...{ topic: spec.name, partition, lifeId, shelf: setup.shelfOf(spec, 0), hasMarkers: false },
+            ...{ topic: spec.name, partition, lifeId, storePartition: setup.storePartitionOf(spec, 0), hasMarkers: false },
             changeOf: (record) => globalChange(spec, record, setup),
           }),
         );
       })
-      .filter((place) => this.#find(place) === undefined);
-    if (places.length === 0) return;
-    const ends = await persistently(this.#parts, () => admin.listOffsets(places, 'latest'));
-    const followed = new Set(this.#follower.places.map(({ topic }) => topic));
-    for (const [index, place] of places.entries())
-      if (!followed.has(place.topic)) clearIfStale(place, ends[index]?.offset ?? 0, platform.clock.wallMs());
-    for (const place of places) this.#follower.add(place);
-    await Promise.all(places.map((place, index) => this.#follower.reached(place, ends[index]?.offset ?? 0)));
+      .filter((source) => this.#find(source) === undefined);
+    if (partitions.length === 0) return;
+    const ends = await persistently(this.#parts, () => admin.listOffsets(partitions, 'latest'));
+    const followed = new Set(this.#follower.partitions.map(({ topic }) => topic));
+    for (const [index, source] of partitions.entries())
+      if (!followed.has(source.topic)) clearIfStale(source, ends[index]?.offset ?? 0, platform.clock.wallMs());
+    for (const source of partitions) this.#follower.add(source);
+    await Promise.all(partitions.map((source, index) => this.#follower.reached(source, ends[index]?.offset ?? 0)));
   }
 
   /** Resolves when the table of this topic, if there is one, has the records below the offset. */
-  async reached(place: TopicPartition, offset: number): Promise<void> {
-    if (!this.#parts.plan.globals.some(({ name }) => name === place.topic)) return;
-    if (this.#find(place) === undefined) await this.refresh();
-    const followed = this.#find(place);
+  async reached(source: TopicPartition, offset: number): Promise<void> {
+    if (!this.#parts.plan.globals.some(({ name }) => name === source.topic)) return;
+    if (this.#find(source) === undefined) await this.refresh();
+    const followed = this.#find(source);
     if (followed !== undefined) await this.#follower.reached(followed, offset);
   }
 
@@ -80,6 +80,6 @@ export class GlobalTables {
   }
 
   #find({ topic, partition }: TopicPartition): Followed | undefined {
-    return this.#follower.places.find((place) => place.topic === topic && place.partition === partition);
+    return this.#follower.partitions.find((source) => source.topic === topic && source.partition === partition);
   }
 }

@@ -77,7 +77,7 @@ export class Instance {
       ...{ maxAheadMs, onAhead, partitionIdleMs, rules },
       wallMs: () => platform.clock.wallMs(),
       ...{ plan, counts, onError: settings.onError, recordBytesMax: settings.maxRequestSize - recordReserveBytes },
-      shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
+      storePartitionOf: ({ name }, partition) => storage.storePartition(`${name}/${partition}`),
       skipped: ({ message }) => platform.logger.warn('streams.record.skipped', { reason: message }),
       tracing: settings.tracing && new TaskTracing(settings.tracing),
     };

@@ -1,11 +1,11 @@
-/** The shelves of the stores of an instance: restored for its tasks, kept current as standbys, or dropped. */
+/** The store partitions of the stores of an instance: restored for its tasks, kept current as standbys, or dropped. */
 import type { GroupDescription } from '@ottla/admin';
 import { spreadPartitionNumbers } from '@ottla/base';
 import { partitionKey } from '@ottla/consumer';
 import { binaryOf } from '../encoding/ids.ts';
 import type { StoreSpec } from '../graph/graph.ts';
 import type { Stage } from '../graph/plan.ts';
-import type { Shelf } from '../state/storage.ts';
+import type { StorePartition } from '../state/storage.ts';
 import { clearIfStale, type Followed, Follower, offsetOf } from './follower.ts';
 import { type InstanceParts, persistently } from './parts.ts';
 import type { Layout } from './topics.ts';
@@ -23,9 +23,9 @@ export class LocalState {
   readonly #parts: InstanceParts;
   readonly #follower: Follower;
   /** The changelog partitions of restoring and running tasks. */
-  readonly #claimed = new Map<string, Shelf>();
-  /** Since when a shelf is not needed, on the monotonic clock. */
-  readonly #unusedSinceMs = new Map<Shelf, number>();
+  readonly #claimed = new Map<string, StorePartition>();
+  /** Since when a store partition is not needed, on the monotonic clock. */
+  readonly #unusedSinceMs = new Map<StorePartition, number>();
 
   constructor(parts: InstanceParts, failed: (error: unknown) => void) {
     this.#parts = parts;
@@ -34,7 +34,7 @@ export class LocalState {
 
   /** The changelog partitions that are followed for no task of this instance. */
   get standbys(): Followed[] {
-    return this.#follower.places.filter((place) => !this.#claimed.has(partitionKey(place)));
+    return this.#follower.partitions.filter((changelog) => !this.#claimed.has(partitionKey(changelog)));
   }
 
   /** Whether `arrange` may have anything to do. */
@@ -42,11 +42,11 @@ export class LocalState {
     return this.#parts.settings.standbys > 0 || this.#unused([]).length > 0;
   }
 
-  placeOf(spec: StoreSpec, partition: number, layout: Layout): Followed {
+  changelogOf(spec: StoreSpec, partition: number, layout: Layout): Followed {
     const { plan, setup, settings } = this.#parts;
     const topic = plan.changelogOf(spec);
     return {
-      ...{ topic, partition, lifeId: layout.lifeIds.get(topic) ?? '', shelf: setup.shelfOf(spec, partition) },
+      ...{ topic, partition, lifeId: layout.lifeIds.get(topic) ?? '', storePartition: setup.storePartitionOf(spec, partition) },
       hasMarkers: settings.guarantee === 'exactlyOnce',
       changeOf: ({ key, value }) =>
         key === null ? undefined : [binaryOf(key), value === null ? undefined : binaryOf(value)],
@@ -58,28 +58,28 @@ export class LocalState {
    * transaction may be on their way. So the restore reads up to the high watermark, not only up to the last stable offset.
    */
   restore(stage: Stage, partition: number, layout: Layout): Restore {
-    const places = stage.stores.map((spec) => this.placeOf(spec, partition, layout));
+    const changelogs = stage.stores.map((spec) => this.changelogOf(spec, partition, layout));
     this.#follower.removeOtherLives(layout.lifeIds);
     let ends: number[] | undefined;
     let isReleased = false;
-    for (const place of places) {
-      this.#claimed.set(partitionKey(place), place.shelf);
-      this.#unusedSinceMs.delete(place.shelf);
+    for (const changelog of changelogs) {
+      this.#claimed.set(partitionKey(changelog), changelog.storePartition);
+      this.#unusedSinceMs.delete(changelog.storePartition);
     }
     const work = async (): Promise<void> => {
-      ends = await this.#follow(places, () => !isReleased);
-      await Promise.all(places.map((place, index) => this.#follower.reached(place, ends?.[index] ?? 0)));
-      if (!isReleased) for (const place of places) this.#follower.remove(place);
+      ends = await this.#follow(changelogs, () => !isReleased);
+      await Promise.all(changelogs.map((changelog, index) => this.#follower.reached(changelog, ends?.[index] ?? 0)));
+      if (!isReleased) for (const changelog of changelogs) this.#follower.remove(changelog);
     };
     return {
       done: work(),
       remaining: () =>
-        ends?.reduce((sum, end, index) => sum + Math.max(0, end - offsetOf(places[index] as Followed)), 0),
+        ends?.reduce((sum, end, index) => sum + Math.max(0, end - offsetOf(changelogs[index] as Followed)), 0),
       release: () => {
         isReleased = true;
-        for (const place of places) {
-          this.#claimed.delete(partitionKey(place));
-          this.#follower.remove(place);
+        for (const changelog of changelogs) {
+          this.#claimed.delete(partitionKey(changelog));
+          this.#follower.remove(changelog);
         }
       },
     };
@@ -105,16 +105,16 @@ export class LocalState {
     const wanted = plan.stages.flatMap(({ index, stores }) =>
       numbers
         .filter((partition) => partition < (layout.taskCounts[index] ?? 0))
-        .flatMap((partition) => stores.map((spec) => this.placeOf(spec, partition, layout))),
+        .flatMap((partition) => stores.map((spec) => this.changelogOf(spec, partition, layout))),
     );
     const kept = new Set([...wanted.map(partitionKey), ...this.#claimed.keys()]);
-    for (const place of this.standbys) if (!kept.has(partitionKey(place))) this.#follower.remove(place);
+    for (const changelog of this.standbys) if (!kept.has(partitionKey(changelog))) this.#follower.remove(changelog);
     if (members.some(({ id }) => id === memberId)) this.#removeUnused(wanted);
-    const followed = new Set(this.#follower.places.map(partitionKey));
-    const isFree = (place: Followed): boolean => !this.#claimed.has(partitionKey(place));
+    const followed = new Set(this.#follower.partitions.map(partitionKey));
+    const isFree = (changelog: Followed): boolean => !this.#claimed.has(partitionKey(changelog));
     if (settings.standbys > 0)
       await this.#follow(
-        wanted.filter((place) => isFree(place) && !followed.has(partitionKey(place))),
+        wanted.filter((changelog) => isFree(changelog) && !followed.has(partitionKey(changelog))),
         isFree,
       );
   }
@@ -128,34 +128,34 @@ export class LocalState {
     const { platform, storage, settings } = this.#parts;
     const nowMs = platform.clock.monotonicMs();
     const unused = this.#unused(wanted);
-    for (const shelf of this.#unusedSinceMs.keys()) if (!unused.includes(shelf)) this.#unusedSinceMs.delete(shelf);
-    for (const shelf of unused) if (!this.#unusedSinceMs.has(shelf)) this.#unusedSinceMs.set(shelf, nowMs);
-    if (!storage.isDurable) for (const shelf of unused) shelf.clear();
+    for (const storePartition of this.#unusedSinceMs.keys()) if (!unused.includes(storePartition)) this.#unusedSinceMs.delete(storePartition);
+    for (const storePartition of unused) if (!this.#unusedSinceMs.has(storePartition)) this.#unusedSinceMs.set(storePartition, nowMs);
+    if (!storage.isDurable) for (const storePartition of unused) storePartition.clear();
     else
       unused
-        .find((shelf) => nowMs - (this.#unusedSinceMs.get(shelf) ?? nowMs) >= settings.stateCleanupDelayMs)
+        .find((storePartition) => nowMs - (this.#unusedSinceMs.get(storePartition) ?? nowMs) >= settings.stateCleanupDelayMs)
         ?.shrink();
   }
 
-  #unused(wanted: readonly Followed[]): Shelf[] {
+  #unused(wanted: readonly Followed[]): StorePartition[] {
     const { plan, setup, storage } = this.#parts;
-    const globals = plan.globals.map((spec) => setup.shelfOf(spec, 0));
-    const used = new Set([...this.#claimed.values(), ...globals, ...wanted.map(({ shelf }) => shelf)]);
-    return [...storage.shelves()].filter((shelf) => !used.has(shelf) && !shelf.isEmpty);
+    const globals = plan.globals.map((spec) => setup.storePartitionOf(spec, 0));
+    const used = new Set([...this.#claimed.values(), ...globals, ...wanted.map(({ storePartition }) => storePartition)]);
+    return [...storage.storePartitions()].filter((storePartition) => !used.has(storePartition) && !storePartition.isEmpty);
   }
 
   /** Returns the high watermarks. */
-  async #follow(places: readonly Followed[], isWanted: (place: Followed) => boolean): Promise<number[]> {
-    if (places.length === 0) return [];
+  async #follow(changelogs: readonly Followed[], isWanted: (changelog: Followed) => boolean): Promise<number[]> {
+    if (changelogs.length === 0) return [];
     const { admin, platform } = this.#parts;
-    const ends = (await persistently(this.#parts, () => admin.listOffsets(places, 'latest'))).map(
+    const ends = (await persistently(this.#parts, () => admin.listOffsets(changelogs, 'latest'))).map(
       ({ offset }) => offset,
     );
-    const followed = new Set(this.#follower.places.map(partitionKey));
-    for (const [index, place] of places.entries()) {
-      if (!isWanted(place) || followed.has(partitionKey(place)) || this.#parts.isClosing()) continue;
-      clearIfStale(place, ends[index] ?? 0, platform.clock.wallMs());
-      this.#follower.add(place);
+    const followed = new Set(this.#follower.partitions.map(partitionKey));
+    for (const [index, changelog] of changelogs.entries()) {
+      if (!isWanted(changelog) || followed.has(partitionKey(changelog)) || this.#parts.isClosing()) continue;
+      clearIfStale(changelog, ends[index] ?? 0, platform.clock.wallMs());
+      this.#follower.add(changelog);
     }
     return ends;
   }

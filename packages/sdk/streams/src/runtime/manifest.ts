@@ -136,14 +136,14 @@ export async function readManifest(client: ClientOptions<Duration>, applicationI
     valueDeserializer: serdes.json,
   });
   try {
-    const place = { topic: manifestTopicOf(applicationId), partition: 0 };
-    const last = await lastRecordOf(consumer, place, client);
+    const topicPartition = { topic: manifestTopicOf(applicationId), partition: 0 };
+    const last = await lastRecordOf(consumer, topicPartition, client);
     if (last === undefined) return noManifest;
     const { topics, topicIds = {} } = Object(last.value) as Partial<StoredManifest>;
     if (topics !== undefined) return { topics, topicIds };
     throw new StreamsError(
       'incompatibleTopology',
-      `the last record of topic ${place.topic} is no topology, or cannot be read`,
+      `the last record of topic ${topicPartition.topic} is no topology, or cannot be read`,
     );
   } finally {
     await consumer.close();
@@ -153,21 +153,21 @@ export async function readManifest(client: ClientOptions<Duration>, applicationI
 /** The promotion of a mirror ends a partition with markers, also one that has no record. */
 async function lastRecordOf(
   consumer: Consumer<unknown, unknown>,
-  place: TopicPartition,
+  topicPartition: TopicPartition,
   client: ClientOptions<Duration>,
 ): Promise<{ readonly value: unknown } | undefined> {
   const { clock } = platformOf(client);
-  const [end] = await consumer.endOffsets([place]);
+  const [end] = await consumer.endOffsets([topicPartition]);
   const endOffset = end?.offset ?? 0;
   const untilMs = clock.monotonicMs() + resolveClientOptions(client).requestTimeoutMs;
   const isLate = (): boolean => clock.monotonicMs() > untilMs;
-  const offset = await new LastRecords(consumer).startOf({ ...place, startOffset: 0, endOffset }, 1, isLate);
-  consumer.assign([place]);
-  consumer.seek(place, offset);
-  while ((consumer.positionNow(place) ?? 0) < endOffset) {
+  const offset = await new LastRecords(consumer).startOf({ ...topicPartition, startOffset: 0, endOffset }, 1, isLate);
+  consumer.assign([topicPartition]);
+  consumer.seek(topicPartition, offset);
+  while ((consumer.positionNow(topicPartition) ?? 0) < endOffset) {
     const last = (await consumer.poll(markerPollMs)).at(-1);
     if (last !== undefined) return last;
-    if (isLate()) throw new TimedOutError(`the last record of topic ${place.topic} was not read in time`);
+    if (isLate()) throw new TimedOutError(`the last record of topic ${topicPartition.topic} was not read in time`);
   }
   return undefined;
 }

@@ -34,11 +34,11 @@ export class Member {
   readonly consumer: Consumer;
   /** Restoring and running. */
   assigned: readonly AssignedTask[] = [];
-  /** Whether the group was seen to be stable with this member. Before that, an empty `assigned` says nothing. */
+  /** Whether the group was seen to be stable with this member. Before that, an empty `assigned` means nothing. */
   isConfirmed = false;
   /** Whether its last round had a backlog to work on. It then commits less often. */
   isBehind = false;
-  /** Resolves when the shelves have the last commit that has begun. */
+  /** Resolves when the store partitions have the last commit that has begun. */
   committing: Promise<unknown> = Promise.resolve();
   readonly #parts: InstanceParts;
   readonly #state: LocalState;
@@ -99,8 +99,8 @@ export class Member {
       let predecessor = isStatic ? undefined : storage.memberId;
       if (isStatic && storage.memberId !== undefined) await dismissPredecessor(this.#parts, storage.memberId);
       this.consumer.subscribe(plan.inputs('all'), {
-        assigned: (places) => this.#take(places),
-        revoked: (places) => this.#whenIdle(() => this.#release(places)),
+        assigned: (partitions) => this.#take(partitions),
+        revoked: (partitions) => this.#whenIdle(() => this.#release(partitions)),
         lost: () => this.#whenIdle(() => Promise.reject(lossError())),
       });
       storage.keepMemberId(this.id);
@@ -162,14 +162,14 @@ export class Member {
   }
 
   /** A task begins to restore when all its partitions are there. */
-  #take(places: readonly TopicPartition[]): void {
+  #take(partitions: readonly TopicPartition[]): void {
     if (this.#hasEnded) return;
-    this.consumer.pause(places);
-    for (const place of places) this.#owned.set(partitionKey(place), place);
+    this.consumer.pause(partitions);
+    for (const topicPartition of partitions) this.#owned.set(partitionKey(topicPartition), topicPartition);
     this.request(() => {
       const { plan } = this.#parts;
       const partitionsOf = (topic: string): number => this.layout.topics.get(topic)?.partitions ?? 0;
-      for (const { topic, partition } of places) {
+      for (const { topic, partition } of partitions) {
         if (partition >= partitionsOf(topic))
           throw new RequestFailedError(`partitions were added to topic ${topic}`, { retriable: true });
         const stage = plan.stages.find(({ sources }) => sources.some((source) => plan.topicOf(source.topic) === topic));
@@ -177,8 +177,8 @@ export class Member {
           continue;
         const own = stage.sources
           .map((source) => ({ topic: plan.topicOf(source.topic), partition }))
-          .filter((place) => partition < partitionsOf(place.topic));
-        if (!own.every((place) => this.#owned.has(partitionKey(place)))) continue;
+          .filter((topicPartition) => partition < partitionsOf(topicPartition.topic));
+        if (!own.every((topicPartition) => this.#owned.has(partitionKey(topicPartition)))) continue;
         this.#prepare(new AssignedTask(this.consumer, stage, own, this.#state.restore(stage, partition, this.layout)));
       }
     });
@@ -213,19 +213,19 @@ export class Member {
     const { admin, plan } = this.#parts;
     await assigned.prepare();
     const names = [
-      ...assigned.places.map(({ topic }) => topic),
+      ...assigned.partitions.map(({ topic }) => topic),
       ...assigned.stage.stores.map((spec) => plan.changelogOf(spec)),
     ];
     const change = await persistently(this.#parts, () => changeOfLives(admin, this.layout, names));
     if (change !== undefined) throw change;
   }
 
-  async #release(places: readonly TopicPartition[]): Promise<void> {
+  async #release(partitions: readonly TopicPartition[]): Promise<void> {
     await this.#commit('all');
     this.#checkOwned();
-    const keys = new Set(places.map(partitionKey));
+    const keys = new Set(partitions.map(partitionKey));
     for (const key of keys) this.#owned.delete(key);
-    const ending = this.assigned.filter((assigned) => assigned.places.some((place) => keys.has(partitionKey(place))));
+    const ending = this.assigned.filter((assigned) => assigned.partitions.some((topicPartition) => keys.has(partitionKey(topicPartition))));
     for (const assigned of ending) {
       assigned.rewind();
       assigned.restore.release();
@@ -238,7 +238,7 @@ export class Member {
   #checkOwned(): void {
     try {
       // Unlike `assignment`, this call knows the partitions that are being revoked.
-      for (const place of this.#owned.values()) this.consumer.positionNow(place);
+      for (const topicPartition of this.#owned.values()) this.consumer.positionNow(topicPartition);
     } catch (thrown) {
       throw thrown instanceof InvalidStateError ? lossError() : thrown;
     }
@@ -305,8 +305,8 @@ export class Member {
     const nowMs = platform.clock.monotonicMs();
     const behind = this.assigned.filter((assigned) => assigned.checkCalls(nowMs));
     const hasCalls = this.#calls.step(this.#tasks);
-    for (const { task, places, unfinished } of behind)
-      setup.notices.behindCalls(places, unfinished, this.#calls.exhaustedConcurrencyOf(task as Task));
+    for (const { task, partitions, unfinished } of behind)
+      setup.notices.behindCalls(partitions, unfinished, this.#calls.exhaustedConcurrencyOf(task as Task));
     return hasCalls;
   }
 

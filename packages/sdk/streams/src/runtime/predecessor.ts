@@ -5,13 +5,13 @@
 import { RpcError } from '@ottla/base';
 import { Connection, resolveClientOptions, type ServerAddress } from '@ottla/client-core';
 import { type JoinRequest, type JoinResponse, membershipService } from '@ottla/rpc';
-import { predecessorAnswerMsMax } from '../limits.ts';
+import { predecessorResponseMsMax } from '../limits.ts';
 import type { InstanceParts } from './parts.ts';
 
 /** With the second epoch, a static member leaves its tasks to the next one that has its `groupInstanceId` (KIP-848). */
 const leavingEpochs = { dynamic: -1, static: -2 };
 
-/** It asks each bootstrap server at most once. If none answers, the session of the predecessor times out. */
+/** It asks each bootstrap server at most once. If none responds, the session of the predecessor times out. */
 export async function dismissPredecessor(
   { settings, platform, isClosing }: InstanceParts,
   memberId: string,
@@ -46,7 +46,7 @@ export async function dismissPredecessor(
   }
 }
 
-/** Resolves with undefined if the node does not answer. */
+/** Resolves with undefined if the node does not respond. */
 function send(
   { channels, platform, settings }: Connection,
   server: ServerAddress,
@@ -57,7 +57,7 @@ function send(
       timer.cancel();
       resolve(response);
     };
-    const timer = platform.timers.after(predecessorAnswerMsMax, () => {
+    const timer = platform.timers.after(predecessorResponseMsMax, () => {
       stream.abort(new RpcError('cancelled', 'the instance does not wait any more'));
       finish();
     });

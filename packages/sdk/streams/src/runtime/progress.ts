@@ -124,7 +124,7 @@ export class Progress {
   }
 
   async #ends(topics: readonly string[], layout: Layout): Promise<readonly PartitionPosition[]> {
-    const places = partitionsOf(topics, layout);
-    return places.length === 0 ? [] : persistently(this.#parts, () => this.#parts.admin.listOffsets(places, 'latest'));
+    const partitions = partitionsOf(topics, layout);
+    return partitions.length === 0 ? [] : persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest'));
   }
 }

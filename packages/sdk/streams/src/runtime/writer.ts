@@ -1,6 +1,6 @@
 /**
- * Writes what tasks have produced. A commit writes outputs, changelogs and offsets in one transaction, and only then the shelves, together
- * with their checkpoints. So a shelf never has aborted changes (S1), and a crash in between leaves it behind its changelog.
+ * Writes what tasks have produced. A commit writes outputs, changelogs and offsets in one transaction, and only then the store partitions, together
+ * with their checkpoints. So a store partition never has aborted changes (S1), and a crash in between leaves it behind its changelog.
  */
 import type { Consumer } from '@ottla/consumer';
 import { Producer, type SentRange, type Transaction } from '@ottla/producer';
@@ -62,13 +62,13 @@ export class Writer {
     );
     const changed = stores
       .map(({ spec, store, partition }) => ({
-        place: state.placeOf(spec, partition, layout),
+        changelog: state.changelogOf(spec, partition, layout),
         changes: store.takeChanges(),
       }))
       .filter(({ changes }) => changes.length > 0);
     await this.send(tasks);
     await this.#begin();
-    const logging = changed.map(({ place: { topic, partition }, changes }) =>
+    const logging = changed.map(({ changelog: { topic, partition }, changes }) =>
       this.#send(
         changes.map(([id, stored]) => ({
           topic,
@@ -85,8 +85,8 @@ export class Writer {
     const wallMs = platform.clock.wallMs();
     if (changed.length > 0)
       storage.transaction(() => {
-        for (const [index, { place, changes }] of changed.entries())
-          advance(place, changes, Math.max(offsetOf(place), ...endsOf(ranges[index] ?? [])), wallMs);
+        for (const [index, { changelog, changes }] of changed.entries())
+          advance(changelog, changes, Math.max(offsetOf(changelog), ...endsOf(ranges[index] ?? [])), wallMs);
       });
     for (const { store } of stores) store.trim(settings.cacheBytes / stores.length);
     for (const assigned of running) assigned.committed();

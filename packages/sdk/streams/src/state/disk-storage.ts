@@ -1,11 +1,12 @@
 /**
- * Shelves in one lmdb database. A key is the number of its shelf and the id; number 0 has the checkpoints. lmdb refuses long keys, so a long
- * id is cut and gets a hash, and its value begins with the whole id.
+ * Store partitions in one lmdb database. A key is the number of its store partition and the id; number 0 has the checkpoints.
+ * lmdb refuses long keys, so a long id is cut and gets a hash, and its value begins with the whole id.
+ * The stored keys `shelf NAME` and `shelves` hold the head of a store partition, and the number of store partitions.
  */
 import { bytesOf, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { native } from '../encoding/slab.ts';
 import { diskKeyBytesMax, pageEntriesMax } from '../limits.ts';
-import type { Change, Checkpoint, Row, Shelf, Storage } from './storage.ts';
+import type { Change, Checkpoint, Row, StorePartition, Storage } from './storage.ts';
 
 /** The used part of lmdb. */
 interface Database {
@@ -24,7 +25,7 @@ interface DiskParts {
   readonly closed: () => Promise<void>;
 }
 
-interface ShelfHead {
+interface StorePartitionHead {
   readonly number: number;
   readonly checkpoint?: Checkpoint | undefined;
 }
@@ -50,7 +51,7 @@ export class DiskStorage implements Storage {
   readonly isDurable = true;
   readonly #database: Database;
   readonly #parts: DiskParts;
-  readonly #shelves = new Map<string, Shelf>();
+  readonly #storePartitions = new Map<string, StorePartition>();
 
   constructor(database: Database, parts: DiskParts) {
     this.#database = database;
@@ -60,7 +61,7 @@ export class DiskStorage implements Storage {
     if (known === undefined) this.transaction(() => this.#write('instance', this.instanceId));
     const [start, end] = [`${prefixOf(0)}shelf `, `${prefixOf(0)}shelf!`];
     const names = Array.from(database.getRange({ start, end }), ({ key }) => key.slice(start.length));
-    for (const name of names) this.shelf(name);
+    for (const name of names) this.storePartition(name);
   }
 
   get memberId(): string | undefined {
@@ -71,14 +72,14 @@ export class DiskStorage implements Storage {
     this.transaction(() => this.#write('member', memberId));
   }
 
-  shelves(): Iterable<Shelf> {
-    return this.#shelves.values();
+  storePartitions(): Iterable<StorePartition> {
+    return this.#storePartitions.values();
   }
 
-  shelf(name: string): Shelf {
-    const shelf = this.#shelves.get(name) ?? this.#open(`shelf ${name}`);
-    this.#shelves.set(name, shelf);
-    return shelf;
+  storePartition(name: string): StorePartition {
+    const storePartition = this.#storePartitions.get(name) ?? this.#open(`shelf ${name}`);
+    this.#storePartitions.set(name, storePartition);
+    return storePartition;
   }
 
   transaction(work: () => void): void {
@@ -90,8 +91,8 @@ export class DiskStorage implements Storage {
     await this.#parts.closed();
   }
 
-  #open(name: string): Shelf {
-    let head = this.#read(name) as ShelfHead | undefined;
+  #open(name: string): StorePartition {
+    let head = this.#read(name) as StorePartitionHead | undefined;
     if (head === undefined) {
       const number = ((this.#read('shelves') as number | undefined) ?? 0) + 1;
       head = { number };
@@ -101,7 +102,7 @@ export class DiskStorage implements Storage {
       });
     }
     const { number } = head;
-    return new DiskShelf(this.#database, head, this.#parts.hash, (checkpoint) =>
+    return new DiskStorePartition(this.#database, head, this.#parts.hash, (checkpoint) =>
       this.#write(name, { number, checkpoint }),
     );
   }
@@ -116,7 +117,7 @@ export class DiskStorage implements Storage {
   }
 }
 
-class DiskShelf implements Shelf {
+class DiskStorePartition implements StorePartition {
   checkpoint: Checkpoint | undefined;
   readonly #database: Database;
   readonly #prefix: string;
@@ -124,7 +125,7 @@ class DiskShelf implements Shelf {
   readonly #hash: DiskParts['hash'];
   readonly #save: (checkpoint: Checkpoint | undefined) => void;
 
-  constructor(database: Database, head: ShelfHead, hash: DiskParts['hash'], save: (checkpoint?: Checkpoint) => void) {
+  constructor(database: Database, head: StorePartitionHead, hash: DiskParts['hash'], save: (checkpoint?: Checkpoint) => void) {
     this.checkpoint = head.checkpoint;
     this.#database = database;
     this.#prefix = prefixOf(head.number);

@@ -1,5 +1,5 @@
 /**
- * The ids in the recent segments of a timeline, by key. With it, a look-up needs no range of the shelf, which takes ten times as long as
+ * The ids in the recent segments of a timeline, by key. With it, a look-up needs no range of the store partition, which takes ten times as long as
  * a `get`. It has a segment only if it has seen it empty, so that it knows all its ids. It may also have ids that were deleted or taken back.
  */
 import { firstFrom } from './sorted-ids.ts';

@@ -1,7 +1,7 @@
 /**
- * The committed state of an instance: a shelf for each partition of a changelog or global table. Ids and values are binary strings.
+ * The committed state of an instance: a store partition for each partition of a changelog or global table. Ids and values are binary strings.
  *
- * A shelf contains only committed records of its topic, and at least all below its checkpoint.
+ * A store partition contains only committed records of its topic, and at least all below its checkpoint.
  */
 import { SortedIds } from './sorted-ids.ts';
 
@@ -10,7 +10,7 @@ export type Row = readonly [id: string, stored: string];
 /** Undefined deletes the id. */
 export type Change = readonly [id: string, stored: string | undefined];
 
-/** How far a shelf has followed its topic. */
+/** How far a store partition has followed its topic. */
 export interface Checkpoint {
   /** The id of the topic's life. */
   readonly topicId: string;
@@ -19,7 +19,7 @@ export interface Checkpoint {
   readonly wallMs: number;
 }
 
-export interface Shelf {
+export interface StorePartition {
   readonly checkpoint: Checkpoint | undefined;
   /** Whether it has neither a row nor a checkpoint. */
   readonly isEmpty: boolean;
@@ -41,33 +41,33 @@ export interface Storage {
   /** The id with which the last user of this state has joined the group, if the state is durable. */
   readonly memberId: string | undefined;
   keepMemberId(memberId: string): void;
-  shelf(name: string): Shelf;
+  storePartition(name: string): StorePartition;
   /** Also those of earlier runs. */
-  shelves(): Iterable<Shelf>;
+  storePartitions(): Iterable<StorePartition>;
   /** The writes of `work` survive a crash together or not at all. */
   transaction(work: () => void): void;
   close(): Promise<void>;
 }
 
 export function memoryStorage(instanceId: string): Storage {
-  const shelves = new Map<string, Shelf>();
+  const storePartitions = new Map<string, StorePartition>();
   return {
     instanceId,
     isDurable: false,
     memberId: undefined,
     keepMemberId: () => undefined,
-    shelf: (name) => {
-      const shelf = shelves.get(name) ?? new MemoryShelf();
-      shelves.set(name, shelf);
-      return shelf;
+    storePartition: (name) => {
+      const storePartition = storePartitions.get(name) ?? new MemoryStorePartition();
+      storePartitions.set(name, storePartition);
+      return storePartition;
     },
-    shelves: () => shelves.values(),
+    storePartitions: () => storePartitions.values(),
     transaction: (work) => work(),
     close: () => Promise.resolve(),
   };
 }
 
-class MemoryShelf implements Shelf {
+class MemoryStorePartition implements StorePartition {
   checkpoint: Checkpoint | undefined;
   readonly #rows = new Map<string, string>();
   /** Built for the first range. Many stores never have one. */

@@ -1,5 +1,5 @@
 /**
- * The state of one operator in one task: cached objects and uncommitted changes in front of a shelf. A stored value is the time of the
+ * The state of one operator in one task: cached objects and uncommitted changes in front of a store partition. A stored value is the time of the
  * entry, followed by the packed value. Beside its entries, a store has the event time of its operator and a queue of due items.
  */
 import { messageOf } from '@ottla/base';
@@ -9,7 +9,7 @@ import type { LossListener } from '../encoding/values.ts';
 import { StreamsError } from '../errors.ts';
 import { cachedEntryBytes, firstCacheBytes, pageEntriesMax } from '../limits.ts';
 import { SortedIds } from './sorted-ids.ts';
-import type { Change, Shelf } from './storage.ts';
+import type { Change, StorePartition } from './storage.ts';
 
 /** A value with its event time. Each read of `value` gives a new object, so no function of a user can change the store by accident. */
 export interface Timed {
@@ -44,7 +44,7 @@ class Slot implements Entry {
   stored: string | undefined;
   timestamp: number;
   isChanged = false;
-  /** False only if the shelf certainly lacks the id, so that its deletion needs no record. */
+  /** False only if the store partition certainly lacks the id, so that its deletion needs no record. */
   mayBeShelved: boolean;
 
   constructor(id: string, codec: Codec, stored: string | undefined) {
@@ -83,7 +83,7 @@ export class Store {
   onLoss: LossListener | undefined;
   /** Its share of the option `cacheBytes`, which it learns at a commit. */
   cacheBytes: number = firstCacheBytes;
-  readonly #shelf: Shelf;
+  readonly #storePartition: StorePartition;
   readonly #codec: Codec;
   readonly #journal: Journal;
   readonly #slots = new Map<string, Slot>();
@@ -100,11 +100,11 @@ export class Store {
   /** The moving mean of the size of read and written entries. */
   #entryBytes = 0;
 
-  constructor(shelf: Shelf, codec: Codec, journal: Journal) {
-    this.#shelf = shelf;
+  constructor(storePartition: StorePartition, codec: Codec, journal: Journal) {
+    this.#storePartition = storePartition;
     this.#codec = codec;
     this.#journal = journal;
-    this.#storedClock = shelf.get(clockId) ?? this.#clock();
+    this.#storedClock = storePartition.get(clockId) ?? this.#clock();
     this.#timeMs = timeAt(this.#storedClock, 0);
     this.#recordTimeMs = timeAt(this.#storedClock, timeChars);
     this.#sequence = timeAt(this.#storedClock, 2 * timeChars);
@@ -155,7 +155,7 @@ export class Store {
   get(id: string): Entry | undefined {
     let slot = this.#slots.get(id);
     if (slot === undefined) {
-      slot = new Slot(id, this.#codec, this.#shelf.get(id));
+      slot = new Slot(id, this.#codec, this.#storePartition.get(id));
       this.#slots.set(id, slot);
       if (slot.stored !== undefined) this.#measure(slot);
     }
@@ -235,7 +235,7 @@ export class Store {
     }
   }
 
-  /** The changes since the last call, for the changelog and then for the shelf. Nothing may use the store until the shelf has them. */
+  /** The changes since the last call, for the changelog and then for the store partition. Nothing may use the store until the store partition has them. */
   takeChanges(): Change[] {
     const changes: Change[] = [];
     for (const slot of this.#changed) {
@@ -243,7 +243,7 @@ export class Store {
       if (slot.stored !== undefined || slot.mayBeShelved) changes.push([slot.id, slot.stored]);
       slot.isChanged = false;
       slot.mayBeShelved = slot.stored !== undefined;
-      // The shelf has all that an entry without an object has.
+      // The store partition has all that an entry without an object has.
       if (slot.object === undefined) this.#slots.delete(slot.id);
       else this.#measure(slot);
     }
@@ -325,7 +325,7 @@ export class Store {
     let slot = this.#slots.get(id);
     const { undo } = this.#journal;
     if (slot === undefined) {
-      slot = new Slot(id, this.#codec, undo === undefined ? undefined : this.#shelf.get(id));
+      slot = new Slot(id, this.#codec, undo === undefined ? undefined : this.#storePartition.get(id));
       slot.mayBeShelved ||= undo === undefined;
       this.#slots.set(id, slot);
     }
@@ -338,12 +338,12 @@ export class Store {
     return slot;
   }
 
-  /** Merges rows of the shelf with the changed entries. Returns where the next page begins, or undefined at the end. */
+  /** Merges rows of the store partition with the changed entries. Returns where the next page begins, or undefined at the end. */
   #page(from: string, to: string, limit: number, found: Entry[]): string | undefined {
     this.#sorted ??= new SortedIds(this.#changed.map(({ id }) => id));
     const changed = this.#sorted.range(from, to, limit);
     let end = changed.length === limit ? `${changed[limit - 1] as string}\0` : to;
-    const rows = this.#shelf.range(from, end, limit);
+    const rows = this.#storePartition.range(from, end, limit);
     if (rows.length === limit) end = `${rows[limit - 1]?.[0] as string}\0`;
     for (let atRow = 0, atChanged = 0; ; ) {
       const [row, id] = [rows[atRow], changed[atChanged]];

@@ -60,12 +60,12 @@ export class CallQueue {
     return this.#calls.every(({ sequence }) => sequence > this.#affectedSequence);
   }
 
-  add({ node, concurrency, lane, start, finish }: AsyncCall, { record, sequence }: Cause): void {
+  add({ node, concurrency, orderingKey, start, finish }: AsyncCall, { record, sequence }: Cause): void {
     this.#concurrency = Math.max(this.#concurrency, concurrency);
     this.#calls.push({
       node,
       concurrency,
-      lane,
+      orderingKey,
       start,
       finish,
       record,

@@ -8,12 +8,12 @@ import type { Task } from './task.ts';
 /** The calls of one operator. */
 interface Pool {
   running: number;
-  readonly lanes: Set<string>;
+  readonly runningKeys: Set<string>;
 }
 
 export class CallRunner {
   readonly #pools = new Map<Node, Pool>();
-  /** The tasks take turns at being first. Otherwise, the backlog of the first one would get every free place of a pool. */
+  /** The tasks take turns at being first. Otherwise, the backlog of the first one would get every free slot of a pool. */
   #turn = 0;
   /** Set during a commit. */
   #committing: readonly Task[] | undefined;
@@ -90,21 +90,21 @@ export class CallRunner {
 
   #poolOf({ node }: WaitingCall): Pool {
     let pool = this.#pools.get(node);
-    if (pool === undefined) this.#pools.set(node, (pool = { running: 0, lanes: new Set() }));
+    if (pool === undefined) this.#pools.set(node, (pool = { running: 0, runningKeys: new Set() }));
     return pool;
   }
 
-  /** Returns whether its pool had room, and its lane was free. */
+  /** Returns whether its pool had room, and no call with its ordering key was running. */
   #start(call: WaitingCall, calls: CallQueue): boolean {
-    const { lane, concurrency } = call;
+    const { orderingKey, concurrency } = call;
     const pool = this.#poolOf(call);
-    if (pool.running >= concurrency || (lane !== undefined && pool.lanes.has(lane))) return false;
+    if (pool.running >= concurrency || (orderingKey !== undefined && pool.runningKeys.has(orderingKey))) return false;
     pool.running += 1;
-    if (lane !== undefined) pool.lanes.add(lane);
+    if (orderingKey !== undefined) pool.runningKeys.add(orderingKey);
     call.hasStarted = true;
     const end = (outcome: NonNullable<WaitingCall['outcome']>): void => {
       pool.running -= 1;
-      if (lane !== undefined) pool.lanes.delete(lane);
+      if (orderingKey !== undefined) pool.runningKeys.delete(orderingKey);
       calls.end(call, outcome);
       this.#hasEnded = true;
       if (this.#committing !== undefined) this.#startAll(this.#committing);

@@ -1,4 +1,4 @@
-/** The records of a global table as changes of its shelf. */
+/** The records of a global table as changes of its store partition. */
 import { messageOf } from '@ottla/base';
 import { entryId, timeId } from '../encoding/ids.ts';
 import { StreamsError } from '../errors.ts';

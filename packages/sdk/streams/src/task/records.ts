@@ -44,7 +44,7 @@ interface Failure {
   readonly result: { readonly key: unknown; readonly value: unknown } | undefined;
 }
 
-/** It stops the application whatever `onError` says, because the record would otherwise be lost. */
+/** It stops the application whatever `onError` returns, because the record would otherwise be lost. */
 export class LetterTooLargeError extends StreamsError {
   static override readonly ottlaName: string = 'LetterTooLargeError';
 }

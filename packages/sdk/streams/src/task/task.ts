@@ -5,7 +5,7 @@
  * 1. Add records to `inputs`, and call `run`, `tick` and `idle`.
  * 2. Start the `calls` of `mapAsync`, and `resume` each in their order.
  * 3. To commit, `flush` until the `calls` allow it. Write `outputs`, the changes of `stores` and `offsetToCommit` of each input with
- *    the metadata of `time` together. Then write the changes to the shelves.
+ *    the metadata of `time` together. Then write the changes to the store partitions.
  * 4. Give the updates of a `TimeBoard` to the clocks of the `inputs`.
  */
 import { messageOf } from '@ottla/base';
@@ -13,7 +13,7 @@ import type { Codec, Header } from '../encoding/codec.ts';
 import { StreamsError } from '../errors.ts';
 import type { AsyncCall, Node, Receiver, StoreSpec, TaskContext, Timing, TopicRef } from '../graph/graph.ts';
 import type { Plan, Stage } from '../graph/plan.ts';
-import type { Shelf } from '../state/storage.ts';
+import type { StorePartition } from '../state/storage.ts';
 import { type Journal, Store } from '../state/store.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 import { toBranches } from './branches.ts';
@@ -51,7 +51,7 @@ export interface TaskSetup {
   readonly wallMs: () => number;
   /** By the name of the output topic. */
   readonly rules: ReadonlyMap<string, TopicRules>;
-  readonly shelfOf: (spec: StoreSpec, partition: number) => Shelf;
+  readonly storePartitionOf: (spec: StoreSpec, partition: number) => StorePartition;
   /** A record has failed, and the task goes on. */
   readonly skipped: (error: StreamsError) => void;
   readonly tracing?: TaskTracing | undefined;
@@ -243,8 +243,8 @@ export class Task implements TaskContext, Journal {
   store(spec: StoreSpec): Store {
     const known = this.stores.get(spec);
     if (known !== undefined) return known;
-    const { notices, shelfOf } = this.#setup;
-    const store = new Store(shelfOf(spec, this.partition), spec.value, this);
+    const { notices, storePartitionOf } = this.#setup;
+    const store = new Store(storePartitionOf(spec, this.partition), spec.value, this);
     store.nameOf = (id) => entryName(spec, id);
     store.onLoss = notices.lossesIn(`store ${spec.name}`);
     if (store.recordTimeMs > this.horizonMs) notices.storeAhead(spec.name, store.recordTimeMs);
@@ -252,8 +252,8 @@ export class Task implements TaskContext, Journal {
     return store;
   }
 
-  globalShelf(spec: StoreSpec): Shelf {
-    return this.#setup.shelfOf(spec, 0);
+  globalStorePartition(spec: StoreSpec): StorePartition {
+    return this.#setup.storePartitionOf(spec, 0);
   }
 
   receiverOf(node: Node): Receiver {

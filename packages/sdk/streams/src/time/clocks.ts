@@ -15,7 +15,7 @@ export interface Clock {
   readonly isIdle: boolean;
 }
 
-/** What the commits of all tasks say about one input partition. */
+/** What the commits of all tasks report about one input partition. */
 export interface TimeUpdate {
   /** `isIdle` and `upstream` take effect when the task has taken all records below this offset. */
   readonly endOffset: number;

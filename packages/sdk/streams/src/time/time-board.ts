@@ -1,7 +1,7 @@
 /**
  * Computes the watermark of each input partition (the event time that it has reached) from the application's committed offsets, without I/O.
  *
- * A task commits its watermarks in the same transaction as its results. Say two tasks write a repartition topic, and have committed 10:05
+ * A task commits its watermarks in the same transaction as its results. Suppose two tasks write a repartition topic, and have committed 10:05
  * and 10:01. The end of a partition of that topic is read after the commits, and is 500. So every result of those commits is below
  * offset 500, and the partition's reader may adopt 10:01 when it gets there.
  *
@@ -131,7 +131,7 @@ export class TimeBoard {
   }
 
   /**
-   * Returns the idle timers of an input's partitions. Say a topic has been silent for a minute, and partition 0 gets a record. Partition 1
+   * Returns the idle timers of an input's partitions. Suppose a topic has been silent for a minute, and partition 0 gets a record. Partition 1
    * probably gets one soon, which would be late if partition 1 still counted as idle. So the timers of all partitions restart. The same
    * holds for the inputs of a join after all of them were silent.
    */
@@ -184,7 +184,7 @@ export class TimeBoard {
       }).flat();
     });
     const { timeMs, isIdle } = slowestOf(writers);
-    // Say the writers' watermark is 10:05, but a filter has dropped all records after 10:02. Operators that follow the times of records
+    // Suppose the writers' watermark is 10:05, but a filter has dropped all records after 10:02. Operators that follow the times of records
     // then advance only to 10:02.
     const reachedMs = Math.min(timeMs, Math.max(-1, ...writers.map(({ writtenMs }) => writtenMs)));
     const isCurrent = (watermarks: Watermarks): boolean =>

@@ -2,7 +2,7 @@
  * The watermarks that a task commits, as the metadata of its offsets. A watermark is the event time that a stream has reached: a record
  * with an earlier time comes only if the input itself is out of order. Windows close when the watermark has passed them.
  *
- * A repartition topic mixes the records of several tasks, so its timestamps give no watermark. Say task 0 has reached 10:05, and task 1,
+ * A repartition topic mixes the records of several tasks, so its timestamps give no watermark. Suppose task 0 has reached 10:05, and task 1,
  * with a backlog, only 10:01. A reader that trusted task 0's record from 10:05 would close the window of 10:02, and then drop task 1's
  * records as late. So each task commits its watermark for that topic, and the reader adopts the earliest one: 10:01.
  *
