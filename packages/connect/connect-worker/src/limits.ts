@@ -34,7 +34,7 @@ export const rememberedSkipsMax = 10_000;
  * Milliseconds for which a sink warns about records that were deleted before it read them. Then the warning is cleared.
  */
 export const missedWarningMs: number = 7 * 86_400_000;
-/** Milliseconds between two looks for new topics, if whole topics of a pattern are shared among tasks. */
+/** Milliseconds between two checks for new topics, if whole topics of a pattern are shared among tasks. */
 export const topicListMs = 5_000;
 /** Milliseconds from one transaction of a source to the next, unless its queue is full. */
 export const transactionGapMs = 25;
@@ -90,7 +90,7 @@ export const restLoginsPerUserMax = 16;
 export const restLoginUsersPerAddressMax = 64;
 /** Milliseconds for which a worker remembers whether the cluster needs logins, and keeps a caller's connection. */
 export const restCallerMs = 30_000;
-/** A source looks for requests of `ottla connect snapshot` this often, and the command for the answer. */
+/** A source checks for requests of `ottla connect snapshot` this often, and the command for the response. */
 export const requestPollMs = 500;
 /** Milliseconds in all for which a sink may show a problem while `ottla connect rebuild` waits for its table. Above: the command fails. */
 export const refillProblemMsMax = 10_000;

@@ -48,10 +48,10 @@ export async function requestRebuild(sink: string, topic: string, options: Rebui
     if (start === undefined) return { state: 'copying', source, notes };
     // A copy may take hours.
     await refuseIfStuck(runtime, sink, topic, options);
-    const answer = await askSink(runtime, sink, start, options);
-    if (answer.state === 'refused') throw new ConnectConfigError(answer.notes.join(' '));
-    const state = answer.state === 'done' ? await awaitRefill(runtime, sink, answer, options) : answer.state;
-    return { state, source, notes: [...notes, ...answer.notes] };
+    const response = await askSink(runtime, sink, start, options);
+    if (response.state === 'refused') throw new ConnectConfigError(response.notes.join(' '));
+    const state = response.state === 'done' ? await awaitRefill(runtime, sink, response, options) : response.state;
+    return { state, source, notes: [...notes, ...response.notes] };
   } finally {
     await runtime.close();
   }

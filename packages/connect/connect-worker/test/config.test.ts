@@ -91,7 +91,7 @@ test('secrets come from allowed variables and files', () => {
   expect(problemsOf({ 'tasks.max': '${env:PIN}' }).join()).toMatch(/^(?!.*marker).*tasks\.max/);
 });
 
-test('a returned mask keeps the secret, and cannot move it to a visible place', () => {
+test('a returned mask keeps the secret, and cannot move it to a visible location', () => {
   const stored = { ...base, pin: 'one', url: 'db://me:t@wo@host/x?password=three&a=b' };
   const shown = masked(stored, plugins);
   const restore = (more: RawConfig): ReturnType<typeof unmasked> => unmasked({ ...shown, ...more }, stored, plugins);
@@ -174,7 +174,7 @@ test('the keys of Debezium 1 are taken, and a real key that is missing is not ca
   expect(problems({ 'value.converter': 'io.debezium.converters.CloudEventsConverter' })).not.toMatch(/spelling|mean/);
 });
 
-test("a program's own plug-in takes the place of a built-in one with its name or class", () => {
+test("a program's own plug-in replaces a built-in one with its name or class", () => {
   const className = 'io.debezium.transforms.ByLogicalTableRouter';
   const own = ['outbox', 'shards'].map((name) =>
     defineTransform({ name, doc: 'Drops records.', classNames: [className], settings: {}, create: () => () => null }),

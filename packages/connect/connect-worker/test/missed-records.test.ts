@@ -14,12 +14,12 @@ test.each([
 });
 
 test('the warning outlives a commit, and ends after its time', () => {
-  const place = { topic: 't', partition: 2 };
+  const topicPartition = { topic: 't', partition: 2 };
 
   const history = historyOf(metadataOf(withGap(historyOf('foreign'), { offset: 0, continuesAt: 5 }, 0, 100)));
 
-  expect(missedWarningOf(place, history, 99 + missedWarningMs)).toMatch('up to 5 records of t, partition 2');
-  expect(missedWarningOf(place, history, 100 + missedWarningMs)).toBeUndefined();
+  expect(missedWarningOf(topicPartition, history, 99 + missedWarningMs)).toMatch('up to 5 records of t, partition 2');
+  expect(missedWarningOf(topicPartition, history, 100 + missedWarningMs)).toBeUndefined();
 });
 
 test.each([

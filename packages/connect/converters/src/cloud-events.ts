@@ -183,8 +183,8 @@ class CloudEvents implements Converter {
     const id = (connectors[connector]?.id ?? []).map((name) => `${name.replace('_ms', '')}:${String(source[name])}`);
     // Consumers drop events with a known id, and the rows of a snapshot or a transaction share their position.
     if (connector !== 'mongodb' || event['op'] === 'r') {
-      const place = ['db', 'schema', 'table', 'collection', 'row'].map((name) => getField(source, name));
-      id.push(`data:${digestOf(writeData([event['op'], ...place]), data)}`);
+      const location = ['db', 'schema', 'table', 'collection', 'row'].map((name) => getField(source, name));
+      id.push(`data:${digestOf(writeData([event['op'], ...location]), data)}`);
     }
     const extensions = sourceFields.map(({ name, schema }): [string, unknown] => {
       const value = getField(source, name);

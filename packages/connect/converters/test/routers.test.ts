@@ -9,7 +9,7 @@ import {
 import { expect, test } from 'vitest';
 import { converterPlugins } from '../src/index.ts';
 import { writeData } from '../src/json/write.ts';
-import { keepsPlaces, successorOf } from '../src/registry/evolution.ts';
+import { keepsFieldOrder, successorOf } from '../src/registry/evolution.ts';
 
 const struct = (name: string, fields: Record<string, Schema>): Schema => ({
   ...{ type: 'struct', name },
@@ -99,14 +99,14 @@ test('routed tables share the names of their schemas, and keep their keys apart'
   });
 });
 
-test('the successor of a schema keeps the places of its fields', () => {
+test('the successor of a schema keeps the positions of its fields', () => {
   const [registered, changed] = [
     struct('a', { one: text, two: text, three: text }),
     struct('a', { added: text, one: text, three: text }),
   ];
   const optional = { ...text, optional: true };
 
-  expect(keepsPlaces(changed, registered)).toBe(false);
+  expect(keepsFieldOrder(changed, registered)).toBe(false);
   expect(successorOf(changed, registered)).toEqual(
     struct('a', { one: text, two: optional, three: text, added: optional }),
   );

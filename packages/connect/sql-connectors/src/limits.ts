@@ -12,21 +12,21 @@ export const connectMsMax = 15_000;
 export const keepAliveMs = 10_000;
 /** PostgreSQL gets a status this often, also under back-pressure, because it closes a silent replication connection. */
 export const statusIntervalMs = 5_000;
-/** The task fails if PostgreSQL has answered none of this many statuses. */
-export const unansweredStatusesMax = 36;
+/** The task fails if PostgreSQL has responded to none of this many statuses. */
+export const pendingStatusesMax = 36;
 /** A start waits this long for the server to release the slot of an earlier task. Then it fails. */
 export const slotWaitMsMax = 5_000;
 /** A snapshot of MySQL waits this long for its read lock, during which writers wait too. Then the task fails. */
 export const lockWaitSecondsMax = 10;
-/** A source looks for tables that have come into its patterns at most this often, unless one of them changes. */
-export const tableLookMsMin = 1_000;
-/** A running source waits this long for a lock while it looks at the catalog, or extends its publication. Then it tries again later. */
+/** A source checks for tables that have come into its patterns at most this often, unless one of them changes. */
+export const tableCheckMsMin = 1_000;
+/** A running source waits this long for a lock while it reads the catalog, or extends its publication. Then it tries again later. */
 export const catalogLockMsMax = 200;
 /** A copy waits this long for a locked table of MySQL, and the changes of the others with it. Then it tries again later. */
 export const tableLockMsMax = 50;
-/** After this many failed looks at the catalog in a row, the task fails. */
+/** After this many failed reads of the catalog in a row, the task fails. */
 export const catalogFailuresMax = 5;
-/** After a look at the catalog, the next one waits this many times as long as it took. */
+/** After a read of the catalog, the next one waits this many times as long as it took. */
 export const catalogRestFactor = 10;
 /** One query reads the shapes of this many tables. Changes are published between two of them. */
 export const reviewedTablesMax = 250;

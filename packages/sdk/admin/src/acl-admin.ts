@@ -46,8 +46,8 @@ export class AclAdmin {
       const about = 'create ACLs';
       for (let at = 0; at < all.length; at += aclsPerCallMax) {
         const request = { acls: all.slice(at, at + aclsPerCallMax) };
-        const { results } = await this.#call(aclsService.createAcls, request, about, (answer) =>
-          isNotHere(answer.results),
+        const { results } = await this.#call(aclsService.createAcls, request, about, (response) =>
+          isNotHere(response.results),
         );
         for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
       }
@@ -62,8 +62,8 @@ export class AclAdmin {
       const deleted: Acl[] = [];
       for (let at = 0; at < all.length; at += aclFiltersPerCallMax) {
         const request = { filters: all.slice(at, at + aclFiltersPerCallMax) };
-        const { results } = await this.#call(aclsService.deleteAcls, request, about, (answer) =>
-          isNotHere(answer.results),
+        const { results } = await this.#call(aclsService.deleteAcls, request, about, (response) =>
+          isNotHere(response.results),
         );
         for (const { error, acls } of results) {
           if (error !== undefined) throw errorOfItem(error, about);

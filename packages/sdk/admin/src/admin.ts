@@ -1,7 +1,7 @@
 /**
  * The admin client manages topics, configs, offsets and the cluster over gRPC. Most methods send one request, which any
- * node can answer. Methods about partitions also send one to each leader. If something in a request is refused, the
- * method throws a typed error that says what, why, and what to do.
+ * node can respond. Methods about partitions also send one to each leader. If something in a request is refused, the
+ * method throws a typed error that gives the failure, its reason and a remedy.
  */
 
 import {
@@ -304,7 +304,7 @@ export class Admin {
     return this.#guard.runEach('deleteRecordsEach', options, () => deleteRecords(this.#context, partitions, timeoutMs));
   }
 
-  /** The consumer groups of all coordinators. If one of them does not answer, `incompleteBecause` contains the reason. */
+  /** The consumer groups of all coordinators. If one of them does not respond, `incompleteBecause` contains the reason. */
   listGroups(options?: AbortOptions): Promise<GroupListings> {
     return this.#guard.read('listGroups', options, () => listGroups(this.#context));
   }

@@ -28,7 +28,7 @@ export async function listAtCoordinators<Item>(
       ask: async (leader, requested) => {
         // One response covers all partitions of this leader.
         const items = await list(leader);
-        return requested.map((_, index) => ({ ok: true, answer: index === 0 ? items : [] }));
+        return requested.map((_, index) => ({ ok: true, result: index === 0 ? items : [] }));
       },
     },
   );

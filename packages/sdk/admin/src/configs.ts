@@ -57,8 +57,8 @@ export async function alterConfigs(
   const wireChanges = listArgument('changes', changes).map(wireChange);
   const request = { resources: [{ resource: wireResource(resource), changes: wireChanges }], validateOnly };
   const about = `alter the configs of ${nameOf(resource)}`;
-  const { results } = await context.call(adminService.alterConfigs, request, about, (answer) =>
-    isNotHere(answer.results),
+  const { results } = await context.call(adminService.alterConfigs, request, about, (response) =>
+    isNotHere(response.results),
   );
   for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
 }

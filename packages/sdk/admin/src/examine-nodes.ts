@@ -7,8 +7,8 @@ import type { ClusterDescription, ExaminedNode, NodeExamination } from './types.
 type Node = ClusterDescription['nodes'][number];
 
 /**
- * Never rejects: a node that does not answer has a reason instead of an examination. Nodes at `servers` that are not in the
- * list come last, if they answer.
+ * Never rejects: a node that does not respond has a reason instead of an examination. Nodes at `servers` that are not in the
+ * list come last, if they respond.
  */
 export async function examineNodes(
   connection: Connection,

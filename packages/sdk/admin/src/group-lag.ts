@@ -40,7 +40,7 @@ export function addLags(context: AdminContext, offsets: readonly CommittedOffset
         const [end, next] = partitions.slice(2 * index);
         const error = end?.error ?? next?.error;
         if (error !== undefined) return { ok: false, error: errorOfItem(error, `${about} of ${topic}-${partition}`) };
-        return { ok: true, answer: lagOf(context, offset, end?.offset ?? -1, next) };
+        return { ok: true, result: lagOf(context, offset, end?.offset ?? -1, next) };
       });
     },
   });
@@ -75,9 +75,9 @@ function offsetQueries({
   partition,
   offset,
 }: TopicPartition & { readonly offset: number }): ListOffsetsPartition[] {
-  const place = { topic, partition, currentLeaderEpoch: -1 };
+  const topicPartition = { topic, partition, currentLeaderEpoch: -1 };
   return [
-    { ...place, at: { kind: 'latest' } },
-    { ...place, at: { kind: 'fromOffset', value: Math.max(0, offset) } },
+    { ...topicPartition, at: { kind: 'latest' } },
+    { ...topicPartition, at: { kind: 'fromOffset', value: Math.max(0, offset) } },
   ];
 }

@@ -17,7 +17,7 @@ export interface GroupListing {
 export interface GroupListings {
   /** Sorted by id. */
   readonly groups: readonly GroupListing[];
-  /** Why groups are missing; undefined if all coordinators have answered. */
+  /** Why groups are missing; undefined if all coordinators have responded. */
   readonly incompleteBecause: string | undefined;
 }
 

@@ -2,9 +2,9 @@
 import {
   errorOfItem,
   integerArgument,
-  type LeaderAnswer,
+  type LeaderResult,
   listArgument,
-  placesArgument,
+  partitionsArgument,
   type ServerAddress,
   textArgument,
 } from '@ottla/client-core';
@@ -25,11 +25,11 @@ interface AboutGroup extends TopicPartition {
 }
 
 /** Asks one coordinator about groups. Returns the results in the same order. */
-type Ask<Answer> = (groupIds: readonly string[], at: ServerAddress) => Promise<readonly Requested<Answer>[]>;
+type Ask<Result> = (groupIds: readonly string[], at: ServerAddress) => Promise<readonly Requested<Result>[]>;
 
-interface Requested<Answer> {
+interface Requested<Result> {
   readonly error: ItemError | undefined;
-  readonly answer: Answer;
+  readonly result: Result;
 }
 
 /** The asked node does not coordinate the group, or not yet. */
@@ -57,8 +57,8 @@ export async function describeGroups(
   const about = 'describe group';
   const groups = await askCoordinators<WireGroup>(context, groupIds, about, async (ids, at) => {
     const request = { groupIds: ids };
-    const answer = await context.connection.callAt(at, groupsService.describeGroups, request, about);
-    return answer.groups.map((group) => ({ error: group.error, answer: group }));
+    const response = await context.connection.callAt(at, groupsService.describeGroups, request, about);
+    return response.groups.map((group) => ({ error: group.error, result: group }));
   });
   return Promise.all(
     groups.map(async ({ error: _, ...group }) => {
@@ -75,8 +75,8 @@ export async function describeGroups(
 export async function deleteGroups(context: AdminContext, groupIds: readonly string[]): Promise<void> {
   const about = 'delete group';
   await askCoordinators<undefined>(context, groupIds, about, async (ids, at) => {
-    const answer = await context.connection.callAt(at, groupsService.deleteGroups, { groupIds: ids }, about);
-    return answer.groups.map(({ error }) => ({ error, answer: undefined }));
+    const response = await context.connection.callAt(at, groupsService.deleteGroups, { groupIds: ids }, about);
+    return response.groups.map(({ error }) => ({ error, result: undefined }));
   });
 }
 
@@ -86,7 +86,7 @@ export async function setGroupOffsets(
   offsets: readonly NewGroupOffset[],
 ): Promise<void> {
   const about = 'set offsets of group';
-  for (const { offset } of placesArgument('offsets', offsets)) integerArgument('offset', offset, 0);
+  for (const { offset } of partitionsArgument('offsets', offsets)) integerArgument('offset', offset, 0);
   if (offsets.length === 0) return;
   const wanted = offsets.map(({ topic, partition, offset, metadata = '' }) => {
     return { topic, partition, offset, leaderEpoch: -1, metadata };
@@ -97,8 +97,8 @@ export async function setGroupOffsets(
     about,
     async (_, at) => {
       const request = { groupId, offsets: wanted };
-      const answer = await context.connection.callAt(at, groupsService.setGroupOffsets, request, about);
-      return [{ error: coordinatorError(answer.offsets), answer: answer.offsets }];
+      const response = await context.connection.callAt(at, groupsService.setGroupOffsets, request, about);
+      return [{ error: coordinatorError(response.offsets), result: response.offsets }];
     },
   );
   throwFirstError(results, `${about} ${groupId}`);
@@ -110,7 +110,7 @@ export async function deleteGroupOffsets(
   partitions: readonly TopicPartition[],
 ): Promise<void> {
   const about = 'delete offsets of group';
-  const wanted = placesArgument('partitions', partitions).map(({ topic, partition }) => ({ topic, partition }));
+  const wanted = partitionsArgument('partitions', partitions).map(({ topic, partition }) => ({ topic, partition }));
   if (wanted.length === 0) return;
   const [results = []] = await askCoordinators<readonly GroupOffsetResult[]>(
     context,
@@ -118,20 +118,20 @@ export async function deleteGroupOffsets(
     about,
     async (_, at) => {
       const request = { groupId, partitions: wanted };
-      const answer = await context.connection.callAt(at, groupsService.deleteGroupOffsets, request, about);
-      return [{ error: coordinatorError(answer.partitions), answer: answer.partitions }];
+      const response = await context.connection.callAt(at, groupsService.deleteGroupOffsets, request, about);
+      return [{ error: coordinatorError(response.partitions), result: response.partitions }];
     },
   );
   throwFirstError(results, `${about} ${groupId}`);
 }
 
 /** Asks the coordinators of groups. A request is repeated while its group has no coordinator. */
-async function askCoordinators<Answer>(
+async function askCoordinators<Result>(
   context: AdminContext,
   groups: readonly string[],
   about: string,
-  ask: Ask<Answer>,
-): Promise<readonly Answer[]> {
+  ask: Ask<Result>,
+): Promise<readonly Result[]> {
   const groupIds = listArgument('groups', groups).map((id) => textArgument('the id of a group', id));
   if (groupIds.length === 0) return [];
   const { coordinators } = await context.call(groupsService.findCoordinators, { groupIds }, about);
@@ -139,7 +139,7 @@ async function askCoordinators<Answer>(
     if (partition < 0 && error !== undefined) throw errorOfItem(error, `${about} ${groupId}`);
     return { topic: offsetsTopic, partition, groupId };
   });
-  const answers = context.leaders.each<AboutGroup, Answer>(questions, {
+  const results = context.leaders.each<AboutGroup, Result>(questions, {
     about,
     aboutOne: ({ groupId }) => `${about} ${groupId}`,
     timeoutMs: leadersTimeoutMsDefault,
@@ -150,13 +150,13 @@ async function askCoordinators<Answer>(
         requested.map(({ groupId }) => groupId),
         leader,
       );
-      return results.map(({ error, answer }, index): LeaderAnswer<Answer> => {
-        if (error === undefined) return { ok: true, answer };
+      return results.map(({ error, result }, index): LeaderResult<Result> => {
+        if (error === undefined) return { ok: true, result };
         return { ok: false, error: errorOfItem(error, `${about} ${requested[index]?.groupId ?? ''}`) };
       });
     },
   });
-  return Promise.all(answers);
+  return Promise.all(results);
 }
 
 /** The committed offsets, and the assigned partitions without one. */
@@ -173,7 +173,7 @@ function compare(one: string, other: string): number {
   return one < other ? -1 : Number(one > other);
 }
 
-/** The error with which the node says that it is not the coordinator. The response repeats it for each item. */
+/** The error with which the node reports that it is not the coordinator. The response repeats it for each item. */
 function coordinatorError([first]: readonly GroupOffsetResult[]): ItemError | undefined {
   const error = first?.error;
   return error !== undefined && coordinatorErrors.has(errorOfItem(error, '').kafkaError) ? error : undefined;

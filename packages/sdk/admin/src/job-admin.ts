@@ -456,9 +456,9 @@ export class JobAdmin {
       ask: async (leader) => {
         const { life } = metadata.view.topics.get(this.#topic) ?? (await this.#currentTopic());
         const request = { ...requestIn(life), queue: { ...queue, lifeId: life.id } };
-        const answer = await connection.callAt(leader, method, request, about, timeoutMs);
+        const response = await connection.callAt(leader, method, request, about, timeoutMs);
         const idOf = (offset: number): string => jobIdOf(life, partition, offset, this.#hasUniqueIds);
-        return [{ ok: true, answer: { ...answer, lifeId: life.id, idOf } }];
+        return [{ ok: true, result: { ...response, lifeId: life.id, idOf } }];
       },
     });
     return response as Promise<InLife<Response>>;

@@ -7,7 +7,7 @@ import { listedJobBytesMax } from './limits.ts';
 
 type PartitionPage = ListJobsResponse & { readonly idOf: (offset: number) => string };
 
-/** The place of a job in the list of its partition. Only the order of the last finished jobs needs the time. */
+/** The position of a job in the list of its partition. Only the order of the last finished jobs needs the time. */
 interface Position {
   readonly offset: number;
   readonly finishedMs?: number | undefined;

@@ -1,4 +1,4 @@
-/** What the cluster says about single jobs. */
+/** The cluster's information on single jobs. */
 import { readJson } from '@ottla/base';
 import type { JobDetails, JobEventDetails } from '@ottla/rpc';
 

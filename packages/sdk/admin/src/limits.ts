@@ -1,7 +1,7 @@
 /** The bounds of this package, each with its effect. */
 
 /**
- * The default timeout for the answers of partitions' leaders, in milliseconds. Then the partitions without an answer
+ * The default timeout for the responses of partitions' leaders, in milliseconds. Then the partitions without a response
  * fail.
  */
 export const leadersTimeoutMsDefault = 10_000;

@@ -49,7 +49,7 @@ export class NodeAdmin {
 
   /**
    * Throughput and lag in the last hour, of the topics and groups that the user may describe. Each broker keeps its share in memory. If
-   * a share is missing, `incompleteBecause` says why. Rejects if no broker answers.
+   * a share is missing, `incompleteBecause` gives the reason. Rejects if no broker responds.
    */
   history(question: HistoryQuestion & AbortOptions = {}): Promise<History> {
     return this.#guard.read(

@@ -6,7 +6,7 @@ import {
   listArgument,
   OffsetResetError,
   objectArgument,
-  placesArgument,
+  partitionsArgument,
 } from '@ottla/client-core';
 import { kafkaErrorOf } from './error-kinds.ts';
 import type { GroupDescription, NewGroupOffset } from './group-types.ts';
@@ -112,7 +112,7 @@ function copyReset(reset: OffsetReset): OffsetReset {
     const { to, topics } = reset as { readonly to?: unknown; readonly topics?: unknown };
     if ((to ?? topics) !== undefined)
       throw new InvalidOptionError('offsets already has the partitions and their positions; leave out to and topics');
-    const offsets = placesArgument('offsets', reset.offsets).map(({ topic, partition, offset }) => ({
+    const offsets = partitionsArgument('offsets', reset.offsets).map(({ topic, partition, offset }) => ({
       topic,
       partition,
       offset: integerArgument('offset', offset, 0),

@@ -3,8 +3,8 @@ import {
   type Duration,
   errorOfItem,
   integerArgument,
-  type LeaderAnswer,
-  placesArgument,
+  type LeaderResult,
+  partitionsArgument,
   timeoutArgument,
   wordArgument,
 } from '@ottla/client-core';
@@ -22,7 +22,7 @@ export function listOffsets(
   timeout: Duration,
 ): Promise<OffsetAnswer>[] {
   const about = 'list offsets';
-  const wanted = placesArgument('partitions', partitions).map(({ topic, partition }) => ({ topic, partition }));
+  const wanted = partitionsArgument('partitions', partitions).map(({ topic, partition }) => ({ topic, partition }));
   const at = wireQuestion(question);
   const timeoutMs = timeoutArgument('timeoutMs', timeout);
   const callMs = Math.min(timeoutMs, context.connection.settings.requestTimeoutMs);
@@ -32,9 +32,9 @@ export function listOffsets(
     ask: async (leader, requested) => {
       const lookups = requested.map((one) => ({ ...one, currentLeaderEpoch: -1, at }));
       const request = { isolationLevel: IsolationLevel.readUncommitted, partitions: lookups, timeoutMs: 0 };
-      const answer = await context.connection.callAt(leader, logService.listOffsets, request, about, callMs);
-      return answer.partitions.map(({ topic, partition, error, offset, timestampMs }) =>
-        answered(error, { topic, partition, offset, timestampMs }, `${about} of ${topic}-${partition}`),
+      const response = await context.connection.callAt(leader, logService.listOffsets, request, about, callMs);
+      return response.partitions.map(({ topic, partition, error, offset, timestampMs }) =>
+        toLeaderResult(error, { topic, partition, offset, timestampMs }, `${about} of ${topic}-${partition}`),
       );
     },
   });
@@ -46,7 +46,7 @@ export function deleteRecords(
   timeout: Duration,
 ): Promise<number>[] {
   const about = 'delete records';
-  const wanted = placesArgument('partitions', partitions).map(({ topic, partition, beforeOffset }) => ({
+  const wanted = partitionsArgument('partitions', partitions).map(({ topic, partition, beforeOffset }) => ({
     topic,
     partition,
     beforeOffset: integerArgument('beforeOffset', beforeOffset, -1),
@@ -61,18 +61,18 @@ export function deleteRecords(
     // first attempt may have had an effect.
     mayRepeat: ({ retriable, outcome }) => retriable && (!everything || outcome === 'definitelyFailed'),
     ask: async (leader, requested) => {
-      // The leader answers before the call ends, so the error says that replicas still have the records.
+      // The leader responds before the call ends, so the error reports that replicas still have the records.
       const request = { partitions: requested, timeoutMs: Math.ceil(callMs * replicasWaitShare) };
-      const answer = await context.connection.callAt(leader, logService.deleteRecords, request, about, callMs);
-      return answer.partitions.map(({ topic, partition, error, logStartOffset }) =>
-        answered(error, logStartOffset, `${about} of ${topic}-${partition}`),
+      const response = await context.connection.callAt(leader, logService.deleteRecords, request, about, callMs);
+      return response.partitions.map(({ topic, partition, error, logStartOffset }) =>
+        toLeaderResult(error, logStartOffset, `${about} of ${topic}-${partition}`),
       );
     },
   });
 }
 
-function answered<Answer>(error: ItemError | undefined, answer: Answer, about: string): LeaderAnswer<Answer> {
-  return error === undefined ? { ok: true, answer } : { ok: false, error: errorOfItem(error, about) };
+function toLeaderResult<Result>(error: ItemError | undefined, result: Result, about: string): LeaderResult<Result> {
+  return error === undefined ? { ok: true, result } : { ok: false, error: errorOfItem(error, about) };
 }
 
 function wireQuestion(question: OffsetQuestion): NonNullable<ListOffsetsPartition['at']> {

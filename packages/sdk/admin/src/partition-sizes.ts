@@ -1,6 +1,6 @@
 /** Adds offsets and sizes to descriptions of topics. The leader of each partition knows its own. */
 import { messageOf } from '@ottla/base';
-import { type LeaderAnswer, RequestFailedError } from '@ottla/client-core';
+import { type LeaderResult, RequestFailedError } from '@ottla/client-core';
 import { adminService, type PartitionDescription as WirePartition } from '@ottla/rpc';
 import type { AdminContext } from './context.ts';
 import { sizesTimeoutMsMax } from './limits.ts';
@@ -26,14 +26,14 @@ export async function addSizes(
     ask: async (leader, requested) => {
       const names = [...new Set(requested.map(({ topic }) => topic))];
       const request = { topics: names.map((value) => ({ topic: { kind: 'name' as const, value } })) };
-      const answer = await context.connection.callAt(
+      const response = await context.connection.callAt(
         leader,
         adminService.describeTopics,
         request,
         about,
         sizesTimeoutMsMax,
       );
-      const known = new Map(answer.topics.map(({ name, partitions }) => [name, partitions]));
+      const known = new Map(response.topics.map(({ name, partitions }) => [name, partitions]));
       return requested.map(({ topic, partition }) => sizesOf(known.get(topic)?.[partition], `${topic}-${partition}`));
     },
   });
@@ -52,10 +52,10 @@ export async function addSizes(
   }));
 }
 
-function sizesOf(found: WirePartition | undefined, name: string): LeaderAnswer<Sizes> {
+function sizesOf(found: WirePartition | undefined, name: string): LeaderResult<Sizes> {
   if (found !== undefined && found.highWatermark >= 0) {
     const { logStartOffset, highWatermark, sizeBytes } = found;
-    return { ok: true, answer: { logStartOffset, highWatermark, sizeBytes } };
+    return { ok: true, result: { logStartOffset, highWatermark, sizeBytes } };
   }
   const message = `${about} of ${name}: its leader does not have the partition yet`;
   return { ok: false, error: new RequestFailedError(message, { kafkaError: 'LEADER_NOT_AVAILABLE', retriable: true }) };

@@ -39,8 +39,8 @@ export async function describeCluster(context: AdminContext): Promise<ClusterDes
 }
 
 export async function describeQuorum(context: AdminContext): Promise<ClusterHealth> {
-  const answer = await context.call(quorumService.describeQuorum, {}, 'describe the quorum', isOutsiders);
-  const { asked, quorum, error, brokers } = answer;
+  const response = await context.call(quorumService.describeQuorum, {}, 'describe the quorum', isOutsiders);
+  const { asked, quorum, error, brokers } = response;
   return {
     asked: nodeOf(asked),
     quorum:

@@ -35,8 +35,8 @@ export async function alterQuota(
   const removals = changes.flatMap(({ name, value }) => (value === undefined ? [name] : []));
   const entries = [{ entity: { user: wireName(entity.user), clientId: wireName(entity.clientId) }, limits, removals }];
   const about = `alter the quotas of ${nameOf(entity)}`;
-  const { results } = await context.call(adminService.alterQuotas, { entries, validateOnly }, about, (answer) =>
-    isNotHere(answer.results),
+  const { results } = await context.call(adminService.alterQuotas, { entries, validateOnly }, about, (response) =>
+    isNotHere(response.results),
   );
   for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
 }

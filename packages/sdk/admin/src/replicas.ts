@@ -37,13 +37,13 @@ export async function electLeaders(
     partitions: partitions === 'all' ? [] : listArgument('partitions', partitions).map(wireName),
     allPartitions: partitions === 'all',
   };
-  const answer = await context.call(replicasService.electLeaders, request, 'elect leaders', notHere);
-  return answer.partitions.map((result) => ({ ...nameOf(result.partition), refusedBecause: refusalOf(result) }));
+  const response = await context.call(replicasService.electLeaders, request, 'elect leaders', notHere);
+  return response.partitions.map((result) => ({ ...nameOf(result.partition), refusedBecause: refusalOf(result) }));
 }
 
 export async function proposeMoves(context: AdminContext, aim: MoveAim): Promise<readonly ProposedMove[]> {
-  const answer = await context.call(replicasService.proposeMoves, { aim: wireAim(aim) }, 'plan moves of replicas');
-  return answer.moves.map(({ partition, presentReplicaIds, proposedReplicaIds }) => ({
+  const response = await context.call(replicasService.proposeMoves, { aim: wireAim(aim) }, 'plan moves of replicas');
+  return response.moves.map(({ partition, presentReplicaIds, proposedReplicaIds }) => ({
     ...nameOf(partition),
     presentReplicaIds,
     replicaIds: proposedReplicaIds,
@@ -66,8 +66,8 @@ export async function reassignPartitions(
       replicaIds: replicaIdsOf(partition).map((id) => integerOption('the id of a node', id, 0)),
     })),
   };
-  const answer = await context.call(replicasService.reassignPartitions, request, 'move replicas', notHere);
-  for (const { partition, error } of answer.partitions) {
+  const response = await context.call(replicasService.reassignPartitions, request, 'move replicas', notHere);
+  for (const { partition, error } of response.partitions) {
     if (error === undefined) continue;
     const refusal = errorOfItem(error, `move replicas of ${textOf(nameOf(partition))}`);
     if (tolerated === undefined || refusal.kafkaError !== tolerated) throw refusal;
@@ -75,8 +75,8 @@ export async function reassignPartitions(
 }
 
 export async function listReassignments(context: AdminContext): Promise<readonly OngoingReassignment[]> {
-  const answer = await context.call(replicasService.listReassignments, {}, 'list moves of replicas');
-  return answer.partitions.map(({ partition, ...replicas }) => ({ ...nameOf(partition), ...replicas }));
+  const response = await context.call(replicasService.listReassignments, {}, 'list moves of replicas');
+  return response.partitions.map(({ partition, ...replicas }) => ({ ...nameOf(partition), ...replicas }));
 }
 
 /** Empty for a cancellation. A list under another name is a mistake, and must not cancel a move. */

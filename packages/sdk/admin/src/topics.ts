@@ -19,10 +19,12 @@ export async function createTopics(
     timeoutMs: 0,
     validateOnly,
   };
-  const answer = await context.call(adminService.createTopics, request, 'create topics', ({ topics: all }) =>
+  const response = await context.call(adminService.createTopics, request, 'create topics', ({ topics: all }) =>
     isNotHere(all),
   );
-  const others = answer.topics.filter(({ error }) => !(ifNotExists && error?.code === ErrorCode.TOPIC_ALREADY_EXISTS));
+  const others = response.topics.filter(
+    ({ error }) => !(ifNotExists && error?.code === ErrorCode.TOPIC_ALREADY_EXISTS),
+  );
   return others.map((topic) => {
     if (topic.error !== undefined) throw errorOfItem(topic.error, `create topic ${topic.name}`);
     return {
@@ -36,17 +38,17 @@ export async function createTopics(
 
 export async function deleteTopics(context: AdminContext, names: readonly string[]): Promise<void> {
   const request = { topics: listArgument('names', names).map(named), timeoutMs: 0 };
-  const answer = await context.call(adminService.deleteTopics, request, 'delete topics', ({ topics }) =>
+  const response = await context.call(adminService.deleteTopics, request, 'delete topics', ({ topics }) =>
     isNotHere(topics),
   );
-  for (const topic of answer.topics) {
+  for (const topic of response.topics) {
     if (topic.error !== undefined) throw errorOfItem(topic.error, `delete topic ${topic.name}`);
   }
 }
 
 export async function listTopics(context: AdminContext, includeInternal: boolean): Promise<readonly TopicListing[]> {
-  const answer = await context.call(adminService.listTopics, { includeInternal }, 'list topics');
-  return answer.topics.map(({ name, topicId, internal, numPartitions, replicationFactor }) => ({
+  const response = await context.call(adminService.listTopics, { includeInternal }, 'list topics');
+  return response.topics.map(({ name, topicId, internal, numPartitions, replicationFactor }) => ({
     name,
     topicId,
     internal,
@@ -61,8 +63,8 @@ export async function describeTopics(
   withSizes: boolean,
 ): Promise<readonly TopicDescription[]> {
   const request = { topics: listArgument('names', names).map(named) };
-  const answer = await context.call(adminService.describeTopics, request, 'describe topics');
-  const topics = answer.topics.map((topic) => {
+  const response = await context.call(adminService.describeTopics, request, 'describe topics');
+  const topics = response.topics.map((topic) => {
     if (topic.error !== undefined) throw errorOfItem(topic.error, `describe topic ${topic.name}`);
     const replicationSource: TopicDescription['replicationSource'] = topic.defaultReplication ? 'default' : 'chosen';
     return {
@@ -88,10 +90,10 @@ export async function createPartitions(
 ): Promise<void> {
   const grown = { topic: textArgument('topic', topic), totalCount: integerOption('totalCount', totalCount, 1) };
   const request = { topics: [{ ...grown, assignments: [] }], timeoutMs: 0, validateOnly };
-  const answer = await context.call(adminService.createPartitions, request, `grow topic ${topic}`, ({ topics }) =>
+  const response = await context.call(adminService.createPartitions, request, `grow topic ${topic}`, ({ topics }) =>
     isNotHere(topics),
   );
-  for (const { error } of answer.topics) if (error !== undefined) throw errorOfItem(error, `grow topic ${topic}`);
+  for (const { error } of response.topics) if (error !== undefined) throw errorOfItem(error, `grow topic ${topic}`);
 }
 
 function named(name: string): TopicReference {

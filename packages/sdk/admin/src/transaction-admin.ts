@@ -9,7 +9,7 @@ import {
   InvalidStateError,
   integerArgument,
   OttlaClientError,
-  placesArgument,
+  partitionsArgument,
   RequestFailedError,
   textArgument,
 } from '@ottla/client-core';
@@ -103,14 +103,14 @@ export class TransactionAdmin {
    */
   abortHanging(start: TransactionStart, options?: AbortOptions): Promise<void> {
     return this.#guard.run('abortHanging', options, async () => {
-      placesArgument('start', [start]);
+      partitionsArgument('start', [start]);
       const { topic, partition, startOffset } = start;
       integerArgument('startOffset', startOffset, 0);
       const about = `abort the transaction at offset ${startOffset} of ${topic}-${partition}`;
       const isHere = (one: TopicPartition): boolean => one.topic === topic && one.partition === partition;
       const { transactions, incompleteBecause } = await this.listBlocking();
       if (incompleteBecause !== undefined)
-        throw new InvalidStateError(`${about}: try again when all nodes answer (${incompleteBecause})`);
+        throw new InvalidStateError(`${about}: try again when all nodes respond (${incompleteBecause})`);
       const found = transactions.find((one) => isHere(one) && one.startOffset === startOffset);
       if (found === undefined) throw new InvalidStateError(`${about}: no transaction blocks readers there`);
       const { transactionalId } = found;
@@ -125,7 +125,7 @@ export class TransactionAdmin {
         ask: async (leader) => {
           const request = { topic, partition, startOffset };
           await this.#context.connection.callAt(leader, transactionsService.abortOpenTransaction, request, about);
-          return [{ ok: true, answer: undefined }];
+          return [{ ok: true, result: undefined }];
         },
       });
       await Promise.all(aborts);

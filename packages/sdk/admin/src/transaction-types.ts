@@ -29,12 +29,12 @@ export interface BlockingTransaction extends TransactionStart {
   readonly producerEpoch: number;
   /** How long the partition leader has known about the transaction, in milliseconds. The transaction may be older. */
   readonly blockingMs: number;
-  /** Undefined if no coordinator that has answered knows the producer. */
+  /** Undefined if no coordinator that has responded knows the producer. */
   readonly transactionalId: string | undefined;
 }
 
 export interface TransactionListings<Item> {
   readonly transactions: readonly Item[];
-  /** Set if a node did not answer. */
+  /** Set if a node did not respond. */
   readonly incompleteBecause: string | undefined;
 }

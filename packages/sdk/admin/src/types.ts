@@ -359,7 +359,7 @@ export interface NodeExamination {
   }[];
   /** The number of additional damaged or repaired replicas that are not listed. */
   readonly damagedReplicasOmitted?: number;
-  /** The disk of this node if it does not answer, and those that other brokers have reported to it. Missing if there are none. */
+  /** The disk of this node if it does not respond, and those that other brokers have reported to it. Missing if there are none. */
   readonly hungDisks?: readonly { readonly nodeId: number; readonly problem: string }[];
   /** The `host:port` of its Kafka listener for clients like this one; undefined if it has none. */
   readonly kafkaAddress: string | undefined;

@@ -27,7 +27,7 @@ const calls: readonly (readonly [string, (admin: Admin) => unknown])[] = [
   ['a config set to undefined', (admin) => admin.alterConfigs(topic, [{ name: 'a', operation: 'set' } as never])],
   ['a quota of null', (admin) => admin.alterQuota({ user: 'u' }, [{ name: 'request_rate', value: null as never }])],
   ['an unknown position', (admin) => admin.listOffsets([{ topic: 't', partition: 0 }], 'last' as never)],
-  ['a place without a partition', (admin) => admin.listOffsets([{ topic: 't' } as never], 'latest')],
+  ['a topic without a partition', (admin) => admin.listOffsets([{ topic: 't' } as never], 'latest')],
   ['deleteRecords before -2', (admin) => admin.deleteRecords({ topic: 't', partition: 0 }, -2)],
   ['deleteRecords before undefined', (admin) => admin.deleteRecords({ topic: 't', partition: 0 }, undefined as never)],
   ['describeGroups of text', (admin) => admin.describeGroups('g' as never)],

@@ -1,4 +1,4 @@
-/** What `doctor` says about the balancer. */
+/** What `doctor` reports about the balancer. */
 import { expect, test } from 'vitest';
 import type { BalancerStatus } from '../src/balancer-admin.ts';
 import { checkBalancer, withRepairs } from '../src/doctor/check-balancer.ts';

@@ -29,7 +29,7 @@ test.each<[string, Partial<ToleranceFacts>, RegExp]>([
   ['a silent voter', { topics: [], absent: [3] }, /^warning.*nodes 1, 2 halts the metadata quorum.*caught up/],
   ['one voter', { voters: [1] }, /^warning.*node 1 halts the metadata quorum.*three voters/],
   ['a single host', { brokers: [{ id: 1 }, { id: 101, hostId: 1 }], voters: [1] }, /^$/],
-])('doctor says whether any node can stop with %s', (_, changes, expected) => {
+])('doctor reports whether any node can stop with %s', (_, changes, expected) => {
   const findings = checkFaultTolerance({ ...healthy, ...changes });
 
   expect(findings.map(({ level, found, remedy }) => `${level}: ${found}; ${remedy}`).join()).toMatch(expected);

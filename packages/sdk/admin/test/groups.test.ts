@@ -1,4 +1,4 @@
-/** Groups whose coordinator does not answer. */
+/** Groups whose coordinator does not respond. */
 import { defaultClientPlatform } from '@ottla/client-core';
 import { clusterService, createMemoryRpc, groupsService, serveUnary } from '@ottla/rpc';
 import { createVirtualPlatform } from '@ottla/testing';

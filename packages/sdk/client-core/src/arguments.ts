@@ -94,17 +94,21 @@ export function objectArgument<Value extends object>(name: string, value: Value,
   throw new InvalidOptionError(`${name} is ${shown(value)}; it must be ${takes}`);
 }
 
-/** Checks the topic and the partition number of each place. Throws an `InvalidOptionError`. */
-export function placesArgument<Place extends { readonly topic: string; readonly partition: number }>(
+/** Checks the topic and the partition number of each item. Throws an `InvalidOptionError`. */
+export function partitionsArgument<Partition extends { readonly topic: string; readonly partition: number }>(
   name: string,
-  places: readonly Place[],
-): readonly Place[] {
-  for (const place of listArgument(name, places)) {
-    const { topic, partition } = objectArgument(`an entry of ${name}`, place, 'an object with topic and partition');
+  partitions: readonly Partition[],
+): readonly Partition[] {
+  for (const topicPartition of listArgument(name, partitions)) {
+    const { topic, partition } = objectArgument(
+      `an entry of ${name}`,
+      topicPartition,
+      'an object with topic and partition',
+    );
     textArgument('topic', topic);
     integerArgument('partition', partition, 0);
   }
-  return places;
+  return partitions;
 }
 
 /** Returns a safe integer of at least `least`, or throws an `InvalidOptionError`. */

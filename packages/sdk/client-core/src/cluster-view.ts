@@ -52,10 +52,10 @@ export const emptyView: ClusterView = {
  * The view after a metadata response. Topics that the response does not contain stay unchanged. A node that listens on
  * all addresses reports no host; then the host of the connected server is used.
  */
-export function withAnswer(view: ClusterView, answer: GetMetadataResponse, foundAt = '127.0.0.1'): ClusterView {
+export function withMetadata(view: ClusterView, response: GetMetadataResponse, foundAt = '127.0.0.1'): ClusterView {
   const topics = new Map(view.topics);
   const problems = new Map(view.problems);
-  for (const topic of answer.topics) {
+  for (const topic of response.topics) {
     problems.delete(topic.name);
     if (topic.error === undefined) topics.set(topic.name, newer(topics.get(topic.name), topic));
     else {
@@ -64,9 +64,9 @@ export function withAnswer(view: ClusterView, answer: GetMetadataResponse, found
     }
   }
   const nodes = new Map(
-    answer.nodes.map(({ id, host, port }) => [id, { host: host === '' ? foundAt : host, port, nodeId: id }]),
+    response.nodes.map(({ id, host, port }) => [id, { host: host === '' ? foundAt : host, port, nodeId: id }]),
   );
-  return { clusterId: answer.clusterId, controllerId: answer.controllerId, nodes, topics, problems };
+  return { clusterId: response.clusterId, controllerId: response.controllerId, nodes, topics, problems };
 }
 
 /** The view without some topics. */

@@ -82,7 +82,7 @@ export class ExpectedCluster {
     this.#lastMetadataId = clusterId;
   }
 
-  /** A node that has served this client says that its site is no longer the primary. A lost site says nothing. */
+  /** A node that has served this client reports that its site is no longer the primary. A lost site reports nothing. */
   sawSwitch(nowMs: number): void {
     this.#switchBeganMs = nowMs;
   }

@@ -32,7 +32,7 @@ export * from './login/client-login.ts';
 export * from './login/logged-in-channel.ts';
 export * from './login/sasl-options.ts';
 export * from './main.ts';
-export * from './metadata/late-answers.ts';
+export * from './metadata/late-responses.ts';
 export * from './metadata/leader-calls.ts';
 export * from './metadata/metadata-view.ts';
 export * from './metric-family.ts';

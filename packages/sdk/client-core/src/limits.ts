@@ -34,13 +34,13 @@ export const topicsPerRequestMax = 1_000;
  * Milliseconds for the response to a request that can be repeated. Above: the next node is asked, with twice this time. The
  * last attempt has `requestTimeoutMs`.
  */
-export const firstAnswerMsMax = 1_500;
+export const firstResponseMsMax = 1_500;
 
 /**
  * Milliseconds by which a response to a produce or fetch request is late. Above: the client asks for the current leaders. If
  * another node leads one of the partitions, the request is sent there. Also the time between two such questions.
  */
-export const answerLateMs = 1_000;
+export const responseLateMs = 1_000;
 
 /**
  * Milliseconds for which the leader in the metadata may respond to all requests that it is not the leader. Above: the client connects
@@ -91,7 +91,7 @@ export const onceWarningsMax = 100;
 /** Milliseconds by which a job can be delayed. Above: `InvalidOptionError`. */
 export const delayMsMax: number = 366 * 86_400_000;
 
-/** Milliseconds for which an `Admin` uses a standby because its other addresses are silent. Then it looks for the primary again. */
+/** Milliseconds for which an `Admin` uses a standby because its other addresses are silent. Then it searches for the primary again. */
 export const onlyReachableSiteMs = 10_000;
 
 /** Characters of the bootstrap addresses that a call lists for the server to check. With more, the client compares the addresses itself. */

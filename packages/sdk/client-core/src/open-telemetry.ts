@@ -5,7 +5,7 @@
 import { shown } from './arguments.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 
-/** A `Context`: a span and baggage. Only the API looks into it. */
+/** A `Context`: a span and baggage. Only the API reads it. */
 export type TraceContext = object;
 
 export type SpanAttributes = Record<string, string | number | boolean>;

@@ -52,17 +52,17 @@ export interface OutboxJob {
 /** The option with which a queue passes `OutboxDestination.queue` to its producer. */
 export const outboxQueueKey: unique symbol = Symbol.for('ottla.outbox.queue');
 
-const placeKey = Symbol.for('ottla.outbox.place');
-type Place = (job: OutboxJob) => Promise<number | undefined>;
+const placementKey = Symbol.for('ottla.outbox.place');
+type JobPlacement = (job: OutboxJob) => Promise<number | undefined>;
 
 /** Lets `partitionOfJob` work with this queue. Its public API does not show that. */
-export function offerJobPlacement(queue: object, place: Place): void {
-  Object.defineProperty(queue, placeKey, { value: place });
+export function offerJobPlacement(queue: object, placement: JobPlacement): void {
+  Object.defineProperty(queue, placementKey, { value: placement });
 }
 
 /** Sets the queue up, and checks the job against its topic. Resolves with undefined if the producer may choose the partition. */
 export function partitionOfJob(queue: object, job: OutboxJob): Promise<number | undefined> {
-  return (queue as { [placeKey]: Place })[placeKey](job);
+  return (queue as { [placementKey]: JobPlacement })[placementKey](job);
 }
 
 /**

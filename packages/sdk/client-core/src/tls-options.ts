@@ -42,7 +42,7 @@ export function tlsClientOf(given: true | TlsOptions): TlsClient {
       try {
         last = materialFrom(options);
       } catch {
-        // A file is being replaced. If the earlier certificate is not valid any more, the handshake says so.
+        // A file is being replaced. If the earlier certificate is not valid any more, the handshake reports that.
       }
       return last;
     },

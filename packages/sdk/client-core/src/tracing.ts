@@ -121,7 +121,7 @@ export class Tracing {
     return this.start('process', {
       parent,
       topic: record.topic,
-      attributes: { ...contentAttributes(record), ...placeAttributes(record), ...attributes },
+      attributes: { ...contentAttributes(record), ...positionAttributes(record), ...attributes },
       links: linked.flatMap((context) => (context === undefined ? [] : [{ context }])),
     });
   }
@@ -183,7 +183,7 @@ export function contentAttributes({ key, value }: { readonly key?: unknown; read
 }
 
 /** A negative offset is unknown. */
-export function placeAttributes({
+export function positionAttributes({
   partition,
   offset = -1,
 }: {

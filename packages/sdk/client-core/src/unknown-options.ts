@@ -175,11 +175,11 @@ function cannotHonour(subject: string, { of }: KnownOptions, advice: string): In
 }
 
 function advise(option: string, known: Omit<KnownOptions, 'event'>): string {
-  for (const place of known.outer === undefined ? [known] : [known, known.outer]) {
-    const advice = Object.entries(place.advice ?? {}).find(([name]) => isSameName(name, option));
+  for (const scope of known.outer === undefined ? [known] : [known, known.outer]) {
+    const advice = Object.entries(scope.advice ?? {}).find(([name]) => isSameName(name, option));
     if (advice !== undefined) return advice[1];
-    const ours = ourNameFor(option, place);
-    if (ours !== undefined) return `use the option ${ours}${place === known ? '' : ` of ${place.of}`}`;
+    const ours = ourNameFor(option, scope);
+    if (ours !== undefined) return `use the option ${ours}${scope === known ? '' : ` of ${scope.of}`}`;
   }
   const names = Object.keys(known.names);
   const nearest = nearestName(option, names);

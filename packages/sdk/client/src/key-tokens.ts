@@ -60,7 +60,7 @@ export class KeyTokens {
   readonly #resources: Resources;
   readonly #firstResponse: FirstResponse;
   readonly #tls: ClientOptions<Duration>['tls'];
-  /** The index of the address that has answered last. */
+  /** The index of the address that has responded last. */
   #current = 0;
 
   constructor(resources: Resources, tls: ClientOptions<Duration>['tls']) {

@@ -18,8 +18,8 @@ import {
   resolveClientOptions,
   type ServerAddress,
   type SharedResources,
-  withAnswer,
   withLogin,
+  withMetadata,
   withTls,
 } from '@ottla/client-core';
 import type { GetMetadataRequest, GetMetadataResponse } from '@ottla/rpc';
@@ -104,7 +104,7 @@ export class Resources implements SharedResources {
   async #readTopics(topics: readonly string[]): Promise<GetMetadataResponse> {
     const { bootstrapServers } = this.settings;
     const response = await this.#connection.readMetadata({ topics, allTopics: false, allowAutoCreate: false });
-    const { nodes } = withAnswer(emptyView, { ...response, topics: [] }, bootstrapServers[0]?.host);
+    const { nodes } = withMetadata(emptyView, { ...response, topics: [] }, bootstrapServers[0]?.host);
     this.#nodes = [...nodes.values()].map(({ host, port }) => ({ host, port }));
     this.#connection.learn(this.#nodes);
     this.#pool.keepOnly([...this.#nodes, ...bootstrapServers]);

@@ -41,8 +41,8 @@ test('a committed job is found, counted, listed and cancelled at once', async ()
 
 test('a committed job is also seen while the transaction of another request is open before it', async () => {
   const { queue, addDelayed, keepOpen } = await shopOf('behind');
-  const behind = <Result>(openMs: number, look: (id: string) => Promise<Result>): Promise<Result> =>
-    settle(Promise.all([keepOpen(openMs), sleep(100).then(addDelayed).then(look)])).then(([, result]) => result);
+  const behind = <Result>(openMs: number, read: (id: string) => Promise<Result>): Promise<Result> =>
+    settle(Promise.all([keepOpen(openMs), sleep(100).then(addDelayed).then(read)])).then(([, result]) => result);
 
   expect(await behind(400, (id) => queue.getJob(id))).toMatchObject({ state: 'delayed' });
   expect(await behind(400, () => queue.counts())).toMatchObject({ delayed: 4, uncommitted: 0 });

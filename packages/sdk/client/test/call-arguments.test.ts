@@ -78,14 +78,14 @@ test('a call that waits for a schema keeps its db', async () => {
 test.each(['commit', 'sendOffsets', 'setGroupOffsets', 'resetOffsets'] as const)(
   '%s has the offsets of its call',
   async (groupId) => {
-    const place = { topic: groupId, partition: 0 };
-    await settle(kept(new Producer(online())).sendMany(['a', 'b'].map((value) => ({ ...place, value }))));
+    const topicPartition = { topic: groupId, partition: 0 };
+    await settle(kept(new Producer(online())).sendMany(['a', 'b'].map((value) => ({ ...topicPartition, value }))));
     const admin = kept(new Admin(online()));
     const consumer = kept(new Consumer({ ...online(), groupId, enableAutoCommit: false, autoOffsetReset: 'earliest' }));
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
     await settle(consumer.poll(10_000));
     const transaction = await settle(kept(new Producer({ ...online(), transactionalId: groupId })).beginTransaction());
-    const offset = { ...place, offset: 1 };
+    const offset = { ...topicPartition, offset: 1 };
     const calls = {
       commit: () => consumer.commit([offset]),
       sendOffsets: () => transaction.sendOffsets(consumer, [offset]),
@@ -98,7 +98,7 @@ test.each(['commit', 'sendOffsets', 'setGroupOffsets', 'resetOffsets'] as const)
     await settle<unknown>(call);
     await settle(transaction.commit());
 
-    expect(await settle(consumer.committed([place]))).toMatchObject([{ offset: 1 }]);
+    expect(await settle(consumer.committed([topicPartition]))).toMatchObject([{ offset: 1 }]);
   },
 );
 

@@ -21,7 +21,7 @@ import {
 useCluster();
 
 const unknown = { outcome: 'unknown' };
-const place = { topic: 'orders', partition: 0 };
+const topicPartition = { topic: 'orders', partition: 0 };
 let queues = 0;
 
 type Responding = (signal: Parameters<typeof wait>[2]) => Promise<void>;
@@ -155,7 +155,7 @@ test.each([
 ] as const)('a request that a consumer has sent before close(%s)', async (timeout, expected) => {
   const { options, executed } = slowResponses('ListOffsets');
   const consumer = new Consumer(options);
-  const failure = failureOf(consumer.endOffsets([place]));
+  const failure = failureOf(consumer.endOffsets([topicPartition]));
   await settle(executed);
 
   await settle(consumer.close(timeout));
@@ -167,14 +167,14 @@ describe('the outcome stays unknown after a refusal of', () => {
   test('the retry of a call to a leader', async () => {
     const admin = kept(new Admin(lostThenRefused('DeleteRecords')));
 
-    expect(await settle(failureOf(admin.deleteRecords(place, 0)))).toMatchObject(unknown);
+    expect(await settle(failureOf(admin.deleteRecords(topicPartition, 0)))).toMatchObject(unknown);
   });
 
   test('the retry of a commit', async () => {
     const consumer = kept(new Consumer({ ...lostThenRefused('CommitOffsets'), groupId: 'billing' }));
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
 
-    expect(await settle(failureOf(consumer.commit([{ ...place, offset: 0 }])))).toMatchObject(unknown);
+    expect(await settle(failureOf(consumer.commit([{ ...topicPartition, offset: 0 }])))).toMatchObject(unknown);
   });
 
   test('the retry of a schedule', async () => {

@@ -144,7 +144,7 @@ test('many parts with one endless call each get further connections', async () =
   expect(sockets()).toBe(3);
 });
 
-test('calls that end, fail or are aborted give their places back', async () => {
+test('calls that end, fail or are aborted give their slots back', async () => {
   const part = newPart();
 
   for (let count = 0; count < 51; count += 1) {

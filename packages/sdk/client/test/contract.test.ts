@@ -43,7 +43,7 @@ interface Row<Client = Closable> {
 }
 
 const row = <Client extends Closable>(given: Row<Client>): Row => given as unknown as Row;
-const place = { topic: 'orders', partition: 0 };
+const topicPartition = { topic: 'orders', partition: 0 };
 
 const rows = [
   row({
@@ -85,10 +85,10 @@ const rows = [
     durations: ['fetchMaxWaitMs', 'sessionTimeoutMs', 'maxPollIntervalMs', 'autoCommitIntervalMs'],
     make: (options) => new consumer.Consumer({ ...options, groupId: 'shop' }),
     calls: [
-      (client, options) => client.endOffsets([place], '30s', options),
+      (client, options) => client.endOffsets([topicPartition], '30s', options),
       (client, options) => client.poll('1h', options),
       (client, options) => client.run({ eachRecord: () => undefined, ...options }),
-      (client, options) => client.committed([place], '30s', options),
+      (client, options) => client.committed([topicPartition], '30s', options),
       (client, options) => client.partitionsFor('orders', options),
     ],
   }),
@@ -125,7 +125,7 @@ const rows = [
     calls: [
       (client, options) => client.listTopics(options),
       (client, options) => client.deleteTopics(['orders'], options),
-      async (client, options) => client.listOffsetsEach([place, place], 'latest', '5s', options)[0],
+      async (client, options) => client.listOffsetsEach([topicPartition, topicPartition], 'latest', '5s', options)[0],
       (client, options) => client.acls.list({}, options),
       (client, options) => client.balancer.status(options),
       (client, options) => client.mirrors.list(options),

@@ -61,7 +61,7 @@ function setUp(value: PartDefinition) {
 
 test.each(formats)('%s stores the state of the call, and calls no other getter', async (format) => {
   const { serde, options } = setUp(schemas[format]);
-  const place = { topic: format, partition: 0 };
+  const topicPartition = { topic: format, partition: 0 };
   await using producer = new Producer({ ...options, keySerializer: serde, valueSerializer: serde });
   await using consumer = new Consumer({
     ...options,
@@ -78,12 +78,12 @@ test.each(formats)('%s stores the state of the call, and calls no other getter',
   const calls = Promise.all([
     queue.add(value, { key: value }),
     events.append('order', [{ value }], { expected: null }),
-    producer.send({ ...place, key: value, value }),
+    producer.send({ ...topicPartition, key: value, value }),
   ]);
   value.ship();
   const [id] = await calls;
 
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const [job, appended, [sent]] = await Promise.all([queue.getJob(id), events.last('order'), consumer.poll(10_000)]);
   for (const stored of [job?.key, job?.data, appended?.value, sent?.key, sent?.value])
     expect(stored).toEqual(new Order().toJSON());

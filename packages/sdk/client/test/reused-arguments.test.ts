@@ -68,7 +68,7 @@ test('a serializer may write each value into the same buffer', async () => {
     serialize: (value: number) => scratch.fill(value),
     deserialize: (bytes: Uint8Array | null) => bytes?.[0] ?? 0,
   };
-  const place = { topic: 'scratch', partition: 0 };
+  const topicPartition = { topic: 'scratch', partition: 0 };
   const producer = kept(new Producer({ ...online(), valueSerializer: serde }));
   const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', valueDeserializer: serde }));
   const topic = kept(new KeyedTopic('orders', { ...online(), serde }));
@@ -80,11 +80,11 @@ test('a serializer may write each value into the same buffer', async () => {
     Promise.all([
       queue.add(1),
       topic.append('scratch', [{ value: 2 }], { expected: null }),
-      producer.sendMany([3, 4].map((value) => ({ ...place, value }))),
+      producer.sendMany([3, 4].map((value) => ({ ...topicPartition, value }))),
     ]),
   );
 
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   expect((await settle(queue.getJob(id)))?.data).toBe(1);
   expect((await settle(topic.last('scratch')))?.value).toBe(2);
   expect((await settle(consumer.poll(10_000))).map(({ value }) => value)).toEqual([3, 4]);
@@ -102,7 +102,7 @@ test('a serializer may write keys, values and headers into the same buffer', asy
     deserializeWith: (bytes, _topic, { part, headers }) =>
       Number(`${bytes?.[0]}${headers.find(({ key }) => key === part)?.value?.[0]}`),
   };
-  const place = { topic: 'headers', partition: 0 };
+  const topicPartition = { topic: 'headers', partition: 0 };
   const producer = kept(new Producer({ ...online(), keySerializer: serde, valueSerializer: serde }));
   const consumer = kept(
     new Consumer({ ...online(), autoOffsetReset: 'earliest', keyDeserializer: serde, valueDeserializer: serde }),
@@ -114,11 +114,11 @@ test('a serializer may write keys, values and headers into the same buffer', asy
     Promise.all([
       queue.add(2, { key: 1 }),
       topic.append('headers', [{ value: 3 }], { expected: null }),
-      producer.send({ ...place, key: 4, value: 5 }),
+      producer.send({ ...topicPartition, key: 4, value: 5 }),
     ]),
   );
 
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const job = await settle(queue.getJob(id));
   const appended = await settle(topic.last('headers'));
   const [sent] = await settle(consumer.poll(10_000));
@@ -126,16 +126,16 @@ test('a serializer may write keys, values and headers into the same buffer', asy
 });
 
 test('strings keep their bytes while the producer reuses its blocks, also if they wait for metadata', async () => {
-  const place = { topic: 'texts', partition: 0 };
+  const topicPartition = { topic: 'texts', partition: 0 };
   const producer = kept(new Producer(online()));
   const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', valueDeserializer: serdes.string }));
   const texts = Array.from({ length: 4_000 }, (_, index) => String(index).padEnd(200, '.'));
   const send = (start: number): Promise<unknown> =>
-    producer.sendMany(texts.slice(start, start + 1_000).map((value) => ({ ...place, value })));
+    producer.sendMany(texts.slice(start, start + 1_000).map((value) => ({ ...topicPartition, value })));
 
   for (const start of [0, 2_000]) await settle(Promise.all([send(start), Promise.resolve(start + 1_000).then(send)]));
 
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const read: unknown[] = [];
   while (read.length < texts.length) read.push(...(await settle(consumer.poll(10_000))).map(({ value }) => value));
   expect(read).toEqual(texts);
@@ -147,7 +147,7 @@ test('a class instance may change while its schema loads', async () => {
     readonly samples = Buffer.of(1);
   }
   const serde = { ...serdes.json, loadToSerialize: () => Promise.resolve() };
-  const place = { topic: 'readings', partition: 0 };
+  const topicPartition = { topic: 'readings', partition: 0 };
   const producer = kept(new Producer({ ...online(), valueSerializer: serde }));
   const consumer = kept(new Consumer({ ...online(), autoOffsetReset: 'earliest', valueDeserializer: serde }));
   const topic = kept(new KeyedTopic('orders', { ...online(), serde }));
@@ -157,13 +157,13 @@ test('a class instance may change while its schema loads', async () => {
   const calls = Promise.all([
     queue.add(value),
     topic.append('reading', [{ value }], { expected: null }),
-    producer.send({ ...place, value }),
+    producer.send({ ...topicPartition, value }),
   ]);
   value.count = 9;
   value.samples.fill(9);
   const [id] = await settle(calls);
 
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const job = await settle(queue.getJob(id));
   const appended = await settle(topic.last('reading'));
   const [sent] = await settle(consumer.poll(10_000));

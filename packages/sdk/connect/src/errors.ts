@@ -41,7 +41,7 @@ export function isRetriable(thrown: unknown): thrown is RetriableError {
   return isError(thrown) && 'code' in thrown && thrown.code === 'CONNECT_RETRIABLE';
 }
 
-/** Loads an optional dependency: `loadDriver('mysql2', () => import('mysql2'))`. If it is missing, says how to install it. */
+/** Loads an optional dependency: `loadDriver('mysql2', () => import('mysql2'))`. If it is missing, the error explains how to install it. */
 export async function loadDriver<Driver>(packages: string, load: () => Promise<Driver>): Promise<Driver> {
   try {
     return await load();

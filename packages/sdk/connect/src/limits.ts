@@ -11,7 +11,7 @@ export const sinkBatchRecordsDefault = 2_000;
 
 /** The time that a harness waits for a condition. It then throws. */
 export const harnessWaitMsMax = 60_000;
-/** A task keeps this many warnings. Further ones are only logged, and a last one says so. */
+/** A task keeps this many warnings. Further ones are only logged, and a last one reports that. */
 export const warningsMax = 1_000;
 /** This many further warnings wait for room in that list. Then they are forgotten, and the note about them stays until a restart. */
 export const surplusWarningsMax = 20_000;

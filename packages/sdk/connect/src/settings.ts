@@ -76,7 +76,7 @@ export type RawConfig = Readonly<Record<string, string>>;
 
 export interface ConfigProblem {
   readonly setting: string;
-  /** A whole sentence that names the setting and says what to change. */
+  /** A whole sentence that names the setting and explains what to change. */
   readonly message: string;
 }
 
@@ -94,7 +94,7 @@ export interface Configurable<Declared extends Settings = Settings> {
    * behaves.
    */
   readonly fixed?: Readonly<Record<string, readonly string[]>>;
-  /** Keys that are rejected, each with a sentence that says what to do instead. */
+  /** Keys that are rejected, each with a sentence that explains what to do instead. */
   readonly unsupported?: Readonly<Record<string, string>>;
   /** Checks rules between settings, without I/O. It is called only if each setting is valid. */
   validate?(config: ConfigOf<Declared>): readonly ConfigProblem[];

@@ -158,7 +158,7 @@ test('a context that a program has made without warn gets each warning once, in 
   expect(logged).toEqual([{ reason: 'lost' }]);
 });
 
-test('the last warning of a full list says that the log has more', () => {
+test('the last warning of a full list reports that the log has more', () => {
   let shown: readonly string[] = [];
   const context = createPluginContext({
     warned: (warnings) => {

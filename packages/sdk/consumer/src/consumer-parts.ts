@@ -47,10 +47,10 @@ export interface ConsumerParts<Key, Value> {
   /** Undefined without the option `openTelemetry`. */
   readonly tracing: Tracing | undefined;
   readonly runs: RunState;
-  /** An ownership has changed: everything that waits looks again. */
+  /** An ownership has changed: everything that waits checks again. */
   readonly changed: () => void;
   /** The position of an assigned partition was looked up. It is committed at once, because the next member would find another one. */
-  readonly lookedUp: (place: TopicPartition, rule: StartAt) => void;
+  readonly lookedUp: (topicPartition: TopicPartition, rule: StartAt) => void;
 }
 
 /** Throws an `InvalidOptionError`. */
@@ -85,8 +85,8 @@ export function consumerParts<Key, Value>(
     maxDecompressedBatchBytes,
   });
   const conditions = new Conditions();
-  const lookedUp = (place: TopicPartition, rule: StartAt): void => {
-    assignment.find(place)?.lookedUp(rule);
+  const lookedUp = (topicPartition: TopicPartition, rule: StartAt): void => {
+    assignment.find(topicPartition)?.lookedUp(rule);
     group?.commits.soon();
   };
   const assigned = () => assignment.owners.filter(({ phase }) => phase === 'reading').map(({ state }) => state);

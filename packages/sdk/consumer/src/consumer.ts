@@ -9,7 +9,7 @@ import {
   type Duration,
   InvalidStateError,
   offerTransactionalReader,
-  placesArgument,
+  partitionsArgument,
   type UnreachablePartition,
   waitArgument,
 } from '@ottla/client-core';
@@ -100,7 +100,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     const { assignment, metadata, group, changed } = this.#parts;
     if (group?.isSubscribed === true)
       throw new InvalidStateError('the group assigns the partitions; call unsubscribe before assign');
-    const { added, released } = assignment.set(placesArgument('partitions', partitions));
+    const { added, released } = assignment.set(partitionsArgument('partitions', partitions));
     metadata.want(partitions.map(({ topic }) => topic));
     if (group === undefined) {
       assignment.end(released);
@@ -125,13 +125,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
 
   /** The committed offset of each partition; undefined if there is none. */
   committed(
-    places: readonly TopicPartition[],
+    partitions: readonly TopicPartition[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<(CommittedOffset | undefined)[]> {
     return this.#guard.read('committed', options, () =>
       this.#ofGroup('committed').coordinator.fetch(
-        placesArgument('partitions', places),
+        partitionsArgument('partitions', partitions),
         waitArgument('timeoutMs', timeoutMs),
       ),
     );
@@ -242,8 +242,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** The offset of the next record that `poll` will return, if it is already known. */
-  positionNow(place: TopicPartition): number | undefined {
-    const { startAt, reader } = this.#owner(place).state;
+  positionNow(topicPartition: TopicPartition): number | undefined {
+    const { startAt, reader } = this.#owner(topicPartition).state;
     return startAt === undefined ? reader.position : undefined;
   }
 
@@ -251,20 +251,20 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * The number of readable offsets from the position on, as of the latest fetch. During `run`, it includes the records
    * that wait for a handler. Undefined before the first fetch.
    */
-  currentLag(place: TopicPartition): number | undefined {
-    const { unreadRecords, waitingRecords } = this.#owner(place);
+  currentLag(topicPartition: TopicPartition): number | undefined {
+    const { unreadRecords, waitingRecords } = this.#owner(topicPartition);
     if (unreadRecords === undefined) return undefined;
     return this.#parts.runs.current === undefined ? unreadRecords : unreadRecords + waitingRecords;
   }
 
   /** The offset of the next record that `poll` will return. Waits until it is known. */
   position(
-    place: TopicPartition,
+    topicPartition: TopicPartition,
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<number> {
     return this.#guard.read('position', options, () =>
-      findPosition(this.#owner(place), this.#parts, waitArgument('timeoutMs', timeoutMs)),
+      findPosition(this.#owner(topicPartition), this.#parts, waitArgument('timeoutMs', timeoutMs)),
     );
   }
 
@@ -272,14 +272,14 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * Sets the position to an offset. With `orderBy: 'key'`, a handler can seek to its own record to receive it again.
    * Earlier records that are waiting under other keys are still processed.
    */
-  seek(place: TopicPartition, offset: number): void {
+  seek(topicPartition: TopicPartition, offset: number): void {
     if (!Number.isSafeInteger(offset) || offset < 0)
       throw new InvalidStateError(`${offset} is no offset; seek needs an integer from 0 on`);
-    this.#owner(place);
-    const skippedOffset = this.#parts.assignment.seek(place, offset);
+    this.#owner(topicPartition);
+    const skippedOffset = this.#parts.assignment.seek(topicPartition, offset);
     if (skippedOffset !== undefined)
       this.#parts.connection.platform.logger.warn('consumer.retry.skipped', {
-        ...identity(place),
+        ...identity(topicPartition),
         reason: `this seek skips the offsets ${skippedOffset} to ${offset - 1}, which an earlier seek has asked for again`,
         advice: 'to retry after a delay, call seek and pause in the handler, and only resume in the timer',
       });
@@ -287,13 +287,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** Sets the position to the first available record. Without an argument: for all assigned partitions. */
-  seekToBeginning(places: readonly TopicPartition[] = this.assignment()): void {
-    this.#change(places, (owner) => owner.restart('earliest'));
+  seekToBeginning(partitions: readonly TopicPartition[] = this.assignment()): void {
+    this.#change(partitions, (owner) => owner.restart('earliest'));
   }
 
   /** Sets the position after the last record. Without an argument: for all assigned partitions. */
-  seekToEnd(places: readonly TopicPartition[] = this.assignment()): void {
-    this.#change(places, (owner) => owner.restart('latest'));
+  seekToEnd(partitions: readonly TopicPartition[] = this.assignment()): void {
+    this.#change(partitions, (owner) => owner.restart('latest'));
   }
 
   /**
@@ -307,20 +307,20 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** Stops returning records from these partitions, including in a loop or `run`. They keep their positions. */
-  pause(places: readonly TopicPartition[]): void {
-    this.#change(places, ({ state }) => (state.paused = true));
+  pause(partitions: readonly TopicPartition[]): void {
+    this.#change(partitions, ({ state }) => (state.paused = true));
   }
 
   /**
    * Resumes paused partitions from their current positions. It ignores those that the group has taken away, and has no
    * effect after `close`, so you can call it from a timer.
    */
-  resume(places: readonly TopicPartition[]): void {
+  resume(partitions: readonly TopicPartition[]): void {
     const { assignment, group } = this.#parts;
     if (this.#closing !== undefined) return;
-    const isKept = (place: TopicPartition): boolean =>
-      group?.isSubscribed !== true || assignment.find(place)?.isAnnounced === true;
-    this.#change(placesArgument('partitions', places).filter(isKept), ({ state }) => (state.paused = false));
+    const isKept = (topicPartition: TopicPartition): boolean =>
+      group?.isSubscribed !== true || assignment.find(topicPartition)?.isAnnounced === true;
+    this.#change(partitionsArgument('partitions', partitions).filter(isKept), ({ state }) => (state.paused = false));
   }
 
   /** The paused partitions. */
@@ -336,36 +336,36 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   ): Promise<(OffsetAndTimestamp | undefined)[]> {
     return this.#guard.read('offsetsForTimes', options, async () => {
       this.#assertOpen();
-      const requested = questions.map(({ timestamp, ...place }) => ({ ...place, at: { timestamp } }));
+      const requested = questions.map(({ timestamp, ...topicPartition }) => ({ ...topicPartition, at: { timestamp } }));
       return Promise.all(this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs)));
     });
   }
 
   /** The offset of the first available record, for each partition. */
   beginningOffsets(
-    places: readonly TopicPartition[],
+    partitions: readonly TopicPartition[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
-    return this.#guard.read('beginningOffsets', options, () => this.#bounds(places, { at: 'earliest', timeoutMs }));
+    return this.#guard.read('beginningOffsets', options, () => this.#bounds(partitions, { at: 'earliest', timeoutMs }));
   }
 
   /** The offset after the last readable record, for each partition. */
   endOffsets(
-    places: readonly TopicPartition[],
+    partitions: readonly TopicPartition[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
     options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
-    return this.#guard.read('endOffsets', options, () => this.#bounds(places, { at: 'latest', timeoutMs }));
+    return this.#guard.read('endOffsets', options, () => this.#bounds(partitions, { at: 'latest', timeoutMs }));
   }
 
   /**
    * Looks up offsets and returns a promise for each partition: the first offset, the one after the last record, or
    * that of the first record at or after a timestamp (undefined if there is none). Each promise settles as soon as its
-   * leader has answered. Each rejects with a client error, or with a `TimedOutError` after `timeoutMs`.
+   * leader has responded. Each rejects with a client error, or with a `TimedOutError` after `timeoutMs`.
    */
   lookUp(
-    places: readonly TopicPartition[],
+    partitions: readonly TopicPartition[],
     options: { readonly at: OffsetAt; readonly timeoutMs?: Duration } & AbortOptions,
   ): Promise<OffsetAndTimestamp | undefined>[] {
     return this.#guard.runEach(
@@ -374,7 +374,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
       (options) => {
         this.#assertOpen();
         const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
-        const requested = places.map((place) => ({ ...place, at }));
+        const requested = partitions.map((topicPartition) => ({ ...topicPartition, at }));
         return this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs));
       },
       'read',
@@ -429,17 +429,23 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** Changes all partitions, or none if one is not assigned. */
-  #change(places: readonly TopicPartition[], change: (owner: Ownership) => unknown): void {
-    for (const owner of placesArgument('partitions', places).map((place) => this.#owner(place))) change(owner);
+  #change(partitions: readonly TopicPartition[], change: (owner: Ownership) => unknown): void {
+    for (const owner of partitionsArgument('partitions', partitions).map((topicPartition) =>
+      this.#owner(topicPartition),
+    ))
+      change(owner);
     this.#parts.changed();
   }
 
   async #bounds(
-    places: readonly TopicPartition[],
+    partitions: readonly TopicPartition[],
     options: Parameters<typeof this.lookUp>[1],
   ): Promise<PartitionPosition[]> {
-    const found = await Promise.all(this.lookUp(places, options));
-    return places.map((place, index) => ({ ...identity(place), offset: found[index]?.offset ?? -1 }));
+    const found = await Promise.all(this.lookUp(partitions, options));
+    return partitions.map((topicPartition, index) => ({
+      ...identity(topicPartition),
+      offset: found[index]?.offset ?? -1,
+    }));
   }
 
   #run(given: RunSettings<Key, Value>): Promise<void> {
@@ -449,9 +455,10 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** `close` waits for running handlers and listeners, so their calls do not fail. */
-  #owner(place: TopicPartition): Ownership {
-    if (this.#closing !== undefined && this.#parts.assignment.find(place)?.isInUse !== true) this.#assertOpen();
-    return this.#parts.assignment.get(place);
+  #owner(topicPartition: TopicPartition): Ownership {
+    if (this.#closing !== undefined && this.#parts.assignment.find(topicPartition)?.isInUse !== true)
+      this.#assertOpen();
+    return this.#parts.assignment.get(topicPartition);
   }
 
   #assertOpen(): void {

@@ -61,7 +61,7 @@ export const unknownTopicAttemptsMax = 4;
  * Milliseconds for the first response of a coordinator to a new member, a commit or a look-up of offsets. Above: another node is asked for
  * the current coordinator. Each attempt has twice the time of the one before, up to `requestTimeoutMs`, or half of `sessionTimeoutMs`.
  */
-export const coordinatorAnswerMsMax = 5_000;
+export const coordinatorResponseMsMax = 5_000;
 
 /**
  * Milliseconds in which a member must reconnect after its stream has broken, unless it has a `sessionTimeoutMs` or a `groupInstanceId`.
@@ -70,7 +70,7 @@ export const coordinatorAnswerMsMax = 5_000;
 export const reconnectTimeoutMs = 5_000;
 
 /** Milliseconds for the first node that such a member asks after a break. Above: it asks another one, with twice the time. */
-export const reconnectAnswerMsMax = 1_000;
+export const reconnectResponseMsMax = 1_000;
 
 /** The longest pause between the attempts of such a member, in milliseconds, while it may still be in time. */
 export const reconnectPauseMsMax = 250;

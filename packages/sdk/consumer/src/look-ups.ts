@@ -34,9 +34,9 @@ export async function findPosition(
     const kind = rule === 'policy' ? parts.settings.autoOffsetReset : rule;
     if (kind === 'none')
       throw new InvalidStateError(`${topic}-${partition} has no position and autoOffsetReset is none; seek to one`);
-    const [answer] = await Promise.all(parts.offsets.each([{ topic, partition, at: { kind } }], timeoutMs));
-    if (answer === undefined || state.startAt !== rule || owner.phase === 'ended') continue;
-    state.place(answer.offset, undefined, answer.leaderEpoch);
+    const [response] = await Promise.all(parts.offsets.each([{ topic, partition, at: { kind } }], timeoutMs));
+    if (response === undefined || state.startAt !== rule || owner.phase === 'ended') continue;
+    state.setPosition(response.offset, undefined, response.leaderEpoch);
     parts.lookedUp(owner, rule);
     parts.changed();
   }

@@ -11,14 +11,20 @@ function unconnected(): ClientPlatform {
   return { ...defaultClientPlatform(), rpc: { listen: refuse, channel: refuse } };
 }
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 const calls: readonly (readonly [string, (consumer: Consumer) => unknown])[] = [
   ['assign without a topic', (consumer) => consumer.assign([{ partition: 0 } as never])],
   ['assign without a partition', (consumer) => consumer.assign([{ topic: 't' } as never])],
   ['assign of a topic', (consumer) => consumer.assign('t' as never)],
   ['partitionsFor without a topic', (consumer) => consumer.partitionsFor(undefined as never)],
-  ['lookUp at an unknown position', (consumer) => Promise.all(consumer.lookUp([place], { at: 'last' as never }))],
-  ['a time that is a date', (consumer) => consumer.offsetsForTimes([{ ...place, timestamp: new Date(0) as never }])],
+  [
+    'lookUp at an unknown position',
+    (consumer) => Promise.all(consumer.lookUp([topicPartition], { at: 'last' as never })),
+  ],
+  [
+    'a time that is a date',
+    (consumer) => consumer.offsetsForTimes([{ ...topicPartition, timestamp: new Date(0) as never }]),
+  ],
   ['endOffsets without a partition', (consumer) => consumer.endOffsets([{ topic: 't' } as never])],
 ];
 

@@ -112,25 +112,29 @@ class Program {
     if (this.#state === 'assigned') this.#assign([]);
     this.#state = 'subscribed';
     const { committed, nodes } = this.#coordinator;
-    const drop = (places: readonly TopicPartition[]): void => {
-      for (const place of places) if (this.#model(place).isOfGroup) this.#model(place).isOwned = false;
+    const drop = (partitions: readonly TopicPartition[]): void => {
+      for (const topicPartition of partitions)
+        if (this.#model(topicPartition).isOfGroup) this.#model(topicPartition).isOwned = false;
     };
-    const assigned = async (places: readonly TopicPartition[]): Promise<void> => {
-      this.trace.push(`assigned ${places.map(({ partition }) => partition).join()}`);
-      for (const place of places) {
-        const position = this.consumer.positionNow(place);
-        this.#check(position !== undefined, `${place.partition} has no position at ${committed.get(place.partition)}`);
-        this.#model(place).own(true);
-        nodes.logs = nodes.logs.map((log, partition) => (partition === place.partition ? values : log));
+    const assigned = async (partitions: readonly TopicPartition[]): Promise<void> => {
+      this.trace.push(`assigned ${partitions.map(({ partition }) => partition).join()}`);
+      for (const topicPartition of partitions) {
+        const position = this.consumer.positionNow(topicPartition);
+        this.#check(
+          position !== undefined,
+          `${topicPartition.partition} has no position at ${committed.get(topicPartition.partition)}`,
+        );
+        this.#model(topicPartition).own(true);
+        nodes.logs = nodes.logs.map((log, partition) => (partition === topicPartition.partition ? values : log));
       }
       await this.#wait(this.#draw(100));
     };
     this.consumer.subscribe(['t'], { assigned, revoked: drop });
   }
 
-  resume(places: readonly TopicPartition[]): void {
-    this.consumer.resume(places);
-    for (const place of places) this.#model(place).isPaused = false;
+  resume(partitions: readonly TopicPartition[]): void {
+    this.consumer.resume(partitions);
+    for (const topicPartition of partitions) this.#model(topicPartition).isPaused = false;
   }
 
   close(): Promise<void> {
@@ -142,11 +146,11 @@ class Program {
   call(): void {
     if (this.#state === 'closed' || this.isCalm || this.#coordinator.nodes.logs.some((log) => log !== values)) return;
     const assigned = this.consumer.assignment();
-    const place = assigned[this.#draw(assigned.length)];
+    const topicPartition = assigned[this.#draw(assigned.length)];
     const call = this.#draw(20);
-    this.trace.push(`call ${call} for ${place?.partition}`);
+    this.trace.push(`call ${call} for ${topicPartition?.partition}`);
     if (call < 10) {
-      if (place !== undefined) this.#callFor(place, call);
+      if (topicPartition !== undefined) this.#callFor(topicPartition, call);
     } else if (call < 12) this.consumer.wakeup();
     else if (call < 14) this.commit();
     else if (call === 14) this.#unsubscribe();
@@ -154,27 +158,28 @@ class Program {
     else if (this.#state !== 'subscribed') this.#assign(partitions.filter(() => this.#draw(3) > 0));
   }
 
-  #callFor(place: TopicPartition, call: number): void {
+  #callFor(topicPartition: TopicPartition, call: number): void {
     const { consumer } = this;
-    const model = this.#model(place);
+    const model = this.#model(topicPartition);
     if (call < 2) {
-      consumer.pause([place]);
+      consumer.pause([topicPartition]);
       model.isPaused = true;
-    } else if (call < 5) this.resume([place]);
+    } else if (call < 5) this.resume([topicPartition]);
     else if (call < 7) {
       model.seek(this.#draw(Math.min(length, model.firstOpen + 3)));
       this.trace.push(`seek to ${model.next}`);
-      consumer.seek(place, model.next ?? 0);
+      consumer.seek(topicPartition, model.next ?? 0);
     } else if (call === 7) {
       const isEnd = this.#draw(8) === 0;
       model.seek(isEnd ? length : 0);
-      if (isEnd) consumer.seekToEnd([place]);
-      else consumer.seekToBeginning([place]);
-    } else if (call === 8) void consumer.commit([{ ...place, offset: model.firstOpen }]).catch(() => undefined);
-    else void consumer.position(place, 500).catch(() => undefined);
-    const isPaused = consumer.paused().some(({ partition }) => partition === place.partition);
-    this.#check(isPaused === model.isPaused, `${place.partition} is paused: ${isPaused}`);
-    const position = this.#way === 'poll' || this.#way === 'loop' ? consumer.positionNow(place) : undefined;
+      if (isEnd) consumer.seekToEnd([topicPartition]);
+      else consumer.seekToBeginning([topicPartition]);
+    } else if (call === 8)
+      void consumer.commit([{ ...topicPartition, offset: model.firstOpen }]).catch(() => undefined);
+    else void consumer.position(topicPartition, 500).catch(() => undefined);
+    const isPaused = consumer.paused().some(({ partition }) => partition === topicPartition.partition);
+    this.#check(isPaused === model.isPaused, `${topicPartition.partition} is paused: ${isPaused}`);
+    const position = this.#way === 'poll' || this.#way === 'loop' ? consumer.positionNow(topicPartition) : undefined;
     this.#check(
       (position ?? model.next) === (model.next ?? position),
       `${position} is the position, not ${model.next}`,

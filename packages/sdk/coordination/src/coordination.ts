@@ -110,12 +110,12 @@ export class Coordination {
   get(path: string, options: ReadOptions & AbortOptions = {}): Promise<Key | undefined> {
     return this.#guard.read({ method: 'get', names: { stale: true } }, options, async ({ stale = false }) => {
       const options = { about: `get key ${path}`, repeatable: true };
-      const { answer } = await this.#caller.call(
+      const { result } = await this.#caller.call(
         'get',
         { kind: 'get', value: { path: textArgument('path', path), stale } },
         options,
       );
-      return keyOf(answer.value.key);
+      return keyOf(result.value.key);
     });
   }
 
@@ -244,8 +244,8 @@ export class Coordination {
         // If the response is lost, the session expires by itself. No keys belong to it.
         const call = { about: 'open a session', repeatable: true, requestId: this.#caller.newRequestId() };
         const ask = { kind: 'openSession', value: { owner, timeoutMs } } as const;
-        const { answer, sentMs } = await this.#caller.call('sessionOpened', ask, { ...call, signal: options.signal });
-        const life = new SessionLife(this.#caller, { id: answer.value.sessionId, timeoutMs, sentMs });
+        const { result, sentMs } = await this.#caller.call('sessionOpened', ask, { ...call, signal: options.signal });
+        const life = new SessionLife(this.#caller, { id: result.value.sessionId, timeoutMs, sentMs });
         // It has a guard of its own, because `close` must not wait for a campaign.
         const guard = new CallGuard(this.#connection.platform, 'coordination.option.unknown');
         const session = new Session(guard, { caller: this.#caller, life, follow: (wanted) => this.#follow(wanted) });
@@ -266,8 +266,8 @@ export class Coordination {
           kind: 'election',
           value: { election: { name: textArgument('name', name), lock }, limit: 0, stale },
         } as const;
-        const { answer } = await this.#caller.call('election', ask, { about: `leader of ${name}`, repeatable: true });
-        const [first] = answer.value.candidates;
+        const { result } = await this.#caller.call('election', ask, { about: `leader of ${name}`, repeatable: true });
+        const [first] = result.value.candidates;
         return first === undefined || first.token === 0 ? undefined : leaderFrom(first);
       },
     );
@@ -338,7 +338,7 @@ export class Coordination {
   }
 
   /**
-   * Removes another client's candidacy: its leadership, its lock or its place in the queue. The client is not notified.
+   * Removes another client's candidacy: its leadership, its lock or its position in the queue. The client is not notified.
    * Only the end of its session, or a resource that rejects its fencing token, stops it.
    */
   removeCandidate(
@@ -383,12 +383,12 @@ export class Coordination {
     const signal = options?.signal;
     signal?.throwIfAborted();
     const ask = { kind: 'transaction', value: wireTransaction(transaction) } as const;
-    const { answer } = await this.#caller.call('transaction', ask, { about, repeatable: false, signal });
-    return resultOf(answer.value);
+    const { result } = await this.#caller.call('transaction', ask, { about, repeatable: false, signal });
+    return resultOf(result.value);
   }
 
   #follow(options: FollowOptions): AsyncIterable<WatchUpdate> {
-    return follow({ connection: this.#connection, servers: this.#servers, lanes: this.#caller.lanes }, options);
+    return follow({ connection: this.#connection, servers: this.#servers, streams: this.#caller.streams }, options);
   }
 
   /** Iterates until the caller's signal is aborted or the client is closed, and then removes its listeners. */

@@ -13,7 +13,7 @@ export const probeMsMax = 5_000;
 export const nextProbeMs = 500;
 
 /**
- * Milliseconds without any data from a node while a call to it is open; healthy nodes answer pings. Then the result of
+ * Milliseconds without any data from a node while a call to it is open; healthy nodes respond to pings. Then the result of
  * the requests in flight is unknown, and the client changes to another node.
  */
 export const silenceMsMax = 2_500;

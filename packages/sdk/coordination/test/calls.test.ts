@@ -35,13 +35,13 @@ test('a change has certainly failed if no server can be reached', async () => {
 test('a change whose response is lost ends as unknown, and is not sent again', async () => {
   const { cluster, client } = await startCluster();
   await cluster.settle(client.put('/a', '1'));
-  cluster.wire.losesAnswers = true;
+  cluster.wire.losesResponses = true;
 
   const put = errorOf(client.put('/a', '2'));
   await cluster.time.runUntil(() => cluster.node.metadata.image().coordination.keys.get('/a')?.version === 2);
   cluster.wire.break();
   const error = await cluster.settle(put);
-  cluster.wire.losesAnswers = false;
+  cluster.wire.losesResponses = false;
   await cluster.time.advance(10_000);
 
   expect(error).toMatchObject({ code: 'connectionFailed', outcome: 'unknown' });
@@ -51,7 +51,7 @@ test('a change whose response is lost ends as unknown, and is not sent again', a
 test('a repeated request ends as unknown if an earlier attempt may have taken effect', async () => {
   const { cluster, client } = await startCluster();
   await cluster.settle(client.get('/a'));
-  cluster.wire.losesAnswers = true;
+  cluster.wire.losesResponses = true;
 
   const opened = errorOf(client.openSession());
   await cluster.time.runUntil(() => cluster.node.metadata.image().coordination.sessions.size > 0);
@@ -77,12 +77,12 @@ test('a change on a node that hangs ends as unknown in time', async () => {
 test('a read continues after its stream has failed', async () => {
   const { cluster, client } = await startCluster();
   await cluster.settle(client.put('/a', 'x'));
-  cluster.wire.losesAnswers = true;
+  cluster.wire.losesResponses = true;
 
   const read = client.get('/a');
   await cluster.time.advance(10);
   cluster.wire.break();
-  cluster.wire.losesAnswers = false;
+  cluster.wire.losesResponses = false;
 
   expect(await cluster.settle(read)).toMatchObject({ path: '/a' });
 });

@@ -113,7 +113,7 @@ test('the campaign of a waiting session fails if the session is lost', async () 
   expect(await cluster.settle(failure)).toMatchObject({ code: 'sessionLost' });
 });
 
-test('a session has at most one place in a queue', async () => {
+test('a session has at most one position in a queue', async () => {
   const { cluster, first } = await two();
   await cluster.settle(first.lock('l'));
 
@@ -189,12 +189,12 @@ test('locks are exclusive with any connection failures', async () => {
 
 test('a lost response does not leave a lock behind', async () => {
   const { cluster, first, second } = await two(30_000);
-  cluster.wire.losesAnswers = true;
+  cluster.wire.losesResponses = true;
   const error = errorOf(first.lock('l', { waitMs: 1_000 }));
   await cluster.time.advance(1_500);
   const heldMeanwhile = candidatesOf(cluster);
   cluster.wire.break();
-  cluster.wire.losesAnswers = false;
+  cluster.wire.losesResponses = false;
   await cluster.time.advance(10_000);
 
   expect(await error).toMatchObject({ code: 'timedOut' });

@@ -78,7 +78,7 @@ test('the timeout counts from the sent keep-alive: a late response does not exte
   const { cluster, client } = await startCluster();
   const session = await cluster.settle(client.openSession({ timeoutMs: 6_000 }));
   const openedMs = cluster.time.elapsedMs;
-  cluster.wire.answerDelayMs = 1_500;
+  cluster.wire.responseDelayMs = 1_500;
   await cluster.time.advance(3_700);
   cluster.wire.losesRequests = true;
 

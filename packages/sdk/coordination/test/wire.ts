@@ -13,13 +13,13 @@ export class Wire implements RpcNetwork {
   /** Requests of clients are lost. */
   losesRequests = false;
   /** Responses of nodes are lost. */
-  losesAnswers = false;
+  losesResponses = false;
   /** Changes requests, as nodes of an earlier version decode them. */
   reads: <Message>(message: Message) => Message = (message) => message;
   /** The number of next streams that nodes refuse before they begin, as a stopping node does. */
   refusesStreams = 0;
   /** The latency of responses. */
-  answerDelayMs = 0;
+  responseDelayMs = 0;
   /** The number of streams that clients have opened, by the path of the method. */
   readonly opened = new Map<string, number>();
   readonly #network: RpcNetwork;
@@ -66,9 +66,9 @@ export class Wire implements RpcNetwork {
       method,
       {
         message: (message) => {
-          if (this.losesAnswers) return;
-          if (this.answerDelayMs === 0) handler.message(message);
-          else this.#timers.after(this.answerDelayMs, () => handler.message(message));
+          if (this.losesResponses) return;
+          if (this.responseDelayMs === 0) handler.message(message);
+          else this.#timers.after(this.responseDelayMs, () => handler.message(message));
         },
         drained: () => handler.drained(),
         ended: () => {

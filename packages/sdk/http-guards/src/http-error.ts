@@ -9,7 +9,7 @@ export interface HttpErrorDetails {
   /** The `code` of the REST API. Default: a name of the status. */
   readonly code?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Further members of the answer of the REST API. */
+  /** Further members of the response of the REST API. */
   readonly more?: object;
 }
 

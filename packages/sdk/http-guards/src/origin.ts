@@ -5,7 +5,7 @@ import { HttpError } from './http-error.ts';
 type HeaderOf = (name: string) => string | undefined;
 
 /**
- * A page can point its own name at the node, and is then of the same origin. So a node without logins answers only to names that a
+ * A page can point its own name at the node, and is then of the same origin. So a node without logins responds only to names that a
  * stranger cannot register. With logins, such a page has no credentials.
  */
 export function checkHost(
@@ -27,7 +27,7 @@ export function checkHost(
   );
 }
 
-/** Links from other sites work, because the page that follows one cannot see the answer. */
+/** Links from other sites work, because the page that follows one cannot see the response. */
 export function checkOrigin(header: HeaderOf, method: string): void {
   const origin = header('origin')?.toLowerCase();
   const site = header('sec-fetch-site');
@@ -73,7 +73,7 @@ export function checkContentType(header: HeaderOf): void {
   throw new HttpError(415, `the body ${given}; send it as application/json, with curl by --json instead of -d`);
 }
 
-/** The headers of every answer. */
+/** The headers of every response. */
 export const guardHeaders: Readonly<Record<string, string>> = {
   'cache-control': 'no-store',
   'content-security-policy': "default-src 'none'; frame-ancestors 'none'",

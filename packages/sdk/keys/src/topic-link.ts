@@ -138,10 +138,10 @@ export class TopicLink {
       const target = { topic, topicId, lifeId: life.id, partition, currentLeaderEpoch: leader.leaderEpoch };
       const stream = this.#streamTo(leader.address, request);
       stream.send((correlationId) => make(correlationId, target), connection.settings.requestTimeoutMs, {
-        answered: (response) => {
+        responded: (response) => {
           const isRefused = errorOf(response)?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER;
           if (isRefused) connection.avoid(leader.address);
-          connection.leaderAnswered(leader.address, [isRefused], stream);
+          connection.leaderResponded(leader.address, [isRefused], stream);
           resolve(response);
         },
         failed: (error) => {

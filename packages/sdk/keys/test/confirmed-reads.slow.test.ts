@@ -19,12 +19,12 @@ test('a confirmed read does not come from a leader that is cut off, while a plai
   const leaderId = described?.partitions[0]?.leaderId;
 
   cluster.partition([Number(leaderId) - 1]);
-  let hasAnswered = false;
-  const reading = confirmed.last('a').finally(() => (hasAnswered = true));
+  let hasResponded = false;
+  const reading = confirmed.last('a').finally(() => (hasResponded = true));
   expect(await clock.settle(plain.last('a'))).toMatchObject({ value: 'first' });
   await clock.advance(500);
 
-  expect(hasAnswered).toBe(false);
+  expect(hasResponded).toBe(false);
   expect(await clock.settle(reading)).toMatchObject({ value: 'first' });
   await clock.settle(Promise.all([admin, plain, confirmed].map((client) => client.close(0))));
 });

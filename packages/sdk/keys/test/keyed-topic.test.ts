@@ -143,9 +143,9 @@ test('an append without a whole condition is refused by the SDK and by the broke
     clientId: 'raw',
   });
   const appends = [{ key: Uint8Array.of(1), records: [{ headers: [] }], id: new Uint8Array(0), firstAttempt: true }];
-  const response = new Promise<AppendToKeysResponse>((answered, failed) =>
+  const response = new Promise<AppendToKeysResponse>((resolve, failed) =>
     stream.send((correlationId) => ({ correlationId, target: { topic, topicId: '', partition: 0 }, appends }), 1000, {
-      answered,
+      responded: resolve,
       failed,
     }),
   );

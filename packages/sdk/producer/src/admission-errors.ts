@@ -23,8 +23,8 @@ export function blockedTooLong(
     );
   const problem = metadata.view.problems.get(topic);
   const { failure } = metadata;
-  const unanswered = failure === undefined ? 'no node responded' : failure.message;
-  const reason = problem === undefined ? unanswered : errorOfItem(problem, 'the cluster returned').message;
+  const lastFailure = failure === undefined ? 'no node responded' : failure.message;
+  const reason = problem === undefined ? lastFailure : errorOfItem(problem, 'the cluster returned').message;
   return new TimedOutError(
     `the partitions of topic ${topic} were not known within maxBlockMs (${maxBlockMs} ms): ${reason}`,
     failure === undefined ? {} : { cause: failure },

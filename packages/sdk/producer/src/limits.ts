@@ -21,7 +21,7 @@ export const recordOverheadBytesMax = 128;
  * Milliseconds to wait for a coordinator's first response in a transaction. Then another node is asked for the coordinator. The time doubles
  * with each attempt, up to `requestTimeoutMs`.
  */
-export const coordinatorAnswerMsMax = 3_000;
+export const coordinatorResponseMsMax = 3_000;
 /** Milliseconds for which a stored commit waits until readers see it. Then it resolves with a warning. */
 export const commitVisibilityMsMax = 10_000;
 /** Milliseconds for which a refusal in the metadata of a topic fails its records. Above: the cluster is asked again first. */

@@ -3,7 +3,7 @@ import {
   commonTopicOf,
   contentAttributes,
   listArgument,
-  placeAttributes,
+  positionAttributes,
   type SpanAttributes,
   type SpanIds,
   type TracedHeader,
@@ -24,7 +24,7 @@ export function sendTraced<Key, Value>(
   const { span, records } = begin(tracing, given, contentAttributes(record));
   return span.endWith(send(records[0] ?? record), (stored) => {
     // A record in the outbox has no partition yet.
-    if (stored.partition >= 0) span.set(placeAttributes(stored));
+    if (stored.partition >= 0) span.set(positionAttributes(stored));
   });
 }
 

@@ -209,7 +209,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
       this.#idle.push(producer);
       return result;
     } catch (error) {
-      // The next transaction would wait for the unanswered commit, whose partitions it may not even need.
+      // The next transaction would wait for the commit without a response, whose partitions it may not even need.
       if (!(error instanceof ProducerFencedError || error instanceof CommitUnknownError)) {
         this.#idle.push(producer);
         throw error;

@@ -14,7 +14,7 @@ it('sends the first batch of a new epoch alone, because a new leader without sta
     while (queue.sendableAtMs(0) === 0 && sent.length < before + 2) sent.push(queue.take()!);
     return sent.length - before;
   };
-  const answer = (batch: PendingBatch): void => {
+  const acknowledge = (batch: PendingBatch): void => {
     queue.stored(batch);
     queue.settle(batch);
   };
@@ -23,9 +23,9 @@ it('sends the first batch of a new epoch alone, because a new leader without sta
   queue.resetSequences();
 
   expect(send()).toBe(0);
-  answer(sent[0]!);
+  acknowledge(sent[0]!);
   expect(send()).toBe(1);
-  answer(sent[1]!);
+  acknowledge(sent[1]!);
   expect(send()).toBe(2);
 });
 

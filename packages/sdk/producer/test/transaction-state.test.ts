@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { initialState, stepTransaction, type TransactionEvent } from '../src/transactions/transaction-state.ts';
 
-const opened: TransactionEvent[] = [{ kind: 'beginning' }, { kind: 'answered' }, { kind: 'opened' }];
+const opened: TransactionEvent[] = [{ kind: 'beginning' }, { kind: 'responded' }, { kind: 'opened' }];
 const committing: TransactionEvent[] = [...opened, { kind: 'wrote' }, { kind: 'decided', commit: true }];
 const after = (...events: TransactionEvent[]) => events.reduce(stepTransaction, initialState);
 
@@ -18,7 +18,7 @@ test.each([
   const refused = { kind: 'refused', kafkaError } as const;
 
   expect(after(...committing, refused)).toMatchObject({ due, outcome: first });
-  expect(after(...committing, { kind: 'unanswered' }, refused)).toMatchObject({ due, outcome: repeated });
+  expect(after(...committing, { kind: 'noResponse' }, refused)).toMatchObject({ due, outcome: repeated });
 });
 
 test('a fenced producer stays fenced', () => {
@@ -31,13 +31,13 @@ test('a commit that lacks a right is aborted, unless an earlier attempt got no r
   const refused = { kind: 'refused', kafkaError: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' } as const;
 
   expect(after(...committing, refused, refused)).toMatchObject({ due: 'abort', outcome: 'aborted' });
-  expect(after(...committing, { kind: 'unanswered' }, refused)).toMatchObject({ due: 'commit', outcome: 'unknown' });
+  expect(after(...committing, { kind: 'noResponse' }, refused)).toMatchObject({ due: 'commit', outcome: 'unknown' });
 });
 
 test('a renewal during a transaction is made before the next one, unless the coordinator was called meanwhile', () => {
   const next: TransactionEvent[] = [{ kind: 'ended' }, { kind: 'beginning' }];
 
   expect(after(...opened, { kind: 'renewing' }, { kind: 'decided', commit: true }, ...next).due).toBe('abort');
-  expect(after(...committing, { kind: 'renewing' }, { kind: 'answered' }, ...next).due).toBeUndefined();
-  expect(after(...committing, { kind: 'renewing' }, { kind: 'unanswered' }, ...next).due).toBe('commit');
+  expect(after(...committing, { kind: 'renewing' }, { kind: 'responded' }, ...next).due).toBeUndefined();
+  expect(after(...committing, { kind: 'renewing' }, { kind: 'noResponse' }, ...next).due).toBe('commit');
 });

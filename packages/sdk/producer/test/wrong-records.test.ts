@@ -83,8 +83,8 @@ test('a record is not lost if the partitioner fails for a full batch', async () 
 
   const sent = values.map((value) => producer.send({ topic: 't', value: value as never }));
 
-  const places = await time.settle(Promise.all(sent));
-  expect(places.map(({ offset }) => offset)).toEqual([0, 1, 2]);
+  const positions = await time.settle(Promise.all(sent));
+  expect(positions.map(({ offset }) => offset)).toEqual([0, 1, 2]);
   expect(leader.logs[0]).toEqual(values);
 });
 

@@ -134,7 +134,12 @@ describe('a response', () => {
 describe('the ledger', () => {
   const outcomesOf = (ledger: JobLedger, endOffset: number, attempt = 1): unknown[] =>
     ledger
-      .outcomesFor({ partition: 0, leaderEpoch: 0, lockedBeforeMs: 0, ranges: [{ startOffset: 0, endOffset, attempt }] })
+      .outcomesFor({
+        partition: 0,
+        leaderEpoch: 0,
+        lockedBeforeMs: 0,
+        ranges: [{ startOffset: 0, endOffset, attempt }],
+      })
       .map((one) => [one.startOffset, one.endOffset, one.verdict, one.delayMs]);
 
   test('denies only the attempts that the worker neither holds nor has started', () => {

@@ -53,7 +53,7 @@ export class RegistryCalls {
   readonly #retries: number;
   readonly #firstResponse: FirstResponse;
   readonly #tls: Exclude<RegistryOptions<Duration>['tls'], false>;
-  /** The server that has answered last. */
+  /** The server that has responded last. */
   #current = 0;
   /** Whether a site that is not the primary must refuse the requests. Other registries and nodes of version 0.6.0 ignore the header. */
   #asksForPrimary: boolean;

@@ -91,7 +91,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   serializeWith(value: Value | null, topic: string, context: SerializerContext): Uint8Array | null {
     if (value === null) return null;
     const { codec, frame } = this.#loadedWriting(topic, context.part);
-    const prefix = this.#placeSchemaId(frame, context);
+    const prefix = this.#attachSchemaId(frame, context);
     return this.#options.jsonText === true ? codec.encodeJson(value as string, prefix) : codec.encode(value, prefix);
   }
 
@@ -138,7 +138,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     if (finish === undefined) return undefined;
     return (context) => {
       const { codec, frame } = loaded ?? this.#loadedWriting(topic, part);
-      return finish(codec, this.#placeSchemaId(frame, context));
+      return finish(codec, this.#attachSchemaId(frame, context));
     };
   }
 
@@ -157,7 +157,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   }
 
   /** Returns the schema id as the prefix for the bytes, or adds it to the headers and returns undefined. */
-  #placeSchemaId(frame: Uint8Array, { part, headers }: SerializerContext): Uint8Array | undefined {
+  #attachSchemaId(frame: Uint8Array, { part, headers }: SerializerContext): Uint8Array | undefined {
     const name = schemaHeaderNames[part];
     // A forwarded header would name the schema of another record, and readers prefer it to the prefix.
     for (let index = headers.length - 1; index >= 0; index--)

@@ -1,4 +1,4 @@
-/** What JSON Schema cannot say about a schema of Zod, and the words of a refusal for its users. */
+/** What JSON Schema cannot express about a schema of Zod, and the words of a refusal for its users. */
 import { platformOf } from '@ottla/client-core';
 import { RegistryError } from './types.ts';
 

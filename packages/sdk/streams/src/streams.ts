@@ -161,7 +161,9 @@ export class Streams {
       );
       if (isOwn === true || spec.global !== undefined) return { partition, isLocal: true, address: settings.address };
       const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false });
-      const owner = group?.members.find(({ partitions }) => partitions.some((topicPartition) => topicPartition.partition === partition));
+      const owner = group?.members.find(({ partitions }) =>
+        partitions.some((topicPartition) => topicPartition.partition === partition),
+      );
       const address = owner?.clientId.split(addressMark)[1];
       return { partition, isLocal: false, address: address === undefined ? undefined : decodeURI(address) };
     });
@@ -265,7 +267,9 @@ export class Streams {
         continue;
       const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false }).catch(() => []);
       const own = group?.state === 'Stable' && group.members.find(({ memberId }) => memberId === member.id);
-      const running = new Set(member.assigned.flatMap(({ task, partitions }) => (task ? partitions.map(partitionKey) : [])));
+      const running = new Set(
+        member.assigned.flatMap(({ task, partitions }) => (task ? partitions.map(partitionKey) : [])),
+      );
       if (!own || !own.partitions.every((topicPartition) => running.has(partitionKey(topicPartition)))) continue;
       member.isConfirmed = true;
       return;

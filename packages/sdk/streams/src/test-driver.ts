@@ -217,7 +217,10 @@ export class TestDriver {
   /** The entries that a store has, with those for its time and timers. Use it to test that state stays bounded. */
   entryCount(store: string | { readonly name: string }): number {
     const storePartitions = this.#storePartitionsOf(specOf(this.#setup.plan.graph, store));
-    return storePartitions.reduce((sum, storePartition) => sum + storePartition.range('', '\u0100', Infinity).length, 0);
+    return storePartitions.reduce(
+      (sum, storePartition) => sum + storePartition.range('', '\u0100', Infinity).length,
+      0,
+    );
   }
 
   /** A task with the committed state, at the end of its inputs. */

@@ -147,7 +147,10 @@ test('the state of a task that has moved stays on disk for a while, and is then 
 async function onDisk(directory: string, name: string, partition: number): Promise<{ rows: Row[]; offset: number }> {
   const storage = await openDiskStorage(directory, name, 'reader');
   const storePartition = storage.storePartition(`counts/${partition}`);
-  const found = { rows: storePartition.range('', '\u0100', 100), offset: storePartition.checkpoint?.offsets[partition] ?? 0 };
+  const found = {
+    rows: storePartition.range('', '\u0100', 100),
+    offset: storePartition.checkpoint?.offsets[partition] ?? 0,
+  };
   await storage.close();
   return found;
 }

@@ -118,7 +118,8 @@ export class Simulation {
     } while (task.calls.length > 0);
     const { hasChanges } = task;
     for (const output of task.outputs.splice(0)) this.append(output);
-    for (const [spec, store] of task.stores) this.#setup.storePartitionOf(spec, partition).write(store.takeChanges(), undefined);
+    for (const [spec, store] of task.stores)
+      this.#setup.storePartitionOf(spec, partition).write(store.takeChanges(), undefined);
     for (const input of task.inputs)
       this.committed.set(`${input.topic}/${partition}`, {
         offset: input.nextOffset,

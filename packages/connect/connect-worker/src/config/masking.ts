@@ -47,7 +47,7 @@ export function masked(raw: RawConfig, plugins: PluginTable): RawConfig {
   return Object.fromEntries(Object.entries(raw).map(([key, text]) => [key, hide(text, patternOf(raw, key, plugins))]));
 }
 
-/** A secret returns only to a place where all of it is masked again, so it cannot be moved into a visible one. */
+/** A secret returns only to a location where all of it is masked again, so it cannot be moved into a visible one. */
 export function unmasked(
   given: RawConfig,
   stored: RawConfig,
@@ -59,7 +59,7 @@ export function unmasked(
     const pattern = patternOf(given, key, plugins);
     const secrets = patternOf(stored, key, plugins) === pattern ? [...before.matchAll(pattern)] : [];
     const restored = text.replace(pattern, (part, at: number) => {
-      const index = secrets.findIndex((one) => placeAt(before, one.index) === placeAt(text, at));
+      const index = secrets.findIndex((one) => locationAt(before, one.index) === locationAt(text, at));
       const secret = index < 0 ? undefined : secrets.splice(index, 1)[0]?.[0];
       return part === mask ? (secret ?? part) : part;
     });
@@ -77,7 +77,7 @@ function hide(text: string, pattern: RegExp): string {
 }
 
 /** The parameter that precedes an embedded secret; empty for others. */
-function placeAt(text: string, index: number): string {
+function locationAt(text: string, index: number): string {
   return /[\w.-]+=$/.exec(text.slice(Math.max(0, index - 60), index))?.[0] ?? '';
 }
 

@@ -18,7 +18,7 @@ export class PluginTable {
   readonly all: readonly Plugin[];
   readonly #added: readonly Plugin[];
 
-  /** An added plug-in takes the place of a built-in one with its name or class, so that a new built-in one breaks no program. */
+  /** An added plug-in replaces a built-in one with its name or class, so that a new built-in one breaks no program. */
   constructor(added: readonly Plugin[]) {
     const namesakes = ({ name, kind }: Plugin): Plugin[] =>
       added.filter((one) => one.name === name && one.kind === kind);

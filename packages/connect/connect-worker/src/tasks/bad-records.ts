@@ -39,7 +39,7 @@ export class BadRecords {
     const { topic, partition, offset } = record;
     const reason = traceOf(error, pipeline);
     if (pipeline.common['errors.tolerance'] === 'none') {
-      const place =
+      const location =
         offset === undefined
           ? `A record for ${topic}`
           : `The record at offset ${offset} of ${topic}, partition ${partition ?? 0},`;
@@ -49,7 +49,7 @@ export class BadRecords {
           ? ''
           : ` To lose no row, correct the value at its source if it is wrong, and then run: ${command}`;
       throw new DataError(
-        `${place} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,
+        `${location} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,
       );
     }
     events.skipped();

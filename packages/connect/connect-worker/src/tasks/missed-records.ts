@@ -3,7 +3,7 @@ import { counted } from '@ottla/base';
 import type { TopicPartition } from '@ottla/connect';
 import { missedWarningMs } from '../limits.ts';
 
-/** What a sink's commit says about a partition, beside the offset. */
+/** What a sink's commit records about a partition, beside the offset. */
 export interface ReadHistory {
   /** Behind the last record that the sink was given. From there to the committed offset, it needs nothing. */
   readonly putOffset: number;
@@ -49,7 +49,7 @@ export function metadataOf(history: ReadHistory): string {
 }
 
 /**
- * How far a sink that resumes at `offset` has read. One that stores offsets resumes behind its last record, say at 10, while the group has
+ * How far a sink that resumes at `offset` has read. One that stores offsets resumes behind its last record, for example at 10, while the group has
  * committed 11, behind a transaction's marker. If the log then begins at 11, nothing is lost.
  */
 export function readEndOf({ putOffset }: ReadHistory, offset: number, committedOffset: number): number {

@@ -16,7 +16,7 @@ export interface ReadPartition extends TopicPartition {
   history: ReadHistory;
 }
 
-/** Changes the histories, and returns the partitions that have a new one. A partition whose leader does not answer waits for the next call. */
+/** Changes the histories, and returns the partitions that have a new one. A partition whose leader does not respond waits for the next call. */
 export async function checkTombstones<Read extends ReadPartition>(
   run: TaskRun,
   partitions: readonly Read[],
@@ -46,7 +46,7 @@ export async function checkTombstones<Read extends ReadPartition>(
   return changed;
 }
 
-/** Undefined if the cluster does not answer. */
+/** Undefined if the cluster does not respond. */
 async function tombstoneRetentionMsOf(run: TaskRun, name: string): Promise<number | undefined> {
   try {
     const [config] = await run.spec.runtime.admin.describeConfigs({ type: 'topic', name }, ['delete.retention.ms']);
@@ -67,9 +67,9 @@ async function offsetsOf<Read extends ReadPartition>(
   at: OffsetQuestion,
 ): Promise<ReadonlyMap<Read, number>> {
   if (partitions.length === 0) return new Map();
-  const places = partitions.map(({ topic, partition }) => ({ topic, partition }));
-  const asked = run.spec.runtime.admin.listOffsetsEach(places, at, topicCheckMs);
-  const offsets = await Promise.all(asked.map((answer) => answer.then(({ offset }) => offset, offsetAfter)));
+  const topicPartitions = partitions.map(({ topic, partition }) => ({ topic, partition }));
+  const asked = run.spec.runtime.admin.listOffsetsEach(topicPartitions, at, topicCheckMs);
+  const offsets = await Promise.all(asked.map((response) => response.then(({ offset }) => offset, offsetAfter)));
   return new Map(
     partitions.flatMap((one, index) => {
       const offset = offsets[index];

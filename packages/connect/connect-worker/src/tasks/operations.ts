@@ -126,7 +126,9 @@ export async function alterOffsets(
   const topics = changes && offsets.map(({ topic }) => topic);
   for (const folder of ['lives', 'rebuilds'])
     await deleteKeys(runtime.coordination, keyPathOf(runtime.group, folder, pipeline.name, ''), topics);
-  const kept = offsets.flatMap(({ offset, ...place }) => (offset === null ? [] : [{ ...place, offset }]));
+  const kept = offsets.flatMap(({ offset, ...topicPartition }) =>
+    offset === null ? [] : [{ ...topicPartition, offset }],
+  );
   const deleted = offsets.filter(({ offset }) => offset === null);
   if (kept.length > 0) await runtime.admin.setGroupOffsets(group, kept);
   if (deleted.length > 0) await runtime.admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);
@@ -164,12 +166,12 @@ async function withContext<Result>(
   });
   void context.sleep(checkMsMax).then(() => abort.abort());
   try {
-    const answer = await unlessAborted(
+    const response = await unlessAborted(
       call(context).then((result) => ({ result })),
       abort.signal,
     );
-    if (answer === undefined) throw new Error(`The other system did not respond within ${checkMsMax / 1000} s.`);
-    return answer.result;
+    if (response === undefined) throw new Error(`The other system did not respond within ${checkMsMax / 1000} s.`);
+    return response.result;
   } finally {
     abort.abort();
   }

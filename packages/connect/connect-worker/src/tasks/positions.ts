@@ -83,7 +83,7 @@ export class Positions {
   async readWithTopics(
     signal?: AbortSignal,
   ): Promise<{ positions: SourcePosition[]; topics: Map<string, WrittenTopic>; isEmpty: boolean }> {
-    const place = { topic: this.#topic, partition: 0 };
+    const topicPartition = { topic: this.#topic, partition: 0 };
     const endOffset = await this.#endOffset();
     const { clock } = createPluginContext();
     const deadlineMs = clock.monotonicMs() + positionsReadMsMax;
@@ -93,8 +93,8 @@ export class Positions {
     const decoder = new TextDecoder();
     let isEmpty = true;
     try {
-      if (endOffset > 0) consumer.assign([place]);
-      while (endOffset > 0 && (consumer.positionNow(place) ?? 0) < endOffset) {
+      if (endOffset > 0) consumer.assign([topicPartition]);
+      while (endOffset > 0 && (consumer.positionNow(topicPartition) ?? 0) < endOffset) {
         signal?.throwIfAborted();
         if (clock.monotonicMs() > deadlineMs)
           throw new Error(`The topic ${this.#topic} was not read to its end in time.`);

@@ -59,9 +59,9 @@ export async function serveRebuilds(run: TaskRun, connector: SinkConnector, stag
     run.context.logger.info('connect.table.rebuild', { topic, state: result.state, notes: result.notes.join(' ') });
     await runtime.coordination.compareAndSet(key.path, key, JSON.stringify({ ...request, ...result }));
     if (result.state === 'done') await awaitRefill(request);
-    const answered = await runtime.coordination.get(key.path);
-    if (answered !== undefined && (jsonOf(answered) as RebuildRequest).id === request.id)
-      revisions.set(topic, answered.modRevision);
+    const response = await runtime.coordination.get(key.path);
+    if (response !== undefined && (jsonOf(response) as RebuildRequest).id === request.id)
+      revisions.set(topic, response.modRevision);
   }
   const refills = new Refills(run, unfilled);
   if (connector.rebuild === undefined) return refills;

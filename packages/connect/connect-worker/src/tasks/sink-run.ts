@@ -238,10 +238,10 @@ class SinkFlow {
       throw new ConnectConfigError('topics.regex matches the dead-letter topic. Change one of them.');
     const stored = (await run.retrying(() => sink.open?.(partitions))) ?? [];
     const committed = partitions.length === 0 ? [] : await consumer.committed(partitions);
-    const placed = new Set(stored.map(partitionKey));
+    const positioned = new Set(stored.map(partitionKey));
     const carried = await this.#parts.lives.open(
       partitions,
-      partitions.filter((one) => !placed.has(partitionKey(one))),
+      partitions.filter((one) => !positioned.has(partitionKey(one))),
     );
     // A restore brings back the offsets of its point. They are ahead of the carried ones only if the sink had come that far.
     const ofGroup = new Map(partitions.map((one, index) => [partitionKey(one), committed[index]?.offset ?? -1]));
@@ -283,12 +283,12 @@ class SinkFlow {
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {
     const flushed: PartitionOffset[] = [];
-    for (const place of partitions) {
-      const offset = this.#owned.get(partitionKey(place))?.flushed;
-      if (offset !== undefined) flushed.push({ ...place, offset });
-      this.#owned.get(partitionKey(place))?.warning?.end();
-      this.#owned.delete(partitionKey(place));
-      this.#parts.input.revoke(place);
+    for (const topicPartition of partitions) {
+      const offset = this.#owned.get(partitionKey(topicPartition))?.flushed;
+      if (offset !== undefined) flushed.push({ ...topicPartition, offset });
+      this.#owned.get(partitionKey(topicPartition))?.warning?.end();
+      this.#owned.delete(partitionKey(topicPartition));
+      this.#parts.input.revoke(topicPartition);
     }
     if (partitions.length > 0) await this.#parts.sink.close?.(partitions);
     await this.#parts.lives.close(flushed);

@@ -34,7 +34,7 @@ export interface SnapshotOptions extends ConnectOptions {
   progressed?(progress: SnapshotProgress | undefined): void;
 }
 
-/** Asks a source, in a worker or in `run`, to copy a table again. Resolves with its last answer. */
+/** Asks a source, in a worker or in `run`, to copy a table again. Resolves with its last response. */
 export async function requestSnapshot(
   connector: string,
   table: string,
@@ -64,9 +64,9 @@ export async function requestSnapshot(
     let progress: SnapshotProgress | undefined;
     while (!options.signal.aborted && progress?.state !== 'done' && progress?.state !== 'refused') {
       await context.sleep(requestPollMs);
-      const answer = (await positions.read()).find(({ partition }) => partition['snapshot'] === table)?.offset;
+      const response = (await positions.read()).find(({ partition }) => partition['snapshot'] === table)?.offset;
       // A later request for the same table replaces this one.
-      progress = Number(answer?.['id']) >= Number(id) ? (answer as unknown as SnapshotProgress) : undefined;
+      progress = Number(response?.['id']) >= Number(id) ? (response as unknown as SnapshotProgress) : undefined;
       options.progressed?.(progress);
     }
     return progress;
@@ -81,8 +81,8 @@ export async function followRequests(
 ): Promise<(known: readonly SourcePosition[]) => NonNullable<SourceContext['snapshotRequests']>> {
   const { runtime, pipeline } = run.spec;
   const { signal, logger } = run.context;
-  const place = { topic: positionsTopicOf(runtime.group, pipeline.name), partition: 0 };
-  const [end] = await runtime.admin.listOffsets([place], 'latest');
+  const topicPartition = { topic: positionsTopicOf(runtime.group, pipeline.name), partition: 0 };
+  const [end] = await runtime.admin.listOffsets([topicPartition], 'latest');
   const requests = new Map<string, { readonly id: string; readonly force: boolean }>();
   const add = ({ partition: { request }, offset }: SourcePosition): void => {
     if (typeof request === 'string' && typeof offset?.['id'] === 'string')
@@ -91,8 +91,8 @@ export async function followRequests(
   const consumer = new Consumer({ ...runtime.client, isolationLevel: 'read_uncommitted', autoOffsetReset: 'earliest' });
   run.defer(() => consumer.close());
   const follow = async (): Promise<void> => {
-    consumer.assign([place]);
-    consumer.seek(place, end?.offset ?? 0);
+    consumer.assign([topicPartition]);
+    consumer.seek(topicPartition, end?.offset ?? 0);
     const decoder = new TextDecoder();
     while (!signal.aborted) {
       try {

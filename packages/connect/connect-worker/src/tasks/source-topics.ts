@@ -1,5 +1,5 @@
 /**
- * The topics that a source task writes. A position says that the records before it are in their topics, which is untrue once a topic is
+ * The topics that a source task writes. A position means that the records before it are in their topics, which is untrue once a topic is
  * deleted or replaced. So the id of each topic is committed with the positions. A task compares the ids at its start, and starts again
  * when one changes.
  */
@@ -89,7 +89,7 @@ export class SourceTopics {
     return this.#restoring.size > 0 && this.#restoring.has(topic);
   }
 
-  /** A promise only if the answer is not known. */
+  /** A promise only if the result is not known. */
   isCompacted(topic: string): boolean | Promise<boolean> {
     return this.#compacted.get(topic) ?? this.#readPolicy(topic);
   }

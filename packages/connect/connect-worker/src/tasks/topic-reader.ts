@@ -13,8 +13,12 @@ export async function offsetsOf(
 ): Promise<PartitionOffset[]> {
   try {
     const [described] = await admin.describeTopics([topic], { sizes: false });
-    const places = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
-    return (await admin.listOffsets(places, which)).map(({ partition, offset }) => ({ topic, partition, offset }));
+    const topicPartitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+    return (await admin.listOffsets(topicPartitions, which)).map(({ partition, offset }) => ({
+      topic,
+      partition,
+      offset,
+    }));
   } catch (error) {
     if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return [];
     throw error;

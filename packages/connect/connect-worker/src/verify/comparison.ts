@@ -18,7 +18,7 @@ export interface Difference {
 }
 
 /** Where a version stands in its topic. */
-export interface Place {
+export interface Position {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
@@ -27,13 +27,13 @@ export interface Place {
 }
 
 type Digests = Readonly<Record<string, string | null>>;
-type Line = [name: string, key: string, values: Digests | null, isPartial: boolean, ...place: number[]];
+type Line = [name: string, key: string, values: Digests | null, isPartial: boolean, ...position: number[]];
 
 interface State {
   row: Digests | null;
   version: Digests | null;
   isPartial: boolean;
-  place: readonly number[];
+  position: readonly number[];
   isMatched: boolean;
 }
 
@@ -51,7 +51,7 @@ export class Comparison {
   }
 
   /** The versions of a partition come in their order. */
-  addVersion(row: ComparedRow, { partition, offset, timestamp, isOld }: Place): void {
+  addVersion(row: ComparedRow, { partition, offset, timestamp, isOld }: Position): void {
     if (row.key === undefined) this.#truncations.set(row.name, [timestamp, offset]);
     else this.#add('topic', row, [partition, timestamp, offset, Number(isOld)]);
   }
@@ -86,11 +86,11 @@ export class Comparison {
     this.#spill.close();
   }
 
-  #add(side: 'table' | 'topic', { name, key = '', values, isPartial = false }: ComparedRow, place: number[]): void {
+  #add(side: 'table' | 'topic', { name, key = '', values, isPartial = false }: ComparedRow, position: number[]): void {
     const digests = values && Object.fromEntries(values.map(([column, text]) => [column, text && digestOf(text)]));
     this.#spill.add(
       `${side}${hashOf(`${name}\0${key}`) % comparedParts}`,
-      JSON.stringify([name, key, digests, isPartial, ...place]),
+      JSON.stringify([name, key, digests, isPartial, ...position]),
     );
   }
 
@@ -99,14 +99,20 @@ export class Comparison {
     for (const side of ['table', 'topic'])
       for await (const lines of this.#spill.read(`${side}${part}`))
         for (const line of lines) {
-          const [name, key, values, isPartial, ...place] = JSON.parse(line) as Line;
+          const [name, key, values, isPartial, ...position] = JSON.parse(line) as Line;
           const id = `${name}\0${key}`;
           if (!isWanted(id)) continue;
-          const state = states.get(id) ?? { row: null, version: null, isPartial: false, place: [], isMatched: false };
+          const state = states.get(id) ?? {
+            row: null,
+            version: null,
+            isPartial: false,
+            position: [],
+            isMatched: false,
+          };
           states.set(id, state);
           if (side === 'table') state.row = values;
           else {
-            advance(state, values, isPartial, place);
+            advance(state, values, isPartial, position);
             if (this.needsAllColumns) state.isPartial = false;
           }
         }
@@ -115,7 +121,10 @@ export class Comparison {
 
   #differenceOf(id: string, state: State): Difference | undefined {
     const [name = '', key = ''] = id.split('\0');
-    const [[, time = 0, offset = 0], [cutTime = -1, cutOffset = 0] = []] = [state.place, this.#truncations.get(name)];
+    const [[, time = 0, offset = 0], [cutTime = -1, cutOffset = 0] = []] = [
+      state.position,
+      this.#truncations.get(name),
+    ];
     if ((time - cutTime || offset - cutOffset) < 0) state.version = null;
     if (state.isMatched || matches(state)) return undefined;
     const kind = state.version === null ? 'only in the table' : state.row === null ? 'only in the topic' : 'differs';
@@ -123,15 +132,15 @@ export class Comparison {
   }
 }
 
-function advance(state: State, values: Digests | null, isPartial: boolean, place: readonly number[]): void {
-  const [partition, time = 0, , isOld] = place;
-  const [lastPartition = partition, lastTime = 0] = state.place;
+function advance(state: State, values: Digests | null, isPartial: boolean, position: readonly number[]): void {
+  const [partition, time = 0, , isOld] = position;
+  const [lastPartition = partition, lastTime = 0] = state.position;
   // A key moves to another partition when the topic grows, or when the schema in its bytes changes.
   if (partition !== lastPartition && time < lastTime) return;
   if (isOld === 0 && matches(state)) state.isMatched = true;
   state.isPartial = isPartial && (state.version === null || state.isPartial);
   state.version = values && isPartial ? { ...state.version, ...values } : values;
-  state.place = place;
+  state.position = position;
 }
 
 function matches(state: State): boolean {

@@ -171,8 +171,8 @@ class Verification {
     for (let [least, endMs] = [Infinity, Infinity]; ; ) {
       const lags = new Map(this.#starts);
       for (const { partition, offset } of await readOffsets(spec.runtime, spec.pipeline)) {
-        const place = `${partition['kafka_topic'] as string}/${Number(partition['kafka_partition'])}`;
-        lags.set(place, Math.max(0, (lags.get(place) ?? 0) - Number(offset?.['kafka_offset'])));
+        const partitionName = `${partition['kafka_topic'] as string}/${Number(partition['kafka_partition'])}`;
+        lags.set(partitionName, Math.max(0, (lags.get(partitionName) ?? 0) - Number(offset?.['kafka_offset'])));
       }
       const behind = [...lags.values()].reduce((sum, lag) => sum + lag, 0);
       if (behind < least) [least, endMs] = [behind, context.clock.monotonicMs() + waitMs];

@@ -1,5 +1,5 @@
 /**
- * Reads the files of a directory, one after another. The last position of a file says that it is finished. The file is
+ * Reads the files of a directory, one after another. The last position of a file means that it is finished. The file is
  * moved after that position is committed, and the position is deleted after the file is gone.
  */
 import { basename, dirname, join } from 'node:path';
@@ -33,7 +33,7 @@ export class DirectorySourceTask implements SourceTask {
   /** Finished files whose last batch is not committed yet. */
   readonly #uncommitted = new Set<string>();
   readonly #refusedLinks = new Set<string>();
-  /** The paths that this pass over the directory has not looked at, last first. */
+  /** The paths that this pass over the directory has not checked, last first. */
   #waiting: string[] = [];
   #current: { readonly path: string; readonly file: OpenFile; reader?: FileReader } | undefined;
 

@@ -1,5 +1,5 @@
 /**
- * Notices a restored server, by looking for the last event that the source has published.
+ * Notices a restored server, by searching for the last event that the source has published.
  *
  * The resume token is not enough. That of an idle stream is only a time, which a restored server accepts. That of a lost event is rejected
  * only when the next event arrives, and until then the server hands out tokens of an idle stream.

@@ -282,7 +282,7 @@ class MongoSource implements SourceTask {
     return isLost;
   }
 
-  /** No event says what becomes of the documents. */
+  /** No event tells what becomes of the documents. */
   #restructure({ operationType: operation, ns, to }: Change): void {
     const { capture, config, context } = this.#parts;
     if (capture.has(ns)) {

@@ -112,12 +112,12 @@ export class Bucket {
     }
   }
 
-  /** Whether an error of these methods says that the keys lack a right. */
+  /** Whether an error of these methods means that the keys lack a right. */
   isDenial(error: unknown): boolean {
     return error instanceof ConnectConfigError && s3StatusOf(error.cause) === 403;
   }
 
-  /** Whether an error of these methods says that the store or the issuer of credentials needs time. */
+  /** Whether an error of these methods means that the store or the issuer of credentials needs time. */
   isBusy(error: unknown): boolean {
     return isError(error) && s3FailureOf(error.cause).kind === 'busy';
   }

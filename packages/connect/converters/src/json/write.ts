@@ -76,8 +76,8 @@ function shortDecimal(text: string, scale: number): string | undefined {
   let encoded = '';
   for (let at = 0; at < length; at += 3) {
     const bits = scratch.readUIntBE(at, 3);
-    const letter = (place: number): number =>
-      at + place > length ? 0x3d : alphabet.charCodeAt((bits >> (18 - 6 * place)) & 63);
+    const letter = (index: number): number =>
+      at + index > length ? 0x3d : alphabet.charCodeAt((bits >> (18 - 6 * index)) & 63);
     encoded += String.fromCharCode(letter(0), letter(1), letter(2), letter(3));
   }
   return `"${encoded}"`;

@@ -17,7 +17,7 @@ import { bufferOf, bySchema, remember } from '../data.ts';
 import { parseData, parseMarked, textOf } from '../json/parse.ts';
 import { writeData } from '../json/write.ts';
 import { fromAvro, toAvro } from './avro.ts';
-import { keepsNames, keepsPlaces, successorOf } from './evolution.ts';
+import { keepsFieldOrder, keepsNames, successorOf } from './evolution.ts';
 import { fromJsonSchema, type JsonSchemaOptions, toJsonSchema } from './json-schema.ts';
 import { type Convert, fullNameOf, type Incoming, type Outgoing, same, Unmappable } from './mapping.ts';
 import { fromProtobuf, toProtobuf } from './protobuf.ts';
@@ -69,7 +69,7 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
     };
     // The registry takes shifted numbers or names if the types happen to fit, and generated classes would then read the wrong fields.
     const numbered = mayChange && format.type !== 'JSON' ? await latest() : undefined;
-    const keepsFields = format.type === 'PROTOBUF' ? keepsPlaces : keepsNames;
+    const keepsFields = format.type === 'PROTOBUF' ? keepsFieldOrder : keepsNames;
     try {
       if (numbered === undefined || keepsFields(schema, numbered)) return await load(writingOf(schema));
     } catch (error) {

@@ -4,7 +4,7 @@ import type { Field, Schema } from '@ottla/connect';
 import { identifierOf, unusedName } from './mapping.ts';
 
 /**
- * Fields keep their places, which are their numbers in Protobuf, and new ones follow them. A new field is optional, because old
+ * Fields keep their positions, which are their numbers in Protobuf, and new ones follow them. A new field is optional, because old
  * records lack it. A field that is gone stays, as an optional one that is always null.
  */
 export function successorOf(schema: Schema, registered: Schema): Schema {
@@ -20,12 +20,12 @@ export function successorOf(schema: Schema, registered: Schema): Schema {
   return { ...schema, fields: [...kept, ...added.map(optional)] };
 }
 
-/** Whether each registered field has the same place in the schema. */
-export function keepsPlaces(schema: Schema, registered: Schema): boolean {
+/** Whether each registered field has the same position in the schema. */
+export function keepsFieldOrder(schema: Schema, registered: Schema): boolean {
   if (schema.type !== 'struct' || registered.type !== 'struct') return true;
   return registered.fields.every((old, index) => {
     const field = schema.fields[index];
-    return field?.name === old.name && keepsPlaces(field.schema, old.schema);
+    return field?.name === old.name && keepsFieldOrder(field.schema, old.schema);
   });
 }
 

@@ -1,4 +1,4 @@
-/** Confluent's `Filter`, which looks at the fields of a record. */
+/** Confluent's `Filter`, which tests the fields of a record. */
 
 import {
   DataError,

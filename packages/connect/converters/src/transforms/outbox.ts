@@ -23,7 +23,7 @@ import { replacing } from './routing.ts';
 
 const column = <const Name extends string>(name: Name, doc: string) =>
   ({ type: 'string', default: name, doc }) as const;
-const places = ['header', 'envelope', 'partition'];
+const placements = ['header', 'envelope', 'partition'];
 
 export const outbox: TransformPlugin = defineTransform({
   name: 'outbox',
@@ -88,13 +88,13 @@ export const outbox: TransformPlugin = defineTransform({
   ignored: ['tracing.*'],
   validate: (config): ConfigProblem[] => {
     const setting = 'table.fields.additional.placement';
-    const isValid = pairsOf(config[setting]).every(([, place = '']) => places.includes(place));
+    const isValid = pairsOf(config[setting]).every(([, placement = '']) => placements.includes(placement));
     return isValid
       ? []
       : [
           {
             setting,
-            message: `${setting} must have items like type:header:eventType, with one of ${places.join(', ')}.`,
+            message: `${setting} must have items like type:header:eventType, with one of ${placements.join(', ')}.`,
           },
         ];
   },
@@ -104,14 +104,16 @@ export const outbox: TransformPlugin = defineTransform({
       config['route.topic.regex'],
       config['route.topic.replacement'],
     );
-    const placed = pairsOf(config['table.fields.additional.placement']).map(([from = '', place, name = from]) => ({
-      from,
-      place,
-      name,
-    }));
+    const additional = pairsOf(config['table.fields.additional.placement']).map(
+      ([from = '', placement, name = from]) => ({
+        from,
+        placement,
+        name,
+      }),
+    );
     const [payloadName, enclosed] = [
       config['table.field.event.payload'],
-      placed.filter(({ place }) => place === 'envelope'),
+      additional.filter(({ placement }) => placement === 'envelope'),
     ];
     const envelopeOf = bySchema((row: Schema): Schema => {
       const fields = [{ from: payloadName, name: 'payload' }, ...enclosed].map(({ from, name }) => ({
@@ -160,7 +162,7 @@ export const outbox: TransformPlugin = defineTransform({
       const cell = (name: string): SchemaAndValue => cellOf(row, rowSchema, name);
       const headers: Header[] = [
         { from: config['table.field.event.id'] ?? (isDocument ? '_id' : 'id'), name: 'id' },
-        ...placed.filter(({ place }) => place === 'header'),
+        ...additional.filter(({ placement }) => placement === 'header'),
       ].map(({ from, name }) => ({ name, ...cell(from) }));
       const [key, value, route] = [
         cell(config['table.field.event.key']),
@@ -171,7 +173,7 @@ export const outbox: TransformPlugin = defineTransform({
         throw new DataError(`the column ${config['route.by.field']}, which chooses the topic, is null`);
       const [time, partition] = [
         config['table.field.event.timestamp'],
-        placed.find(({ place }) => place === 'partition'),
+        additional.find(({ placement }) => placement === 'partition'),
       ];
       return {
         ...{ topic: topicOf(`${route as string | number}`), headers: [...(record.headers ?? []), ...headers] },

@@ -11,7 +11,7 @@ import type { Gtids } from './gtids.ts';
 import { type FileEntry, LogEvents } from './log-events.ts';
 
 export interface BinlogStart {
-  /** A place in this server's log, or the transactions that were read from another server. */
+  /** A position in this server's log, or the transactions that were read from another server. */
   readonly from: { readonly file: string; readonly pos: number } | Gtids;
   /** For the second reading of the first transaction. */
   readonly undone: Undone | undefined;
@@ -102,6 +102,6 @@ function explained(error: unknown, { from }: BinlogStart): unknown {
   if (!/FATAL_ERROR_READING_BINLOG/.test(codeOf(error))) return error;
   const { message } = error as Error;
   if (!/first log file|position|GTID|purged/i.test(message) || /same server/.test(message)) return error;
-  const place = 'file' in from ? `in ${from.file}` : `behind ${from.toString()}`;
-  return new ConnectConfigError(`The server cannot continue ${place}: ${message}. ${startOver}`, { cause: error });
+  const position = 'file' in from ? `in ${from.file}` : `behind ${from.toString()}`;
+  return new ConnectConfigError(`The server cannot continue ${position}: ${message}. ${startOver}`, { cause: error });
 }

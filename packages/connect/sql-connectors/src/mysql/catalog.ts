@@ -1,4 +1,4 @@
-/** Follows the catalog of MySQL or MariaDB. The log has each migration, so only the tables that its statements name are looked at. */
+/** Follows the catalog of MySQL or MariaDB. The log has each migration, so only the tables that its statements name are read. */
 import type { TableName } from '../database.ts';
 import type { Catalog, Review, Watched } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';

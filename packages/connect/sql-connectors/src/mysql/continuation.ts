@@ -5,7 +5,7 @@ import { readFileId } from './binlog.ts';
 import type { MySql } from './database.ts';
 
 /** For an offset of this server. Resolves with the id of its file. */
-export async function requirePlace(database: MySql, offset: JsonObject, context: PluginContext): Promise<string> {
+export async function requirePosition(database: MySql, offset: JsonObject, context: PluginContext): Promise<string> {
   const { file, pos, changes = 0, file_id: storedId } = offset;
   const [, size] = (await database.query('show binary logs')).find(([name]) => name === file) ?? [];
   if (size === undefined)
@@ -26,7 +26,7 @@ export async function requirePlace(database: MySql, offset: JsonObject, context:
 
 /** For the end of this server's log at the time when rows were last copied. */
 export async function requireCopied(database: MySql, end: JsonObject, context: PluginContext): Promise<void> {
-  await requirePlace(database, end, context).catch((cause: unknown) => {
+  await requirePosition(database, end, context).catch((cause: unknown) => {
     if (!(cause instanceof LostHistory)) throw cause;
     throw new LostHistory(
       `The binary log lacks changes that a snapshot has published, as after a restore. ${startOver}`,

@@ -61,7 +61,7 @@ export class LogTables {
         filled.map((image) => image[index] as Buffer),
         charset,
       );
-      for (const [place, image] of filled.entries()) image[index] = texts[place] ?? '';
+      for (const [position, image] of filled.entries()) image[index] = texts[position] ?? '';
     }
     const current = (image: Raw[] | undefined): Raw[] | undefined =>
       rowEnd < 0 || /^(2038-01-19 03:14:07|2106-02-07 06:28:15)\.9+$/.test(String(image?.[rowEnd])) ? image : undefined;

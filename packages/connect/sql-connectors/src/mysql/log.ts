@@ -9,7 +9,7 @@ import type { Filter } from '../source/filter.ts';
 import { type Binlog, fileIdOf, openBinlog, readFileId } from './binlog.ts';
 import { MySqlCatalog } from './catalog.ts';
 import type { Committed, Undone } from './commits.ts';
-import { requireCopied, requirePlace, requireTransactions } from './continuation.ts';
+import { requireCopied, requirePosition, requireTransactions } from './continuation.ts';
 import { MySql, systemDatabases } from './database.ts';
 import { sourceFields, withRow } from './event-source.ts';
 import { Gtids } from './gtids.ts';
@@ -52,7 +52,7 @@ export class MySqlLog implements ChangeLog {
   #binlog: Binlog | undefined;
   /** Taken from the inbox, the next one last. */
   #waiting: Committed[] = [];
-  /** The place of the last change that `read` has returned. */
+  /** The position of the last change that `read` has returned. */
   #lastChangeAt = -1n;
   /** The name of the files without their number. */
   #stem = '';
@@ -217,7 +217,7 @@ export class MySqlLog implements ChangeLog {
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
     const offset = this.#moved ?? {
-      ...{ ...this.#placeOf(at), changes, server_id: this.#origin },
+      ...{ ...this.#filePositionOf(at), changes, server_id: this.#origin },
       ...(this.#fileId !== undefined && { file_id: this.#fileId }),
       ...(this.#moves > 0n && { moves: Number(this.#moves) }),
       ...(this.#gtids !== undefined && { gtids: this.#gtids.toString() }),
@@ -235,7 +235,7 @@ export class MySqlLog implements ChangeLog {
   async #continueAt(offset: JsonObject): Promise<void> {
     const { file, pos, changes = 0, server_id: origin = this.#origin, moves = 0, gtids, gtid } = offset;
     const executed = typeof gtids === 'string' ? gtids : undefined;
-    if (origin === this.#origin) this.#fileId = await requirePlace(this.database, offset, this.#context);
+    if (origin === this.#origin) this.#fileId = await requirePosition(this.database, offset, this.#context);
     else await requireTransactions(this.database, offset);
     const copied = await this.#checkedCopy(offset, origin === this.#origin);
     this.#isNew = false;
@@ -244,7 +244,7 @@ export class MySqlLog implements ChangeLog {
     this.#partialGtid = typeof gtid === 'string' ? gtid : null;
     if (origin === this.#origin)
       return this.#startAt({ at: this.#atOf(file as string, Number(pos)), changes: Number(changes) }, executed);
-    // Places on this server may be stored before a transaction of it is, so the next start must count as a further move.
+    // Positions on this server may be stored before a transaction of it is, so the next start must count as a further move.
     this.#moved = { ...offset, moves: Number(this.#moves), server_id: noServer };
     this.#gtids = new Gtids(executed ?? '');
     this.formerAt =
@@ -269,7 +269,7 @@ export class MySqlLog implements ChangeLog {
     const { database } = this;
     const { at, executed } = await this.#end();
     if (at <= this.position.at || at === this.#copied?.at) return;
-    const { file, pos } = this.#placeOf(at);
+    const { file, pos } = this.#filePositionOf(at);
     const known = [this.#fileId, this.#copied?.offset['file_id']].find(
       (id) => typeof id === 'string' && id.startsWith(`${file}@`),
     );
@@ -279,7 +279,7 @@ export class MySqlLog implements ChangeLog {
   }
 
   async #startAt(position: LogPosition, executed: string | undefined): Promise<void> {
-    const { file, pos } = this.#placeOf(position.at);
+    const { file, pos } = this.#filePositionOf(position.at);
     if (this.#fileId?.startsWith(`${file}@`) !== true)
       this.#fileId = await readFileId(this.database, file, this.#context);
     const isAsked = executed === undefined && this.database.isMariaDb;
@@ -296,7 +296,7 @@ export class MySqlLog implements ChangeLog {
 
   #open(undone: Undone | undefined): Promise<Binlog> {
     const { serverId, rowsMax } = this.#options;
-    const from = (this.#moved && this.#gtids) ?? this.#placeOf(this.position.at);
+    const from = (this.#moved && this.#gtids) ?? this.#filePositionOf(this.position.at);
     return openBinlog(this.database, { from, undone, serverId, rowsMax, isCaptured: this.#isCaptured }, this.#context);
   }
 
@@ -385,7 +385,7 @@ export class MySqlLog implements ChangeLog {
 
   #sourceOf({ schema, name }: TableName, at: bigint, timeMs: number, isSnapshot: boolean): Struct {
     const common = commonSource(this.connector, this.#options.server, schema, BigInt(timeMs) * 1_000n, isSnapshot);
-    const origin = { server_id: this.#origin, gtid: this.#transaction.gtid, ...this.#placeOf(at) };
+    const origin = { server_id: this.#origin, gtid: this.#transaction.gtid, ...this.#filePositionOf(at) };
     return { ...common, table: name, ...origin, row: 0, thread: null, query: null };
   }
 
@@ -399,7 +399,7 @@ export class MySqlLog implements ChangeLog {
     return (this.#moves << moveShift) + (BigInt(file.slice(dot + 1)) << fileShift) + BigInt(position);
   }
 
-  #placeOf(at: bigint): { readonly file: string; readonly pos: number } {
+  #filePositionOf(at: bigint): { readonly file: string; readonly pos: number } {
     return {
       file: `${this.#stem}.${String(BigInt.asUintN(Number(moveShift), at) >> fileShift).padStart(6, '0')}`,
       pos: Number(BigInt.asUintN(Number(fileShift), at)),

@@ -51,7 +51,7 @@ export class Shapes {
     return this.#unloggedTypes.get(columnKeyOf(table, column));
   }
 
-  /** The next review looks at this table. */
+  /** The next review checks this table. */
   touch(table: TableName): void {
     this.#altered.add(nameKeyOf(table).toLowerCase());
   }

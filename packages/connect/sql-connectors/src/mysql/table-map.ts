@@ -86,7 +86,7 @@ export function readTableMap(bytes: Buffer, isMariaDb: boolean): LoggedTable {
   );
   cursor.skip((columns.length + 7) >> 3);
   const key: number[] = [];
-  // Only MariaDB gives spatial columns a place in the list of collations.
+  // Only MariaDB gives spatial columns an entry in the list of collations.
   const withText = isMariaDb ? [...texts, codes.geometry] : texts;
   while (!cursor.isDone)
     addField(cursor.number(1), new Cursor(cursor.take(cursor.packed())), { columns, key, withText });

@@ -294,7 +294,7 @@ export class Postgres implements Database {
   async close(): Promise<void> {
     this.#context.signal.removeEventListener('abort', this.#abort);
     const ended = this.client.end();
-    // A server that does not answer must not delay the stop.
+    // A server that does not respond must not delay the stop.
     this.client.connection.stream.destroy();
     await ended;
   }

@@ -1,6 +1,6 @@
 /**
  * Notices that a server was restored from an earlier copy, or is a replica that had not got everything. Its log then has other
- * transactions at the same places. The slot is as old as the server, so it sends the part before the position again.
+ * transactions at the same positions. The slot is as old as the server, so it sends the part before the position again.
  */
 import { LostHistory, startOver } from '../source/change-log.ts';
 import { formatLsn, type Message, parseLsn } from './pgoutput.ts';
@@ -10,7 +10,7 @@ export const diverged = (): Error =>
     `The server lacks changes that were published, or has others in their place, as after a restore. ${startOver}`,
   );
 
-/** Identifies a transaction by the place and the time of its commit. */
+/** Identifies a transaction by the position and the time of its commit. */
 export function markOf({ commitLsn, timeMicros }: Message & { kind: 'begin' }): string {
   return `${formatLsn(commitLsn)} ${timeMicros}`;
 }
@@ -35,7 +35,7 @@ export class History {
     const lsn = message.kind === 'begin' ? message.commitLsn : message.lsn;
     if (message.kind === 'begin' && markOf(message) === this.#last) this.#isDue = false;
     else if (message.kind === 'begin' && lsn >= this.#lastLsn && lsn < this.#at) throw diverged();
-    // The transaction at the position may be partly published, and follows a keep-alive with its place.
+    // The transaction at the position may be partly published, and follows a keep-alive with its position.
     if (lsn < this.#at || (message.kind === 'keepAlive' && lsn === this.#at && this.#lastLsn === lsn)) return false;
     if (this.#isDue) throw diverged();
     return true;

@@ -43,7 +43,7 @@ type Logged = Pick<Change, 'op'> &
 
 const underAnotherName = 'was changed under another name';
 
-/** What the server has said last about a table. */
+/** What the server has reported last about a table. */
 interface Description {
   readonly relation: Relation;
   /** The transaction that brought it, and the last one in which its name was compared with the catalog's. */
@@ -391,7 +391,7 @@ export class PostgresLog implements ChangeLog {
 
   async #startReplication(): Promise<Replication> {
     await this.#closeExporter();
-    // Zero lets the server begin at the confirmed place of the slot.
+    // Zero lets the server begin at the confirmed position of the slot.
     const start = { ...this.#options, lsn: this.#history === undefined ? this.position.at : 0n };
     return new Replication(await this.#options.openReplication(), start, this.#context);
   }

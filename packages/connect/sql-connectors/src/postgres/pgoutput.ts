@@ -66,7 +66,7 @@ export function decodeFrame(frame: Buffer): Message | undefined {
   }
 }
 
-/** The frame that allows the server to remove the WAL before `flushed`. The server answers it with a keep-alive. */
+/** The frame that allows the server to remove the WAL before `flushed`. The server responds with a keep-alive. */
 export function statusFrame(flushed: bigint, wallMs: number, wantsReply: boolean): Buffer {
   const frame = Buffer.alloc(34, 0);
   frame.write('r');

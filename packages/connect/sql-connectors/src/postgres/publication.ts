@@ -150,7 +150,7 @@ export async function republish(
         `alter publication ${database.quote(names.publication)} add table ${listOf(database, [table])}`,
       );
     } catch (error) {
-      // It is locked, gone, or added by someone else. The next review looks again, so that the others do not wait.
+      // It is locked, gone, or added by someone else. The next review checks again, so that the others do not wait.
       if (!['55P03', '42P01', '42710'].includes(codeOf(error))) throw error;
       isComplete = false;
     }
@@ -255,7 +255,7 @@ function error(message: string): Finding {
   return { level: 'error', message };
 }
 
-/** The place of the next insert may lie after the header of a page, which no keep-alive reaches on an idle server. */
+/** The position of the next insert may lie after the header of a page, which no keep-alive reaches on an idle server. */
 export async function flushedEndOf(database: Postgres): Promise<bigint> {
   return parseLsn(String((await database.query(`select ${flushedEnd}`))[0]?.[0]));
 }

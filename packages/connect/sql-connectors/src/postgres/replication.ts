@@ -3,7 +3,7 @@ import type { Timer } from '@ottla/base';
 import type { PluginContext } from '@ottla/connect';
 import type pg from 'pg';
 import { Inbox } from '../inbox.ts';
-import { chunkPauseMs, statusIntervalMs, unansweredStatusesMax } from '../limits.ts';
+import { chunkPauseMs, pendingStatusesMax, statusIntervalMs } from '../limits.ts';
 import type { Postgres } from './database.ts';
 import { decodeFrame, formatLsn, type Message, statusFrame } from './pgoutput.ts';
 
@@ -22,7 +22,7 @@ export class Replication implements pg.Submittable {
   readonly #command: string;
   /** Zero confirms nothing. */
   #confirmed = 0n;
-  #unanswered = 0;
+  #pendingStatuses = 0;
   #pingedAtMs = -Infinity;
   #timer: Timer | undefined;
   #isStreaming = false;
@@ -43,7 +43,7 @@ export class Replication implements pg.Submittable {
     this.#sendStatus(false);
   }
 
-  /** Asks for a keep-alive, which says how far the server has read its log. */
+  /** Asks for a keep-alive, which tells how far the server has read its log. */
   ping(): void {
     const nowMs = this.#context.clock.monotonicMs();
     if (nowMs - this.#pingedAtMs < chunkPauseMs) return;
@@ -66,7 +66,7 @@ export class Replication implements pg.Submittable {
 
   /** The driver reuses the memory of `chunk`, so it is decoded at once. */
   handleCopyData({ chunk }: { readonly chunk: Buffer }): void {
-    this.#unanswered = 0;
+    this.#pendingStatuses = 0;
     try {
       const message = decodeFrame(chunk);
       if (message === undefined) return;
@@ -92,8 +92,8 @@ export class Replication implements pg.Submittable {
   }
 
   #tick(): void {
-    if (!this.inbox.isFull && ++this.#unanswered > unansweredStatusesMax) {
-      const seconds = (unansweredStatusesMax * statusIntervalMs) / 1_000;
+    if (!this.inbox.isFull && ++this.#pendingStatuses > pendingStatusesMax) {
+      const seconds = (pendingStatusesMax * statusIntervalMs) / 1_000;
       this.handleError(new Error(`PostgreSQL has sent nothing for ${seconds} seconds.`));
       return;
     }

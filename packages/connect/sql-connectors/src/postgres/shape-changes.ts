@@ -1,4 +1,4 @@
-/** What the difference between two shapes of a table says about its rows. Each reason continues a sentence that begins with the table. */
+/** What the difference between two shapes of a table implies about its rows. Each reason continues a sentence that begins with the table. */
 import { returnedColumn } from '../source/dropped-columns.ts';
 
 /** A shape that version 0.4 has stored lacks the optional fields. */

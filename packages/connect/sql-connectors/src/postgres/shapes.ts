@@ -128,7 +128,7 @@ async function changeOfForm(database: Postgres, old: Shape, now: Shape): Promise
   return undefined;
 }
 
-/** Whether a partition has rows that are older than its place in the table. */
+/** Whether a partition has rows that are older than its attachment to the table. */
 async function hasOlderRows(database: Postgres, id: string): Promise<boolean> {
   const query = 'select inhrelid::regclass::text from pg_inherits where inhrelid = $1';
   const [[name] = []] = await database.query(query, [id]);

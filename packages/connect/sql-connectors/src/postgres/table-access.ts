@@ -80,8 +80,8 @@ export class PostgresAccess implements TableAccess {
   }
 
   /**
-   * The first query of a transaction. A new slot would give an exact place in the log, but it waits for the open transactions of all
-   * databases. So the place is one behind the snapshot, and the ids tell which transactions before it the snapshot lacks.
+   * The first query of a transaction. A new slot would give an exact position in the log, but it waits for the open transactions of all
+   * databases. So the position is one behind the snapshot, and the ids tell which transactions before it the snapshot lacks.
    */
   async takeSnapshot(): Promise<SnapshotPoint> {
     const [[snapshot, lsn] = []] = await this.#database.query(
@@ -99,7 +99,7 @@ export class PostgresAccess implements TableAccess {
   async enter(table: TableName): Promise<void> {
     const quoted = quoteTable(this.#database, table);
     await this.#database.query(`rollback to savepoint unlocked; lock table ${quoted} in access share mode`);
-    // A table that `ALTER TABLE` has rewritten looks empty to an older snapshot.
+    // A table that `ALTER TABLE` has rewritten appears empty to an older snapshot.
     if ((await this.#database.query(rewrittenQuery, [quoted])).length > 0)
       throw new Error(`${fullName(table)} was rewritten during the snapshot. The task continues with a new snapshot.`);
     if ((await this.#database.query('select where row_security_active($1::regclass)', [quoted])).length === 0) return;

@@ -1,4 +1,4 @@
-/** What the catalog says about the captured tables that logical replication cannot carry. */
+/** What the catalog reports about the captured tables that logical replication cannot carry. */
 
 import { fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
 import type { Scope } from '../source/change-log.ts';
@@ -22,7 +22,7 @@ const childrenQuery = `select rn.nspname, r.relname, n.nspname, c.relname from $
 const keysQuery = `select rn.nspname, r.relname, indisprimary is not null, indimmediate, r.relkind = 'p' from ${roots}
   left join pg_index on indrelid = r.oid and indisprimary where ${isRoot} and r.relreplident = 'f' order by 1, 2`;
 
-/** `isAdded` says whether the source is about to add a table to its publication, which the application would then feel. */
+/** `isAdded` tells whether the source is about to add a table to its publication, which the application would then feel. */
 export async function checkKinds(
   database: Postgres,
   filter: Filter,

@@ -27,7 +27,7 @@ export async function readUnchangedValues(
   { needsValue, beforeRead }: Reading,
 ): Promise<Change[]> {
   await beforeRead(changes.filter((change) => columnsToRead(change, needsValue).length > 0));
-  for (const [place, change] of changes.entries()) {
+  for (const [index, change] of changes.entries()) {
     const { table, after } = change;
     const missing = columnsToRead(change, needsValue);
     if (after === undefined || missing.length === 0) continue;
@@ -52,7 +52,7 @@ export async function readUnchangedValues(
     const filled = table.columns.map((column, index) =>
       missing.includes(column) ? row[missing.indexOf(column)] : after[index],
     );
-    changes[place] = { ...change, after: filled };
+    changes[index] = { ...change, after: filled };
   }
   return changes;
 }

@@ -40,7 +40,7 @@ export function checkedEncoderOf(schema: Schema, column: Column, parts: EncoderP
   const factor = widenings.length === 0 && kindOf(schema) === 'number' ? unitsPerOneOf(column) : Number.NaN;
   let hasRounded = false;
   return (value) => {
-    // Most numbers of JSON need no look at their digits.
+    // Most numbers of JSON need no check of their digits.
     if (typeof value === 'number' && Math.round(value * factor) / factor === value) return `${value}`;
     const raw = encode(value);
     if (typeof raw === 'object') {

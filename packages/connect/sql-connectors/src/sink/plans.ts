@@ -18,7 +18,7 @@ export interface Plan {
   readonly target: Target;
   /** One for each column of the target. */
   readonly fields: readonly { readonly name: string; readonly isInherited: boolean; readonly encode: Encode }[];
-  /** The targets without some columns, by the places of those. */
+  /** The targets without some columns, by the indexes of those. */
   readonly partial: Map<string, Target>;
 }
 

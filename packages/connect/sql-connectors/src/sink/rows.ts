@@ -141,12 +141,12 @@ export class Rows {
     const mode = target.keyLength === 0 ? 'insert' : this.#config['insert.mode'];
     const action = op === 'd' ? 'delete' : mode === 'upsert' && op !== 'u' ? 'create' : mode;
     if (unchanged === undefined) return { record, action, target, values };
-    const isKept = (_: unknown, place: number): boolean => !unchanged.includes(place);
+    const isKept = (_: unknown, index: number): boolean => !unchanged.includes(index);
     if (plan.partial.size >= cachedShapesMax) plan.partial.clear();
     const partial = plan.partial.get(unchanged.join()) ?? { ...target, columns: target.columns.filter(isKept) };
     plan.partial.set(unchanged.join(), partial);
     // An upsert without a required column fails even if the row exists.
-    const canInsert = unchanged.every((place) => target.columns[place]?.isOptional);
+    const canInsert = unchanged.every((index) => target.columns[index]?.isOptional);
     return {
       record,
       action: mode === 'upsert' ? (canInsert ? mode : 'update') : mode,

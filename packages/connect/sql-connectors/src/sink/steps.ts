@@ -27,18 +27,18 @@ export function stepsOf(rows: readonly Row[]): Step[] {
       continue;
     }
     const key = keyOf(row);
-    const place = tables.get(row.target.table)?.get(key);
-    const earlier = place === undefined ? undefined : round[place];
-    if (place !== undefined && earlier !== undefined) {
-      if (replaces(row, earlier)) round[place] = undefined;
+    const index = tables.get(row.target.table)?.get(key);
+    const earlier = index === undefined ? undefined : round[index];
+    if (index !== undefined && earlier !== undefined) {
+      if (replaces(row, earlier)) round[index] = undefined;
       else {
         addSteps(round, steps);
         [round, tables] = [[], new Map<string, Map<Raw, number>>()];
       }
     }
-    const places = tables.get(row.target.table) ?? new Map<Raw, number>();
-    if (places.size === 0) tables.set(row.target.table, places);
-    places.set(key, round.push(row) - 1);
+    const indexes = tables.get(row.target.table) ?? new Map<Raw, number>();
+    if (indexes.size === 0) tables.set(row.target.table, indexes);
+    indexes.set(key, round.push(row) - 1);
   }
   addSteps(round, steps);
   return steps;

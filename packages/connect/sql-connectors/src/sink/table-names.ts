@@ -23,7 +23,7 @@ interface Routed {
 }
 
 export class TableNames {
-  /** Whether the records have a say in the name. */
+  /** Whether the records influence the name. */
   readonly usesSource: boolean;
   readonly #format: string;
   readonly #fields: readonly string[];

@@ -70,7 +70,7 @@ function isJson(candidate: string): boolean {
     JSON.parse(candidate);
     return true;
   } catch {
-    // The parser has no other way to say no.
+    // The parser has no other way to reject it.
     return false;
   }
 }

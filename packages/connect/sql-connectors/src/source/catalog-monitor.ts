@@ -3,7 +3,7 @@
  * while the changes flow. The result of a review is applied between two batches.
  */
 import { codeOf, type TableName } from '../database.ts';
-import { catalogFailuresMax, catalogRestFactor, heartbeatsPerCheck, tableLookMsMin } from '../limits.ts';
+import { catalogFailuresMax, catalogRestFactor, heartbeatsPerCheck, tableCheckMsMin } from '../limits.ts';
 import type { Review } from './change-log.ts';
 import { checkNames } from './names-check.ts';
 import type { Parts } from './parts.ts';
@@ -94,7 +94,7 @@ export class CatalogMonitor {
     this.#apply?.();
     const nowMs = context.clock.monotonicMs();
     const isDue = ({ startMs, restEndMs }: Background, heartbeats: number): boolean =>
-      nowMs >= Math.max(restEndMs, startMs + Math.max(tableLookMsMin, heartbeats * config['heartbeat.interval.ms']));
+      nowMs >= Math.max(restEndMs, startMs + Math.max(tableCheckMsMin, heartbeats * config['heartbeat.interval.ms']));
     const isWanted = this.#numbers.applied < this.#numbers.wanted;
     const { isReviewDue } = log.catalog;
     if (isReviewDue !== undefined) {

@@ -70,7 +70,7 @@ type Unseen = {
   readonly from: number;
   readonly ids: readonly number[];
   /**
-   * The log was flushed only up to `at`. After a crash, new transactions may get the places and ids that followed, so only a commit
+   * The log was flushed only up to `at`. After a crash, new transactions may get the positions and ids that followed, so only a commit
    * after `timeMs` tells that the snapshot has not seen them.
    */
   readonly later?: { readonly at: string; readonly timeMs: number };

@@ -1,8 +1,8 @@
 /**
  * A source that copies tables and then follows the log.
  *
- * The log has one position, which is fixed before any row is copied. Each table has a position too, with the place in the log of its
- * first snapshot. Changes before that place are in the copied rows and are skipped.
+ * The log has one position, which is fixed before any row is copied. Each table has a position too, with the position in the log of its
+ * first snapshot. Changes before that position are in the copied rows and are skipped.
  */
 
 import type { SourceBatch, SourcePosition, SourceTask } from '@ottla/connect';

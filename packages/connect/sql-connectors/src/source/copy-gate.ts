@@ -1,13 +1,13 @@
 /**
  * Decides when a running source may begin to copy a table. It never blocks, so the changes of all tables keep flowing. In this order:
  *
- * 1. The catalog is reviewed, so that the copy answers the warnings about all migrations so far.
+ * 1. The catalog is reviewed, so that the copy resolves the warnings about all migrations so far.
  * 2. The transactions that are writing the table end. One that began before the table was published has changes that the log lacks.
  * 3. The log is read up to its end. Its backlog may have rows from before a migration, which would undo the copy.
  */
 import { type JsonObject, warn } from '@ottla/connect';
 import { fullName, nameKeyOf, type TableName } from '../database.ts';
-import { copyRetryMs, silentWriterWaitMsMax, tableLookMsMin } from '../limits.ts';
+import { copyRetryMs, silentWriterWaitMsMax, tableCheckMsMin } from '../limits.ts';
 import type { Parts } from './parts.ts';
 
 interface Wait {
@@ -51,12 +51,12 @@ export class CopyGate {
     return undefined;
   }
 
-  /** Lets the other tables go first. A `warning` is shown until `release`, and its cause is looked at less often. */
+  /** Lets the other tables go first. A `warning` is shown until `release`, and its cause is checked less often. */
   delay(table: TableName, warning?: string): void {
     const { context, config } = this.#parts;
     const old = this.#delays.get(nameKeyOf(table));
     if (old?.warning !== warning) old?.retract?.();
-    const delayMs = warning === undefined ? copyRetryMs : Math.max(tableLookMsMin, config['heartbeat.interval.ms']);
+    const delayMs = warning === undefined ? copyRetryMs : Math.max(tableCheckMsMin, config['heartbeat.interval.ms']);
     const retract = warning === undefined ? undefined : warn(context, warning);
     this.#delays.set(nameKeyOf(table), { untilMs: context.clock.monotonicMs() + delayMs, warning, retract });
   }

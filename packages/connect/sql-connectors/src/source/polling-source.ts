@@ -32,7 +32,7 @@ import { type ScanOptions, Selection, TableScan } from './table-scan.ts';
 interface Reading {
   readonly scan: TableScan;
   readonly format: RowFormat;
-  /** Whether no two rows have the same place in the order, so that a read can continue behind any row. */
+  /** Whether no two rows have the same position in the order, so that a read can continue behind any row. */
   readonly isUnique: boolean;
 }
 

@@ -30,7 +30,7 @@ export interface RecopyParts extends Omit<SweepParts, 'query'> {
   readonly awaitCommit: () => () => boolean;
 }
 
-/** The stored answer to a request. The worker shows `state`, `message`, `copied` and `deleted`. */
+/** The stored response to a request. The worker shows `state`, `message`, `copied` and `deleted`. */
 export type Progress = JsonObject & {
   readonly state: 'deleting' | 'copying' | 'done' | 'refused';
   readonly copied: number;
@@ -69,7 +69,7 @@ interface DeleteLimit {
   readonly percentMax: number;
   /** Whether more vanished keys make it do nothing. Otherwise it leaves them, and copies the rows. */
   readonly refuses: boolean;
-  /** The sentence that says how to delete them all the same. */
+  /** The sentence that explains how to delete them all the same. */
   readonly advice: string;
 }
 
@@ -202,7 +202,7 @@ export class Recopy {
       return true;
     }
     await this.close();
-    // The rows of an ordinary DELETE look vanished until its events are in the topic.
+    // The rows of an ordinary DELETE appear vanished until its events are in the topic.
     if (this.#excessCounts.at(-1) !== keys && this.#excessCounts.push(keys) < vanishedCountsMax) {
       this.#allowedKeys = undefined;
       this.#backlog = { logEnd: await this.#parts.log.end() };

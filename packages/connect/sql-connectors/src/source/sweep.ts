@@ -210,13 +210,13 @@ export class Sweep {
     this.#keysMax = rows === undefined ? Math.max(1, keys.length / 2) : Math.min(sweptKeysMax, 2 * this.#keysMax);
     if (rows === undefined) return;
     // The server's comparison may ignore case, so the keys that it returns are compared again.
-    const places = this.#table.columns.map((column) => this.#key.indexOf(column));
+    const indexes = this.#table.columns.map((column) => this.#key.indexOf(column));
     const found = new Set(
       rows.map((row) =>
         this.#idOf(
           events.keyOf(
             this.#table,
-            places.map((place) => row[place]),
+            indexes.map((index) => row[index]),
           ),
         ),
       ),

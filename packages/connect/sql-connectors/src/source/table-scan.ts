@@ -23,7 +23,7 @@ export class Selection {
   readonly statement: Statement;
   /** The query for the value that the last of these rows has in the first column of the order. It has no row if they are none. */
   readonly lastValue: Statement;
-  /** The place behind the rows so far. Empty if the order cannot be continued. */
+  /** The position behind the rows so far. Empty if the order cannot be continued. */
   offset: JsonObject;
   readonly #order: readonly string[];
 

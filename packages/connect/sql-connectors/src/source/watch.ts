@@ -27,7 +27,7 @@ type Stored = {
   readonly isShared?: boolean;
   /** The log has had a `TRUNCATE` since the last copy began, which explains any number of vanished keys. */
   readonly isTruncated?: boolean;
-  /** Columns that events have had, and that no review has looked for yet. */
+  /** Columns that events have had, and that no review has checked for yet. */
   readonly logged?: readonly string[];
 };
 

@@ -1,4 +1,4 @@
-/** The values of records, as sources and sinks both look at them. */
+/** The values of records, as sources and sinks both read them. */
 import type { Struct } from '@ottla/connect';
 
 export function isStruct(value: unknown): value is Struct {

@@ -10,7 +10,7 @@ test.each([
   ['that was running', 99n, 3, false],
   ['that began after it', 99n, 5, false],
   ['from before the ids wrapped around', 99n, 2 ** 32 - 6, true],
-  ['at its place in the log', 100n, 4, false],
+  ['at its position in the log', 100n, 4, false],
 ])('a snapshot and a transaction %s', (_, at, txId, isSeen) => {
   expect(hasSeen({ at: 100n, unseen: { from: 5, ids: [3] } }, { at, source: { txId } })).toBe(isSeen);
 });

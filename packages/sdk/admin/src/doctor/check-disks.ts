@@ -1,4 +1,4 @@
-/** The check for disks that do not answer. */
+/** The check for disks that do not respond. */
 import type { ExaminedNode } from '../types.ts';
 import type { Finding } from './finding.ts';
 

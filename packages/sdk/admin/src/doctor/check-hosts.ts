@@ -19,7 +19,7 @@ export function checkHosts(brokers: readonly BrokerHealth[]): readonly Finding[]
     : [fine(check, undefined, `${brokers.length} brokers on ${counted(hosts.size, 'host')}`)];
 }
 
-/** Only warnings, because the row `brokers` says whether partitions depend on brokers that are out of service. */
+/** Only warnings, because the row `brokers` tells whether partitions depend on brokers that are out of service. */
 function checkHost(host: number, brokers: readonly BrokerHealth[]): readonly Finding[] {
   const nodes = nodesText(brokers.map(({ id }) => id));
   if (brokers.every(({ fenced }) => fenced))

@@ -51,7 +51,7 @@ function findingsOf(queue: QueueDescription): Finding[] {
     add(
       'warning',
       `could not be checked in ${counted(unknown.length, 'partition')} of ${topic}: ${unknown[0]?.error}`,
-      `look again with "ottla queue describe ${group}"`,
+      `check again with "ottla queue describe ${group}"`,
     );
   if (full)
     add(

@@ -3,7 +3,7 @@ import { counted, nodesText, plainJoinCommand, topicsText } from '@ottla/base';
 import type { BrokerHealth, OngoingReassignment, TopicDescription } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
-/** The effective configs of each broker that has answered, by its id. */
+/** The effective configs of each broker that has responded, by its id. */
 export type BrokerConfigs = ReadonlyMap<number, ReadonlyMap<string, string>>;
 
 /** With this many hosts, new topics get three replicas by default. */

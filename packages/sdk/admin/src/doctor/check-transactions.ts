@@ -9,7 +9,7 @@ const check = 'transactions';
 /** One finding for each transactional id, and for each partition with a transaction that has none. The oldest must come first. */
 export function checkTransactions(open: TransactionListings<BlockingTransaction>): readonly Finding[] {
   const old = open.transactions.filter(({ blockingMs }) => blockingMs >= blockingWarningMs);
-  // Other checks report a node that does not answer.
+  // Other checks report a node that does not respond.
   if (old.length === 0) return open.incompleteBecause === undefined ? [fine(check, undefined, 'none is stuck')] : [];
   return old.flatMap((one): Finding[] => {
     const { transactionalId, producerId, blockingMs, topic, partition, startOffset } = one;

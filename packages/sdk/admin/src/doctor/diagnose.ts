@@ -98,7 +98,7 @@ export async function diagnose(
   const connectors = health.quorum === undefined ? [] : await checkConnectors(coordination).catch(() => []);
   const outboxes = health.quorum === undefined ? [] : await checkOutboxes(coordination).catch(() => []);
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
-  // The other checks report a cluster that does not answer.
+  // The other checks report a cluster that does not respond.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
   const findings = [
     ...disks,
@@ -147,11 +147,11 @@ async function configsOf(
   { brokers }: ClusterHealth,
   nodes: readonly ExaminedNode[],
 ): Promise<BrokerConfigs> {
-  const answering = nodes.filter(
+  const responding = nodes.filter(
     ({ id, examination }) => examination !== undefined && brokers.some((broker) => broker.id === id),
   );
   const described = await Promise.allSettled(
-    answering.map(async ({ id }) => {
+    responding.map(async ({ id }) => {
       const configs = await admin.describeConfigs({ type: 'broker', name: String(id) });
       return [id, new Map(configs.map(({ name, value = '' }) => [name, value]))] as const;
     }),

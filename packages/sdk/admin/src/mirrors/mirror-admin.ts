@@ -78,7 +78,7 @@ export class MirrorAdmin {
   }
 
   /**
-   * Returns the names of all mirrors. Any broker can answer, even while the one that coordinates mirrors is
+   * Returns the names of all mirrors. Any broker can respond, even while the one that coordinates mirrors is
    * unavailable.
    */
   names(options?: AbortOptions): Promise<readonly string[]> {

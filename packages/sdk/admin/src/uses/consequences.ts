@@ -1,4 +1,4 @@
-/** The one place that knows what an operation on a topic does to its uses. Commands, `apply`, the console and `doctor` print the result. */
+/** The one module that knows what an operation on a topic does to its uses. Commands, `apply`, the console and `doctor` print the result. */
 import { type Effect, effectsOf } from './effects.ts';
 import type { Consequence, TopicOperation, TopicUse } from './use-types.ts';
 

@@ -16,7 +16,7 @@ export type Effect =
 
 type Values = Readonly<Record<string, string | null | undefined>>;
 
-/** A description does not say which value a removal uncovers, so Kafka's defaults stand in for those of the brokers. */
+/** A description does not show which value a removal uncovers, so Kafka's defaults stand in for those of the brokers. */
 const defaults: Values = { 'cleanup.policy': 'delete', 'retention.ms': '604800000', 'retention.bytes': '-1' };
 
 export const keepConfig = 'retention.keep.unfinished';

@@ -1,4 +1,4 @@
-/** The one place that decides whether a change of a topic is destructive. The commands, `apply`, the console and `keep` follow it. */
+/** The one module that decides whether a change of a topic is destructive. The commands, `apply`, the console and `keep` follow it. */
 import { shortensRetention } from '@ottla/base';
 import {
   type BacklogSource,

@@ -75,8 +75,8 @@ export class UseAdmin {
   }
 
   /**
-   * Like `consequences`, but it also says whether the operations are destructive: whether they remove an application's state,
-   * or work that is still waiting. The `ottla` commands then require `--force`. With `force`, it does not look for such reasons.
+   * Like `consequences`, but it also tells whether the operations are destructive: whether they remove an application's state,
+   * or work that is still waiting. The `ottla` commands then require `--force`. With `force`, it does not check for such reasons.
    *
    * @example
    * const { refusedBecause } = await admin.uses.judge('orders', [{ kind: 'delete' }]);

@@ -56,7 +56,7 @@ export type TopicOperation =
 /** What an operation does to one use of its topic. */
 export interface Consequence {
   readonly use: TopicUse;
-  /** A sentence that starts with the affected use, and says what to do if there is a remedy. */
+  /** A sentence that starts with the affected use, and gives the remedy if there is one. */
   readonly message: string;
   /**
    * Whether the operation destroys what this use owns. The `ottla` commands then require `--force`, but the SDK and

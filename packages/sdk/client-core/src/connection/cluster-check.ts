@@ -34,7 +34,7 @@ import { addressText, type ServerAddress } from '../address.ts';
 import { ExpectedCluster, type SeenCluster } from '../expected-cluster.ts';
 import { detach } from '../faults.ts';
 import type { CallHooks, InterceptedCall } from '../intercept.ts';
-import { comparisonGraceMs, firstAnswerMsMax, onlyReachableSiteMs, primaryAddressesMax } from '../limits.ts';
+import { comparisonGraceMs, firstResponseMsMax, onlyReachableSiteMs, primaryAddressesMax } from '../limits.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
 
@@ -156,7 +156,7 @@ export class ClusterCheck {
   // The site
 
   /**
-   * The metadata key that says which sites may serve this call. An admin client may use a standby because the other addresses are silent.
+   * The metadata key that determines which sites may serve this call. An admin client may use a standby because the other addresses are silent.
    * Its changes then carry `noDrillKey`, so that a standby in a drill rejects them instead of discarding them later.
    */
   #siteKeyFor(path: string): string | undefined {
@@ -181,7 +181,7 @@ export class ClusterCheck {
   }
 
   #refusedByDrill(refusal: RpcError): RpcError {
-    // The primary may be back, so the next call looks for it.
+    // The primary may be back, so the next call searches for it.
     if (this.#asksForPrimaryFromMs !== Infinity) this.#asksForPrimaryFromMs = -Infinity;
     const message = `${refusal.message} Nothing was changed, because the end of the drill would discard it, and the primary may be at ${this.#silentAddresses}, which does not respond. Try again later, or remove these addresses to change the drill.`;
     return new RpcError('failedPrecondition', message, { cause: refusal, isUnprocessed: true });
@@ -232,7 +232,7 @@ export class ClusterCheck {
   async #identify(address: ServerAddress): Promise<SeenCluster | undefined> {
     const describe = async (metadata: ReadonlyMap<string, string>): Promise<DescribeClusterResponse | undefined> => {
       if (this.#isClosed) return undefined;
-      const options = { deadlineMs: firstAnswerMsMax, metadata };
+      const options = { deadlineMs: firstResponseMsMax, metadata };
       return this.#deps.channels.unchecked(address).unary(clusterService.describeCluster, {}, options);
     };
     const asPrimary = await describe(new Map([[primaryOnlyKey, '1']])).catch(asRpcError);

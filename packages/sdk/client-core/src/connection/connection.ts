@@ -12,7 +12,7 @@ import { classifyFailure } from '../errors/call-failure.ts';
 import { markOutcomeUnknown } from '../errors/client-error.ts';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
-import { attemptsPerCallMax, firstAnswerMsMax, notLeaderMsMax } from '../limits.ts';
+import { attemptsPerCallMax, firstResponseMsMax, notLeaderMsMax } from '../limits.ts';
 import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options.ts';
@@ -101,13 +101,13 @@ export class Connection {
 
   /** Sets the nodes of the cluster, according to its metadata. */
   learn(nodes: readonly ServerAddress[]): void {
-    // Any node may answer the calls that go to these addresses.
+    // Any node may serve the calls that go to these addresses.
     this.#learned = nodes.map(({ host, port }) => ({ host, port }));
     this.channels.keepOnly([...nodes, ...this.settings.bootstrapServers]);
   }
 
   /**
-   * The next call to any node begins with another one than this. A node that is cut off from the cluster still answers, with
+   * The next call to any node begins with another one than this. A node that is cut off from the cluster still responds, with
    * old metadata.
    */
   avoid(node: ServerAddress): void {
@@ -125,7 +125,7 @@ export class Connection {
    * connection to the wrong node if that node is too old to check the node id. If there was a `stream` of the response, it ends
    * with the connection.
    */
-  leaderAnswered(
+  leaderResponded(
     leader: ServerAddress,
     isRefused: readonly boolean[],
     stream?: { close(error: RpcError): void },
@@ -156,7 +156,7 @@ export class Connection {
     about: string,
     isNotHere: (response: Response) => boolean = () => false,
   ): Promise<Response> {
-    return this.#callAny(method, request, { about, isNotHere, answerMsMax: this.settings.requestTimeoutMs });
+    return this.#callAny(method, request, { about, isNotHere, responseMsMax: this.settings.requestTimeoutMs });
   }
 
   /**
@@ -164,7 +164,7 @@ export class Connection {
    * node may be suspended or cut off.
    */
   readAny<Request, Response>(method: RpcMethod<Request, Response>, request: Request, about: string): Promise<Response> {
-    return this.#callAny(method, request, { about, isNotHere: () => false, answerMsMax: firstAnswerMsMax });
+    return this.#callAny(method, request, { about, isNotHere: () => false, responseMsMax: firstResponseMsMax });
   }
 
   async #callAny<Request, Response>(
@@ -174,10 +174,10 @@ export class Connection {
       readonly about: string;
       readonly isNotHere: (response: Response) => boolean;
       /** For the first attempt. */
-      readonly answerMsMax: number;
+      readonly responseMsMax: number;
     },
   ): Promise<Response> {
-    const { about, isNotHere, answerMsMax } = options;
+    const { about, isNotHere, responseMsMax } = options;
     const { requestTimeoutMs } = this.settings;
     const servers = this.#servers;
     const attempts = Math.min(attemptsPerCallMax, Math.max(servers.length, 3));
@@ -188,7 +188,7 @@ export class Connection {
       const server = servers[this.#turn % servers.length];
       if (server === undefined) throw new ClosedError(`${about}: no server address is known`);
       const isLast = attempt >= attempts;
-      const timeoutMs = isLast ? requestTimeoutMs : doubledMs(answerMsMax, requestTimeoutMs, attempt);
+      const timeoutMs = isLast ? requestTimeoutMs : doubledMs(responseMsMax, requestTimeoutMs, attempt);
       try {
         const response = await this.#call(server, method, request, timeoutMs);
         if (!isNotHere(response)) return response;

@@ -14,7 +14,7 @@ import type { ClientPlatform } from '../platform.ts';
 const advice = 'check that a node runs there, and that bootstrapServers has its gRPC port (9093 unless set otherwise)';
 
 /** The codes of a call to a port that is closed, is silent, or speaks another protocol. */
-const unansweredCodes: readonly string[] = ['unavailable', 'deadlineExceeded', 'cancelled', 'internal', 'unknown'];
+const noResponseCodes: readonly string[] = ['unavailable', 'deadlineExceeded', 'cancelled', 'internal', 'unknown'];
 
 export class FirstContact {
   readonly #platform: ClientPlatform;
@@ -73,10 +73,10 @@ export class FirstContact {
   #failed(error: RpcError, address: string): RpcError {
     if (this.#isOver) return error;
     const { code, kafkaCode, isUnprocessed, message } = error;
-    const isUnanswered = kafkaCode === undefined && unansweredCodes.includes(code);
-    if (isUnanswered) this.#reason = message;
+    const hasNoResponse = kafkaCode === undefined && noResponseCodes.includes(code);
+    if (hasNoResponse) this.#reason = message;
     else this.end();
-    if (message.includes(address) || !(isUnanswered || code === 'unimplemented')) return error;
+    if (message.includes(address) || !(hasNoResponse || code === 'unimplemented')) return error;
     return new RpcError(code, `${address}: ${message}`, { cause: error.cause, kafkaCode, isUnprocessed });
   }
 }

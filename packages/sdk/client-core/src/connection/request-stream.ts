@@ -21,7 +21,7 @@ export interface Correlated {
 
 /** The result of a request. `sent`: it may have reached the server. Called once, and never during `send`. */
 export interface RequestEnd<Response> {
-  answered(response: Response): void;
+  responded(response: Response): void;
   failed(error: RpcError, sent: boolean): void;
 }
 
@@ -38,7 +38,7 @@ export type OpensStream<Request, Response> = (
 ) => RpcStream<Request>;
 
 /**
- *   idle ──request──▶ open ──budget used up──▶ draining ──all sent requests answered──▶ open, on a new stream
+ *   idle ──request──▶ open ──budget used up──▶ draining ──all responses received──▶ open, on a new stream
  *
  * After a failure it is idle again. Draining keeps the order of requests, which a producer's sequence numbers need.
  */
@@ -48,7 +48,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
   readonly #metadata: ReadonlyMap<string, string>;
   /** Allows the stream to read byte strings later. It does nothing, because the response shows that they were read. */
   readonly #onRequestRead: (() => void) | undefined;
-  readonly #endsWhenAnswered: boolean;
+  readonly #endsWhenDrained: boolean;
   readonly #timesOutAlone: boolean;
   readonly #waiting = new Map<number, Waiting<Response>>();
   /** The requests of `#waiting` that are held for the next stream, in order. Empty unless it is draining. */
@@ -70,10 +70,10 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       readonly clientId: string;
       readonly drained?: () => void;
       /**
-       * The server ends the stream only after it has answered everything that it began. So the remaining requests had
+       * The server ends the stream only after it has responded to everything that it began. So the remaining requests had
        * no effect.
        */
-      readonly endsWhenAnswered?: boolean;
+      readonly endsWhenDrained?: boolean;
       /** If a request times out, only that request fails. Without this option, the whole stream is closed. */
       readonly timesOutAlone?: boolean;
       /**
@@ -95,7 +95,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
     this.#budget = new StreamBudget(options.budget);
     this.#bytesOf = options.budget?.bytesOf;
     this.#onRequestRead = options.lendsRequests === true ? () => undefined : undefined;
-    this.#endsWhenAnswered = options.endsWhenAnswered ?? false;
+    this.#endsWhenDrained = options.endsWhenDrained ?? false;
     this.#timesOutAlone = options.timesOutAlone ?? false;
   }
 
@@ -188,24 +188,24 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
     };
     return this.#opens(
       {
-        message: (response) => this.#answered(response),
+        message: (response) => this.#received(response),
         drained: () => {
           if (number !== this.#streamNumber) return;
           this.#writable = true;
           this.#drained?.();
         },
-        ended: () => ends(new RpcError('unavailable', 'the server ended the stream'), !this.#endsWhenAnswered),
+        ended: () => ends(new RpcError('unavailable', 'the server ended the stream'), !this.#endsWhenDrained),
         failed: (error) => ends(error),
       },
       { metadata: this.#metadata, isUpload: this.#budget.isUpload },
     );
   }
 
-  #answered(response: Response): void {
+  #received(response: Response): void {
     const waiting = this.#forget(response.correlationId);
     if (waiting === undefined) return;
-    this.#budget.answered(waiting.bytes);
-    waiting.end.answered(response);
+    this.#budget.responded(waiting.bytes);
+    waiting.end.responded(response);
     this.#replaceIfDrained();
   }
 

@@ -20,9 +20,9 @@ export interface StreamBudgetOptions<Request> {
 }
 
 export class StreamBudget {
-  /** On the current stream. answered <= sent. */
+  /** On the current stream. acknowledged <= sent. */
   #sentBytes = 0;
-  #answeredBytes = 0;
+  #acknowledgedBytes = 0;
   /** The number of streams that are still limited, including the current one. */
   #limitedStreams: number;
   /** possible → due → current. While it is due, the stream drains. */
@@ -41,7 +41,7 @@ export class StreamBudget {
   /** Call it for each new request, before `fits`. */
   offered(bytes: number): void {
     if (this.#bytesUntilUpload > 0) this.#bytesUntilUpload -= bytes;
-    else if (this.#upload === 'possible' && this.#sentBytes - this.#answeredBytes + bytes > sharedInFlightBytesMax)
+    else if (this.#upload === 'possible' && this.#sentBytes - this.#acknowledgedBytes + bytes > sharedInFlightBytesMax)
       this.#upload = 'due';
   }
 
@@ -55,19 +55,19 @@ export class StreamBudget {
     this.#sentBytes += bytes;
   }
 
-  answered(bytes: number): void {
-    this.#answeredBytes += bytes;
+  responded(bytes: number): void {
+    this.#acknowledgedBytes += bytes;
   }
 
   /** The stream failed, and the client did not cause that. Sizes are estimates, so only twice the limit rules out a proxy. */
   broke(): void {
-    if (this.#sentBytes > limitedStreamBytesMax && this.#answeredBytes < 2 * limitedStreamBytesMax)
+    if (this.#sentBytes > limitedStreamBytesMax && this.#acknowledgedBytes < 2 * limitedStreamBytesMax)
       this.#limitedStreams = Math.max(this.#limitedStreams, limitedStreamsMax + 1);
   }
 
   /** The stream has ended for any reason but draining. A node at `max.connections` rejects a second connection, but still serves the first. */
   failed(): void {
-    if (this.#upload !== 'current' || this.#sentBytes === 0 || this.#answeredBytes > 0) return;
+    if (this.#upload !== 'current' || this.#sentBytes === 0 || this.#acknowledgedBytes > 0) return;
     this.#upload = 'possible';
     this.#bytesUntilUpload = uploadRetryBytes;
   }
@@ -77,6 +77,6 @@ export class StreamBudget {
     if (this.#upload === 'due') this.#upload = 'current';
     this.#limitedStreams = Math.max(0, this.#limitedStreams - 1);
     this.#sentBytes = 0;
-    this.#answeredBytes = 0;
+    this.#acknowledgedBytes = 0;
   }
 }

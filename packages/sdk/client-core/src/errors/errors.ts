@@ -65,7 +65,7 @@ export class SerializationError extends OttlaClientError<'serialization'> {
 }
 
 /** The position of a record in the log. */
-export interface RecordPlace {
+export interface RecordPosition {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -86,17 +86,17 @@ export class DeserializationError extends OttlaClientError<'deserialization'> {
 
   constructor(
     message: string,
-    place: RecordPlace & Partial<Pick<DeserializationError, 'key' | 'value' | 'headers' | 'timestamp'>>,
+    position: RecordPosition & Partial<Pick<DeserializationError, 'key' | 'value' | 'headers' | 'timestamp'>>,
     details?: ClientErrorDetails,
   ) {
     super('deserialization', message, details);
-    this.key = place.key ?? null;
-    this.value = place.value ?? null;
-    this.headers = place.headers ?? [];
-    this.timestamp = place.timestamp ?? -1;
-    this.topic = place.topic;
-    this.partition = place.partition;
-    this.offset = place.offset;
+    this.key = position.key ?? null;
+    this.value = position.value ?? null;
+    this.headers = position.headers ?? [];
+    this.timestamp = position.timestamp ?? -1;
+    this.topic = position.topic;
+    this.partition = position.partition;
+    this.offset = position.offset;
   }
 }
 
@@ -111,12 +111,16 @@ export class CorruptBatchError extends OttlaClientError<'corruptBatch'> {
   readonly offset: number;
   readonly endOffset: number;
 
-  constructor(message: string, place: RecordPlace & { readonly endOffset: number }, details?: ClientErrorDetails) {
+  constructor(
+    message: string,
+    position: RecordPosition & { readonly endOffset: number },
+    details?: ClientErrorDetails,
+  ) {
     super('corruptBatch', message, details);
-    this.topic = place.topic;
-    this.partition = place.partition;
-    this.offset = place.offset;
-    this.endOffset = place.endOffset;
+    this.topic = position.topic;
+    this.partition = position.partition;
+    this.offset = position.offset;
+    this.endOffset = position.endOffset;
   }
 }
 
@@ -129,12 +133,12 @@ export class OffsetOutOfRangeError extends OttlaClientError<'offsetOutOfRange'> 
 
   constructor(
     message: string,
-    place: { readonly topic: string; readonly partition: number; readonly offset: number | undefined },
+    position: { readonly topic: string; readonly partition: number; readonly offset: number | undefined },
   ) {
     super('offsetOutOfRange', message, { kafkaError: 'OFFSET_OUT_OF_RANGE' });
-    this.topic = place.topic;
-    this.partition = place.partition;
-    this.offset = place.offset;
+    this.topic = position.topic;
+    this.partition = position.partition;
+    this.offset = position.offset;
   }
 }
 

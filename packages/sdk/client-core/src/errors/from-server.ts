@@ -14,7 +14,7 @@ export function errorOfItem(item: ItemError, about: string): OttlaClientError {
   return new RequestFailedError(`${about}: ${sentence}`, details);
 }
 
-/** The error of a failed call. `about` says what was requested. */
+/** The error of a failed call. `about` tells what was requested. */
 export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
   const message = `${about}: ${error.message}`;
   const { kind, isRetriable, outcome } = classifyFailure(error);

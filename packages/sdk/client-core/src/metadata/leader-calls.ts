@@ -21,31 +21,31 @@ export interface AboutPartition {
 }
 
 /** A leader's result for one question. */
-export type LeaderAnswer<Answer> =
-  { readonly ok: true; readonly answer: Answer } | { readonly ok: false; readonly error: OttlaClientError };
+export type LeaderResult<Result> =
+  { readonly ok: true; readonly result: Result } | { readonly ok: false; readonly error: OttlaClientError };
 
-export interface LeaderCallOptions<Question extends AboutPartition, Answer> {
+export interface LeaderCallOptions<Question extends AboutPartition, Result> {
   /** The subject of an error message: `the offset`. */
   readonly about: string;
   readonly timeoutMs: number;
   /** The subject of an error message about one question. Default: `about`, with the partition. */
   readonly aboutOne?: (question: Question) => string;
-  /** Asks one leader. Returns one result for each question, in the same order. May throw if none can be answered. */
-  readonly ask: (leader: ServerAddress, questions: readonly Question[]) => Promise<readonly LeaderAnswer<Answer>[]>;
+  /** Asks one leader. Returns one result for each question, in the same order. May throw if none can be served. */
+  readonly ask: (leader: ServerAddress, questions: readonly Question[]) => Promise<readonly LeaderResult<Result>[]>;
   /** Whether a question may be repeated after this error. Default: if the error is retriable. */
   readonly mayRepeat?: (error: OttlaClientError) => boolean;
 }
 
 /** An open question with its promise. */
-interface Open<Question, Answer> {
+interface Open<Question, Result> {
   readonly question: Question;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (result: Result) => void;
   readonly reject: (error: OttlaClientError) => void;
   /** Whether an attempt at a leader has ended with an unknown outcome. */
   readonly mayHaveTakenEffect: boolean;
 }
 
-interface Failed<Question, Answer> extends Open<Question, Answer> {
+interface Failed<Question, Result> extends Open<Question, Result> {
   readonly error: OttlaClientError;
 }
 
@@ -61,15 +61,15 @@ export class LeaderCalls {
   /**
    * Returns a promise for each question. Each rejects with a client error, or with a `TimedOutError` after `timeoutMs`.
    */
-  each<Question extends AboutPartition, Answer>(
+  each<Question extends AboutPartition, Result>(
     questions: readonly Question[],
-    options: LeaderCallOptions<Question, Answer>,
-  ): Promise<Answer>[] {
+    options: LeaderCallOptions<Question, Result>,
+  ): Promise<Result>[] {
     const run = new Run(this.#connection, this.#metadata, options);
-    const open: Open<Question, Answer>[] = [];
+    const open: Open<Question, Result>[] = [];
     const promises = questions.map(
       (question) =>
-        new Promise<Answer>((resolve, reject) => {
+        new Promise<Result>((resolve, reject) => {
           open.push({ question, resolve, reject, mayHaveTakenEffect: false });
         }),
     );
@@ -79,16 +79,16 @@ export class LeaderCalls {
   }
 
   /** Asks one leader once. Never rejects. */
-  async once<Question extends AboutPartition, Answer>(
+  async once<Question extends AboutPartition, Result>(
     leader: ServerAddress,
     questions: readonly Question[],
-    { about, ask }: Pick<LeaderCallOptions<Question, Answer>, 'about' | 'ask'>,
-  ): Promise<readonly LeaderAnswer<Answer>[]> {
+    { about, ask }: Pick<LeaderCallOptions<Question, Result>, 'about' | 'ask'>,
+  ): Promise<readonly LeaderResult<Result>[]> {
     try {
-      const answers = await ask(leader, questions);
-      const isRefused = answers.map((one) => !one.ok && one.error.kafkaError === 'NOT_LEADER_OR_FOLLOWER');
-      this.#connection.leaderAnswered(leader, isRefused);
-      return questions.map((_, index) => answers[index] ?? { ok: false, error: incomplete(about) });
+      const results = await ask(leader, questions);
+      const isRefused = results.map((one) => !one.ok && one.error.kafkaError === 'NOT_LEADER_OR_FOLLOWER');
+      this.#connection.leaderResponded(leader, isRefused);
+      return questions.map((_, index) => results[index] ?? { ok: false, error: incomplete(about) });
     } catch (thrown) {
       const error = asClientError(thrown, about);
       return questions.map(() => ({ ok: false, error }));
@@ -97,14 +97,14 @@ export class LeaderCalls {
 }
 
 /** One call of `each`. */
-class Run<Question extends AboutPartition, Answer> {
+class Run<Question extends AboutPartition, Result> {
   readonly #connection: Connection;
   readonly #metadata: MetadataView;
   readonly #calls: LeaderCalls;
-  readonly #options: LeaderCallOptions<Question, Answer>;
+  readonly #options: LeaderCallOptions<Question, Result>;
   readonly #endsAtMs: number;
 
-  constructor(connection: Connection, metadata: MetadataView, options: LeaderCallOptions<Question, Answer>) {
+  constructor(connection: Connection, metadata: MetadataView, options: LeaderCallOptions<Question, Result>) {
     this.#connection = connection;
     this.#metadata = metadata;
     this.#calls = new LeaderCalls(connection, metadata);
@@ -112,12 +112,12 @@ class Run<Question extends AboutPartition, Answer> {
     this.#endsAtMs = connection.platform.clock.monotonicMs() + options.timeoutMs;
   }
 
-  async attempt(open: readonly Open<Question, Answer>[], attempts: number): Promise<void> {
+  async attempt(open: readonly Open<Question, Result>[], attempts: number): Promise<void> {
     const isNew = open.some(({ question }) => this.#metadata.topic(question.topic) === undefined);
     // `failure` contains the reason if the metadata request fails.
     if (isNew || attempts > 1) await this.#metadata.refresh().catch(() => undefined);
-    const byLeader = new Map<number, { readonly address: ServerAddress; readonly open: Open<Question, Answer>[] }>();
-    const leaderless: Failed<Question, Answer>[] = [];
+    const byLeader = new Map<number, { readonly address: ServerAddress; readonly open: Open<Question, Result>[] }>();
+    const leaderless: Failed<Question, Result>[] = [];
     for (const one of open) {
       const leader = leaderOf(this.#metadata.view, one.question.topic, one.question.partition);
       if (leader === undefined) leaderless.push({ ...one, error: this.#withoutLeader(one.question) });
@@ -132,7 +132,7 @@ class Run<Question extends AboutPartition, Answer> {
       detach(this.#connection.platform.timers, this.#ask(group.address, group.open, attempts));
   }
 
-  async #ask(leader: ServerAddress, open: readonly Open<Question, Answer>[], attempts: number): Promise<void> {
+  async #ask(leader: ServerAddress, open: readonly Open<Question, Result>[], attempts: number): Promise<void> {
     if (this.#connection.isClosed) {
       this.#failed(
         open.map((one) => ({ ...one, error: closedError() })),
@@ -141,13 +141,13 @@ class Run<Question extends AboutPartition, Answer> {
       return;
     }
     const questions = open.map(({ question }) => question);
-    const answers = await this.#calls.once(leader, questions, this.#options);
-    const failed: Failed<Question, Answer>[] = [];
+    const results = await this.#calls.once(leader, questions, this.#options);
+    const failed: Failed<Question, Result>[] = [];
     for (const [index, one] of open.entries()) {
-      const said = answers[index];
-      if (said?.ok === true) one.resolve(said.answer);
+      const outcome = results[index];
+      if (outcome?.ok === true) one.resolve(outcome.result);
       else {
-        const error = said?.error ?? incomplete(this.#options.about);
+        const error = outcome?.error ?? incomplete(this.#options.about);
         failed.push({ ...one, error, mayHaveTakenEffect: one.mayHaveTakenEffect || error.outcome === 'unknown' });
       }
     }
@@ -155,13 +155,13 @@ class Run<Question extends AboutPartition, Answer> {
   }
 
   /** Rejects the questions that failed permanently or timed out, and repeats the others after a pause. */
-  #failed(failed: readonly Failed<Question, Answer>[], attempts: number): void {
+  #failed(failed: readonly Failed<Question, Result>[], attempts: number): void {
     const { platform, settings } = this.#connection;
     const { mayRepeat = isRetriable, about, timeoutMs } = this.#options;
     const { aboutOne = ({ topic, partition }) => `${about} of ${topic}-${partition}` } = this.#options;
     const pauseMs = retryPauseMs({ platform, settings }, attempts);
     const isLate = platform.clock.monotonicMs() + pauseMs > this.#endsAtMs;
-    const again: Failed<Question, Answer>[] = [];
+    const again: Failed<Question, Result>[] = [];
     for (const one of failed) {
       const reject = (error: OttlaClientError): void =>
         one.reject(one.mayHaveTakenEffect ? markOutcomeUnknown(error) : error);

@@ -5,7 +5,7 @@
 
 import { isError } from '@ottla/base';
 import { textArgument } from '../arguments.ts';
-import { type ClusterView, emptyView, type TopicView, withAnswer, withoutTopics } from '../cluster-view.ts';
+import { type ClusterView, emptyView, type TopicView, withMetadata, withoutTopics } from '../cluster-view.ts';
 import type { Connection } from '../connection/connection.ts';
 import { topicsPerRequestMax } from '../limits.ts';
 
@@ -30,7 +30,7 @@ export class MetadataView {
   readonly #wanted = new Set<string>();
   readonly #options: MetadataViewOptions;
   /** When the metadata of each topic arrived, on the monotonic clock. */
-  readonly #answeredAtMs = new Map<string, number>();
+  readonly #respondedAtMs = new Map<string, number>();
   #view: ClusterView = emptyView;
   #fetchedAtMs = -Infinity;
   #refreshing: Promise<void> | undefined;
@@ -60,9 +60,9 @@ export class MetadataView {
     return this.#nowMs() - this.#fetchedAtMs > this.#options.maxAgeMs;
   }
 
-  /** Milliseconds since the last answer about a topic. Needs the option `inUse`. */
+  /** Milliseconds since the last response about a topic. Needs the option `inUse`. */
   ageMsOf(topic: string): number {
-    return this.#nowMs() - (this.#answeredAtMs.get(topic) ?? -Infinity);
+    return this.#nowMs() - (this.#respondedAtMs.get(topic) ?? -Infinity);
   }
 
   /** Why the last refresh failed; undefined if it succeeded. */
@@ -98,12 +98,12 @@ export class MetadataView {
           allTopics: false,
           allowAutoCreate: this.#options.allowAutoCreate,
         };
-        const answer = await this.#connection.readMetadata(request);
+        const response = await this.#connection.readMetadata(request);
         const before = this.#view;
-        this.#view = withAnswer(this.#view, answer, this.#connection.settings.bootstrapServers[0]?.host);
+        this.#view = withMetadata(this.#view, response, this.#connection.settings.bootstrapServers[0]?.host);
         this.#connection.settings.shared?.leaders.publish(before, this.#view);
         this.#connection.learn([...this.#view.nodes.values()]);
-        for (const { name, partitions, created } of answer.topics)
+        for (const { name, partitions, created } of response.topics)
           if (created === true) this.#options.created?.(name, partitions.length);
       }
       this.#fetchedAtMs = this.#nowMs();
@@ -128,10 +128,10 @@ export class MetadataView {
   /** Removes topics whose metadata is older than `maxAgeMs`. No refresh requested them, so they are not in use. */
   #forgetUnused(requested: readonly string[]): void {
     if (this.#options.inUse === undefined) return;
-    for (const topic of requested) this.#answeredAtMs.set(topic, this.#fetchedAtMs);
-    const old = [...this.#answeredAtMs].filter(([, atMs]) => this.#fetchedAtMs - atMs > this.#options.maxAgeMs);
+    for (const topic of requested) this.#respondedAtMs.set(topic, this.#fetchedAtMs);
+    const old = [...this.#respondedAtMs].filter(([, atMs]) => this.#fetchedAtMs - atMs > this.#options.maxAgeMs);
     if (old.length === 0) return;
-    for (const [topic] of old) this.#answeredAtMs.delete(topic);
+    for (const [topic] of old) this.#respondedAtMs.delete(topic);
     this.#view = withoutTopics(this.#view, new Set(old.map(([topic]) => topic)));
   }
 

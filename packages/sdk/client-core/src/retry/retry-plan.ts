@@ -62,7 +62,7 @@ export function retryPauseMs({ settings, platform }: RetryingClient, attempts: n
   return backoff({ attempts, backoffMs: settings.retryBackoffMs, backoffMsMax: settings.retryBackoffMaxMs, chance });
 }
 
-/** What this failure alone says about the effect. */
+/** What this failure alone implies about the effect. */
 export function outcomeOf(failure: Failure): FailureOutcome {
   if (failure.kind === 'code') return outcomeOfCode(failure.code);
   return failure.sent ? classifyFailure(failure.error).outcome : 'definitelyFailed';

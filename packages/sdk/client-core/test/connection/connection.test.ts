@@ -10,10 +10,10 @@ test.each(['a:1,b:1', 'b:1,a:1'])(
     const platform = virtualPlatform();
     const { rpc, time } = platform;
     const never = new Promise<never>(() => undefined);
-    const answer = { clusterId: 'c', controllerId: 1, nodes: [], topics: [] };
+    const response = { clusterId: 'c', controllerId: 1, nodes: [], topics: [] };
     const request = { topics: [], allTopics: false, allowAutoCreate: false };
     await rpc.listen({ host: 'a', port: 1, ...limits }, [serveUnary(clusterService.getMetadata, () => never)]);
-    await rpc.listen({ host: 'b', port: 1, ...limits }, [serveUnary(clusterService.getMetadata, () => answer)]);
+    await rpc.listen({ host: 'b', port: 1, ...limits }, [serveUnary(clusterService.getMetadata, () => response)]);
     const connection = new Connection(resolveClientOptions({ bootstrapServers }), platform);
 
     const calls = [1, 2].map(() => connection.readAny(clusterService.getMetadata, request, 'the cluster'));

@@ -23,7 +23,7 @@ function request(correlationId: number): ProduceRequest {
 /** Sends a request and records its outcome. */
 function send(outcomes: string[], name: string, timeoutMs = 60_000): void {
   stream.send(request, timeoutMs, {
-    answered: () => outcomes.push(`${name} answered`),
+    responded: () => outcomes.push(`${name} resolved`),
     failed: (error: RpcError, sent) => outcomes.push(`${name} ${error.code} ${sent ? 'sent' : 'unsent'}`),
   });
 }
@@ -56,7 +56,7 @@ describe('a request stream', () => {
     await platform.time.runUntil(() => requested.length === 2);
     for (const { correlationId } of [...requested].reverse()) server?.write({ correlationId, partitions: [] });
     await platform.time.runUntil(() => outcomes.length === 2);
-    expect(outcomes).toEqual(['b answered', 'a answered']);
+    expect(outcomes).toEqual(['b resolved', 'a resolved']);
     expect(stream.inFlight).toBe(0);
   });
 
@@ -70,7 +70,7 @@ describe('a request stream', () => {
     await platform.time.runUntil(() => requested.length === 2);
     server?.write({ correlationId: requested[1]!.correlationId, partitions: [] });
     await platform.time.runUntil(() => outcomes.length === 2);
-    expect(outcomes).toEqual(['a unavailable sent', 'b answered']);
+    expect(outcomes).toEqual(['a unavailable sent', 'b resolved']);
   });
 
   it('reports the remaining requests as without effect if the server ends the stream only after all started ones', async () => {
@@ -83,7 +83,7 @@ describe('a request stream', () => {
         failed: () => undefined,
       })),
     ]);
-    const options = { timers: platform.timers, clientId: 'c', endsWhenAnswered: true };
+    const options = { timers: platform.timers, clientId: 'c', endsWhenDrained: true };
     stream = new RequestStream(channels.streams(address, logService.produce), options);
 
     send(outcomes, 'a');
@@ -111,7 +111,7 @@ describe('a request stream', () => {
     server?.write({ correlationId: requested[1]!.correlationId, partitions: [] });
     await platform.time.runUntil(() => outcomes.length === 2);
 
-    expect(outcomes).toEqual(['a deadlineExceeded sent', 'b answered']);
+    expect(outcomes).toEqual(['a deadlineExceeded sent', 'b resolved']);
   });
 });
 
@@ -131,28 +131,28 @@ describe('a request stream with a budget for two requests', () => {
     return {
       opened,
       written: () => opened.map(({ written }) => written),
-      answer: (correlationId: number) => opened.at(-1)?.handler.message({ correlationId, partitions: [] }),
+      respond: (correlationId: number) => opened.at(-1)?.handler.message({ correlationId, partitions: [] }),
       reset: () => opened.at(-1)?.handler.failed(new RpcFailure('unavailable', 'reset')),
     };
   }
 
-  it('continues in order on a new stream when all is answered, and held requests count as unsent', () => {
-    const { opened, written, answer, reset } = limited('always');
+  it('continues in order on a new stream when all responses are in, and held requests count as unsent', () => {
+    const { opened, written, respond, reset } = limited('always');
     const outcomes: string[] = [];
     for (const name of 'abcde') send(outcomes, name);
 
-    answer(2);
+    respond(2);
     expect(written()).toEqual([[1, 2]]);
-    answer(1);
+    respond(1);
     opened[0]?.handler.ended();
-    answer(3);
+    respond(3);
     reset();
 
     expect(written()).toEqual([
       [1, 2, 'end'],
       [3, 4],
     ]);
-    expect(outcomes.slice(2)).toEqual(['c answered', 'd unavailable sent', 'e unavailable unsent']);
+    expect(outcomes.slice(2)).toEqual(['c resolved', 'd unavailable sent', 'e unavailable unsent']);
   });
 
   it('neither sends nor waits for a request that has timed out', async () => {
@@ -170,12 +170,12 @@ describe('a request stream with a budget for two requests', () => {
     [2, limitedStreamsMax],
     [6, 0],
   ])('after a break with %i responses, replaces %i streams', (responses, replaced) => {
-    const { written, answer, reset } = limited('afterBreak');
+    const { written, respond, reset } = limited('afterBreak');
 
     for (let id = 1; id <= 3 * limitedStreamsMax; id += 1) {
       send([], '');
       if (id === responses + 1) reset();
-      else answer(id);
+      else respond(id);
     }
 
     expect(written().filter((one) => one.includes('end'))).toHaveLength(replaced);
@@ -186,7 +186,7 @@ it('becomes an upload when many bytes are in flight, keeps the order of its requ
   const events: (number | string)[] = [];
   const ignore = (): void => undefined;
   let current: RpcStreamHandler<ProduceResponse> | undefined;
-  const answer = (correlationId: number): void => current?.message({ correlationId, partitions: [] });
+  const respond = (correlationId: number): void => current?.message({ correlationId, partitions: [] });
   const budget = { bytesOf: () => sharedInFlightBytesMax / 2, applies: 'afterBreak', mayUpload: true } as const;
   stream = new RequestStream<ProduceRequest, ProduceResponse>(
     (handler, { isUpload }) => {
@@ -199,12 +199,12 @@ it('becomes an upload when many bytes are in flight, keeps the order of its requ
   );
 
   send([], 'a');
-  answer(1);
+  respond(1);
   for (const name of 'bcde') send([], name);
-  answer(2);
+  respond(2);
   expect(events.splice(0)).toEqual(['shared', 1, 2, 3]);
-  answer(3);
-  answer(4);
+  respond(3);
+  respond(4);
   current?.failed(new RpcFailure('unavailable', 'reset'));
   send([], 'f');
   expect(events.splice(0)).toEqual(['end', 'upload', 4, 5, 'upload', 6]);

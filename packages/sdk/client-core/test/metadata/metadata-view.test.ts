@@ -1,10 +1,10 @@
 /** The metadata of the client: one request at a time, and newer data is never replaced by older data. */
 import { clusterService, type GetMetadataRequest, type GetMetadataResponse, serveUnary } from '@ottla/rpc';
 import { describe, expect, it } from 'vitest';
-import { Connection, emptyView, MetadataView, resolveClientOptions, withAnswer } from '../../src/index.ts';
+import { Connection, emptyView, MetadataView, resolveClientOptions, withMetadata } from '../../src/index.ts';
 import { limits, virtualPlatform } from '../virtual-client.ts';
 
-function answer(leaderId: number, leaderEpoch: number): GetMetadataResponse {
+function response(leaderId: number, leaderEpoch: number): GetMetadataResponse {
   const partition = {
     partition: 0,
     leaderId,
@@ -19,15 +19,15 @@ function answer(leaderId: number, leaderEpoch: number): GetMetadataResponse {
 
 describe('a view', () => {
   it('never returns to the leader of an earlier epoch', () => {
-    const newer = withAnswer(emptyView, answer(2, 5));
-    expect(withAnswer(newer, answer(1, 4)).topics.get('t')?.partitions[0]?.leaderId).toBe(2);
-    expect(withAnswer(newer, answer(1, 6)).topics.get('t')?.partitions[0]?.leaderId).toBe(1);
+    const newer = withMetadata(emptyView, response(2, 5));
+    expect(withMetadata(newer, response(1, 4)).topics.get('t')?.partitions[0]?.leaderId).toBe(2);
+    expect(withMetadata(newer, response(1, 6)).topics.get('t')?.partitions[0]?.leaderId).toBe(1);
   });
 
   it('uses the host of the server for a node without a host', () => {
     const nodes = [{ id: 1, host: '', port: 9093, rack: '' }];
 
-    const view = withAnswer(emptyView, { ...answer(1, 0), nodes }, 'found.example');
+    const view = withMetadata(emptyView, { ...response(1, 0), nodes }, 'found.example');
 
     expect(view.nodes.get(1)).toEqual({ host: 'found.example', port: 9093, nodeId: 1 });
   });
@@ -35,9 +35,9 @@ describe('a view', () => {
   it('has the reason why a topic is not available, until it is', () => {
     const error = { code: 3, message: 'no such topic' };
     const missing = { name: 't', topicId: '', internal: false, partitions: [], error };
-    const without = withAnswer(emptyView, { ...answer(1, 0), topics: [missing] });
+    const without = withMetadata(emptyView, { ...response(1, 0), topics: [missing] });
     expect(without.problems.get('t')).toEqual(error);
-    expect(withAnswer(without, answer(1, 0)).problems.size).toBe(0);
+    expect(withMetadata(without, response(1, 0)).problems.size).toBe(0);
   });
 
   it('is refreshed by one request at a time, and later callers share the next one', async () => {
@@ -46,7 +46,7 @@ describe('a view', () => {
     const { address } = await platform.rpc.listen({ host: 'n', port: 0, ...limits }, [
       serveUnary(clusterService.getMetadata, (request) => {
         requests.push(request);
-        return answer(1, 0);
+        return response(1, 0);
       }),
     ]);
     const settings = resolveClientOptions({ bootstrapServers: `n:${address.port}` });
@@ -67,7 +67,7 @@ describe('a view', () => {
   it('uses the next server if one cannot be reached', async () => {
     const platform = virtualPlatform();
     const { address } = await platform.rpc.listen({ host: 'n', port: 0, ...limits }, [
-      serveUnary(clusterService.getMetadata, () => answer(1, 0)),
+      serveUnary(clusterService.getMetadata, () => response(1, 0)),
     ]);
     const settings = resolveClientOptions({ bootstrapServers: `gone:1,n:${address.port}` });
     const view = new MetadataView(new Connection(settings, platform), { allowAutoCreate: true, maxAgeMs: 1_000 });
@@ -80,7 +80,7 @@ describe('a view', () => {
     const silent = serveUnary(clusterService.getMetadata, () => new Promise<GetMetadataResponse>(() => undefined));
     const first = await platform.rpc.listen({ host: 'n', port: 0, ...limits }, [silent]);
     const second = await platform.rpc.listen({ host: 'n', port: 0, ...limits }, [
-      serveUnary(clusterService.getMetadata, () => answer(1, 0)),
+      serveUnary(clusterService.getMetadata, () => response(1, 0)),
     ]);
     const bootstrapServers = `n:${first.address.port},n:${second.address.port}`;
     const connection = new Connection(resolveClientOptions({ bootstrapServers }), platform);

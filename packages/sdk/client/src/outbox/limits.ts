@@ -75,7 +75,7 @@ export const recreateMs = 10_000;
 /** Milliseconds that `flush` waits by default, and that a lookup waits for the row of its job. Then the call rejects. */
 export const flushMsDefault = 30_000;
 
-/** The latest `customId`s that a process remembers of its rows. For older ones, only `result` looks into the table. */
+/** The latest `customId`s that a process remembers of its rows. For older ones, only `result` reads the table. */
 export const addedIdsMax = 10_000;
 
 /** Milliseconds that `result` waits for the database, for an id that this process has not added there. Then it asks only the cluster. */

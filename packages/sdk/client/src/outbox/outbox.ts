@@ -233,7 +233,7 @@ export class Outbox {
       throw new RequestFailedError(`${subject}, behind a rejected row with its key; "ottla doctor" shows what to do`);
   }
 
-  /** False also if the database does not answer, because a job that never used the outbox must not depend on it. */
+  /** False also if the database does not respond, because a job that never used the outbox must not depend on it. */
   async #findsRow(job: JobName, timeoutMs: number): Promise<boolean> {
     const { table, identity } = this.#parts;
     try {

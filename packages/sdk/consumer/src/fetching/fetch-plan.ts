@@ -7,9 +7,9 @@ export interface NodePlan {
   readonly nodeId: number;
   readonly address: ServerAddress;
   /** Partitions without a position. */
-  readonly unplaced: PartitionState[];
+  readonly unpositioned: PartitionState[];
   /** Partitions to fetch. */
-  readonly placed: PartitionState[];
+  readonly positioned: PartitionState[];
 }
 
 export class FetchPlan {
@@ -33,8 +33,8 @@ export class FetchPlan {
 
   add({ nodeId, address }: LeaderView, state: PartitionState): void {
     const node = this.#planOf(nodeId, address);
-    if (state.startAt === undefined) node.placed.push(state);
-    else node.unplaced.push(state);
+    if (state.startAt === undefined) node.positioned.push(state);
+    else node.unpositioned.push(state);
   }
 
   nodes(): Iterable<NodePlan> {
@@ -44,7 +44,7 @@ export class FetchPlan {
   #planOf(nodeId: number, address: ServerAddress): NodePlan {
     const known = this.#byNode.get(nodeId);
     if (known !== undefined) return known;
-    const node: NodePlan = { nodeId, address, unplaced: [], placed: [] };
+    const node: NodePlan = { nodeId, address, unpositioned: [], positioned: [] };
     this.#byNode.set(nodeId, node);
     return node;
   }

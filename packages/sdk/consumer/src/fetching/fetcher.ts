@@ -8,8 +8,8 @@ import {
   detach,
   errorOfRpc,
   isLoginRefused,
-  LateAnswers,
-  type LeaderAnswer,
+  LateResponses,
+  type LeaderResult,
   type LeaderView,
   leaderlessError,
   leaderOf,
@@ -30,7 +30,7 @@ import { fetchesPerNodeMax, fetchGraceMs } from '../limits.ts';
 import type { ConsumerSettings } from '../options.ts';
 import type { MissedOffsets } from '../record.ts';
 import { partitionKey } from '../record.ts';
-import { applyAnswer, applyNewTopic } from './apply-answer.ts';
+import { applyNewTopic, applyResponse } from './apply-response.ts';
 import { FetchPlan, type NodePlan } from './fetch-plan.ts';
 import type { OffsetFinder, OffsetQuestion } from './offset-finder.ts';
 import type { FailureMoment, PartitionState, StartAt } from './partition-state.ts';
@@ -59,7 +59,7 @@ export class Fetcher {
   readonly #parts: FetcherParts;
   readonly #settings: ConsumerSettings;
   readonly #streams = new Map<string, FetchStream>();
-  readonly #late: LateAnswers;
+  readonly #late: LateResponses;
   /** The buffered bytes of all partitions that are not paused. */
   #heldBytes = 0;
   /** The bytes that have arrived since the readers last released their responses. */
@@ -73,7 +73,7 @@ export class Fetcher {
   constructor(parts: FetcherParts, settings: ConsumerSettings) {
     this.#parts = parts;
     this.#settings = settings;
-    this.#late = new LateAnswers(parts.connection, parts.metadata, () => this.#refresh());
+    this.#late = new LateResponses(parts.connection, parts.metadata, () => this.#refresh());
   }
 
   /** Something has changed: checks all partitions after the current turn. */
@@ -127,8 +127,8 @@ export class Fetcher {
       }
     }
     for (const node of plan.nodes()) {
-      if (node.unplaced.length > 0) this.#resolve(node.address, node.unplaced);
-      if (node.placed.length > 0) this.#fetch(node);
+      if (node.unpositioned.length > 0) this.#resolve(node.address, node.unpositioned);
+      if (node.positioned.length > 0) this.#fetch(node);
     }
     if (plan.needsMetadata) this.#refresh();
     this.#sleepUntil(plan.wakeAtMs, nowMs);
@@ -199,7 +199,7 @@ export class Fetcher {
       this.#timer = this.#parts.connection.platform.timers.after(Math.max(0, atMs - nowMs), () => this.#turn());
   }
 
-  #fetch({ nodeId, address, placed: states }: NodePlan): void {
+  #fetch({ nodeId, address, positioned: states }: NodePlan): void {
     const stream = this.#streamTo(address);
     if (stream.inFlight >= fetchesPerNodeMax || !stream.writable) return;
     states.sort((one, other) => one.lastServed - other.lastServed);
@@ -210,9 +210,9 @@ export class Fetcher {
     const request = { nodeId, stream, partitions };
     this.#late.sent(request, fetchMaxWaitMs);
     stream.send((correlationId) => this.#request(correlationId, states), fetchMaxWaitMs + fetchGraceMs, {
-      answered: (response) => {
+      responded: (response) => {
         this.#late.ended(request);
-        this.#answered(requested, response, address);
+        this.#responded(requested, response, address);
       },
       failed: (error) => {
         this.#late.ended(request);
@@ -278,7 +278,7 @@ export class Fetcher {
     return stream;
   }
 
-  #answered(requested: readonly Requested[], response: FetchResponse, from: ServerAddress): void {
+  #responded(requested: readonly Requested[], response: FetchResponse, from: ServerAddress): void {
     const results = new Map(response.partitions.map((result) => [partitionKey(result), result]));
     const { nodes } = this.#parts.metadata.view;
     const hasAddress = (nodeId: number): boolean => nodes.has(nodeId);
@@ -289,10 +289,10 @@ export class Fetcher {
       const result = results.get(partitionKey(state));
       if (result?.error === undefined) state.topicId = topicId;
       // Partitions missing from the response have no new data.
-      if (result === undefined) state.answered();
+      if (result === undefined) state.responded();
       else {
         const { endOffset } = state.reader;
-        const { refreshMetadata, truncation, isCutOff } = applyAnswer(state, result, known);
+        const { refreshMetadata, truncation, isCutOff } = applyResponse(state, result, known);
         if (state.reader.endOffset > endOffset) {
           state.lastServed = ++this.#served;
           hasBacklog ||= state.reader.endOffset < state.readableEndOffset;
@@ -308,7 +308,7 @@ export class Fetcher {
     const isRefused = response.partitions.map(
       ({ error, currentLeader }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader !== undefined,
     );
-    this.#parts.connection.leaderAnswered(from, isRefused, this.#streamTo(from));
+    this.#parts.connection.leaderResponded(from, isRefused, this.#streamTo(from));
     if (refresh) this.#refresh();
     if (hasBacklog) this.#fetchAhead();
     else {
@@ -374,29 +374,29 @@ export class Fetcher {
     });
     detach(
       this.#parts.connection.platform.timers,
-      this.#parts.offsets.once(address, questions).then((answers) => {
+      this.#parts.offsets.once(address, questions).then((results) => {
         if (this.#closed) return;
-        for (const [index, one] of requested.entries()) if (settle(one)) this.#resolved(one, answers[index]);
+        for (const [index, one] of requested.entries()) if (settle(one)) this.#resolved(one, results[index]);
         this.#parts.arrived();
         this.wake();
       }),
     );
   }
 
-  #resolved({ state, topicId }: Requested, said: LeaderAnswer<ListOffsetsPartitionResult> | undefined): void {
-    if (said === undefined) return;
-    if (said.ok) {
-      state.answered();
+  #resolved({ state, topicId }: Requested, outcome: LeaderResult<ListOffsetsPartitionResult> | undefined): void {
+    if (outcome === undefined) return;
+    if (outcome.ok) {
+      state.responded();
       const rule = state.startAt ?? 'policy';
-      const { offset, leaderEpoch } = said.answer;
+      const { offset, leaderEpoch } = outcome.result;
       const { topic, partition, missedFrom = offset } = state;
       state.missedFrom = undefined;
-      state.place(offset, topicId, leaderEpoch);
+      state.setPosition(offset, topicId, leaderEpoch);
       this.#parts.lookedUp(state, rule);
       if (missedFrom < offset) this.#parts.missed({ topic, partition, offset: missedFrom, continuesAt: offset });
       return;
     }
-    const { error } = said;
+    const { error } = outcome;
     state.failed(error.message, this.#moment());
     if (!error.retriable) state.problem = error;
     else this.#refresh();

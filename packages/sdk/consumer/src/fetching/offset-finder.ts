@@ -5,11 +5,11 @@ import {
   type Connection,
   errorOfItem,
   integerArgument,
-  type LeaderAnswer,
   LeaderCalls,
+  type LeaderResult,
   leaderOf,
   type MetadataView,
-  placesArgument,
+  partitionsArgument,
   type ServerAddress,
   TimedOutError,
   wordArgument,
@@ -53,8 +53,8 @@ export class OffsetFinder {
     requested: readonly (TopicPartition & { readonly at: OffsetAt })[],
     timeoutMs: number,
   ): Promise<OffsetAndTimestamp | undefined>[] {
-    const places = placesArgument('partitions', requested);
-    const questions = places.map(({ topic, partition, at }) => ({ topic, partition, at: wireOf(at) }));
+    const partitions = partitionsArgument('partitions', requested);
+    const questions = partitions.map(({ topic, partition, at }) => ({ topic, partition, at: wireOf(at) }));
     return this.each(questions, timeoutMs).map(async (asking) => {
       const { topic, partition, offset, timestampMs } = await asking;
       return offset < 0 ? undefined : { topic, partition, offset, timestamp: timestampMs };
@@ -65,14 +65,14 @@ export class OffsetFinder {
   once(
     leader: ServerAddress,
     questions: readonly OffsetQuestion[],
-  ): Promise<readonly LeaderAnswer<ListOffsetsPartitionResult>[]> {
+  ): Promise<readonly LeaderResult<ListOffsetsPartitionResult>[]> {
     return this.#calls.once(leader, questions, { about, ask: (at, requested) => this.#ask(at, requested) });
   }
 
   async #ask(
     leader: ServerAddress,
     questions: readonly OffsetQuestion[],
-  ): Promise<readonly LeaderAnswer<ListOffsetsPartitionResult>[]> {
+  ): Promise<readonly LeaderResult<ListOffsetsPartitionResult>[]> {
     const { requestTimeoutMs } = this.#connection.settings;
     const { view } = this.#metadata;
     const partitions = questions.map(({ topic, partition, at }) => {
@@ -85,7 +85,7 @@ export class OffsetFinder {
       const result = response.partitions[index];
       if (result?.topic !== topic || result.partition !== partition)
         return { ok: false, error: new TimedOutError(`${about} of ${topic}-${partition} is missing in the response`) };
-      if (result.error === undefined) return { ok: true, answer: result };
+      if (result.error === undefined) return { ok: true, result };
       return { ok: false, error: errorOfItem(result.error, `${about} of ${topic}-${partition}`) };
     });
   }

@@ -48,7 +48,7 @@ interface Chunk {
 }
 
 export class PartitionReader {
-  readonly #place: TopicPartition;
+  readonly #topicPartition: TopicPartition;
   readonly #ports: ReaderPorts;
   readonly #chunks: Chunk[] = [];
   readonly #abortedProducers = new Set<number>();
@@ -66,8 +66,8 @@ export class PartitionReader {
   #endEpoch = -1;
   #broken: CorruptBatchError | undefined;
 
-  constructor(place: TopicPartition, ports: ReaderPorts) {
-    this.#place = place;
+  constructor(topicPartition: TopicPartition, ports: ReaderPorts) {
+    this.#topicPartition = topicPartition;
     this.#ports = ports;
   }
 
@@ -298,7 +298,7 @@ export class PartitionReader {
   }
 
   #corrupt(reason: string, offset: number, endOffset: number, cause?: unknown): CorruptBatchError {
-    const { topic, partition } = this.#place;
+    const { topic, partition } = this.#topicPartition;
     this.#broken = new CorruptBatchError(
       `the batch of ${topic}-${partition} from offset ${offset} cannot be read: ${reason}; seek to ${endOffset}, or call skip(), to go on behind it`,
       { topic, partition, offset, endOffset },

@@ -1,7 +1,7 @@
 /**
  * The state of one assigned partition.
  *
- * lost (no position) → resolving → placed. `seek` leads back, and so does a position that the log does not contain any
+ * lost (no position) → resolving → positioned. `seek` leads back, and so does a position that the log does not contain any
  * more.
  */
 import { backoff, type OttlaClientError } from '@ottla/client-core';
@@ -24,7 +24,7 @@ export interface PartitionFault {
 /** What is needed to describe a failure, and to compute the pause after it. */
 export interface FailureMoment {
   /** The current leader of a partition, or the nodes with its replicas. */
-  readonly nodesOf: (place: TopicPartition) => readonly number[];
+  readonly nodesOf: (topicPartition: TopicPartition) => readonly number[];
   readonly nowMs: number;
   /** A random number from 0 (inclusive) to 1 (exclusive), so that clients do not retry at the same time. */
   readonly chance: number;
@@ -78,10 +78,10 @@ export class PartitionState {
   /** The position to commit until the new one is known. */
   #meanwhile: ReadPosition | undefined;
 
-  constructor(place: TopicPartition, ports: ReaderPorts) {
-    this.topic = place.topic;
-    this.partition = place.partition;
-    this.reader = new PartitionReader(place, ports);
+  constructor(topicPartition: TopicPartition, ports: ReaderPorts) {
+    this.topic = topicPartition.topic;
+    this.partition = topicPartition.partition;
+    this.reader = new PartitionReader(topicPartition, ports);
   }
 
   /** The position behind all records that have left the buffer. */
@@ -96,12 +96,12 @@ export class PartitionState {
     const endOffset = this.unreadableEndOffset;
     if (endOffset === undefined) return false;
     this.unreadableEndOffset = undefined;
-    if (!this.reader.skipTo(endOffset)) this.place(endOffset);
+    if (!this.reader.skipTo(endOffset)) this.setPosition(endOffset);
     return true;
   }
 
   /** Sets the position, in the topic with this id and behind a record of this leader epoch, if they are known. */
-  place(offset: number, topicId?: string, leaderEpoch?: number): void {
+  setPosition(offset: number, topicId?: string, leaderEpoch?: number): void {
     this.request = undefined;
     this.unreadableEndOffset = undefined;
     this.topicId = topicId;
@@ -113,8 +113,8 @@ export class PartitionState {
     this.reader.seek(offset, leaderEpoch);
   }
 
-  /** The leader answers. */
-  answered(): void {
+  /** The leader responds. */
+  responded(): void {
     this.failures = 0;
     this.fault = undefined;
   }

@@ -20,7 +20,7 @@ import {
   membershipService,
   type Node,
 } from '@ottla/rpc';
-import { coordinatorAnswerMsMax, unknownTopicAttemptsMax } from '../limits.ts';
+import { coordinatorResponseMsMax, unknownTopicAttemptsMax } from '../limits.ts';
 import type { SentOffset } from '../ownership/commit-queue.ts';
 import type { ReadPosition, TopicPartition } from '../record.ts';
 
@@ -40,7 +40,7 @@ interface CallOptions {
 }
 
 /** The response of a node that may not be the coordinator. */
-interface Answer {
+interface OffsetsResponse {
   readonly coordinator?: Node | undefined;
   readonly offsets: readonly {
     readonly topic: string;
@@ -72,11 +72,11 @@ export class CoordinatorCalls {
   /** A node has named the coordinator. */
   moved(requested: ServerAddress, { id, host, port }: Node): void {
     // A node that redirects to itself may be another one.
-    if (requested.nodeId === id) this.#connection.leaderAnswered(requested, [true]);
+    if (requested.nodeId === id) this.#connection.leaderResponded(requested, [true]);
     this.#address = { host: host === '' ? requested.host : host, port, nodeId: id };
   }
 
-  /** The coordinator does not answer. The next request goes to another node. */
+  /** The coordinator does not respond. The next request goes to another node. */
   lost(): void {
     this.#address = undefined;
     this.#turn += 1;
@@ -99,9 +99,9 @@ export class CoordinatorCalls {
    * Undefined for partitions without a committed offset. Waits for open transactions with offsets; a broker without transactions ignores that.
    * A member asks the node that has assigned its partitions: another one may not know yet that it was replaced, and return old offsets.
    */
-  async fetch(places: readonly TopicPartition[], timeoutMs: number): Promise<(CommittedOffset | undefined)[]> {
-    if (places.length === 0) return [];
-    const partitions = places.map(({ topic, partition }) => ({ topic, partition }));
+  async fetch(topicPartitions: readonly TopicPartition[], timeoutMs: number): Promise<(CommittedOffset | undefined)[]> {
+    if (topicPartitions.length === 0) return [];
+    const partitions = topicPartitions.map(({ topic, partition }) => ({ topic, partition }));
     const { offsets } = await this.#call<FetchOffsetsRequest, FetchOffsetsResponse>(
       membershipService.fetchOffsets,
       () => ({ groupId: this.#groupId, partitions, requireStable: true }),
@@ -115,7 +115,7 @@ export class CoordinatorCalls {
   }
 
   /** Repeats the request while that can help. */
-  async #call<Request, Response extends Answer>(
+  async #call<Request, Response extends OffsetsResponse>(
     method: RpcMethod<Request, Response>,
     make: () => Request,
     { about, timeoutMs, preferred }: CallOptions,
@@ -129,10 +129,10 @@ export class CoordinatorCalls {
       const requested: ServerAddress = (isRedirected ? undefined : preferred?.()) ?? this.address;
       isRedirected = false;
       // A coordinator that is cut off from the other nodes accepts a commit and cannot complete it.
-      const answerMsMax = doubledMs(coordinatorAnswerMsMax, requestTimeoutMs, attempts);
+      const responseMsMax = doubledMs(coordinatorResponseMsMax, requestTimeoutMs, attempts);
       let error: OttlaClientError;
       try {
-        const response = await this.#connection.callAt(requested, method, make(), about, answerMsMax);
+        const response = await this.#connection.callAt(requested, method, make(), about, responseMsMax);
         const failures = response.offsets.filter((item) => item.error !== undefined);
         // The error of a topic that does not exist counts only if the others have none.
         const failed =

@@ -53,15 +53,18 @@ export class Handover {
   async take(partitions: readonly MemberPartition[], isWanted: () => boolean): Promise<void> {
     const { assignment, settings, changed } = this.#parts;
     const commitsStart = this.#settings.enableAutoCommit && settings.autoOffsetReset === 'latest';
-    const places = new Map(
-      partitions.map((place) => [assignment.open(place, { topicId: place.topicId, commitsStart }), place]),
+    const topicPartitions = new Map(
+      partitions.map((topicPartition) => [
+        assignment.open(topicPartition, { topicId: topicPartition.topicId, commitsStart }),
+        topicPartition,
+      ]),
     );
-    const owners = [...places.keys()];
+    const owners = [...topicPartitions.keys()];
     await this.#restore(owners, isWanted, async () => {
       // A failed request is repeated. A successful one is not, because partitions may have been added since.
       this.#topics = this.#topics.catch(() => this.#findTopics());
       const topics = await this.#topics;
-      return (owner) => isNew(places.get(owner), topics);
+      return (owner) => isNew(topicPartitions.get(owner), topics);
     });
     if (owners.some(({ uncommitted }) => uncommitted !== undefined)) await this.#commit(owners, isWanted);
     const held = owners.filter(({ phase }) => phase === 'held');
@@ -69,7 +72,7 @@ export class Handover {
     for (const owner of held) owner.announce();
     try {
       await this.#subscription.listener.assigned?.(held.map(identity));
-      this.#warnOfUnstoredStart(held.filter((owner) => places.get(owner)?.isAdded === false));
+      this.#warnOfUnstoredStart(held.filter((owner) => topicPartitions.get(owner)?.isAdded === false));
     } finally {
       // The partitions are also read if the listener fails.
       for (const owner of held) owner.read();
@@ -116,10 +119,10 @@ export class Handover {
 
   /** Calls the listener for the partitions that `stop` has ended. */
   async lose(): Promise<void> {
-    const places = this.#stopped.map(identity);
+    const topicPartitions = this.#stopped.map(identity);
     this.#stopped = [];
     const { revoked, lost = revoked } = this.#subscription.listener;
-    if (places.length > 0) await lost?.(places);
+    if (topicPartitions.length > 0) await lost?.(topicPartitions);
   }
 
   /** A listener has failed. */
@@ -187,8 +190,10 @@ export class Handover {
 }
 
 /** Whether the partition did not exist when the group, or this member, began to read the topic. */
-function isNew(place: MemberPartition | undefined, topics: KnownTopics): boolean {
-  if (place === undefined) return false;
-  const known = topics.get(place.topic);
-  return place.isAdded || known?.topicId !== place.topicId || place.partition >= known.partitions;
+function isNew(topicPartition: MemberPartition | undefined, topics: KnownTopics): boolean {
+  if (topicPartition === undefined) return false;
+  const known = topics.get(topicPartition.topic);
+  return (
+    topicPartition.isAdded || known?.topicId !== topicPartition.topicId || topicPartition.partition >= known.partitions
+  );
 }

@@ -2,13 +2,13 @@
  * The membership of a consumer in a group, without I/O. The coordinator assigns partitions; the member releases what it must give
  * up before it takes anything new.
  *
- *   outside ── subscribe ──▶ joining ── answered ──▶ member ── leave ──▶ leaving ── released ──▶ outside
+ *   outside ── subscribe ──▶ joining ── responded ──▶ member ── leave ──▶ leaving ── released ──▶ outside
  *                               ▲                       │
  *                               └── partitions lost ◀───┘ fenced
  *
  * A refused member also loses its partitions, and stays outside until the application subscribes again.
  *
- * INV-MEMBER-1: `request.partitions` contains every partition that this consumer reads, or will read without another answer.
+ * INV-MEMBER-1: `request.partitions` contains every partition that this consumer reads, or will read without another response.
  * So the coordinator gives no partition to another member while this one can still read it.
  */
 import type { TopicPartition } from '../record.ts';
@@ -24,7 +24,7 @@ export type MemberInput =
   /** The subscription is new or has changed. */
   | { readonly kind: 'subscribe' }
   | {
-      readonly kind: 'answered';
+      readonly kind: 'responded';
       readonly epoch: number;
       readonly assignment: number;
       readonly partitions: readonly MemberPartition[];
@@ -81,7 +81,7 @@ export class MemberCore {
    * released even if the application subscribes again, and are then taken anew.
    */
   #givenUp = new Set<string>();
-  /** Undefined until the coordinator has answered on this stream. */
+  /** Undefined until the coordinator has responded on this stream. */
   #target: Partitions | undefined;
   #work: MemberWork | undefined;
   #isLost = false;
@@ -119,8 +119,8 @@ export class MemberCore {
     switch (input.kind) {
       case 'subscribe':
         return this.#enter();
-      case 'answered':
-        return this.#answered(input);
+      case 'responded':
+        return this.#responded(input);
       case 'disconnected':
         return this.#disconnected();
       case 'fenced':
@@ -143,7 +143,7 @@ export class MemberCore {
     return this.#isLost ? [] : [{ kind: 'send' }];
   }
 
-  #answered({ epoch, assignment, partitions }: Extract<MemberInput, { kind: 'answered' }>): readonly MemberEffect[] {
+  #responded({ epoch, assignment, partitions }: Extract<MemberInput, { kind: 'responded' }>): readonly MemberEffect[] {
     if (this.#phase !== 'member' || this.#isLost) return [];
     this.#epoch = epoch;
     this.#assignment = assignment;
@@ -153,7 +153,7 @@ export class MemberCore {
 
   /**
    * The coordinator may have given partitions of the last assignment to others meanwhile, so nothing is taken without a new
-   * answer.
+   * response.
    */
   #disconnected(): readonly MemberEffect[] {
     this.#assignment = 0;

@@ -1,5 +1,5 @@
 /**
- * The stream to the coordinator: sends the state of the member as a heartbeat, and reports the answers. It reconnects by itself.
+ * The stream to the coordinator: sends the state of the member as a heartbeat, and reports the responses. It reconnects by itself.
  */
 import { doubledMs, ErrorCode, RpcError, type RpcStream, type Timer } from '@ottla/base';
 import {
@@ -12,7 +12,7 @@ import {
   type ServerAddress,
 } from '@ottla/client-core';
 import { type ItemError, type JoinRequest, type JoinResponse, membershipService } from '@ottla/rpc';
-import { coordinatorAnswerMsMax, leaveTimeoutMsMax, reconnectAnswerMsMax, reconnectPauseMsMax } from '../limits.ts';
+import { coordinatorResponseMsMax, leaveTimeoutMsMax, reconnectPauseMsMax, reconnectResponseMsMax } from '../limits.ts';
 import type { CoordinatorCalls } from './coordinator-calls.ts';
 import { Leaving } from './leaving.ts';
 import { ReconnectWatch } from './reconnect-watch.ts';
@@ -20,7 +20,7 @@ import { ReconnectWatch } from './reconnect-watch.ts';
 export interface MemberStreamEvents {
   /** The current state of the member. */
   readonly request: () => Omit<JoinRequest, 'correlationId'>;
-  readonly answered: (response: JoinResponse) => void;
+  readonly responded: (response: JoinResponse) => void;
   readonly disconnected: () => void;
   /** While a response is overdue, the partitions may belong to others. See `ReconnectWatch`. */
   readonly overdue: (isOverdue: boolean) => void;
@@ -48,7 +48,7 @@ export class MemberStream {
   readonly #events: MemberStreamEvents;
   readonly #reconnect: ReconnectWatch;
   #stream: RpcStream<JoinRequest> | undefined;
-  #isStreamAnswered = false;
+  #hasStreamResponded = false;
   /** The last stream that the member has ended in order. A silent node never ends its side, so it is aborted later. */
   #ended: RpcStream<JoinRequest> | undefined;
   /** The node to which the stream was opened. */
@@ -59,9 +59,9 @@ export class MemberStream {
   #lateMs = 0;
   #intervalMs: number;
   #lastId = 0;
-  /** When the last answered request was sent. */
+  /** When the last request with a response was sent. */
   #confirmedAtMs: number | undefined;
-  /** When the first request without an answer was sent. */
+  /** When the first request without a response was sent. */
   #waitsSinceMs: number | undefined;
   #failures = 0;
   /** Since when another member has the name of this one. */
@@ -82,7 +82,7 @@ export class MemberStream {
     this.#reconnect = new ReconnectWatch(connection.platform.timers, (isOverdue) => {
       events.overdue(isOverdue);
       // The member processes nothing now, so it does not wait for a silent node any longer.
-      if (isOverdue && this.#isStreamAnswered) this.#askAnother('the coordinator did not respond in time');
+      if (isOverdue && this.#hasStreamResponded) this.#askAnother('the coordinator did not respond in time');
     });
   }
 
@@ -150,7 +150,7 @@ export class MemberStream {
           if (this.#stream !== stream) return;
           // After a pause of the process, old responses come first.
           if (this.isExpired()) this.#expire();
-          else this.#answered(address, response);
+          else this.#responded(address, response);
         },
         drained: () => undefined,
         ended: () => over('the server ended the stream'),
@@ -165,7 +165,7 @@ export class MemberStream {
     return stream;
   }
 
-  #answered(from: ServerAddress, response: JoinResponse): void {
+  #responded(from: ServerAddress, response: JoinResponse): void {
     if (response.coordinator !== undefined) {
       this.#coordinator.moved(from, response.coordinator);
       this.#disconnected('another node coordinates the group', this.#failures === 0 ? 0 : undefined);
@@ -184,16 +184,16 @@ export class MemberStream {
     // Older nodes do not send it.
     if (response.sessionTimeoutMs > 0)
       this.#sessionTimeoutMs = Math.min(this.#sessionTimeoutMs, response.sessionTimeoutMs);
-    const wasAnswered = this.#isStreamAnswered;
-    this.#isStreamAnswered = true;
+    const hadResponded = this.#hasStreamResponded;
+    this.#hasStreamResponded = true;
     this.#abortEnded();
     this.#reconnect.reset(response.reconnectTimeoutMs);
     if (this.#waitsSinceMs !== undefined) this.#reconnect.wait();
-    if (!wasAnswered || this.#intervalMs !== response.heartbeatIntervalMs) {
+    if (!hadResponded || this.#intervalMs !== response.heartbeatIntervalMs) {
       this.#intervalMs = response.heartbeatIntervalMs;
       this.#sendNext();
     }
-    this.#events.answered(response);
+    this.#events.responded(response);
   }
 
   #failed(item: ItemError): void {
@@ -268,7 +268,7 @@ export class MemberStream {
   #drop(): void {
     const stream = this.#stream;
     this.#stream = undefined;
-    this.#isStreamAnswered = false;
+    this.#hasStreamResponded = false;
     this.#waitsSinceMs = undefined;
     this.#timer?.cancel();
     this.#timerDueMs = Infinity;
@@ -283,10 +283,10 @@ export class MemberStream {
   /** How long a node may leave requests without a response. A new member asks another node sooner, as does one that must reconnect in time. */
   get #silentMsMax(): number {
     const ofMember = this.#sessionTimeoutMs / 2;
-    if (this.#reconnect.timeoutMs !== undefined && !this.#isStreamAnswered)
-      return doubledMs(reconnectAnswerMsMax, ofMember, this.#failures);
+    if (this.#reconnect.timeoutMs !== undefined && !this.#hasStreamResponded)
+      return doubledMs(reconnectResponseMsMax, ofMember, this.#failures);
     if (this.#confirmedAtMs !== undefined) return ofMember;
-    return doubledMs(coordinatorAnswerMsMax, ofMember, this.#failures + 1);
+    return doubledMs(coordinatorResponseMsMax, ofMember, this.#failures + 1);
   }
 
   #sendAfter(delayMs: number): void {
@@ -295,7 +295,7 @@ export class MemberStream {
     this.#timer = this.#connection.platform.timers.after(delayMs, () => {
       this.#lateMs = Math.max(this.#lateMs, this.#nowMs() - this.#timerDueMs);
       if (this.#stream !== undefined && this.#at !== addressText(this.#coordinator.address)) {
-        // A commit had no response. This coordinator may be cut off from the other nodes, and would still answer heartbeats.
+        // A commit had no response. This coordinator may be cut off from the other nodes, and would still respond to heartbeats.
         this.#replaceStream('the coordinator may have moved');
         return;
       }

@@ -24,7 +24,7 @@ export interface MembershipParts {
   readonly handover: Handover;
   /** No more records may start, or they may again. */
   readonly suspend: (isSuspended: boolean) => void;
-  /** A waiting `poll` must look again. */
+  /** A waiting `poll` must check again. */
   readonly changed: () => void;
 }
 
@@ -47,8 +47,13 @@ export class Membership {
     this.memberId = randomUuid(platform.randomness);
     this.#stream = new MemberStream(parts.connection, parts.coordinator, settings.sessionTimeoutMs, {
       request: () => this.#request(),
-      answered: ({ memberEpoch, assignment, partitions }) =>
-        this.#step({ kind: 'answered', epoch: memberEpoch, assignment, partitions: partitions.flatMap(placesOf) }),
+      responded: ({ memberEpoch, assignment, partitions }) =>
+        this.#step({
+          kind: 'responded',
+          epoch: memberEpoch,
+          assignment,
+          partitions: partitions.flatMap(memberPartitionsOf),
+        }),
       disconnected: () => this.#step({ kind: 'disconnected' }),
       overdue: (isOverdue) => {
         if (isOverdue)
@@ -192,7 +197,9 @@ export class Membership {
     const isMember = (): boolean => this.#core.mayTake && !connection.isClosed;
     // The application may have assigned a partition itself, after `unsubscribe`.
     const owners = () =>
-      partitions.flatMap((place) => assignment.find(place) ?? []).filter(({ terms }) => terms !== undefined);
+      partitions
+        .flatMap((topicPartition) => assignment.find(topicPartition) ?? [])
+        .filter(({ terms }) => terms !== undefined);
     try {
       if (kind === 'take') await handover.take(partitions, isMember);
       else if (kind === 'release') await handover.release(owners(), isMember);
@@ -221,13 +228,13 @@ export class Membership {
   }
 }
 
-function placesOf({ topic, topicId, partitions, addedFrom = Infinity }: MemberTopic): MemberPartition[] {
+function memberPartitionsOf({ topic, topicId, partitions, addedFrom = Infinity }: MemberTopic): MemberPartition[] {
   return partitions.map((partition) => ({ topic, topicId, partition, isAdded: partition >= addedFrom }));
 }
 
-function topicsOf(places: readonly MemberPartition[]): MemberTopic[] {
+function topicsOf(partitions: readonly MemberPartition[]): MemberTopic[] {
   const topics = new Map<string, { topic: string; topicId: string; partitions: number[] }>();
-  for (const { topic, topicId, partition } of places) {
+  for (const { topic, topicId, partition } of partitions) {
     const known = topics.get(topicId) ?? { topic, topicId, partitions: [] };
     known.partitions.push(partition);
     topics.set(topicId, known);

@@ -1,7 +1,7 @@
 /**
  * Notices that the coordinator may have moved the partitions before the end of the session. It does so if the member's stream breaks, and
  * the member is not back within the reconnect timeout. The member cannot tell that from a cluster that is down, so it keeps its
- * partitions, and only waits. An unanswered request counts like a break, because a proxy may close just the coordinator's side.
+ * partitions, and only waits. A request without a response counts like a break, because a proxy may close just the coordinator's side.
  *
  *   confirmed ── request | break ──▶ waiting ── timeout ──▶ overdue        A response, or the end of the session, leads back.
  *                                       └── the coordinator is gone ──▶ off, until the next coordinator responds
@@ -48,7 +48,7 @@ export class ReconnectWatch {
   }
 
   /**
-   * A node says that the coordinator stops or is being replaced. Its successor gives each member the whole session timeout. Once the
+   * A node reports that the coordinator stops or is being replaced. Its successor gives each member the whole session timeout. Once the
    * member is overdue, this news changes nothing, because the coordinator may have moved the partitions before it went.
    */
   coordinatorGone(): void {

@@ -92,11 +92,11 @@ export async function knownTopics(
   { topics, pattern }: Pick<Subscription, 'topics' | 'pattern'>,
 ): Promise<KnownTopics> {
   const request = { topics, allTopics: pattern !== '', allowAutoCreate: false };
-  const answer = await connection.readAny(clusterService.getMetadata, request, 'the partitions of the topics');
-  for (const { name, error } of answer.topics)
+  const response = await connection.readAny(clusterService.getMetadata, request, 'the partitions of the topics');
+  for (const { name, error } of response.topics)
     if (error?.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw errorOfItem(error, `topic ${name}`);
   return new Map(
-    answer.topics.flatMap(({ name, topicId, partitions }) =>
+    response.topics.flatMap(({ name, topicId, partitions }) =>
       partitions.length === 0 ? [] : [[name, { topicId, partitions: partitions.length }]],
     ),
   );

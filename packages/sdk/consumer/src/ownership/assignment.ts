@@ -6,7 +6,7 @@ import { type PartitionPosition, partitionKey, type TopicPartition } from '../re
 import { type GroupTerms, Ownership } from './ownership.ts';
 
 export class Assignment {
-  /** `run` has several handlers at the same time, or several lanes in a partition. */
+  /** `run` has several handlers at the same time, or several queues in a partition. */
   isParallel = false;
   readonly #ports: ReaderPorts;
   readonly #byKey = new Map<string, Ownership>();
@@ -47,22 +47,22 @@ export class Assignment {
   }
 
   /** Begins a new ownership. An earlier one of the partition ends. */
-  open(place: TopicPartition, terms?: GroupTerms): Ownership {
-    const before = this.find(place);
+  open(topicPartition: TopicPartition, terms?: GroupTerms): Ownership {
+    const before = this.find(topicPartition);
     if (before !== undefined) this.end([before]);
-    const owner = new Ownership(new PartitionState(identity(place), this.#ports), terms);
+    const owner = new Ownership(new PartitionState(identity(topicPartition), this.#ports), terms);
     owner.isSuspended = terms !== undefined && !this.#isWanted(owner.topic);
-    this.#byKey.set(partitionKey(place), owner);
+    this.#byKey.set(partitionKey(topicPartition), owner);
     this.#owners = undefined;
     return owner;
   }
 
   /** The application assigns exactly these partitions. Those that it has assigned before keep their ownerships. */
-  set(places: readonly TopicPartition[]): { readonly added: Ownership[]; readonly released: Ownership[] } {
-    const wanted = new Map(places.map((place) => [partitionKey(place), place]));
+  set(partitions: readonly TopicPartition[]): { readonly added: Ownership[]; readonly released: Ownership[] } {
+    const wanted = new Map(partitions.map((topicPartition) => [partitionKey(topicPartition), topicPartition]));
     const released = this.assigned.filter((owner) => owner.terms === undefined && !wanted.delete(partitionKey(owner)));
     for (const owner of released) owner.release();
-    return { added: [...wanted.values()].map((place) => this.open(place)), released };
+    return { added: [...wanted.values()].map((topicPartition) => this.open(topicPartition)), released };
   }
 
   /** `isNoticed`: the listener `revoked` has run while the partitions were still owned. */
@@ -93,29 +93,29 @@ export class Assignment {
     return reading;
   }
 
-  find(place: TopicPartition): Ownership | undefined {
-    return this.#byKey.get(partitionKey(place));
+  find(topicPartition: TopicPartition): Ownership | undefined {
+    return this.#byKey.get(partitionKey(topicPartition));
   }
 
   /**
    * The ownership that a call of the application means. A handler cannot know that the group has just taken its partition away, so its
    * calls do not fail. Throws an `InvalidStateError` if the partition is not assigned.
    */
-  get(place: TopicPartition): Ownership {
-    const owner = this.find(place);
+  get(topicPartition: TopicPartition): Ownership {
+    const owner = this.find(topicPartition);
     if (owner?.isAnnounced === true && (owner.phase !== 'releasing' || owner.terms !== undefined)) return owner;
-    const former = this.#formerOf(place, ({ terms, isInUse }) => terms !== undefined && isInUse);
+    const former = this.#formerOf(topicPartition, ({ terms, isInUse }) => terms !== undefined && isInUse);
     if (former !== undefined) return former;
-    throw new InvalidStateError(`${place.topic}-${place.partition} is not assigned; assign it first`);
+    throw new InvalidStateError(`${topicPartition.topic}-${topicPartition.partition} is not assigned; assign it first`);
   }
 
   /**
    * A handler from an earlier ownership that seeks to its record must not move the new one past the records of other keys. Returns the
    * offset from which this call skips records that a parallel handler has asked for again.
    */
-  seek(place: TopicPartition, offset: number): number | undefined {
-    const owner = this.get(place);
-    const isRetry = owner.isRetry(offset) || this.#formerOf(place, (one) => one.isRetry(offset)) !== undefined;
+  seek(topicPartition: TopicPartition, offset: number): number | undefined {
+    const owner = this.get(topicPartition);
+    const isRetry = owner.isRetry(offset) || this.#formerOf(topicPartition, (one) => one.isRetry(offset)) !== undefined;
     const skippedOffset = this.isParallel && !isRetry ? owner.skippedRetry(offset) : undefined;
     owner.seek(offset, isRetry);
     return skippedOffset;

@@ -210,14 +210,14 @@ export class Ownership {
     if (this.#phase !== 'restoring') return;
     this.#phase = this.#isAnnounced ? 'reading' : 'held';
     if (start.kind === 'committed') {
-      this.state.place(start.offset, undefined, start.leaderEpoch);
+      this.state.setPosition(start.offset, undefined, start.leaderEpoch);
       this.#committedOffset = start.offset;
     } else if (this.#first !== undefined) {
-      this.state.place(this.#first.offset, undefined, this.#first.leaderEpoch);
+      this.state.setPosition(this.#first.offset, undefined, this.#first.leaderEpoch);
     } else if (start.kind === 'unknown') {
       this.state.lose(start.rule);
     } else {
-      this.state.place(start.offset, undefined, start.leaderEpoch);
+      this.state.setPosition(start.offset, undefined, start.leaderEpoch);
       this.lookedUp('policy');
     }
   }
@@ -343,7 +343,7 @@ export class Ownership {
     this.#wentBack(offset);
     const { startAt, reader } = this.state;
     if (isRetry && (startAt === undefined ? reader.position < offset : startAt !== 'latest')) return;
-    this.state.place(offset);
+    this.state.setPosition(offset);
     this.#moved();
   }
 
@@ -363,7 +363,7 @@ export class Ownership {
     const [first] = this.#pending;
     if (first === undefined) return;
     for (const work of this.#pending) this.#drop(work);
-    this.state.place(first.span.fromOffset, undefined, first.span.fromEpoch);
+    this.state.setPosition(first.span.fromOffset, undefined, first.span.fromEpoch);
   }
 
   /** Discards the position and all work. The partition continues at its committed offset, after `restored`. */

@@ -154,7 +154,7 @@ export class RecordSource<Key, Value> {
     });
   }
 
-  /** Something has changed: a waiting `poll` looks again. */
+  /** Something has changed: a waiting `poll` checks again. */
   arrived(): void {
     this.#wake?.();
   }

@@ -16,7 +16,7 @@ import {
 } from '@ottla/client-core';
 import type { Producer } from '@ottla/producer';
 import { adminService, type ItemError } from '@ottla/rpc';
-import type { Unit } from './lanes.ts';
+import type { Unit } from './work-queues.ts';
 
 type Header = readonly [name: string, value: string | Uint8Array | null];
 

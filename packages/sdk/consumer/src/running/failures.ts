@@ -15,8 +15,8 @@ import { deadLetterRetryMs, quietPostponementMsMax } from '../limits.ts';
 import type { PartitionPosition } from '../record.ts';
 import type { RunCounts } from '../run-state.ts';
 import { causeOfDeath } from './dead-letters.ts';
-import { type Call, firstUnitOf, type Lanes, recordsOf } from './lanes.ts';
 import type { FailureSettings } from './run-options.ts';
+import { type Call, firstUnitOf, recordsOf, type WorkQueues } from './work-queues.ts';
 
 export interface FailuresParts {
   readonly platform: Pick<ClientPlatform, 'clock' | 'logger' | 'randomness'>;
@@ -27,15 +27,15 @@ export interface FailuresParts {
 export class Failures<Key, Value> {
   readonly #parts: FailuresParts;
   readonly #settings: FailureSettings<Key, Value>;
-  readonly #lanes: Lanes<Key, Value>;
+  readonly #queues: WorkQueues<Key, Value>;
 
-  constructor(parts: FailuresParts, settings: FailureSettings<Key, Value>, lanes: Lanes<Key, Value>) {
+  constructor(parts: FailuresParts, settings: FailureSettings<Key, Value>, queues: WorkQueues<Key, Value>) {
     this.#parts = parts;
     this.#settings = settings;
-    this.#lanes = lanes;
+    this.#queues = queues;
   }
 
-  /** Gives the records back to their lanes. `ending` is set if the run has failed already, so that no further call starts. */
+  /** Gives the records back to their queues. `ending` is set if the run has failed already, so that no further call starts. */
   failed(
     call: Call<Key, Value>,
     thrown: unknown,
@@ -48,20 +48,20 @@ export class Failures<Key, Value> {
     const postponementMs = mayPostpone ? postponementMsOf(thrown) : undefined;
     if (postponementMs !== undefined) {
       counts.postponed += 1;
-      this.#lanes.repeat(call, postponementMs);
+      this.#queues.repeat(call, postponementMs);
       this.#warnOfOutage(call, thrown);
       return 'continue';
     }
     // A handler that passes the run's signal to its calls throws the reason of that signal.
     if (ending !== undefined && thrown === ending.thrown) {
-      this.#lanes.repeat(call);
+      this.#queues.repeat(call);
       return 'stop';
     }
     counts.failed += 1;
     if (ending !== undefined || !mayRepeat) return this.#stop(call, thrown);
-    this.#lanes.split(call);
+    this.#queues.split(call);
     if (call.size > 1) {
-      this.#lanes.repeat(call);
+      this.#queues.repeat(call);
       this.#report(call, thrown, 'consumer.batch.failed', { next: 'its records are tried again in smaller batches' });
       return 'continue';
     }
@@ -69,14 +69,14 @@ export class Failures<Key, Value> {
       unit.failedAttempts += 1;
       counts.retries += 1;
       const retryInMs = retryDelayMs(backoff, unit.failedAttempts, chanceOf(platform.randomness));
-      this.#lanes.repeat(call, retryInMs);
+      this.#queues.repeat(call, retryInMs);
       this.#report(call, thrown, 'consumer.record.failed', { retryInMs });
       return 'continue';
     }
     if (deadLetterTopic === undefined) return this.#stop(call, thrown);
     unit.failedAttempts += 1;
     unit.death = { thrown };
-    this.#lanes.repeat(call);
+    this.#queues.repeat(call);
     // If the partition is moving, the next member tries the record again, and no dead letter reports this failure.
     if (!unit.work.owner.wants(unit.work)) this.#report(call, thrown, 'consumer.record.failed', {});
     return 'continue';
@@ -106,7 +106,7 @@ export class Failures<Key, Value> {
   /** Only the write is repeated, not the handler. An outage of the cluster does not end the run, but a missing permission does. */
   #notStored(call: Call<Key, Value>, thrown: unknown): 'continue' | 'stop' {
     const isPassing = thrown instanceof OttlaClientError && thrown.retriable;
-    this.#lanes.repeat(call, deadLetterRetryMs);
+    this.#queues.repeat(call, deadLetterRetryMs);
     this.#parts.platform.logger[isPassing ? 'warn' : 'error']('consumer.dead_letter.failed', {
       ...this.#about(call),
       deadLetterTopic: this.#settings.deadLetterTopic,
@@ -119,7 +119,7 @@ export class Failures<Key, Value> {
   #stop(call: Call<Key, Value>, thrown: unknown): 'stop' {
     const unit = firstUnitOf(call);
     unit.failedAttempts += 1;
-    this.#lanes.repeat(call);
+    this.#queues.repeat(call);
     this.#parts.platform.logger.error('consumer.run.failed', {
       ...this.#about(call),
       attempt: unit.failedAttempts,

@@ -1,4 +1,4 @@
-/** Moves records from the buffers into the lanes, as far as the bounds on memory allow. */
+/** Moves records from the buffers into the queues, as far as the bounds on memory allow. */
 import type { Clock } from '@ottla/base';
 import { DeserializationError, murmur2 } from '@ottla/client-core';
 import { runRefillShare, unitsOfPartitionMin, unitsOpenMax } from '../limits.ts';
@@ -8,12 +8,12 @@ import type { RecordSource } from '../reading/record-source.ts';
 import type { RunBudget } from '../reading/run-budget.ts';
 import { type ConsumerRecord, partitionKey } from '../record.ts';
 import { ownTopicError } from './dead-letters.ts';
-import type { Lanes, Unit } from './lanes.ts';
 import { firstOf, type RunSettings } from './run-options.ts';
+import type { Unit, WorkQueues } from './work-queues.ts';
 
 export class Intake<Key, Value> {
   readonly #source: RecordSource<Key, Value>;
-  readonly #lanes: Lanes<Key, Value>;
+  readonly #queues: WorkQueues<Key, Value>;
   readonly #settings: RunSettings<Key, Value>;
   readonly #clock: Clock;
   readonly #budget: RunBudget;
@@ -24,13 +24,13 @@ export class Intake<Key, Value> {
 
   constructor(
     { source, budget }: { readonly source: RecordSource<Key, Value>; readonly budget: RunBudget },
-    lanes: Lanes<Key, Value>,
+    queues: WorkQueues<Key, Value>,
     settings: RunSettings<Key, Value>,
     clock: Clock,
   ) {
     this.#source = source;
     this.#budget = budget;
-    this.#lanes = lanes;
+    this.#queues = queues;
     this.#settings = settings;
     this.#clock = clock;
   }
@@ -43,7 +43,7 @@ export class Intake<Key, Value> {
     try {
       all = this.#source.take({
         roomFor: (owner, partitions) => this.#roomFor(owner, partitions),
-        recordsMax: kind === 'partitions' ? size - this.#lanes.readyRecords : Infinity,
+        recordsMax: kind === 'partitions' ? size - this.#queues.readyRecords : Infinity,
         budget: this.#budget,
         keepsBytes: mayPostpone,
       });
@@ -70,7 +70,7 @@ export class Intake<Key, Value> {
     // The next record ends the run, but only after the earlier ones, which may wait for a retry.
     if (owner.state.unreadableEndOffset !== undefined && owner.pendingRecords > 0) return 0;
     if (kind === 'partition') return size - owner.waitingRecords;
-    if (kind === 'partitions') return this.#lanes.isFree(partitionKey(owner)) ? size : 0;
+    if (kind === 'partitions') return this.#queues.isFree(partitionKey(owner)) ? size : 0;
     this.#pendingMax = Math.max(unitsOfPartitionMin, Math.floor(unitsOpenMax / partitions));
     return this.#pendingMax - owner.pendingRecords;
   }
@@ -114,12 +114,12 @@ export class Intake<Key, Value> {
     const { owner } = firstOf(units).work;
     if (owner.topic === this.#settings.deadLetterTopic) throw ownTopicError(owner.topic);
     const name = partitionKey(owner);
-    for (const unit of units) this.#lanes.add(this.#settings.byKey ? `${name}/${laneOf(unit)}` : name, unit);
+    for (const unit of units) this.#queues.add(this.#settings.byKey ? `${name}/${queueNameOf(unit)}` : name, unit);
   }
 }
 
-/** Records with the same key have the same lane. Different keys may share one. Records without a key have no order. */
-function laneOf({ records, work, death }: Unit<unknown, unknown>): string {
+/** Records with the same key have the same queue. Different keys may share one. Records without a key have no order. */
+function queueNameOf({ records, work, death }: Unit<unknown, unknown>): string {
   const key = death === undefined ? firstOf(records).key : null;
   if (key === null || key === undefined) return `-${work.span.offset}`;
   if (key instanceof Uint8Array) return String(murmur2(key));

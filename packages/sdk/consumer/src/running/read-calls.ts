@@ -6,7 +6,7 @@ import {
   checkSignal,
   type Duration,
   integerArgument,
-  placesArgument,
+  partitionsArgument,
   waitArgument,
   whenAborted,
 } from '@ottla/client-core';
@@ -92,7 +92,7 @@ export async function commitOffsets<Key, Value>(
   group: ConsumerGroup,
   offsets: readonly OffsetToCommit[] | undefined,
 ): Promise<void> {
-  for (const { offset } of placesArgument('offsets', offsets ?? [])) integerArgument('offset', offset, 0);
+  for (const { offset } of partitionsArgument('offsets', offsets ?? [])) integerArgument('offset', offset, 0);
   const isLost = offsets === undefined && delivery.isLost;
   if (offsets === undefined) delivery.end('finished');
   const committing = group.commits.commit(offsets, tracing?.active);

@@ -1,5 +1,5 @@
 /**
- * Calls the handler of `run` or `runInBatches`, up to `concurrency` at a time. `Intake` takes the records, `Lanes` forms the calls, and
+ * Calls the handler of `run` or `runInBatches`, up to `concurrency` at a time. `Intake` takes the records, `WorkQueues` forms the calls, and
  * `Failures` decides what follows a failed one. When the run ends, the records that are not finished are read again later.
  */
 import { type ClientPlatform, CorruptBatchError, DeserializationError } from '@ottla/client-core';
@@ -9,8 +9,8 @@ import type { ActiveRun, RunCounts, RunningHandler } from '../run-state.ts';
 import type { DeadLetters } from './dead-letters.ts';
 import { Failures, positionOf } from './failures.ts';
 import { Intake } from './intake.ts';
-import { type Call, firstUnitOf, Lanes, recordsOf } from './lanes.ts';
 import type { RunSettings } from './run-options.ts';
+import { type Call, firstUnitOf, recordsOf, WorkQueues } from './work-queues.ts';
 
 export interface RunnerParts<Key, Value> {
   readonly platform: ClientPlatform;
@@ -42,7 +42,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   readonly calls: Call<Key, Value>[] = [];
   readonly #parts: RunnerParts<Key, Value>;
   readonly #settings: RunSettings<Key, Value>;
-  readonly #lanes: Lanes<Key, Value>;
+  readonly #queues: WorkQueues<Key, Value>;
   readonly #intake: Intake<Key, Value>;
   readonly #failures: Failures<Key, Value>;
   /** The calls that store a dead letter. They take no slot, or a topic that is unavailable would stop all partitions. */
@@ -55,12 +55,12 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     this.#settings = settings;
     const bytesMax = settings.kind === 'partition' ? maxPollBytes : () => Infinity;
     const budget = new RunBudget(parts.prefetchBytes);
-    this.#lanes = new Lanes({ ...settings, bytesMax, isFull: () => budget.isPoolFull }, platform.timers, () => {
+    this.#queues = new WorkQueues({ ...settings, bytesMax, isFull: () => budget.isPoolFull }, platform.timers, () => {
       parts.active();
       source.arrived();
     });
-    this.#intake = new Intake({ source, budget }, this.#lanes, settings, platform.clock);
-    this.#failures = new Failures(parts, settings, this.#lanes);
+    this.#intake = new Intake({ source, budget }, this.#queues, settings, platform.clock);
+    this.#failures = new Failures(parts, settings, this.#queues);
   }
 
   get mayRepeat(): boolean {
@@ -74,7 +74,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   }
 
   get retrying(): number {
-    return this.#lanes.delayedCount;
+    return this.#queues.delayedCount;
   }
 
   /**
@@ -94,7 +94,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
         else if (await this.#endsAtUnreadable()) this.#failure ??= { thrown, isCommitted: true };
       }
     }
-    this.#lanes.close();
+    this.#queues.close();
     await this.#idle();
     if (this.#failure === undefined) return;
     if (this.#failure.isCommitted !== true) await this.#parts.commitFinished();
@@ -113,7 +113,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   /** Takes records and starts handlers. Waits for a change if there is nothing to do. */
   async #round(): Promise<void> {
     const { source, active, platform } = this.#parts;
-    const hasResumed = this.#lanes.update();
+    const hasResumed = this.#queues.update();
     let hasTaken = false;
     try {
       hasTaken = this.#intake.take();
@@ -126,7 +126,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     const isAcross = this.#settings.kind === 'partitions';
     // A batch of several partitions may need several takes.
     if (hasTaken && isAcross) return;
-    const waitMs = isAcross && this.#hasSlot ? this.#lanes.dueAtMs - platform.clock.monotonicMs() : Infinity;
+    const waitMs = isAcross && this.#hasSlot ? this.#queues.dueAtMs - platform.clock.monotonicMs() : Infinity;
     // The promise exists first, because a handler may cause the change.
     const arrival = hasTaken || waitMs <= 0 ? undefined : source.arrival(waitMs);
     this.#start();
@@ -155,10 +155,10 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     const { kind } = this.#settings;
     // After `close`, the ownerships start only their gaps.
     while (this.#failure === undefined && (source.isClosed || !source.isStopped) && this.#hasSlot) {
-      if (!this.#lanes.hasReady) return;
+      if (!this.#queues.hasReady) return;
       beforeStart();
-      if (kind === 'partitions' && this.#lanes.dueAtMs > platform.clock.monotonicMs()) return;
-      const call = this.#lanes.next();
+      if (kind === 'partitions' && this.#queues.dueAtMs > platform.clock.monotonicMs()) return;
+      const call = this.#queues.next();
       if (call === undefined) return;
       this.#handle(call);
       // The next batch of several partitions begins with a take.
@@ -210,7 +210,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     const { counts, active, source } = this.#parts;
     const unit = firstUnitOf(call);
     if (failure === undefined) {
-      this.#lanes.finish(call);
+      this.#queues.finish(call);
       if (unit.death === undefined) counts.processed += call.size;
       else this.#failures.stored(call);
     } else if (this.#failures.failed(call, failure.thrown, this.#failure) === 'stop') {

@@ -4,7 +4,7 @@ import type { ConsumerParts } from '../consumer-parts.ts';
 import { maxPollIntervalMsDefault, runWatchMs, slowHandlerShare } from '../limits.ts';
 import { identity } from '../ownership/assignment.ts';
 import { positionOf } from './failures.ts';
-import type { Call } from './lanes.ts';
+import type { Call } from './work-queues.ts';
 
 type Parts = Pick<ConsumerParts<unknown, unknown>, 'connection' | 'settings' | 'assignment' | 'offsets'>;
 

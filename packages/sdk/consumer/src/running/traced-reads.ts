@@ -3,7 +3,7 @@ import type { Clock } from '@ottla/base';
 import {
   ClosedError,
   commonTopicOf,
-  placeAttributes,
+  positionAttributes,
   type SpanStart,
   type TracedSpan,
   type Tracing,
@@ -22,7 +22,7 @@ export function withTracedHandlers<Key, Value>(
     if (kind === 'record') return tracing.startProcessing(firstOf(records));
     const about = aboutRecords(tracing, records);
     const { partition } = firstOf(records);
-    const attributes = { ...about.attributes, ...(kind === 'partition' && placeAttributes({ partition })) };
+    const attributes = { ...about.attributes, ...(kind === 'partition' && positionAttributes({ partition })) };
     return tracing.start('process', { ...about, attributes, parent: tracing.root });
   };
   return { ...settings, handle: (records) => start(records).run(() => handle(records)) };

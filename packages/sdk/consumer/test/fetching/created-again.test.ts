@@ -5,7 +5,7 @@ import { VirtualNodes } from '../virtual-nodes.ts';
 
 type Text = string | null;
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 
 async function start(options: ConsumerOptions<Text, Text>) {
   const nodes = new VirtualNodes([['a', 'b', 'c']]);
@@ -18,7 +18,7 @@ async function start(options: ConsumerOptions<Text, Text>) {
     valueDeserializer: serdes.string,
     ...options,
   });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const { time } = nodes.platform;
   const read = async (): Promise<Text[]> => (await time.settle(consumer.poll(5_000))).map(({ value }) => value);
   return { nodes, consumer, time, read };
@@ -32,7 +32,7 @@ describe('a topic that is deleted and created again', () => {
     nodes.createAgain([['n0', 'n1', 'n2', 'n3', 'n4']]);
 
     expect(await read()).toEqual(['n0', 'n1', 'n2', 'n3', 'n4']);
-    expect(consumer.positionNow(place)).toBe(5);
+    expect(consumer.positionNow(topicPartition)).toBe(5);
     await consumer.close();
   });
 
@@ -49,12 +49,12 @@ describe('a topic that is deleted and created again', () => {
 
   it('fails the poll if the policy is none, until a seek', async () => {
     const { nodes, consumer, time, read } = await start({ autoOffsetReset: 'none' });
-    consumer.seek(place, 1);
+    consumer.seek(topicPartition, 1);
     expect(await read()).toEqual(['b', 'c']);
 
     nodes.createAgain([['n0', 'n1', 'n2', 'n3']]);
     const failure = await time.settle(consumer.poll(5_000).catch((error: unknown) => error));
-    consumer.seek(place, 2);
+    consumer.seek(topicPartition, 2);
 
     expect(failure).toMatchObject({ message: expect.stringMatching(/deleted and created again/) });
     expect(await read()).toEqual(['n2', 'n3']);

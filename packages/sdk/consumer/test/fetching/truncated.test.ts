@@ -10,7 +10,7 @@ import { VirtualNodes } from '../virtual-nodes.ts';
 
 type Text = string | null;
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 
 async function start(options: ConsumerOptions<Text, Text> = {}) {
   const nodes = new VirtualNodes([['a', 'b', 'c']]);
@@ -26,7 +26,7 @@ async function start(options: ConsumerOptions<Text, Text> = {}) {
     valueDeserializer: serdes.string,
     ...options,
   });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const read = async (): Promise<Text[]> => (await time.settle(consumer.poll(5_000))).map(({ value }) => value);
   return { nodes, consumer, time, read, events };
 }
@@ -35,14 +35,14 @@ test.each(['earliest', 'latest'] as const)(
   'with %s, the consumer continues at the first new record, and reports it',
   async (autoOffsetReset) => {
     const { nodes, consumer, read, events } = await start({ autoOffsetReset });
-    consumer.seek(place, 0);
+    consumer.seek(topicPartition, 0);
     expect(await read()).toEqual(['a', 'b', 'c']);
 
     nodes.electUnclean(1, ['new b', 'new c', 'new d']);
 
     expect(await read()).toEqual(['new b', 'new c', 'new d']);
     expect(events.filter(([event]) => event === 'consumer.log.truncated')).toEqual([
-      ['consumer.log.truncated', { ...place, position: 3, continuesAt: 1 }],
+      ['consumer.log.truncated', { ...topicPartition, position: 3, continuesAt: 1 }],
     ]);
     await consumer.close();
   },
@@ -62,7 +62,7 @@ test('buffered records that are lost are not returned', async () => {
 
 test('with none, each poll fails until a seek', async () => {
   const { nodes, consumer, time, read } = await start({ autoOffsetReset: 'none' });
-  consumer.seek(place, 0);
+  consumer.seek(topicPartition, 0);
   expect(await read()).toEqual(['a', 'b', 'c']);
 
   nodes.electUnclean(1, ['new b', 'new c', 'new d']);
@@ -73,7 +73,7 @@ test('with none, each poll fails until a seek', async () => {
       offset: 3,
       message: expect.stringContaining('the records from offset 1 to 2 that were read are lost'),
     });
-  consumer.seek(place, 1);
+  consumer.seek(topicPartition, 1);
   expect(await read()).toEqual(['new b', 'new c', 'new d']);
   await consumer.close();
 });
@@ -111,10 +111,10 @@ test('offsets that a program chooses are committed with the leader epochs of the
   consumer.subscribe(['t']);
   const [record] = await time.settle(consumer.poll(5_000));
 
-  await time.settle(consumer.commit([{ ...place, offset: 1, leaderEpoch: record?.leaderEpoch }]));
+  await time.settle(consumer.commit([{ ...topicPartition, offset: 1, leaderEpoch: record?.leaderEpoch }]));
 
-  expect(await time.settle(consumer.committed([place]))).toEqual([
-    { ...place, offset: 1, metadata: '', leaderEpoch: 3 },
+  expect(await time.settle(consumer.committed([topicPartition]))).toEqual([
+    { ...topicPartition, offset: 1, metadata: '', leaderEpoch: 3 },
   ]);
   await time.settle(consumer.close());
 });

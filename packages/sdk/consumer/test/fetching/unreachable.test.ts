@@ -6,7 +6,7 @@ import { VirtualNodes } from '../virtual-nodes.ts';
 
 type Text = string | null;
 
-const places = [0, 1, 2].map((partition) => ({ topic: 't', partition }));
+const partitions = [0, 1, 2].map((partition) => ({ topic: 't', partition }));
 
 async function start(options: ConsumerOptions<Text, Text> = {}) {
   const nodes = new VirtualNodes([['a', 'b'], ['c'], ['d', 'e']]);
@@ -19,7 +19,7 @@ async function start(options: ConsumerOptions<Text, Text> = {}) {
     valueDeserializer: serdes.string,
     ...options,
   });
-  consumer.assign(places);
+  consumer.assign(partitions);
   return { nodes, consumer, time: nodes.platform.time };
 }
 
@@ -156,7 +156,7 @@ describe('an unavailable leader', () => {
     await started.nodes.up();
     expect(await readFor(started, 3_000)).toEqual([]);
     expect(unreachable(started)).toEqual([]);
-    expect(places.map((place) => started.consumer.positionNow(place))).toEqual([2, 1, 2]);
+    expect(partitions.map((topicPartition) => started.consumer.positionNow(topicPartition))).toEqual([2, 1, 2]);
     await started.consumer.close();
   });
 });
@@ -164,7 +164,7 @@ describe('an unavailable leader', () => {
 describe('offsets', () => {
   it('are returned by each leader independently', async () => {
     const { consumer, time } = await start();
-    const [first, ...others] = consumer.lookUp(places, { at: 'latest', timeoutMs: 3_000 });
+    const [first, ...others] = consumer.lookUp(partitions, { at: 'latest', timeoutMs: 3_000 });
     const failures = others.map((other) => other?.catch((error: unknown) => error));
     expect(await time.settle(first!)).toMatchObject({ partition: 0, offset: 2 });
     expect(time.elapsedMs).toBeLessThan(100);
@@ -175,7 +175,7 @@ describe('offsets', () => {
 
   it('are not requested after the consumer was closed', async () => {
     const { consumer, time } = await start();
-    const failure = consumer.endOffsets(places, 60_000).catch((error: unknown) => error);
+    const failure = consumer.endOffsets(partitions, 60_000).catch((error: unknown) => error);
     await time.advance(1_000);
     await consumer.close();
     expect(await time.settle(failure)).toMatchObject({ code: 'closed' });

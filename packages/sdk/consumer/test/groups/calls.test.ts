@@ -57,16 +57,16 @@ test('commit with offsets commits exactly these, and no lower one follows when t
   const coordinator = await VirtualCoordinator.start([['a', 'b', 'c']], [0]);
   const { time } = coordinator;
   const consumer = coordinator.consumer({ maxPollRecords: 1 });
-  const place = { topic: 't', partition: 0 };
+  const topicPartition = { topic: 't', partition: 0 };
   consumer.subscribe(['t']);
   await time.settle(consumer.poll(5000));
 
-  await time.settle(consumer.commit([{ ...place, offset: 2, metadata: 'up to b' }]));
-  const [committed] = await time.settle(consumer.committed([place]));
+  await time.settle(consumer.commit([{ ...topicPartition, offset: 2, metadata: 'up to b' }]));
+  const [committed] = await time.settle(consumer.committed([topicPartition]));
   await time.settle(consumer.poll(5000));
   await time.settle(consumer.close());
 
-  expect(committed).toMatchObject({ ...place, offset: 2 });
+  expect(committed).toMatchObject({ ...topicPartition, offset: 2 });
   const commits = coordinator.commits.map(({ offsets }) => offsets);
   expect(commits).toMatchObject([[{ offset: 0 }], [{ offset: 2, metadata: 'up to b' }]]);
 });

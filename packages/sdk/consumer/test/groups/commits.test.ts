@@ -3,7 +3,7 @@ import { ErrorCode, wait } from '@ottla/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { VirtualCoordinator } from './virtual-coordinator.ts';
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 const refusalWith = (code: ErrorCode) => ({ code, message: 'scripted' });
 
 async function setUp(options: Parameters<VirtualCoordinator['consumer']>[0] = {}, partitions = [0]) {
@@ -13,8 +13,8 @@ async function setUp(options: Parameters<VirtualCoordinator['consumer']>[0] = {}
   onTestFinished(() => time.settle(consumer.close()));
   const poll = async (timeoutMs = 1000) => (await time.settle(consumer.poll(timeoutMs))).map(({ value }) => value);
   const calls: string[] = [];
-  const note = (name: string) => (places: readonly { readonly partition: number }[]) =>
-    void calls.push(`${name} ${places.map(({ partition }) => partition).join()}`);
+  const note = (name: string) => (partitions: readonly { readonly partition: number }[]) =>
+    void calls.push(`${name} ${partitions.map(({ partition }) => partition).join()}`);
   const subscribe = (): void =>
     consumer.subscribe(['t'], { assigned: note('assigned'), revoked: note('revoked'), lost: note('lost') });
   return { coordinator, time, consumer, poll, calls, subscribe };
@@ -40,7 +40,7 @@ test('chosen offsets that wait behind other commits are stored last, with their 
   const { coordinator, time, consumer, poll, subscribe } = await setUp({ enableAutoCommit: false });
   subscribe();
   await poll();
-  const chosen = { ...place, offset: 1, metadata: 'note' };
+  const chosen = { ...topicPartition, offset: 1, metadata: 'note' };
 
   await time.settle(Promise.all([consumer.commit(), consumer.commit(), consumer.commit([chosen])]));
 
@@ -69,7 +69,9 @@ test('a fenced member cannot commit chosen offsets while its listener runs', asy
   coordinator.fence();
   await time.advance(100);
 
-  await expect(time.settle(consumer.commit([{ ...place, offset: 2 }]))).rejects.toThrow('has lost its partitions');
+  await expect(time.settle(consumer.commit([{ ...topicPartition, offset: 2 }]))).rejects.toThrow(
+    'has lost its partitions',
+  );
   await time.settle(consumer.commit([]));
   expect(coordinator.commits).toEqual([]);
 });
@@ -107,7 +109,7 @@ test.each(['UNKNOWN_TOPIC_ID', 'STALE_MEMBER_EPOCH'] as const)(
 test('assign with latest starts at the end, and commits that before the interval is over', async () => {
   const { coordinator, consumer, poll } = await setUp({ autoOffsetReset: 'latest' });
 
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
 
   expect([await poll(), coordinator.committed.get(0)]).toEqual([[], 2]);
 });
@@ -176,11 +178,11 @@ test('each loss reports only its own partitions', async () => {
 
 test('commit succeeds after the application has given up a partition that it had assigned itself', async () => {
   const { time, consumer, poll } = await setUp();
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   await poll();
 
   consumer.assign([]);
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
 
   await expect(time.settle(consumer.commit())).resolves.toBeUndefined();
 });
@@ -222,7 +224,7 @@ test('a commit of chosen offsets does not finish the other records of the poll',
   subscribe();
   await poll();
 
-  await time.settle(consumer.commit([{ ...place, offset: 1 }]));
+  await time.settle(consumer.commit([{ ...topicPartition, offset: 1 }]));
   await time.settle(consumer.close());
 
   expect(coordinator.committed.get(0)).toBe(1);
@@ -236,7 +238,7 @@ test('a commit that unsubscribe has cancelled does not keep a later start from b
   coordinator.commitRefusal = undefined;
   await time.settle(consumer.unsubscribe());
 
-  consumer.assign([{ ...place, partition: 1 }]);
+  consumer.assign([{ ...topicPartition, partition: 1 }]);
   await poll();
 
   expect(coordinator.committed.get(1)).toBe(1);

@@ -287,7 +287,7 @@ test.each([
   ['silent', false, 10_100],
 ] as const)('a member that is cut off (%s) stops in time, and cannot commit', async (link, isNoticed, withinMs) => {
   const [member, other] = await startGroup({ enableAutoCommit: false });
-  const places = member.consumer.assignment();
+  const partitions = member.consumer.assignment();
   const cutAtMs = nowMs();
 
   member.cut(link, isNoticed);
@@ -297,7 +297,7 @@ test.each([
   expect((member.started.at(-1)?.atMs ?? 0) - cutAtMs).toBeLessThanOrEqual(withinMs);
   expect(member.changes).toEqual([]);
   member.link = 'open';
-  const commit = member.consumer.commit(places.map((place) => ({ ...place, offset: 1_400 })));
+  const commit = member.consumer.commit(partitions.map((topicPartition) => ({ ...topicPartition, offset: 1_400 })));
   await expect(cluster.clock.settle(commit)).rejects.toMatchObject({ kafkaError: 'UNKNOWN_MEMBER_ID' });
   await advance(25_000);
   expect(member.changes).toEqual(['lost', 'assigned']);

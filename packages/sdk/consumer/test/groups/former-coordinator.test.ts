@@ -1,4 +1,4 @@
-/** A coordinator that was cut off does not know at once that it was replaced, and answers with old offsets. */
+/** A coordinator that was cut off does not know at once that it was replaced, and responds with old offsets. */
 import { RpcError, serve } from '@ottla/base';
 import { membershipService, serveUnary } from '@ottla/rpc';
 import { expect, test } from 'vitest';

@@ -8,7 +8,7 @@ test('a handler that exceeds maxPollIntervalMs loses its partition, and then pro
   const consumer = coordinator.consumer({ maxPollIntervalMs: 3000 });
   const lost: number[] = [];
   const begun: (string | null)[] = [];
-  consumer.subscribe(['t'], { lost: (places) => void lost.push(places.length) });
+  consumer.subscribe(['t'], { lost: (partitions) => void lost.push(partitions.length) });
 
   void consumer.run({
     eachRecord: async ({ value }) => {

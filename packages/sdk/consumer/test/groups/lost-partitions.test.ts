@@ -128,7 +128,7 @@ test('a member that gets no response returns no records after the session timeou
   coordinator.sessionTimeoutMs = 6000;
   const consumer = coordinator.consumer({ maxPollRecords: 1, sessionTimeoutMs: 60_000 });
   const lost: number[] = [];
-  consumer.subscribe(['t'], { lost: (places) => void lost.push(places.length) });
+  consumer.subscribe(['t'], { lost: (partitions) => void lost.push(partitions.length) });
   const first = await time.settle(consumer.poll(5000));
 
   coordinator.isSilent = true;
@@ -185,7 +185,7 @@ test('a position that is found after the partition has moved does not replace th
   consumer.subscribe(['t']);
   await time.advance(2000);
 
-  // The consumer is looking for the end of the log. The next member finds it first, and reads on.
+  // The consumer is searching for the end of the log. The next member finds it first, and reads on.
   coordinator.assign();
   await time.advance(500);
   coordinator.committed.set(0, 5);
@@ -225,7 +225,7 @@ test('a member that is fenced while a handler delays a release returns no more r
   const consumer = coordinator.consumer({ requestTimeoutMs: 1000 });
   const values: (string | null)[] = [];
   const lost: number[] = [];
-  consumer.subscribe(['t'], { lost: (places) => void lost.push(...places.map(({ partition }) => partition)) });
+  consumer.subscribe(['t'], { lost: (partitions) => void lost.push(...partitions.map(({ partition }) => partition)) });
   void consumer.run({
     concurrency: 2,
     eachRecord: ({ value }) => {

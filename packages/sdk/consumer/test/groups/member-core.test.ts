@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import { MemberCore, type MemberEffect, type MemberPartition } from '../../src/groups/member-core.ts';
 
-function places(...partitions: readonly number[]): MemberPartition[] {
+function topicPartitions(...partitions: readonly number[]): MemberPartition[] {
   return partitions.map((partition) => ({ topic: 't', topicId: 'id', partition, isAdded: false }));
 }
 
-function answered(assignment: number, ...partitions: readonly number[]) {
-  return { kind: 'answered', epoch: assignment, assignment, partitions: places(...partitions) } as const;
+function responded(assignment: number, ...partitions: readonly number[]) {
+  return { kind: 'responded', epoch: assignment, assignment, partitions: topicPartitions(...partitions) } as const;
 }
 
 /** `take 0,1`, `send` … */
@@ -27,7 +27,7 @@ function owned(core: MemberCore): number[] {
 function memberWith(...partitions: readonly number[]): MemberCore {
   const core = new MemberCore();
   core.step({ kind: 'subscribe' });
-  core.step(answered(1, ...partitions));
+  core.step(responded(1, ...partitions));
   core.step({ kind: 'done' });
   return core;
 }
@@ -35,7 +35,7 @@ function memberWith(...partitions: readonly number[]): MemberCore {
 test('a member releases partitions before it takes new ones, and then informs the coordinator', () => {
   const core = memberWith(0, 1);
 
-  expect(words(core.step(answered(2, 1, 2)))).toEqual(['release 0']);
+  expect(words(core.step(responded(2, 1, 2)))).toEqual(['release 0']);
   expect(owned(core)).toEqual([0, 1, 2]);
   expect(words(core.step({ kind: 'done' }))).toEqual(['send', 'take 2']);
   expect(owned(core)).toEqual([1, 2]);
@@ -43,28 +43,28 @@ test('a member releases partitions before it takes new ones, and then informs th
 
 test('a partition that is assigned and revoked again during a release is never taken', () => {
   const core = memberWith(0);
-  core.step(answered(2, 1));
+  core.step(responded(2, 1));
 
-  expect(core.step(answered(3))).toEqual([]);
+  expect(core.step(responded(3))).toEqual([]);
   expect(words(core.step({ kind: 'done' }))).toEqual(['send']);
   expect(owned(core)).toEqual([]);
 });
 
 test('after a lost connection, no partition is taken without a new response', () => {
   const core = memberWith(0);
-  core.step(answered(2, 1));
+  core.step(responded(2, 1));
   core.step({ kind: 'disconnected' });
 
   expect(words(core.step({ kind: 'done' }))).toEqual(['send']);
   expect(core.request).toMatchObject({ epoch: 2, assignment: 0, partitions: [] });
-  expect(words(core.step(answered(1, 1)))).toEqual(['take 1']);
+  expect(words(core.step(responded(1, 1)))).toEqual(['take 1']);
 });
 
 test('a fenced member loses its partitions and joins as a new one', () => {
   const core = memberWith(0, 1);
 
   expect(words(core.step({ kind: 'fenced' }))).toEqual(['stop', 'lose 0,1']);
-  expect(core.step(answered(2, 0))).toEqual([]);
+  expect(core.step(responded(2, 0))).toEqual([]);
   expect(words(core.step({ kind: 'done' }))).toEqual(['send']);
   expect(core.request).toEqual({ epoch: 0, assignment: 0, partitions: [] });
 });
@@ -72,7 +72,7 @@ test('a fenced member loses its partitions and joins as a new one', () => {
 test('a member that is fenced while it takes partitions completes that first', () => {
   const core = new MemberCore();
   core.step({ kind: 'subscribe' });
-  core.step(answered(1, 0));
+  core.step(responded(1, 0));
 
   expect(words(core.step({ kind: 'fenced' }))).toEqual(['stop']);
   expect(words(core.step({ kind: 'done' }))).toEqual(['lose 0']);
@@ -81,9 +81,9 @@ test('a member that is fenced while it takes partitions completes that first', (
 
 test('a member that is fenced while it releases or takes partitions stops reading at once', () => {
   const releasing = memberWith(0, 1);
-  releasing.step(answered(2, 1));
+  releasing.step(responded(2, 1));
   const taking = memberWith(0, 1);
-  taking.step(answered(2, 0, 1, 2));
+  taking.step(responded(2, 0, 1, 2));
 
   expect(words(releasing.step({ kind: 'fenced' }))).toEqual(['stop']);
   expect(words(releasing.step({ kind: 'done' }))).toEqual(['lose 1']);

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import type { Consumer, TopicPartition } from '../../src/index.ts';
 import { VirtualCoordinator } from './virtual-coordinator.ts';
 
-type Place = TopicPartition & { readonly offset: number };
+type Position = TopicPartition & { readonly offset: number };
 type Draw = (limit: number) => number;
 
 const partitions = [0, 1, 2];
@@ -17,7 +17,7 @@ const loading = { code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, message: 'loadin
 /** The ways in which a program processes records. */
 const programs: readonly ((
   consumer: Consumer<unknown, unknown>,
-  handle: (at: Place) => Promise<void>,
+  handle: (at: Position) => Promise<void>,
 ) => Promise<void>)[] = [
   (consumer, handle) => consumer.run({ concurrency: 3, eachRecord: handle }),
   (consumer, handle) => consumer.run({ concurrency: 3, orderBy: 'key', eachRecord: handle }),
@@ -54,7 +54,7 @@ class History {
     };
   }
 
-  processed({ partition, offset }: Place): void {
+  processed({ partition, offset }: Position): void {
     this.#processed[partition]?.add(offset);
   }
 
@@ -138,7 +138,7 @@ async function live(seed: number): Promise<void> {
     enableAutoCommit: program < 3,
   });
   const wait = (ms: number): Promise<void> => new Promise((resolve) => void time.timers.after(ms, resolve));
-  const handle = async (record: Place): Promise<void> => {
+  const handle = async (record: Position): Promise<void> => {
     await wait(draw(10) === 0 ? draw(4000) : draw(100));
     if (draw(40) === 0) throw new Error('the handler fails');
     history.processed(record);

@@ -23,7 +23,7 @@ test('a member whose name was taken over stops reading its partitions', async ()
   const { nodes, time } = coordinator;
   const consumer = coordinator.consumer({ groupInstanceId: 'one' });
   const lost: number[] = [];
-  consumer.subscribe(['t'], { lost: (places) => void lost.push(places.length) });
+  consumer.subscribe(['t'], { lost: (partitions) => void lost.push(partitions.length) });
   await time.settle(consumer.poll(5000));
 
   coordinator.refusal = { code: ErrorCode.FENCED_INSTANCE_ID, message: 'another member has the name' };

@@ -3,7 +3,7 @@ import { transactionalReaderOf } from '@ottla/client-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { VirtualCoordinator } from './virtual-coordinator.ts';
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 
 /** A member that holds the records 0 and 1 of three. Its second partition is empty. */
 async function holding() {
@@ -32,7 +32,7 @@ test('a seek right after an abort takes precedence over the committed offset', a
   const { time, consumer, poll, reader } = await holding();
 
   reader.rewind();
-  consumer.seek(place, 2);
+  consumer.seek(topicPartition, 2);
 
   expect(reader.positions().offsets).toMatchObject([{ partition: 0, offset: 2 }]);
   await time.advance(100);
@@ -72,14 +72,14 @@ test('a partition that is revoked during an abort returns no more records, and n
 
 test('a transaction must abort if a partition has moved with only some of its records committed', async () => {
   const { coordinator, time, poll, reader } = await holding();
-  reader.positions([{ ...place, offset: 1 }]).committed();
+  reader.positions([{ ...topicPartition, offset: 1 }]).committed();
 
   coordinator.assign(1);
   await time.advance(100);
   await poll();
 
   expect(() => reader.positions()).toThrow('has lost its partitions');
-  expect(() => reader.positions([{ ...place, offset: 2 }])).toThrow('has lost its partitions');
+  expect(() => reader.positions([{ ...topicPartition, offset: 2 }])).toThrow('has lost its partitions');
 });
 
 test('a process that has stood still for longer than its session gets no offsets for a transaction', async () => {
@@ -97,14 +97,14 @@ test('a seek does not make the records of a lost partition fit for the next tran
   await time.advance(5000);
 
   reader.rewind();
-  consumer.seek(place, 2);
+  consumer.seek(topicPartition, 2);
 
   expect(() => reader.positions()).toThrow('an abort has rewound the consumer');
 });
 
 test('chosen offsets keep their metadata, and have the id of their topic', async () => {
   const { reader } = await holding();
-  const chosen = { ...place, offset: 1, metadata: 'note' };
+  const chosen = { ...topicPartition, offset: 1, metadata: 'note' };
 
   expect(reader.positions([chosen]).offsets).toEqual([{ ...chosen, topicId: 'id' }]);
 });
@@ -117,5 +117,5 @@ test('chosen offsets are refused if the revoked listener has failed to commit or
 
   await expect(poll()).rejects.toThrow('not saved');
 
-  expect(() => reader.positions([{ ...place, partition: 1, offset: 0 }])).toThrow('has lost its partitions');
+  expect(() => reader.positions([{ ...topicPartition, partition: 1, offset: 0 }])).toThrow('has lost its partitions');
 });

@@ -3,7 +3,7 @@ import { ErrorCode } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { VirtualCoordinator } from './virtual-coordinator.ts';
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 const loading = { code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, message: 'loading' };
 
 /** A member whose commits fail, and that gets the record `b` after it has looked up the end. */
@@ -72,11 +72,11 @@ test('position waits for the committed offset of an assigned partition, and does
   coordinator.committed.set(0, 1);
   coordinator.fetchRefusal = loading;
   const consumer = coordinator.consumer({ autoOffsetReset: 'latest' });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
 
-  await expect(time.settle(consumer.position(place, 1000))).rejects.toMatchObject({ code: 'timedOut' });
+  await expect(time.settle(consumer.position(topicPartition, 1000))).rejects.toMatchObject({ code: 'timedOut' });
   coordinator.fetchRefusal = undefined;
 
-  expect(await time.settle(consumer.position(place))).toBe(1);
+  expect(await time.settle(consumer.position(topicPartition))).toBe(1);
   await time.settle(consumer.close());
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { batch, concat, marker } from '../batches.ts';
 import { VirtualCoordinator } from './virtual-coordinator.ts';
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 
 async function member(logs: readonly (readonly string[])[], autoOffsetReset: 'earliest' | 'latest' = 'earliest') {
   const coordinator = await VirtualCoordinator.start(logs, [...logs.keys()]);
@@ -33,7 +33,7 @@ test('read_committed drops aborted records and markers, and the committed offset
   void consumer.run({ eachRecord: ({ value }) => void values.push(value) });
   await time.advance(6000);
 
-  expect([values, consumer.positionNow(place), coordinator.committed.get(0)]).toEqual([['a'], 5, 5]);
+  expect([values, consumer.positionNow(topicPartition), coordinator.committed.get(0)]).toEqual([['a'], 5, 5]);
   await time.settle(consumer.close());
 });
 
@@ -53,7 +53,9 @@ test('the positions contain the batch of the running handler, and no later one',
   await coordinator.time.advance(1000);
 
   const identity = { groupId: 'g', generationId: 1, memberId: coordinator.joins[0]?.memberId };
-  expect(sent).toMatchObject([2, 3].map((offset) => [identity, { ...place, topicId: 'id', offset, leaderEpoch: 3 }]));
+  expect(sent).toMatchObject(
+    [2, 3].map((offset) => [identity, { ...topicPartition, topicId: 'id', offset, leaderEpoch: 3 }]),
+  );
   await coordinator.time.settle(consumer.close());
 });
 
@@ -99,11 +101,11 @@ test('chosen offsets are refused if their partition was lost and assigned again 
   coordinator.fence();
   await time.advance(5000);
 
-  expect(consumer.assignment()).toEqual([place]);
-  expect(() => reader.positions([{ ...place, offset: 1 }])).toThrow('has lost its partitions');
+  expect(consumer.assignment()).toEqual([topicPartition]);
+  expect(() => reader.positions([{ ...topicPartition, offset: 1 }])).toThrow('has lost its partitions');
   reader.rewind();
   await time.settle(consumer.poll(1000));
-  expect(reader.positions([{ ...place, offset: 1 }]).offsets).toMatchObject([{ offset: 1 }]);
+  expect(reader.positions([{ ...topicPartition, offset: 1 }]).offsets).toMatchObject([{ offset: 1 }]);
   await time.settle(consumer.close());
 });
 
@@ -118,7 +120,7 @@ test.each([
   coordinator.assign(1);
   await time.settle(consumer.poll(1000));
 
-  const sent = Promise.resolve().then(() => reader.positions([{ ...place, partition: 1, offset: 0 }]));
+  const sent = Promise.resolve().then(() => reader.positions([{ ...topicPartition, partition: 1, offset: 0 }]));
   expect(await sent.then(() => 'accepted', String)).toContain(result);
   await time.settle(consumer.close());
 });
@@ -169,7 +171,7 @@ test('a handler that fails after its transaction has committed does not get its 
 test('a handler that fails after a transaction has committed a part of its batch gets only the rest again', async () => {
   const { time, consumer, reader } = await member([['a', 'b', 'c']]);
   const eachBatch = (): void => {
-    reader.positions([{ ...place, offset: 2 }]).committed();
+    reader.positions([{ ...topicPartition, offset: 2 }]).committed();
     throw new Error('between two transactions');
   };
 

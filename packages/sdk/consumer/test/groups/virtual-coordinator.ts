@@ -31,15 +31,15 @@ export class VirtualCoordinator {
   readonly committed = new Map<number, number>();
   /** The leader epochs that were committed with the offsets, by partition. */
   readonly committedEpochs = new Map<number, number>();
-  /** Why the coordinator refuses a heartbeat, a commit of a topic, or a look at the committed offsets. */
+  /** Why the coordinator refuses a heartbeat, a commit of a topic, or a read of the committed offsets. */
   refusal: ItemError | undefined;
   commitRefusal: ItemError | undefined;
   fetchRefusal: ItemError | undefined;
-  /** So many of the next looks at the committed offsets lose their connection. */
+  /** So many of the next reads of the committed offsets lose their connection. */
   fetchFailures = 0;
   /** The session timeout of the node. */
   sessionTimeoutMs = 45_000;
-  /** The coordinator receives heartbeats and does not answer. */
+  /** The coordinator receives heartbeats and does not respond. */
   isSilent = false;
   /** The first partition that was added while the group read the topic. */
   addedFrom: number | undefined;
@@ -84,13 +84,13 @@ export class VirtualCoordinator {
   assign(...partitions: readonly number[]): void {
     this.#partitions = partitions;
     this.#assignment += 1;
-    this.#answer();
+    this.#respond();
   }
 
   /** The session of the member has ended. It may join again. */
   fence(): void {
     this.refusal = { code: ErrorCode.UNKNOWN_MEMBER_ID, message: 'the session has ended' };
-    this.#answer();
+    this.#respond();
     this.refusal = undefined;
   }
 
@@ -106,7 +106,7 @@ export class VirtualCoordinator {
         message: (request) => {
           this.joins.push(request);
           this.#member = { stream, request };
-          this.#answer();
+          this.#respond();
         },
         drained: () => undefined,
         ended: () => undefined,
@@ -141,7 +141,7 @@ export class VirtualCoordinator {
     ];
   }
 
-  #answer(): void {
+  #respond(): void {
     if (this.#member === undefined || this.isSilent) return;
     const { stream, request } = this.#member;
     const { topicId } = this.nodes;

@@ -4,10 +4,10 @@ import { Assignment } from '../../src/ownership/assignment.ts';
 import { spanOf } from '../../src/ownership/delivery.ts';
 import type { Ownership, Work } from '../../src/ownership/ownership.ts';
 import { ports } from '../batches.ts';
-import { add, place, process, reading, take } from './owners.ts';
+import { add, process, reading, take, topicPartition } from './owners.ts';
 
 const startAt = (kind: 'committed' | 'lookedUp', offset: number) => ({ kind, offset, leaderEpoch: 2 });
-const opened = (): Ownership => new Assignment(ports).open(place, { topicId: 'id', commitsStart: true });
+const opened = (): Ownership => new Assignment(ports).open(topicPartition, { topicId: 'id', commitsStart: true });
 
 function runBatch(owner: Ownership, count: number): Work {
   const work = owner.add(spanOf(take(owner, count)));
@@ -19,7 +19,7 @@ test.each([
   ['seek', (owner: Ownership) => owner.seek(9), 9],
   ['seekToBeginning', (owner: Ownership) => owner.restart('earliest'), undefined],
 ])('a committed offset that arrives after %s does not move the position', (_, move, offset) => {
-  const owner = new Assignment(ports).open(place);
+  const owner = new Assignment(ports).open(topicPartition);
 
   move(owner);
   owner.restored(startAt('committed', 5));
@@ -32,7 +32,7 @@ test.each(['committed', 'lookedUp'] as const)('a %s start keeps its leader epoch
 
   owner.restored(startAt(kind, 5));
 
-  expect(owner.processed).toEqual({ ...place, offset: 5, leaderEpoch: 2 });
+  expect(owner.processed).toEqual({ ...topicPartition, offset: 5, leaderEpoch: 2 });
 });
 
 test('a seek in the rebalance listener replaces the start, and records wait only for that listener', () => {
@@ -73,7 +73,7 @@ test('a reset below an offset that the application has committed is committed to
   const owner = reading(9);
   owner.committed(9, true);
 
-  owner.state.place(2);
+  owner.state.setPosition(2);
   owner.lookedUp('policy');
 
   expect(owner.uncommitted?.offset).toBe(2);
@@ -106,7 +106,7 @@ test('a handler that seeks to the beginning and then fails does not undo its see
   const work = runBatch(owner, 1);
 
   owner.restart('earliest');
-  owner.state.place(0);
+  owner.state.setPosition(0);
   expect(owner.uncommitted?.offset).toBe(0);
   owner.finish(work, 'failed');
   owner.rewind();
@@ -187,9 +187,9 @@ test('an abort drops the waiting records', () => {
 });
 
 test('an abort without a committed offset returns to the first position, and not to the new end of the log', () => {
-  const idle = new Assignment(ports).open(place);
+  const idle = new Assignment(ports).open(topicPartition);
   idle.restored(startAt('lookedUp', 5));
-  const moved = new Assignment(ports).open(place);
+  const moved = new Assignment(ports).open(topicPartition);
   moved.seek(5);
   process(moved);
 
@@ -219,7 +219,7 @@ test('after a partition has come back, only the offsets of the records that stil
   reading(0, assignment);
 
   const offsets = [5, 6, 7, 8, 9, 10];
-  expect(offsets.filter((offset) => assignment.ofCommit({ ...place, offset }) === lost)).toEqual([6, 7, 8, 9]);
+  expect(offsets.filter((offset) => assignment.ofCommit({ ...topicPartition, offset }) === lost)).toEqual([6, 7, 8, 9]);
 });
 
 test('a seek after an abort does not cancel a release', () => {
@@ -246,7 +246,7 @@ test('a transaction needs to cover only the records that were received since the
 });
 
 test('a failure and an abort return to a position with its leader epoch', () => {
-  const owner = new Assignment(ports).open(place);
+  const owner = new Assignment(ports).open(topicPartition);
   owner.restored(startAt('lookedUp', 5));
   owner.finish(runBatch(owner, 1), 'failed');
 
@@ -271,7 +271,7 @@ test('a seek to a waiting record does not process it twice', () => {
 test('a partition that arrives after the subscription has dropped its topic returns no records', () => {
   const assignment = new Assignment(ports);
 
-  assignment.want((topic) => topic !== place.topic);
+  assignment.want((topic) => topic !== topicPartition.topic);
 
   expect(reading(0, assignment).mayTake).toBe(false);
 });

@@ -3,11 +3,11 @@ import { Assignment } from '../../src/ownership/assignment.ts';
 import type { Ownership, Work } from '../../src/ownership/ownership.ts';
 import { ports } from '../batches.ts';
 
-export const place = { topic: 't', partition: 0 };
+export const topicPartition = { topic: 't', partition: 0 };
 
 /** A partition of a group that is read from its committed offset on. */
 export function reading(offset: number, assignment = new Assignment(ports)): Ownership {
-  const owner = assignment.open(place, { topicId: 'id', commitsStart: false });
+  const owner = assignment.open(topicPartition, { topicId: 'id', commitsStart: false });
   owner.restored({ kind: 'committed', offset, leaderEpoch: undefined });
   owner.announce();
   owner.read();
@@ -17,7 +17,7 @@ export function reading(offset: number, assignment = new Assignment(ports)): Own
 /** The next records leave the buffer. */
 export function take(owner: Ownership, count: number, leaderEpoch = -1) {
   const { position: fromOffset, positionEpoch: fromEpoch } = owner.state.reader;
-  owner.state.place(fromOffset + count, undefined, leaderEpoch);
+  owner.state.setPosition(fromOffset + count, undefined, leaderEpoch);
   const records = Array.from({ length: count }, (_, index) => ({ offset: fromOffset + index }));
   return { owner, fromOffset, fromEpoch, records };
 }

@@ -5,7 +5,7 @@ import { Assignment } from '../../src/ownership/assignment.ts';
 import { CommitQueue } from '../../src/ownership/commit-queue.ts';
 import { Delivery } from '../../src/ownership/delivery.ts';
 import { ports } from '../batches.ts';
-import { add, place, process, reading, take } from './owners.ts';
+import { add, process, reading, take, topicPartition } from './owners.ts';
 
 test('for any order in which records are finished, no offset above an unfinished one is committed', () => {
   const property = fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7]), (finished) => {
@@ -96,10 +96,10 @@ test('after a truncation of the log, offsets below the committed one are committ
   process(owner);
   owner.committed(5, true);
 
-  owner.state.place(2, undefined, 1);
+  owner.state.setPosition(2, undefined, 1);
   process(owner, add(owner, 2));
 
-  expect(owner.uncommitted).toEqual({ ...place, offset: 3, leaderEpoch: 2 });
+  expect(owner.uncommitted).toEqual({ ...topicPartition, offset: 3, leaderEpoch: 2 });
 });
 
 test('a commit of an ended ownership is not sent, although the partition has come back', () => {

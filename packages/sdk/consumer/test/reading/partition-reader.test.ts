@@ -7,10 +7,10 @@ import { describe, expect, it } from 'vitest';
 import { PartitionReader } from '../../src/fetching/partition-reader.ts';
 import { batch, concat, marker, ports } from '../batches.ts';
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 
 function readerAt(offset: number, readCommitted = false): PartitionReader {
-  const reader = new PartitionReader(place, { ...ports, readCommitted });
+  const reader = new PartitionReader(topicPartition, { ...ports, readCommitted });
   reader.seek(offset);
   return reader;
 }

@@ -48,7 +48,9 @@ test('runInBatches fills its batches from a backlog, gives each partition its tu
     async (records) => {
       batches.push(records);
       await wait(50);
-      const taken = consumer.assignment().reduce((sum, place) => sum + (consumer.positionNow(place) ?? 0), 0);
+      const taken = consumer
+        .assignment()
+        .reduce((sum, topicPartition) => sum + (consumer.positionNow(topicPartition) ?? 0), 0);
       heldMax = Math.max(heldMax, taken - handled);
       handled += records.length;
     },

@@ -6,7 +6,7 @@ import { VirtualCoordinator } from '../groups/virtual-coordinator.ts';
 type Reader = Consumer<string | null, string | null>;
 type Read = (consumer: Reader, handle: (offset: number) => void) => Promise<void>;
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 const offsets = Array.from({ length: 1000 }, (_, offset) => offset);
 
 const reads: Record<string, Read> = {
@@ -23,7 +23,7 @@ describe.each(Object.entries(reads))('%s', (_, read) => {
   async function atFirst(call: (consumer: Reader) => unknown, isAssigned = false) {
     const coordinator = await VirtualCoordinator.start([offsets.map(String), []], [0]);
     const consumer = coordinator.consumer();
-    if (isAssigned) consumer.assign([place]);
+    if (isAssigned) consumer.assign([topicPartition]);
     else consumer.subscribe(['t']);
     const seen: number[] = [];
     const reading = read(consumer, (offset) => {
@@ -34,10 +34,10 @@ describe.each(Object.entries(reads))('%s', (_, read) => {
   }
 
   test('pause delivers no further record, and resume all others once', async () => {
-    const { coordinator, time, consumer, seen } = await atFirst((reader) => reader.pause([place]));
+    const { coordinator, time, consumer, seen } = await atFirst((reader) => reader.pause([topicPartition]));
     const paused = [[...seen], coordinator.committed.get(0)];
 
-    consumer.resume([place]);
+    consumer.resume([topicPartition]);
     await time.advance(1000);
 
     expect(paused).toEqual([[0], 1]);
@@ -46,7 +46,7 @@ describe.each(Object.entries(reads))('%s', (_, read) => {
   });
 
   test.each<[string, (consumer: Reader) => unknown, number[]]>([
-    ['seek', (consumer) => consumer.seek(place, 998), [0, 998, 999]],
+    ['seek', (consumer) => consumer.seek(topicPartition, 998), [0, 998, 999]],
     ['seekToEnd', (consumer) => consumer.seekToEnd(), [0]],
     ['seekToBeginning', (consumer) => consumer.seekToBeginning(), [0, ...offsets]],
     ['unsubscribe', (consumer) => consumer.unsubscribe(), [0]],
@@ -63,7 +63,7 @@ describe.each(Object.entries(reads))('%s', (_, read) => {
 
   test('assign delivers no further record of the other partitions, and commits the finished one', async () => {
     const { coordinator, time, consumer, seen } = await atFirst(
-      (one) => one.assign([{ ...place, partition: 1 }]),
+      (one) => one.assign([{ ...topicPartition, partition: 1 }]),
       true,
     );
 
@@ -133,11 +133,11 @@ test('a seek does not wait for the fetch at the end of the log', async () => {
   const coordinator = await VirtualCoordinator.start([['a', 'b']], [0]);
   const { time } = coordinator;
   const consumer = coordinator.consumer({ fetchMaxWaitMs: 5000 });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   await time.settle(consumer.poll(1000));
   await time.advance(10);
 
-  consumer.seek(place, 1);
+  consumer.seek(topicPartition, 1);
 
   expect(await time.settle(consumer.poll(100))).toMatchObject([{ value: 'b' }]);
   await time.settle(consumer.close());

@@ -6,7 +6,7 @@ import { batch } from '../batches.ts';
 import { VirtualCoordinator } from '../groups/virtual-coordinator.ts';
 import { VirtualNodes } from '../virtual-nodes.ts';
 
-const place = { topic: 't', partition: 0 };
+const topicPartition = { topic: 't', partition: 0 };
 
 test('a record to which a loop seeks back is the next one, and no later one is committed before it', async () => {
   const coordinator = await VirtualCoordinator.start([['a', 'b', 'c']], [0]);
@@ -37,13 +37,13 @@ test('a loop without a group continues at the position that the program has set'
   await nodes.start();
   const { bootstrapServers, platform } = nodes;
   const consumer = new Consumer({ bootstrapServers, platform, valueDeserializer: serdes.string });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   consumer.seekToBeginning();
   const values: (string | null)[] = [];
   const loop = async (): Promise<void> => {
     for await (const { value } of consumer) {
       values.push(value);
-      if (values.length === 1) consumer.seek(place, 2);
+      if (values.length === 1) consumer.seek(topicPartition, 2);
       if (values.length === 2) consumer.seekToBeginning();
     }
   };
@@ -68,7 +68,7 @@ test('a loop whose body waits does not wake the fetcher for each record', async 
     },
   };
   const consumer = coordinator.consumer({ platform: { ...nodes.platform, timers } });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const loop = async (): Promise<void> => {
     for await (const { offset } of consumer) {
       if (offset === 199) return;

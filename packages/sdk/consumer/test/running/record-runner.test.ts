@@ -149,7 +149,7 @@ test('a second run is refused, and does not disturb the first one', async () => 
   await time.settle(consumer.close());
 });
 
-test('a key that has no lane ends the run, and no record of any partition is skipped', async () => {
+test('a key that has no queue ends the run, and no record of any partition is skipped', async () => {
   const coordinator = await VirtualCoordinator.start(
     [
       ['1', '2'],

@@ -22,15 +22,15 @@ import {
 } from '@ottla/client-core';
 import type { CallRequest, CallResponse } from '@ottla/rpc';
 import { attemptsPerRequest, leaderlessMsMax } from '../limits.ts';
-import { Lane, type LaneEnd } from './lane.ts';
-import { Lanes } from './lanes.ts';
+import { NodeStream, type StreamEnd } from './node-stream.ts';
+import { NodeStreams } from './node-streams.ts';
 import type { Servers } from './servers.ts';
 
 /** The content of a request. */
 export type Ask = NonNullable<CallRequest['ask']>;
-type Answer = NonNullable<CallResponse['answer']>;
+type CallResult = NonNullable<CallResponse['answer']>;
 /** The response of a kind. */
-export type AnswerOf<Kind extends Answer['kind']> = Extract<Answer, { kind: Kind }>;
+export type ResultOf<Kind extends CallResult['kind']> = Extract<CallResult, { kind: Kind }>;
 
 export interface CallOptions {
   /** The subject of an error message. */
@@ -48,32 +48,32 @@ export interface CallOptions {
 }
 
 /** A response, and the time at which its request was sent. */
-export interface Answered<Kind extends Answer['kind']> {
-  readonly answer: AnswerOf<Kind>;
+export interface Completed<Kind extends CallResult['kind']> {
+  readonly result: ResultOf<Kind>;
   readonly sentMs: number;
 }
 
 type Attempt =
-  | { readonly kind: 'answered'; readonly answer: Answer; readonly sentMs: number }
+  | { readonly kind: 'responded'; readonly result: CallResult; readonly sentMs: number }
   | { readonly kind: 'failed'; readonly failure: Failure; readonly error: OttlaClientError };
 
-/** The result of one attempt. Without a lane, nothing was sent. */
+/** The result of one attempt. Without a stream, nothing was sent. */
 interface Sent {
-  readonly lane: Lane | undefined;
+  readonly stream: NodeStream | undefined;
   readonly sentMs: number;
-  readonly end: LaneEnd;
+  readonly end: StreamEnd;
 }
 
 export class Caller {
   readonly connection: Connection;
-  readonly lanes: Lanes;
+  readonly streams: NodeStreams;
   readonly #name: string;
   #requests = 0;
   #isClosed = false;
 
   constructor(connection: Connection, servers: Servers) {
     this.connection = connection;
-    this.lanes = new Lanes(connection, servers);
+    this.streams = new NodeStreams(connection, servers);
     const { randomness } = connection.platform;
     this.#name = [randomness.uint32(), randomness.uint32(), randomness.uint32()].map((n) => n.toString(36)).join('-');
   }
@@ -88,7 +88,7 @@ export class Caller {
    * Repeats the request until there is a response of this kind. Rejects with a client error, or with the reason of the
    * signal.
    */
-  async call<Kind extends Answer['kind']>(kind: Kind, ask: Ask, options: CallOptions): Promise<Answered<Kind>> {
+  async call<Kind extends CallResult['kind']>(kind: Kind, ask: Ask, options: CallOptions): Promise<Completed<Kind>> {
     const { retryBackoffMs, retryBackoffMaxMs, requestTimeoutMs } = this.connection.settings;
     const { timers, randomness } = this.connection.platform;
     const untilMs = options.untilMs ?? this.#nowMs() + requestTimeoutMs;
@@ -96,9 +96,9 @@ export class Caller {
     for (let attempts = 1; ; attempts += 1) {
       this.#throwIfClosed(options.about, known);
       const attempt = await this.#attempt(ask, options, untilMs);
-      if (attempt.kind === 'answered') {
-        if (attempt.answer.kind !== kind) throw strange(options.about, attempt.answer.kind);
-        return { answer: attempt.answer as AnswerOf<Kind>, sentMs: attempt.sentMs };
+      if (attempt.kind === 'responded') {
+        if (attempt.result.kind !== kind) throw strange(options.about, attempt.result.kind);
+        return { result: attempt.result as ResultOf<Kind>, sentMs: attempt.sentMs };
       }
       const decision = planRetry(attempt.failure, {
         attempts,
@@ -121,37 +121,37 @@ export class Caller {
   /** Rejects all requests in flight and all later ones. */
   close(): void {
     this.#isClosed = true;
-    this.lanes.close();
+    this.streams.close();
   }
 
   async #attempt(ask: Ask, options: CallOptions, untilMs: number): Promise<Attempt> {
     options.signal?.throwIfAborted();
     const { about } = options;
-    const { lane, sentMs, end } = await this.#send(ask, options, untilMs);
+    const { stream, sentMs, end } = await this.#send(ask, options, untilMs);
     options.signal?.throwIfAborted();
     if (end.kind === 'failed') {
-      if (lane !== undefined) this.#evaluate(lane, end);
+      if (stream !== undefined) this.#evaluate(stream, end);
       return {
         kind: 'failed',
         failure: { kind: 'call', error: end.error, sent: end.sent },
         error: errorOf(end, about),
       };
     }
-    const { error, answer } = end.response;
+    const { error, answer: result } = end.response;
     if (error !== undefined) {
-      if (lane !== undefined && isElsewhere(error.code)) this.#refused(lane, error.code, sentMs, options);
+      if (stream !== undefined && isElsewhere(error.code)) this.#refused(stream, error.code, sentMs, options);
       return { kind: 'failed', failure: { kind: 'code', code: error.code }, error: errorOfItem(error, about) };
     }
-    if (answer === undefined) throw strange(about, 'nothing');
-    if (takesLeader(ask)) lane?.served(this.#nowMs());
-    return { kind: 'answered', answer, sentMs };
+    if (result === undefined) throw strange(about, 'nothing');
+    if (takesLeader(ask)) stream?.served(this.#nowMs());
+    return { kind: 'responded', result, sentMs };
   }
 
   /** Decides from a failure whether to leave the node. */
-  #evaluate(lane: Lane, { error, sent }: Extract<LaneEnd, { kind: 'failed' }>): void {
-    if (error.code === 'deadlineExceeded') this.lanes.suspect(lane);
+  #evaluate(stream: NodeStream, { error, sent }: Extract<StreamEnd, { kind: 'failed' }>): void {
+    if (error.code === 'deadlineExceeded') this.streams.suspect(stream);
     // Too many requests of this client are in flight. Another node would not change that.
-    else if (sent || error.code !== 'resourceExhausted') this.lanes.leave(lane);
+    else if (sent || error.code !== 'resourceExhausted') this.streams.leave(stream);
   }
 
   /**
@@ -159,12 +159,13 @@ export class Caller {
    * without one, it is probably partitioned. NOT_CONTROLLER means that the node has already waited for a leader, or that
    * it stops or was removed; a wait at each of two removed nodes would use up the timeout.
    */
-  #refused(lane: Lane, code: number, sentMs: number, { attemptMs = Infinity }: CallOptions): void {
-    const unservedMs = this.#nowMs() - lane.refused(sentMs);
-    if (code === ErrorCode.NOT_CONTROLLER || unservedMs >= Math.min(leaderlessMsMax, attemptMs)) this.lanes.leave(lane);
+  #refused(stream: NodeStream, code: number, sentMs: number, { attemptMs = Infinity }: CallOptions): void {
+    const unservedMs = this.#nowMs() - stream.refused(sentMs);
+    if (code === ErrorCode.NOT_CONTROLLER || unservedMs >= Math.min(leaderlessMsMax, attemptMs))
+      this.streams.leave(stream);
   }
 
-  /** Ends when the lane returns a result, the attempt times out, or the signal is aborted. */
+  /** Ends when the stream returns a result, the attempt times out, or the signal is aborted. */
   #send(ask: Ask, options: CallOptions, untilMs: number): Promise<Sent> {
     const { repeatable, requestId = '', attemptMs, signal } = options;
     const { requestTimeoutMs } = this.connection.settings;
@@ -172,17 +173,17 @@ export class Caller {
     const beganMs = this.#nowMs();
     const endMs = Math.min(untilMs, beganMs + Math.min(ownMs, requestTimeoutMs));
     return new Promise((resolve) => {
-      let lane: Lane | undefined;
+      let stream: NodeStream | undefined;
       let sentMs = beganMs;
       let isOver = false;
-      const settle = (end: LaneEnd): void => {
+      const settle = (end: StreamEnd): void => {
         if (isOver) return;
         isOver = true;
         timer.cancel();
         forget?.();
-        resolve({ lane, sentMs, end });
+        resolve({ stream, sentMs, end });
       };
-      const fail = (error: RpcError): void => settle({ kind: 'failed', error, sent: lane !== undefined });
+      const fail = (error: RpcError): void => settle({ kind: 'failed', error, sent: stream !== undefined });
       const aborted = (): void => fail(new RpcError('cancelled', 'it was cancelled'));
       const late = (): void => fail(new RpcError('deadlineExceeded', 'no response in time'));
       const timer = this.connection.platform.timers.after(Math.max(0, endMs - beganMs), late);
@@ -193,15 +194,15 @@ export class Caller {
       }
       detach(
         this.connection.platform.timers,
-        this.lanes.ready().then((ready) => {
+        this.streams.ready().then((ready) => {
           if (isOver) return;
-          if (!(ready instanceof Lane)) {
+          if (!(ready instanceof NodeStream)) {
             fail(ready);
             return;
           }
-          lane = ready;
+          stream = ready;
           sentMs = this.#nowMs();
-          lane.send({ requestId, ask }, Math.max(1, endMs - sentMs), settle);
+          stream.send({ requestId, ask }, Math.max(1, endMs - sentMs), settle);
         }),
       );
     });
@@ -226,7 +227,7 @@ function takesLeader({ value }: Ask): boolean {
   return !('stale' in value && value.stale);
 }
 
-function errorOf({ error, sent }: Extract<LaneEnd, { kind: 'failed' }>, about: string): OttlaClientError {
+function errorOf({ error, sent }: Extract<StreamEnd, { kind: 'failed' }>, about: string): OttlaClientError {
   const reported = errorOfRpc(error, about);
   if (sent || reported.outcome === 'definitelyFailed') return reported;
   return new ConnectionFailedError(`${about}: no node accepted it: ${error.message}`, {

@@ -8,11 +8,11 @@ import { RpcError, type Timer, type Timers } from '@ottla/base';
 import { detach } from '@ottla/client-core';
 import type { DescribeClusterResponse } from '@ottla/rpc';
 import { nextProbeMs } from '../limits.ts';
-import type { Lane } from './lane.ts';
+import type { NodeStream } from './node-stream.ts';
 
 /** A node that has responded, with its response. */
 export interface Found {
-  readonly lane: Lane;
+  readonly stream: NodeStream;
   readonly cluster: DescribeClusterResponse;
 }
 
@@ -26,9 +26,12 @@ export interface SearchOptions {
  * Resolves with an error if no node has responded: a refused login, which a dead node must not hide, or else the last one. `opens`
  * contains a function for each node, in order.
  */
-export function search(opens: readonly (() => Lane)[], { timers, isWanted }: SearchOptions): Promise<Found | RpcError> {
+export function search(
+  opens: readonly (() => NodeStream)[],
+  { timers, isWanted }: SearchOptions,
+): Promise<Found | RpcError> {
   return new Promise((resolve) => {
-    const requested: Lane[] = [];
+    const requested: NodeStream[] = [];
     let next: Timer | undefined;
     let failures = 0;
     let refusal: RpcError | undefined;
@@ -37,22 +40,22 @@ export function search(opens: readonly (() => Lane)[], { timers, isWanted }: Sea
       isOver = true;
       next?.cancel();
       resolve(result);
-      for (const lane of requested) if (result instanceof RpcError || lane !== result.lane) lane.retire();
+      for (const stream of requested) if (result instanceof RpcError || stream !== result.stream) stream.retire();
     };
     const probeNext = (): void => {
       next?.cancel();
       const open = opens[requested.length];
       if (!isWanted()) end(new RpcError('cancelled', 'the client was closed'));
       if (isOver || open === undefined) return;
-      const lane = open();
-      requested.push(lane);
+      const stream = open();
+      requested.push(stream);
       detach(
         timers,
-        lane.probed.then((answer) => {
+        stream.probed.then((result) => {
           if (isOver) return;
-          if (answer instanceof RpcError && answer.code === 'unauthenticated') refusal = answer;
-          if (!(answer instanceof RpcError)) end({ lane, cluster: answer });
-          else if (++failures === opens.length) end(refusal ?? answer);
+          if (result instanceof RpcError && result.code === 'unauthenticated') refusal = result;
+          if (!(result instanceof RpcError)) end({ stream, cluster: result });
+          else if (++failures === opens.length) end(refusal ?? result);
           else probeNext();
         }),
       );

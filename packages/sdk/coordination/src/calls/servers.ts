@@ -8,7 +8,7 @@ import type { DescribeClusterResponse } from '@ottla/rpc';
 export class Servers {
   readonly #connection: Connection;
   /** A random number for each address. */
-  readonly #places = new Map<string, number>();
+  readonly #ranks = new Map<string, number>();
   #all: readonly ServerAddress[];
 
   constructor(connection: Connection) {
@@ -46,15 +46,15 @@ export class Servers {
 
   #ordered(servers: readonly ServerAddress[]): readonly ServerAddress[] {
     const byText = new Map(servers.map((server) => [addressText(server), server]));
-    for (const text of this.#places.keys()) if (!byText.has(text)) this.#places.delete(text);
-    const placeOf = (text: string): number => {
-      const place = this.#places.get(text) ?? this.#connection.platform.randomness.uint32();
-      this.#places.set(text, place);
-      return place;
+    for (const text of this.#ranks.keys()) if (!byText.has(text)) this.#ranks.delete(text);
+    const rankOf = (text: string): number => {
+      const rank = this.#ranks.get(text) ?? this.#connection.platform.randomness.uint32();
+      this.#ranks.set(text, rank);
+      return rank;
     };
     return [...byText]
-      .map(([text, server]) => ({ server, place: placeOf(text) }))
-      .sort((one, other) => one.place - other.place)
+      .map(([text, server]) => ({ server, rank: rankOf(text) }))
+      .sort((one, other) => one.rank - other.rank)
       .map(({ server }) => server);
   }
 }

@@ -107,9 +107,9 @@ export class Contest {
     const ask = { kind: 'campaign', value: requested } as const;
     const options = { about: this.#about, repeatable: true, requestId: this.#requestId, signal };
     const bounds = waitMs === 0 ? {} : { untilMs: Infinity };
-    const { answer } = await caller.call('campaign', ask, { ...options, ...bounds });
-    this.#campaigned = answer.value.campaigned;
-    return answer.value;
+    const { result } = await caller.call('campaign', ask, { ...options, ...bounds });
+    this.#campaigned = result.value.campaigned;
+    return result.value;
   }
 
   /** Waits until all earlier candidates are gone. */

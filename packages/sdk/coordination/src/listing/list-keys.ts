@@ -28,7 +28,7 @@ export async function* listKeys(
 
 export async function readPage(caller: Caller, value: ListKeysRequest): Promise<Page> {
   const options = { about: `list keys below ${value.prefix}`, repeatable: true };
-  const { answer } = await caller.call('list', { kind: 'list', value }, options);
-  const keys = answer.value.keys.map((key) => keyOf(key));
-  return { keys, next: answer.value.more ? keys.at(-1)?.path : undefined };
+  const { result } = await caller.call('list', { kind: 'list', value }, options);
+  const keys = result.value.keys.map((key) => keyOf(key));
+  return { keys, next: result.value.more ? keys.at(-1)?.path : undefined };
 }

@@ -1,7 +1,7 @@
 /** Lists the sessions, elections and locks of all clients, for operators and their tools. */
 import { integerOption, RequestFailedError, textArgument } from '@ottla/client-core';
 import type { Age, CandidateDetails, ElectionDetails, SessionDetails } from '@ottla/rpc';
-import type { AnswerOf, Ask, Caller } from '../calls/caller.ts';
+import type { Ask, Caller, ResultOf } from '../calls/caller.ts';
 import { isInvalid } from '../calls/invalid.ts';
 
 /**
@@ -122,9 +122,9 @@ async function pageOf<Kind extends 'sessions' | 'elections'>(
   caller: Caller,
   ask: Ask & { readonly kind: Kind },
   about: string,
-): Promise<AnswerOf<Kind>> {
+): Promise<ResultOf<Kind>> {
   try {
-    return (await caller.call<Kind>(ask.kind, ask, { about, repeatable: true })).answer;
+    return (await caller.call<Kind>(ask.kind, ask, { about, repeatable: true })).result;
   } catch (error) {
     if (!isInvalid(error)) throw error;
     const sentence = 'the node runs an earlier version of Ottla without this request; upgrade the node';

@@ -6,7 +6,7 @@
  *   alive ──deadline passed, or the cluster reports its end──▶ lost
  *     └──────────────────────── close() ────────────────────▶ closed
  *
- * INV-SDK-SESSION: deadline = when the last answered keep-alive was sent + timeout − margin; the signal is aborted
+ * INV-SDK-SESSION: deadline = when the last acknowledged keep-alive was sent + timeout − margin; the signal is aborted
  * before the deadline passes.
  */
 
@@ -59,7 +59,7 @@ export class SessionLife {
     this.#watchDeadline();
     this.#scheduleKeepAlive(sentMs + this.#intervalMs);
     // The cluster may have ended the session meanwhile, for example if it was restored from a backup.
-    this.#stopListening = caller.lanes.onLoss(
+    this.#stopListening = caller.streams.onLoss(
       () => this.#nextKeepAlive !== undefined && this.#scheduleKeepAlive(this.#nowMs()),
     );
   }

@@ -24,8 +24,8 @@ import {
   type WatchRequest,
   type WatchResponse,
 } from '@ottla/rpc';
-import { Lane } from '../calls/lane.ts';
-import type { Lanes } from '../calls/lanes.ts';
+import { NodeStream } from '../calls/node-stream.ts';
+import type { NodeStreams } from '../calls/node-streams.ts';
 import type { Servers } from '../calls/servers.ts';
 import { watchRefusalsPerNodeMax } from '../limits.ts';
 import { Inbox } from './inbox.ts';
@@ -52,7 +52,7 @@ export interface WatchUpdate {
 export interface FollowParts {
   readonly connection: Connection;
   readonly servers: Servers;
-  readonly lanes: Lanes;
+  readonly streams: NodeStreams;
 }
 
 /** Yields changes until the signal is aborted. Throws a client error if a retry cannot help. */
@@ -60,7 +60,7 @@ export async function* follow(
   parts: FollowParts,
   options: FollowOptions,
 ): AsyncGenerator<WatchUpdate, void, undefined> {
-  const { connection, lanes } = parts;
+  const { connection, streams } = parts;
   const { signal, prefixes, elections } = options;
   let { afterRevision } = options;
   let attempts = 0;
@@ -70,12 +70,12 @@ export async function* follow(
   let refusals = 0;
   const isOver = (): boolean => signal.aborted;
   while (!isOver()) {
-    const lane = await unlessAborted(connection.platform.timers, lanes.ready(), signal);
-    if (lane === undefined) return;
-    const watch = new OneWatch(connection, [signal, lanes.left]);
+    const stream = await unlessAborted(connection.platform.timers, streams.ready(), signal);
+    if (stream === undefined) return;
+    const watch = new OneWatch(connection, [signal, streams.left]);
     try {
-      if (!(lane instanceof Lane)) throw lane;
-      watch.open(serverFor(parts, lane, full), { prefixes, elections, afterRevision });
+      if (!(stream instanceof NodeStream)) throw stream;
+      watch.open(serverFor(parts, stream, full), { prefixes, elections, afterRevision });
       for (;;) {
         const reported = await watch.next();
         if (isOver()) return;
@@ -93,7 +93,7 @@ export async function* follow(
       if (thrown.code === 'resourceExhausted') refusals += 1;
       if (refusals >= watchRefusalsPerNodeMax * parts.servers.from().length) throw tooManyWatches(thrown);
       if (thrown.code === 'resourceExhausted') full += 1;
-      else if (lane instanceof Lane && full === 0) lanes.leave(lane);
+      else if (stream instanceof NodeStream && full === 0) streams.leave(stream);
       else full = 0;
       await pauseAfter(connection, thrown, { attempts, signal });
     } finally {
@@ -123,7 +123,7 @@ function unlessAborted<T>(timers: Timers, promise: Promise<T>, signal: AbortSign
 }
 
 /** The node of the client's requests, or another one if that accepts no further watch. */
-function serverFor({ servers }: FollowParts, { server }: Lane, full: number): ServerAddress {
+function serverFor({ servers }: FollowParts, { server }: NodeStream, full: number): ServerAddress {
   const all = servers.from(server);
   return all[full % all.length] ?? server;
 }

@@ -134,7 +134,7 @@ export class PartitionQueue {
     for (const part of parts) this.putBack(part);
   }
 
-  /** Whether all earlier batches have been answered. */
+  /** Whether all earlier batches have their responses. */
   isFirst(batch: PendingBatch): boolean {
     const earlier = (other: PendingBatch): boolean => other.order < batch.order;
     return !this.#waiting.some(earlier) && ![...this.#underWay].some(earlier);

@@ -34,7 +34,7 @@ export function offsetOf({ baseOffset, firstIndex }: BatchResult, index: number)
 }
 
 /** The position of a batch in its partition. */
-export interface BatchPlace {
+export interface BatchPosition {
   readonly topic: string;
   readonly partition: number;
   readonly order: number;
@@ -71,11 +71,11 @@ export class PendingBatch {
   /** The minimum difference to the `order` of the next batch. The parts of a split batch lie in between. */
   orderSpan = 1;
 
-  constructor(place: BatchPlace, builder: RecordBatchBuilder) {
-    this.topic = place.topic;
-    this.partition = place.partition;
-    this.order = place.order;
-    this.createdAtMs = place.createdAtMs;
+  constructor(position: BatchPosition, builder: RecordBatchBuilder) {
+    this.topic = position.topic;
+    this.partition = position.partition;
+    this.order = position.order;
+    this.createdAtMs = position.createdAtMs;
     this.builder = builder;
   }
 

@@ -23,7 +23,7 @@ export function splitBatch(
       expectedBytes: Math.ceil(whole.builder.estimatedSizeBytes / 2),
     });
     for (const record of records.slice(from, from === 0 ? middle : undefined)) builder.tryAppend(record);
-    const half = new PendingBatch({ ...placeOf(whole), order: whole.order + (from === 0 ? 0 : orderSpan) }, builder);
+    const half = new PendingBatch({ ...positionOf(whole), order: whole.order + (from === 0 ? 0 : orderSpan) }, builder);
     half.firstIndex = whole.firstIndex + from;
     half.orderSpan = orderSpan;
     half.closed = true;
@@ -52,7 +52,7 @@ function takeWaiters(waiters: BatchWaiter[], half: PendingBatch): void {
   for (const waiter of own) half.waiters.push(waiter);
 }
 
-function placeOf({
+function positionOf({
   topic,
   partition,
   createdAtMs,

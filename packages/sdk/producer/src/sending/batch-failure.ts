@@ -14,11 +14,11 @@ import {
 } from '@ottla/client-core';
 import type { PendingBatch } from '../batching/pending-batch.ts';
 
-export function lostAnswer(reason = 'the response is incomplete'): Failure {
+export function lostResponse(reason = 'the response is incomplete'): Failure {
   return { kind: 'call', error: new RpcError('internal', reason), sent: true };
 }
 
-export function place(batch: PendingBatch): { readonly topic: string; readonly partition: number } {
+export function topicPartitionOf(batch: PendingBatch): { readonly topic: string; readonly partition: number } {
   return { topic: batch.topic, partition: batch.partition };
 }
 

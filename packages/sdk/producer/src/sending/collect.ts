@@ -7,7 +7,7 @@ import type { PendingBatch } from '../batching/pending-batch.ts';
 import { recordOverheadBytesMax } from '../limits.ts';
 import type { ProducerSettings } from '../options.ts';
 import type { HeldIdentity } from './identity.ts';
-import type { ProduceStream } from './node-lane.ts';
+import type { ProduceStream } from './produce-streams.ts';
 
 /** A request to send. */
 export interface Collected {
@@ -28,11 +28,11 @@ export interface CollectOptions {
   readonly nowMs: number;
   readonly lingerMs: number;
   readonly settings: Pick<ProducerSettings, 'maxInFlight' | 'maxRequestSize'>;
-  readonly laneOf: (nodeId: number, address: ServerAddress) => ProduceStream;
+  readonly streamOf: (nodeId: number, address: ServerAddress) => ProduceStream;
 }
 
 /** The state of a node in this round: the request that still accepts batches, and how many more requests may begin. */
-interface Lane {
+interface NodeRequests {
   readonly nodeId: number;
   readonly stream: ProduceStream;
   request: Collected | undefined;
@@ -79,7 +79,7 @@ class Round implements Collecting {
   nextAtMs = Infinity;
   readonly #view: ClusterView;
   readonly #options: CollectOptions;
-  readonly #lanes = new Map<ProduceStream, Lane>();
+  readonly #byStream = new Map<ProduceStream, NodeRequests>();
   /** A request has at most one batch of a partition. */
   readonly #lastRequests = new Map<PartitionQueue, Collected>();
 
@@ -101,7 +101,7 @@ class Round implements Collecting {
       this.needsMetadata = true;
       return false;
     }
-    const request = this.#requestFor(queue, this.#laneOf(leader.nodeId, leader.address));
+    const request = this.#requestFor(queue, this.#requestsOf(leader.nodeId, leader.address));
     const batch = request === undefined ? undefined : queue.take();
     if (request === undefined || batch === undefined) return false;
     request.batches.push({ queue, batch, topic: leader.topic });
@@ -113,32 +113,32 @@ class Round implements Collecting {
    * The request for the queue's first batch, created if necessary; undefined if enough requests to this node are in
    * flight.
    */
-  #requestFor(queue: PartitionQueue, lane: Lane): Collected | undefined {
+  #requestFor(queue: PartitionQueue, node: NodeRequests): Collected | undefined {
     const { maxRequestSize } = this.#options.settings;
     const sizeBytes = (queue.waiting[0]?.sizeBytes ?? 0) + recordOverheadBytesMax;
-    const { request } = lane;
+    const { request } = node;
     const hasPartition = this.#lastRequests.get(queue) === request;
-    if (request !== undefined && !hasPartition && lane.sizeBytes + sizeBytes <= maxRequestSize) {
-      lane.sizeBytes += sizeBytes;
+    if (request !== undefined && !hasPartition && node.sizeBytes + sizeBytes <= maxRequestSize) {
+      node.sizeBytes += sizeBytes;
       return request;
     }
-    if (lane.requestsLeft <= 0 || !lane.stream.writable) return undefined;
-    const begun: Collected = { nodeId: lane.nodeId, stream: lane.stream, batches: [] };
+    if (node.requestsLeft <= 0 || !node.stream.writable) return undefined;
+    const begun: Collected = { nodeId: node.nodeId, stream: node.stream, batches: [] };
     this.requests.push(begun);
-    lane.request = begun;
-    lane.sizeBytes = sizeBytes;
-    lane.requestsLeft -= 1;
+    node.request = begun;
+    node.sizeBytes = sizeBytes;
+    node.requestsLeft -= 1;
     return begun;
   }
 
-  #laneOf(nodeId: number, address: ServerAddress): Lane {
-    const stream = this.#options.laneOf(nodeId, address);
-    const known = this.#lanes.get(stream);
+  #requestsOf(nodeId: number, address: ServerAddress): NodeRequests {
+    const stream = this.#options.streamOf(nodeId, address);
+    const known = this.#byStream.get(stream);
     if (known !== undefined) return known;
     const requestsLeft = this.#options.settings.maxInFlight - stream.inFlight;
-    const lane: Lane = { nodeId, stream, request: undefined, sizeBytes: 0, requestsLeft };
-    this.#lanes.set(stream, lane);
-    return lane;
+    const node: NodeRequests = { nodeId, stream, request: undefined, sizeBytes: 0, requestsLeft };
+    this.#byStream.set(stream, node);
+    return node;
   }
 
   #leaderOf(

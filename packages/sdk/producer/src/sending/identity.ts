@@ -64,7 +64,7 @@ export class Identity {
     detach(
       this.#connection.platform.timers,
       this.#request().then(
-        (answer) => this.#received(answer),
+        (response) => this.#received(response),
         (thrown: unknown) => this.#failed(asClientError(thrown, 'the id of the producer')),
       ),
     );

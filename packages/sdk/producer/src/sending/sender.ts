@@ -9,7 +9,7 @@ import {
   detach,
   type Failure,
   isLoginRefused,
-  LateAnswers,
+  LateResponses,
   type MetadataView,
   nodesOf,
   type OttlaClientError,
@@ -20,12 +20,19 @@ import type { Accumulator } from '../batching/accumulator.ts';
 import type { PartitionQueue } from '../batching/partition-queue.ts';
 import type { PendingBatch, RecordErrors } from '../batching/pending-batch.ts';
 import type { ProducerSettings } from '../options.ts';
-import { planAnswer } from './answer-plan.ts';
-import { expiryError, failureError, faultError, lostAnswer, lostPartitionError, place } from './batch-failure.ts';
+import {
+  expiryError,
+  failureError,
+  faultError,
+  lostPartitionError,
+  lostResponse,
+  topicPartitionOf,
+} from './batch-failure.ts';
 import { type Collected, collect, finishBatch } from './collect.ts';
 import { type HeldIdentity, Identity } from './identity.ts';
-import { NodeLanes } from './node-lane.ts';
+import { ProduceStreams } from './produce-streams.ts';
 import { RequestCuts } from './request-cuts.ts';
+import { planResponse } from './response-plan.ts';
 
 /** The events for the producer. */
 export interface SenderEvents {
@@ -44,8 +51,8 @@ export class Sender {
   readonly #accumulator: Accumulator;
   readonly #events: SenderEvents;
   readonly #identity: Identity;
-  readonly #lanes: NodeLanes;
-  readonly #late: LateAnswers;
+  readonly #streams: ProduceStreams;
+  readonly #late: LateResponses;
   readonly #cuts: RequestCuts;
   #timer: Timer | undefined;
   #scheduled = false;
@@ -66,8 +73,8 @@ export class Sender {
     this.#settings = settings;
     this.#events = events;
     this.#identity = new Identity(parts.connection, () => this.wake());
-    this.#lanes = new NodeLanes(parts.connection, () => this.wake());
-    this.#late = new LateAnswers(parts.connection, parts.metadata, () => this.refresh());
+    this.#streams = new ProduceStreams(parts.connection, () => this.wake());
+    this.#late = new LateResponses(parts.connection, parts.metadata, () => this.refresh());
     this.#cuts = new RequestCuts(parts.accumulator, settings);
     onFault(parts.connection.platform.timers, (error) => this.#startOver(error));
   }
@@ -120,7 +127,7 @@ export class Sender {
   /** The transaction has failed: rejects its records. The abort fences requests that are still on their way. */
   discard(error: OttlaClientError): void {
     this.#identity.revoke(error);
-    if (this.#underWay > 0) this.#lanes.close();
+    if (this.#underWay > 0) this.#streams.close();
     this.#failAll(error);
   }
 
@@ -129,14 +136,14 @@ export class Sender {
     this.#closed = true;
     this.#timer?.cancel();
     this.#late.close();
-    this.#lanes.close();
+    this.#streams.close();
     for (const queue of [...this.#accumulator.active])
       for (const batch of [...queue.waiting, ...queue.underWay]) this.#fail(queue, batch, error);
   }
 
   /** A turn has thrown, for example in a codec, and its batches may be anywhere. So all are rejected, and later records get a new epoch. */
   #startOver(fault: OttlaClientError): void {
-    this.#lanes.close();
+    this.#streams.close();
     this.#underWay = 0;
     this.#scheduled = false;
     this.#refreshing = false;
@@ -171,7 +178,7 @@ export class Sender {
         nowMs,
         lingerMs,
         settings: this.#settings,
-        laneOf: (nodeId, address) => this.#lanes.to(nodeId, address),
+        streamOf: (nodeId, address) => this.#streams.to(nodeId, address),
       });
       if (collected.needsMetadata) this.refresh();
       for (const request of collected.requests) this.#send(request, nowMs);
@@ -240,10 +247,10 @@ export class Sender {
     const request = { nodeId, stream, partitions: batches.map(({ batch }) => batch) };
     this.#late.sent(request);
     stream.send((correlationId) => ({ correlationId, acks, timeoutMs, transactionalId, partitions }), timeoutMs, {
-      answered: (response) => {
+      responded: (response) => {
         this.#late.ended(request);
-        this.#answered(batches, response);
-        this.#lanes.answered(nodeId, response);
+        this.#responded(batches, response);
+        this.#streams.responded(nodeId, response);
       },
       failed: (error, sent) => {
         this.#late.ended(request);
@@ -252,13 +259,13 @@ export class Sender {
     });
   }
 
-  #answered(batches: readonly Sent[], response: ProduceResponse): void {
+  #responded(batches: readonly Sent[], response: ProduceResponse): void {
     this.#underWay -= 1;
     for (const [index, sent] of batches.entries()) {
       const result = response.partitions[index];
       const matches = result?.partition === sent.batch.partition;
       if (matches) this.#settle(sent, result);
-      else this.#retryOrFail(sent, lostAnswer(), 'the response does not contain the partition');
+      else this.#retryOrFail(sent, lostResponse(), 'the response does not contain the partition');
     }
     this.#events.progressed();
     this.wake();
@@ -292,7 +299,7 @@ export class Sender {
 
   #retryOrFail({ queue, batch, topic }: Sent, failure: Failure, reason: string, result?: ProducePartitionResult): void {
     const nowMs = this.#nowMs();
-    const plan = planAnswer(failure, {
+    const plan = planResponse(failure, {
       attempts: batch.attempts + 1,
       retries: this.#settings.retries,
       leftMs: batch.createdAtMs + this.#settings.deliveryTimeoutMs - nowMs,
@@ -311,7 +318,7 @@ export class Sender {
         this.#accumulator.release(queue, batch);
         batch.stored(
           {
-            ...place(batch),
+            ...topicPartitionOf(batch),
             baseOffset: result?.baseOffset ?? -1,
             logAppendTimeMs: result?.logAppendTimeMs ?? -1,
           },
@@ -323,7 +330,7 @@ export class Sender {
         this.#putBack(queue, batch);
         return;
       case 'split':
-        this.#connection.platform.logger.debug('producer.batch.split', { ...place(batch), reason });
+        this.#connection.platform.logger.debug('producer.batch.split', { ...topicPartitionOf(batch), reason });
         batch.attempts += 1;
         if (this.#identity.held === undefined) batch.producer = undefined;
         this.#accumulator.split(queue, batch, this.#connection.platform.compression);
@@ -334,7 +341,7 @@ export class Sender {
         this.#loseEpoch();
         return;
       case 'retry':
-        this.#connection.platform.logger.debug('producer.batch.retried', { ...place(batch), reason });
+        this.#connection.platform.logger.debug('producer.batch.retried', { ...topicPartitionOf(batch), reason });
         batch.attempts += 1;
         batch.lastFailure = { reason, nodeIds: nodesOf(this.#metadata.view, batch.topic, batch.partition) };
         batch.retryAtMs = nowMs + plan.afterMs;
@@ -345,7 +352,7 @@ export class Sender {
       case 'fail': {
         if (batch.producer !== undefined) this.#loseEpoch();
         const errorOf = (text: string): OttlaClientError =>
-          failureError(failure, text, { ...place(batch), outcome: plan.outcome });
+          failureError(failure, text, { ...topicPartitionOf(batch), outcome: plan.outcome });
         const own = (result?.recordErrors ?? []).map(
           ({ batchIndex, message }) =>
             [batchIndex, errorOf(`Record ${batchIndex} of the batch is invalid. ${message}`)] as const,
@@ -382,8 +389,8 @@ export class Sender {
     if (!batch.mayHaveTakenEffect) return;
     const reason = 'a response was lost, and the producer had to start a new epoch';
     // When a full disk makes one batch fail, those behind it end here, and must name the disk too.
-    const failure = lostAnswer(batch.lastFailure?.reason);
-    this.#fail(queue, batch, failureError(failure, reason, { ...place(batch), outcome: 'unknown' }));
+    const failure = lostResponse(batch.lastFailure?.reason);
+    this.#fail(queue, batch, failureError(failure, reason, { ...topicPartitionOf(batch), outcome: 'unknown' }));
   }
 
   #failAll(error: OttlaClientError): void {

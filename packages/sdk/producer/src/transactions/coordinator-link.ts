@@ -13,7 +13,7 @@ import {
   wait,
 } from '@ottla/client-core';
 import { type TransactRequest, type TransactResponse, transactionsService } from '@ottla/rpc';
-import { coordinatorAnswerMsMax } from '../limits.ts';
+import { coordinatorResponseMsMax } from '../limits.ts';
 
 type Request = Omit<TransactRequest, 'correlationId'>;
 
@@ -23,7 +23,7 @@ export interface LinkCall {
   /** Called for each attempt. An error ends the call. */
   readonly request: () => Request;
   /** An attempt has ended without a final response. It may have had its effect. */
-  readonly unanswered?: () => void;
+  readonly noResponse?: () => void;
   /** Returns true if the error has changed the request, so that it is sent again at once, also after the timeout. */
   readonly fallsBack?: (error: OttlaClientError, isLastAttempt: boolean) => boolean;
 }
@@ -45,7 +45,7 @@ export class CoordinatorLink {
   }
 
   /** Repeats the request while that can help, for at most the timeout. Rejects with a client error. */
-  async call({ about, request, unanswered, fallsBack }: LinkCall): Promise<TransactResponse> {
+  async call({ about, request, noResponse, fallsBack }: LinkCall): Promise<TransactResponse> {
     const { clock, timers } = this.#connection.platform;
     const endsAtMs = clock.monotonicMs() + this.#timeoutMs;
     for (let attempts = 1; ; attempts += 1) {
@@ -55,7 +55,7 @@ export class CoordinatorLink {
       const { error, isRedirect } = result;
       // The next attempt has the member's new epoch.
       if (!error.retriable && error.kafkaError !== 'STALE_MEMBER_EPOCH') throw error;
-      unanswered?.();
+      noResponse?.();
       if (isRedirect && attempts <= 2) continue;
       const pauseMs = retryPauseMs(this.#connection, attempts);
       const isLastAttempt = clock.monotonicMs() + pauseMs > endsAtMs;
@@ -78,12 +78,12 @@ export class CoordinatorLink {
   ): Promise<{ response: TransactResponse } | { error: OttlaClientError; isRedirect: boolean }> {
     const { requestTimeoutMs } = this.#connection.settings;
     // A first `init` that is processed after its repetition fences this producer, so it is not repeated early.
-    const answerMsMax = request.producerId < 0 ? Infinity : doubledMs(coordinatorAnswerMsMax, Infinity, attempts);
+    const responseMsMax = request.producerId < 0 ? Infinity : doubledMs(coordinatorResponseMsMax, Infinity, attempts);
     const { address, stream } = this.#target ?? this.#connect(this.#anyNode());
     try {
-      const response = await new Promise<TransactResponse>((answered, failed) => {
-        const timeoutMs = Math.min(requestTimeoutMs, answerMsMax);
-        stream.send((correlationId) => ({ ...request, correlationId }), timeoutMs, { answered, failed });
+      const response = await new Promise<TransactResponse>((resolve, failed) => {
+        const timeoutMs = Math.min(requestTimeoutMs, responseMsMax);
+        stream.send((correlationId) => ({ ...request, correlationId }), timeoutMs, { responded: resolve, failed });
       });
       const { coordinator, offsets } = response;
       const problem = response.error ?? offsets.find(({ error }) => error !== undefined)?.error;

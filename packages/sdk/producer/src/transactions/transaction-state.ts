@@ -3,7 +3,7 @@
  *
  *     idle → beginning → open → ending → idle        any phase → fenced
  *
- * A call stays due until the coordinator has answered it, also after its transaction has ended for the application. So an abort never
+ * A call stays due until the coordinator has responded to it, also after its transaction has ended for the application. So an abort never
  * follows a commit that may have been stored, and no transaction begins in the epoch of an earlier one that has writes.
  */
 
@@ -28,7 +28,7 @@ export type TransactionEvent =
   /** The transactional id must not expire. */
   | { readonly kind: 'renewing' }
   /** The due call has succeeded, or an attempt has ended without a final response. */
-  | { readonly kind: 'answered' | 'unanswered' }
+  | { readonly kind: 'responded' | 'noResponse' }
   /** The due call has failed, and is not repeated now. */
   | { readonly kind: 'refused'; readonly kafkaError: string | undefined };
 
@@ -61,14 +61,14 @@ export function stepTransaction(state: TransactionState, event: TransactionEvent
     case 'renewing':
       // Unlike `init`, an abort fails if the id has expired, and can be repeated at another coordinator.
       return state.phase === 'idle' ? { ...state, due: state.due ?? 'abort' } : { ...state, needsRenewal: true };
-    case 'answered':
+    case 'responded':
       return {
         ...state,
         due: undefined,
         needsRenewal: false,
         outcome: state.due === 'commit' ? 'committed' : state.outcome,
       };
-    case 'unanswered':
+    case 'noResponse':
       return state.due === 'commit' ? { ...state, outcome: 'unknown' } : state;
     case 'refused':
       return refused(state, event.kafkaError);
@@ -93,5 +93,5 @@ function refused(state: TransactionState, kafkaError: string | undefined): Trans
   // The coordinator has aborted the transaction. The response to an abort has the next epoch.
   if (kafkaError === 'INVALID_TXN_STATE' && state.due === 'commit')
     return { ...state, due: 'abort', outcome: 'aborted' };
-  return stepTransaction(state, { kind: 'unanswered' });
+  return stepTransaction(state, { kind: 'noResponse' });
 }

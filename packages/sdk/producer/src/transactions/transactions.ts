@@ -15,7 +15,7 @@ import {
   type MetadataView,
   type OttlaClientError,
   ProducerFencedError,
-  placesArgument,
+  partitionsArgument,
   TransactionFailedError,
   withTransactionalWriter,
 } from '@ottla/client-core';
@@ -218,7 +218,7 @@ export class Transactions<Key, Value> {
   }
 
   async #sendOffsets(begun: Begun, consumer: object, offsets?: readonly ChosenOffset[]): Promise<void> {
-    const positions = this.#consumers.add(consumer, offsets && placesArgument('offsets', offsets));
+    const positions = this.#consumers.add(consumer, offsets && partitionsArgument('offsets', offsets));
     if (positions.offsets.length === 0) return;
     this.#beginWrite();
     const { transactionalId } = this.#parts;
@@ -337,13 +337,13 @@ export class Transactions<Key, Value> {
       const call = new DueCall(this.#parts, due, this.#last?.appends?.hasWritten === true);
       const request = () => ({ transactionalId, ...this.#identity, call: call.content });
       try {
-        const unanswered = (): void => this.#step({ kind: 'unanswered' });
-        const response = await this.#coordinator.call({ about, request, unanswered, fallsBack: call.fallsBack });
+        const noResponse = (): void => this.#step({ kind: 'noResponse' });
+        const response = await this.#coordinator.call({ about, request, noResponse, fallsBack: call.fallsBack });
         call.succeeded();
         this.#identity = { producerId: response.producerId as ProducerId, producerEpoch: response.producerEpoch };
         this.#renewalMs = Math.min(idRenewalMsMax, response.idExpirationMs / 4 || Infinity);
         this.#renewedAtMs = this.#parts.connection.platform.clock.wallMs();
-        this.#step({ kind: 'answered' });
+        this.#step({ kind: 'responded' });
       } catch (thrown) {
         error = asClientError(thrown, about);
         this.#step({ kind: 'refused', kafkaError: error.kafkaError });

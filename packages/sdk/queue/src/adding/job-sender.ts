@@ -136,7 +136,9 @@ export class JobSender {
         if (needsMaxWait && !hasMaxWait) throw levelTooLow('maxWait needs feature level 14', '0.9.0');
         if (needsIdPeriods && !hasIdPeriods)
           throw levelTooLow('deduplicateFor and debounce need feature level 13', '0.8.0');
-        partitioned = partitioned.map((record, index) => this.#partitionById(record, checked[index]?.customId, partitions));
+        partitioned = partitioned.map((record, index) =>
+          this.#partitionById(record, checked[index]?.customId, partitions),
+        );
       }
       const writing = write(partitioned);
       producer = this.#producer;

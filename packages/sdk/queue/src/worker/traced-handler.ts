@@ -1,4 +1,4 @@
-import { type ClientOptions, type Duration, placeAttributes, Tracing } from '@ottla/client-core';
+import { type ClientOptions, type Duration, positionAttributes, Tracing } from '@ottla/client-core';
 import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from '../delivery/held-job.ts';
 
@@ -27,7 +27,7 @@ export function tracedHandler({ client, topic, group, handler }: Handling): (job
       tracing.start(verdict === WorkVerdict.accept ? 'ack' : 'nack', {
         parent: span.context,
         topic: topic.name,
-        attributes: { ...placeAttributes(record), ...attributes },
+        attributes: { ...positionAttributes(record), ...attributes },
       });
     return span.run(() => handler(job));
   };

@@ -36,7 +36,10 @@ export function specOf(graph: Graph, store: string | { readonly name: string }):
   throw invalidTopology(`there is no store ${name}; the topology has ${[...graph.stores.keys()].join(', ') || 'none'}`);
 }
 
-export function viewOf(spec: StoreSpec, find: StorePartitionFinder): View<unknown, unknown> | WindowView<unknown, unknown> {
+export function viewOf(
+  spec: StoreSpec,
+  find: StorePartitionFinder,
+): View<unknown, unknown> | WindowView<unknown, unknown> {
   const unpacked = (stored: string): unknown => spec.value.unpack(stored.slice(timeChars));
   const { windows } = spec;
   if (windows !== undefined)

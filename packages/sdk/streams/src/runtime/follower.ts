@@ -2,7 +2,7 @@
 import { type ClientOptions, type ClientPlatform, type Duration, OttlaClientError, wait } from '@ottla/client-core';
 import { Consumer, type ConsumerRecord, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import { deletionsKeptMs, markerPollMs, pollMsMax, pollRecordsMax, rejoinPauseMs } from '../limits.ts';
-import type { Change, StorePartition, Storage } from '../state/storage.ts';
+import type { Change, Storage, StorePartition } from '../state/storage.ts';
 
 export type RawRecord = ConsumerRecord<Uint8Array | null, Uint8Array | null>;
 
@@ -122,7 +122,8 @@ export class Follower {
       if (offset <= offsetOf(source) || this.#followed.get(partitionKey(source)) !== source) return [];
       const changes: Change[] = [];
       for (const record of records) {
-        const change = record.partition === source.partition && record.topic === source.topic && source.changeOf(record);
+        const change =
+          record.partition === source.partition && record.topic === source.topic && source.changeOf(record);
         if (change) changes.push(change);
       }
       counts.restored += changes.length;
@@ -143,7 +144,11 @@ export function offsetOf({ storePartition, partition }: Followed): number {
 /** Only within a transaction of the storage. */
 export function advance(source: Followed, changes: readonly Change[], offset: number, wallMs: number): void {
   const { storePartition, lifeId, partition } = source;
-  storePartition.write(changes, { topicId: lifeId, offsets: { ...storePartition.checkpoint?.offsets, [partition]: offset }, wallMs });
+  storePartition.write(changes, {
+    topicId: lifeId,
+    offsets: { ...storePartition.checkpoint?.offsets, [partition]: offset },
+    wallMs,
+  });
 }
 
 /**

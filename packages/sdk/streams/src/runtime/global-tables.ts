@@ -46,7 +46,13 @@ export class GlobalTables {
         return Array.from(
           { length: partitions },
           (_, partition): Followed => ({
-            ...{ topic: spec.name, partition, lifeId, storePartition: setup.storePartitionOf(spec, 0), hasMarkers: false },
+            ...{
+              topic: spec.name,
+              partition,
+              lifeId,
+              storePartition: setup.storePartitionOf(spec, 0),
+              hasMarkers: false,
+            },
             changeOf: (record) => globalChange(spec, record, setup),
           }),
         );

@@ -46,7 +46,12 @@ export class LocalState {
     const { plan, setup, settings } = this.#parts;
     const topic = plan.changelogOf(spec);
     return {
-      ...{ topic, partition, lifeId: layout.lifeIds.get(topic) ?? '', storePartition: setup.storePartitionOf(spec, partition) },
+      ...{
+        topic,
+        partition,
+        lifeId: layout.lifeIds.get(topic) ?? '',
+        storePartition: setup.storePartitionOf(spec, partition),
+      },
       hasMarkers: settings.guarantee === 'exactlyOnce',
       changeOf: ({ key, value }) =>
         key === null ? undefined : [binaryOf(key), value === null ? undefined : binaryOf(value)],
@@ -128,20 +133,31 @@ export class LocalState {
     const { platform, storage, settings } = this.#parts;
     const nowMs = platform.clock.monotonicMs();
     const unused = this.#unused(wanted);
-    for (const storePartition of this.#unusedSinceMs.keys()) if (!unused.includes(storePartition)) this.#unusedSinceMs.delete(storePartition);
-    for (const storePartition of unused) if (!this.#unusedSinceMs.has(storePartition)) this.#unusedSinceMs.set(storePartition, nowMs);
+    for (const storePartition of this.#unusedSinceMs.keys())
+      if (!unused.includes(storePartition)) this.#unusedSinceMs.delete(storePartition);
+    for (const storePartition of unused)
+      if (!this.#unusedSinceMs.has(storePartition)) this.#unusedSinceMs.set(storePartition, nowMs);
     if (!storage.isDurable) for (const storePartition of unused) storePartition.clear();
     else
       unused
-        .find((storePartition) => nowMs - (this.#unusedSinceMs.get(storePartition) ?? nowMs) >= settings.stateCleanupDelayMs)
+        .find(
+          (storePartition) =>
+            nowMs - (this.#unusedSinceMs.get(storePartition) ?? nowMs) >= settings.stateCleanupDelayMs,
+        )
         ?.shrink();
   }
 
   #unused(wanted: readonly Followed[]): StorePartition[] {
     const { plan, setup, storage } = this.#parts;
     const globals = plan.globals.map((spec) => setup.storePartitionOf(spec, 0));
-    const used = new Set([...this.#claimed.values(), ...globals, ...wanted.map(({ storePartition }) => storePartition)]);
-    return [...storage.storePartitions()].filter((storePartition) => !used.has(storePartition) && !storePartition.isEmpty);
+    const used = new Set([
+      ...this.#claimed.values(),
+      ...globals,
+      ...wanted.map(({ storePartition }) => storePartition),
+    ]);
+    return [...storage.storePartitions()].filter(
+      (storePartition) => !used.has(storePartition) && !storePartition.isEmpty,
+    );
   }
 
   /** Returns the high watermarks. */

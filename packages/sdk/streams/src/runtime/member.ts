@@ -225,7 +225,9 @@ export class Member {
     this.#checkOwned();
     const keys = new Set(partitions.map(partitionKey));
     for (const key of keys) this.#owned.delete(key);
-    const ending = this.assigned.filter((assigned) => assigned.partitions.some((topicPartition) => keys.has(partitionKey(topicPartition))));
+    const ending = this.assigned.filter((assigned) =>
+      assigned.partitions.some((topicPartition) => keys.has(partitionKey(topicPartition))),
+    );
     for (const assigned of ending) {
       assigned.rewind();
       assigned.restore.release();

@@ -125,6 +125,8 @@ export class Progress {
 
   async #ends(topics: readonly string[], layout: Layout): Promise<readonly PartitionPosition[]> {
     const partitions = partitionsOf(topics, layout);
-    return partitions.length === 0 ? [] : persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest'));
+    return partitions.length === 0
+      ? []
+      : persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest'));
   }
 }

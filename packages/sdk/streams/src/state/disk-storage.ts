@@ -6,7 +6,7 @@
 import { bytesOf, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { native } from '../encoding/slab.ts';
 import { diskKeyBytesMax, pageEntriesMax } from '../limits.ts';
-import type { Change, Checkpoint, Row, StorePartition, Storage } from './storage.ts';
+import type { Change, Checkpoint, Row, Storage, StorePartition } from './storage.ts';
 
 /** The used part of lmdb. */
 interface Database {
@@ -125,7 +125,12 @@ class DiskStorePartition implements StorePartition {
   readonly #hash: DiskParts['hash'];
   readonly #save: (checkpoint: Checkpoint | undefined) => void;
 
-  constructor(database: Database, head: StorePartitionHead, hash: DiskParts['hash'], save: (checkpoint?: Checkpoint) => void) {
+  constructor(
+    database: Database,
+    head: StorePartitionHead,
+    hash: DiskParts['hash'],
+    save: (checkpoint?: Checkpoint) => void,
+  ) {
     this.checkpoint = head.checkpoint;
     this.#database = database;
     this.#prefix = prefixOf(head.number);

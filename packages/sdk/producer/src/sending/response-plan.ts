@@ -6,16 +6,16 @@ import { ErrorCode } from '@ottla/base';
 import { type Failure, planRetry, type RetryState } from '@ottla/client-core';
 
 /** What is known about the batch when the response arrives. */
-export interface AnswerState extends RetryState {
+export interface ResponseState extends RetryState {
   readonly idempotent: boolean;
   /** The epoch cannot change within a transaction. */
   readonly transactional: boolean;
-  /** Whether all earlier batches of the partition have been answered. */
+  /** Whether all earlier batches of the partition have their responses. */
   readonly isFirst: boolean;
   readonly recordCount: number;
 }
 
-export type AnswerPlan =
+export type ResponsePlan =
   | { readonly kind: 'stored' }
   /** Wait behind earlier batches that failed, and send again after them. This does not count as an attempt. */
   | { readonly kind: 'behind' }
@@ -44,7 +44,7 @@ const epochLost: ReadonlySet<number> = new Set([
 const tooLarge: ReadonlySet<number> = new Set([ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE]);
 
 /** Without a `failure`, the records of the partition were stored. */
-export function planAnswer(failure: Failure | undefined, state: AnswerState): AnswerPlan {
+export function planResponse(failure: Failure | undefined, state: ResponseState): ResponsePlan {
   if (failure === undefined) return { kind: 'stored' };
   if (isTooLarge(failure) && state.recordCount > 1 && !state.mayHaveTakenEffect && state.leftMs > 0)
     return { kind: 'split' };
@@ -70,7 +70,7 @@ function isTooLarge(failure: Failure): boolean {
 }
 
 /** With a new epoch the log would not detect that an earlier attempt had stored the batch. */
-function epochOrFailure(state: AnswerState): AnswerPlan {
+function epochOrFailure(state: ResponseState): ResponsePlan {
   if (state.mayHaveTakenEffect) return { kind: 'fail', outcome: 'unknown' };
   return state.leftMs > 0 && !state.transactional
     ? { kind: 'newEpoch' }

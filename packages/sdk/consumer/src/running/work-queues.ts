@@ -1,12 +1,12 @@
 /**
- * Decides which records the next call of a handler gets. The records of one lane, which is a partition or a key, are processed one
- * after another. The ownership of a partition says whether its records are still wanted.
+ * Decides which records the next call of a handler gets. The records of one queue, which is a partition or a key, are processed one
+ * after another. The ownership of a partition tells whether its records are still wanted.
  *
  *             ┌──── its partition is paused ────▶ parked ──┐
  *   add ──▶ ready ◀────────────────────────────────────────┤
- *             └── next ──▶ running ── repeat ──▶ delayed ──┘      `finish` makes a running lane ready.
+ *             └── next ──▶ running ── repeat ──▶ delayed ──┘      `finish` makes a running queue ready.
  *
- * INV-LANE-1: a record starts only after all earlier records of its lane are finished, or are not wanted any more.
+ * INV-ORDER-1: a record starts only after all earlier records of its queue are finished, or are not wanted any more.
  */
 import type { Timer, Timers } from '@ottla/base';
 import { timerMsMax } from '@ottla/client-core';
@@ -32,18 +32,18 @@ export interface Unit<Key, Value> {
   death: { readonly thrown: unknown } | undefined;
 }
 
-/** A lane exists while one of its units waits or runs. */
-export interface Lane<Key, Value> {
+/** A queue exists while one of its units waits or runs. */
+export interface WorkQueue<Key, Value> {
   readonly name: string;
   readonly waiting: Unit<Key, Value>[];
   isReady: boolean;
-  /** So many of its next records were in a batch that failed. Their calls have no records of other lanes. */
+  /** So many of its next records were in a batch that failed. Their calls have no records of other queues. */
   suspects: number;
   /** The maximum number of suspects in a call. */
   suspectsPerCall: number;
 }
 
-/** The records of one call, by lane. There is at least one unit. */
+/** The records of one call, by queue. There is at least one unit. */
 export interface Call<Key, Value> {
   readonly shares: Share<Key, Value>[];
   /** The number of records. */
@@ -53,37 +53,37 @@ export interface Call<Key, Value> {
 }
 
 interface Share<Key, Value> {
-  readonly lane: Lane<Key, Value>;
+  readonly queue: WorkQueue<Key, Value>;
   readonly units: Unit<Key, Value>[];
   readonly size: number;
 }
 
-/** The lanes of a failed call. They become ready together, so that they form one batch again. */
+/** The queues of a failed call. They become ready together, so that they form one batch again. */
 interface Delay<Key, Value> {
   /** With whether the failed records were still wanted. They are not if the handler has aborted a transaction or called `seek`. */
-  readonly lanes: Map<Lane<Key, Value>, boolean>;
+  readonly queues: Map<WorkQueue<Key, Value>, boolean>;
   readonly timer: Timer;
 }
 
-export interface LaneRules extends Pick<RunSettings<unknown, unknown>, 'kind' | 'size' | 'maxWaitMs'> {
+export interface WorkQueueRules extends Pick<RunSettings<unknown, unknown>, 'kind' | 'size' | 'maxWaitMs'> {
   /** Units join a batch of `eachBatch` only up to this size. */
   readonly bytesMax: () => number;
   /** Whether the bound on memory keeps a batch from growing, so that waiting is useless. */
   readonly isFull: () => boolean;
 }
 
-export class Lanes<Key, Value> {
-  readonly #rules: LaneRules;
+export class WorkQueues<Key, Value> {
+  readonly #rules: WorkQueueRules;
   readonly #timers: Timers;
   readonly #delayEnded: () => void;
-  readonly #byName = new Map<string, Lane<Key, Value>>();
+  readonly #byName = new Map<string, WorkQueue<Key, Value>>();
   /** In the order of their turns. */
-  #ready: Lane<Key, Value>[] = [];
-  readonly #parked = new Set<Lane<Key, Value>>();
+  #ready: WorkQueue<Key, Value>[] = [];
+  readonly #parked = new Set<WorkQueue<Key, Value>>();
   readonly #delays = new Set<Delay<Key, Value>>();
   #isClosed = false;
 
-  constructor(rules: LaneRules, timers: Timers, delayEnded: () => void) {
+  constructor(rules: WorkQueueRules, timers: Timers, delayEnded: () => void) {
     this.#rules = rules;
     this.#timers = timers;
     this.#delayEnded = delayEnded;
@@ -93,17 +93,17 @@ export class Lanes<Key, Value> {
     return this.#ready.length > 0;
   }
 
-  /** The lanes that wait for a retry. */
+  /** The queues that wait for a retry. */
   get delayedCount(): number {
-    return [...this.#delays].reduce((count, { lanes }) => count + lanes.size, 0);
+    return [...this.#delays].reduce((count, { queues }) => count + queues.size, 0);
   }
 
-  /** The number of records that could start now. Only for lanes that are partitions. */
+  /** The number of records that could start now. Only for queues that are partitions. */
   get readyRecords(): number {
     return this.#ready.reduce((count, { waiting }) => count + (waiting[0]?.work.owner.waitingRecords ?? 0), 0);
   }
 
-  /** When the ready lanes make a batch of several partitions. Infinity if none is ready. */
+  /** When the ready queues make a batch of several partitions. Infinity if none is ready. */
   get dueAtMs(): number {
     if (this.readyRecords >= this.#rules.size || this.#ready.some(isAlone)) return -Infinity;
     if (this.hasReady && this.#rules.isFull()) return -Infinity;
@@ -111,7 +111,7 @@ export class Lanes<Key, Value> {
     return takenAtMs + this.#rules.maxWaitMs;
   }
 
-  /** Whether further records of this lane could join the next call. */
+  /** Whether further records of this queue could join the next call. */
   isFree(name: string): boolean {
     return this.#byName.get(name)?.isReady ?? true;
   }
@@ -122,9 +122,9 @@ export class Lanes<Key, Value> {
       known.waiting.push(unit);
       return;
     }
-    const lane = { name, waiting: [unit], isReady: true, suspects: 0, suspectsPerCall: 1 };
-    this.#byName.set(name, lane);
-    this.#ready.push(lane);
+    const queue = { name, waiting: [unit], isReady: true, suspects: 0, suspectsPerCall: 1 };
+    this.#byName.set(name, queue);
+    this.#ready.push(queue);
   }
 
   /**
@@ -133,33 +133,33 @@ export class Lanes<Key, Value> {
    */
   update(): boolean {
     let hasResumed = false;
-    for (const lane of this.#parked) {
-      const { owner } = firstOf(lane.waiting).work;
+    for (const queue of this.#parked) {
+      const { owner } = firstOf(queue.waiting).work;
       if (owner.isInterrupted) continue;
-      this.#parked.delete(lane);
-      this.#enter(lane);
+      this.#parked.delete(queue);
+      this.#enter(queue);
       hasResumed ||= owner.isOwned;
     }
     for (const delay of this.#delays) {
-      for (const [lane, wasWanted] of delay.lanes) {
-        if (firstOf(lane.waiting).work.owner.isOwned && (!wasWanted || isWanted(lane))) continue;
-        delay.lanes.delete(lane);
-        this.#enter(lane);
+      for (const [queue, wasWanted] of delay.queues) {
+        if (firstOf(queue.waiting).work.owner.isOwned && (!wasWanted || isWanted(queue))) continue;
+        delay.queues.delete(queue);
+        this.#enter(queue);
       }
-      if (delay.lanes.size === 0) this.#endDelay(delay);
+      if (delay.queues.size === 0) this.#endDelay(delay);
     }
-    if (this.#rules.kind === 'partitions') this.#ready = this.#ready.filter((lane) => this.#mayStart(lane));
+    if (this.#rules.kind === 'partitions') this.#ready = this.#ready.filter((queue) => this.#mayStart(queue));
     return hasResumed;
   }
 
   /** Starts the records of the next call. */
   next(): Call<Key, Value> | undefined {
-    let lane = this.#ready.shift();
-    while (lane !== undefined && !this.#mayStart(lane)) lane = this.#ready.shift();
-    if (lane === undefined) return undefined;
+    let queue = this.#ready.shift();
+    while (queue !== undefined && !this.#mayStart(queue)) queue = this.#ready.shift();
+    if (queue === undefined) return undefined;
     const { kind, size } = this.#rules;
-    const isSingle = kind !== 'partitions' || isAlone(lane);
-    const share = this.#start(lane, lane.suspects > 0 ? Math.min(lane.suspects, lane.suspectsPerCall) : size);
+    const isSingle = kind !== 'partitions' || isAlone(queue);
+    const share = this.#start(queue, queue.suspects > 0 ? Math.min(queue.suspects, queue.suspectsPerCall) : size);
     const call = { shares: [share], size: share.size, startMs: 0 };
     if (isSingle) return call;
     this.#ready = this.#ready.filter((other) => {
@@ -175,95 +175,95 @@ export class Lanes<Key, Value> {
 
   /** The records of the call are finished. */
   finish({ shares }: Call<Key, Value>): void {
-    for (const { lane, units, size } of shares) {
+    for (const { queue, units, size } of shares) {
       for (const { work } of units) work.owner.finish(work);
       // If all records are bad, as after a change of their format, each one would otherwise fail in a full batch first.
-      lane.suspects = firstOf(units).death === undefined ? Math.max(0, lane.suspects - size) : 1;
-      if (lane.waiting.length > 0) this.#enter(lane);
-      else this.#byName.delete(lane.name);
+      queue.suspects = firstOf(units).death === undefined ? Math.max(0, queue.suspects - size) : 1;
+      if (queue.waiting.length > 0) this.#enter(queue);
+      else this.#byName.delete(queue.name);
     }
   }
 
   /** The records of a failed call get smaller calls: one for each partition, or else one for each half. */
   split({ shares }: Call<Key, Value>): void {
-    for (const { lane, size } of shares) {
-      lane.suspects = size;
-      lane.suspectsPerCall = shares.length > 1 ? size : Math.ceil(size / 2);
+    for (const { queue, size } of shares) {
+      queue.suspects = size;
+      queue.suspectsPerCall = shares.length > 1 ? size : Math.ceil(size / 2);
     }
   }
 
   /** The call has failed. Its records are not running during the delay, so their partitions can move to another member. */
   repeat({ shares }: Call<Key, Value>, delayMs?: number): void {
-    for (const { lane, units } of shares) {
+    for (const { queue, units } of shares) {
       for (const { work } of units) work.owner.finish(work, 'failed');
       // A transaction has committed the first records of a unit, so only the others are read again.
       for (const { work } of units) if (work.span.fromOffset > work.span.offset) work.owner.rewind();
-      lane.waiting.unshift(...units);
-      if (delayMs === undefined) this.#enter(lane);
+      queue.waiting.unshift(...units);
+      if (delayMs === undefined) this.#enter(queue);
     }
     if (delayMs === undefined || this.#isClosed) return;
     const timer = this.#timers.after(Math.min(delayMs, timerMsMax), () => {
       this.#endDelay(delay);
       this.#delayEnded();
     });
-    const delay = { lanes: new Map(shares.map(({ lane }) => [lane, isWanted(lane)])), timer };
+    const delay = { queues: new Map(shares.map(({ queue }) => [queue, isWanted(queue)])), timer };
     this.#delays.add(delay);
   }
 
-  /** Delayed lanes do not continue. */
+  /** Delayed queues do not continue. */
   close(): void {
     this.#isClosed = true;
     for (const { timer } of this.#delays) timer.cancel();
     this.#delays.clear();
   }
 
-  #enter(lane: Lane<Key, Value>): void {
-    lane.isReady = true;
-    this.#ready.push(lane);
+  #enter(queue: WorkQueue<Key, Value>): void {
+    queue.isReady = true;
+    this.#ready.push(queue);
   }
 
   #endDelay(delay: Delay<Key, Value>): void {
     delay.timer.cancel();
     this.#delays.delete(delay);
-    for (const lane of delay.lanes.keys()) this.#enter(lane);
+    for (const queue of delay.queues.keys()) this.#enter(queue);
   }
 
-  /** Drops the first units of a ready lane if they are not wanted. If the result is false, the lane is parked or gone. */
-  #mayStart(lane: Lane<Key, Value>): boolean {
-    for (let unit = lane.waiting[0]; unit !== undefined; unit = lane.waiting[0]) {
+  /** Drops the first units of a ready queue if they are not wanted. If the result is false, the queue is parked or gone. */
+  #mayStart(queue: WorkQueue<Key, Value>): boolean {
+    for (let unit = queue.waiting[0]; unit !== undefined; unit = queue.waiting[0]) {
       const { owner } = unit.work;
       if (owner.isInterrupted) {
-        lane.isReady = false;
-        this.#parked.add(lane);
+        queue.isReady = false;
+        this.#parked.add(queue);
         return false;
       }
       if (owner.wants(unit.work)) return true;
-      lane.waiting.shift();
+      queue.waiting.shift();
     }
-    this.#byName.delete(lane.name);
+    this.#byName.delete(queue.name);
     return false;
   }
 
-  /** Starts the first unit of the lane, and those that follow it in the log, up to `sizeMax` records. */
-  #start(lane: Lane<Key, Value>, sizeMax: number): Share<Key, Value> {
-    lane.isReady = false;
-    let last = startFirst(lane, sizeMax);
+  /** Starts the first unit of the queue, and those that follow it in the log, up to `sizeMax` records. */
+  #start(queue: WorkQueue<Key, Value>, sizeMax: number): Share<Key, Value> {
+    queue.isReady = false;
+    let last = startFirst(queue, sizeMax);
     let { bytes } = last;
     let { size } = last.work.span;
     const units = [last];
-    for (let unit = lane.waiting[0]; unit !== undefined && size < sizeMax; unit = lane.waiting[0]) {
+    for (let unit = queue.waiting[0]; unit !== undefined && size < sizeMax; unit = queue.waiting[0]) {
       bytes += unit.bytes;
       if (!continues(last, unit) || bytes > this.#rules.bytesMax()) break;
-      last = startFirst(lane, sizeMax - size);
+      last = startFirst(queue, sizeMax - size);
       units.push(last);
       size += last.work.span.size;
     }
-    return { lane, units, size };
+    return { queue, units, size };
   }
 }
 
-/** Starts the first unit of a lane, or its first `sizeMax` records. */
-function startFirst<Key, Value>({ waiting }: Lane<Key, Value>, sizeMax: number): Unit<Key, Value> {
+/** Starts the first unit of a queue, or its first `sizeMax` records. */
+function startFirst<Key, Value>({ waiting }: WorkQueue<Key, Value>, sizeMax: number): Unit<Key, Value> {
   const unit = firstOf(waiting);
   if (unit.records.length > sizeMax) waiting[0] = cut(unit, sizeMax);
   else waiting.shift();
@@ -271,12 +271,12 @@ function startFirst<Key, Value>({ waiting }: Lane<Key, Value>, sizeMax: number):
   return unit;
 }
 
-function isWanted({ waiting }: Lane<unknown, unknown>): boolean {
+function isWanted({ waiting }: WorkQueue<unknown, unknown>): boolean {
   const { work } = firstOf(waiting);
   return work.owner.wants(work);
 }
 
-function isAlone({ suspects, waiting }: Lane<unknown, unknown>): boolean {
+function isAlone({ suspects, waiting }: WorkQueue<unknown, unknown>): boolean {
   return suspects > 0 || waiting[0]?.death !== undefined;
 }
 

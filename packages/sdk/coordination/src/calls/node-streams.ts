@@ -8,21 +8,21 @@
  */
 import { RpcError } from '@ottla/base';
 import { addressText, type Connection, type ServerAddress } from '@ottla/client-core';
-import { Lane } from './lane.ts';
 import { abortController } from './many-listeners.ts';
+import { NodeStream } from './node-stream.ts';
 import { search } from './search.ts';
 import type { Servers } from './servers.ts';
 
-export class Lanes {
+export class NodeStreams {
   readonly #connection: Connection;
   readonly #servers: Servers;
-  /** Lanes that were left while requests were in flight. */
-  #left = new Set<Lane>();
-  #current: Lane | undefined;
-  #searching: Promise<Lane | RpcError> | undefined;
+  /** Streams that were left while requests were in flight. */
+  #left = new Set<NodeStream>();
+  #current: NodeStream | undefined;
+  #searching: Promise<NodeStream | RpcError> | undefined;
   /** The order of the nodes in the next search. */
   #round: readonly ServerAddress[];
-  /** Exists as long as the client uses the same node, even over several lanes. */
+  /** Exists as long as the client uses the same node, even over several streams. */
   #stay = { at: '', ending: abortController() };
   readonly #lossListeners = new Set<() => void>();
   #isClosed = false;
@@ -33,8 +33,8 @@ export class Lanes {
     this.#round = servers.from();
   }
 
-  /** The lane to a node that has responded, or the error of the last one. */
-  ready(): Promise<Lane | RpcError> {
+  /** The stream to a node that has responded, or the error of the last one. */
+  ready(): Promise<NodeStream | RpcError> {
     if (this.#current !== undefined) return Promise.resolve(this.#current);
     return (this.#searching ??= this.#search());
   }
@@ -44,48 +44,50 @@ export class Lanes {
     return this.#stay.ending.signal;
   }
 
-  /** Calls `listener` whenever a lane ends. The next request then uses another lane. Returns the function that stops this. */
+  /** Calls `listener` whenever a stream ends. The next request then uses another stream. Returns the function that stops this. */
   onLoss(listener: () => void): () => void {
     this.#lossListeners.add(listener);
     return () => void this.#lossListeners.delete(listener);
   }
 
   /** The node is gone or cannot serve. The next request uses another one, if one responds. */
-  leave(lane: Lane): void {
-    this.#end(lane, this.#servers.behind(lane.server));
+  leave(stream: NodeStream): void {
+    this.#end(stream, this.#servers.behind(stream.server));
   }
 
   /** A request timed out, because of this node or one behind it. The node is checked before the next request. */
-  suspect(lane: Lane): void {
-    this.#end(lane, this.#servers.from(lane.server));
+  suspect(stream: NodeStream): void {
+    this.#end(stream, this.#servers.from(stream.server));
   }
 
   close(): void {
     this.#isClosed = true;
     this.#current?.close();
-    for (const lane of this.#left) lane.close();
+    for (const stream of this.#left) stream.close();
   }
 
-  #end(lane: Lane, round: readonly ServerAddress[]): void {
-    if (lane !== this.#current) return;
+  #end(stream: NodeStream, round: readonly ServerAddress[]): void {
+    if (stream !== this.#current) return;
     this.#current = undefined;
     this.#round = round;
-    lane.retire();
-    this.#left = new Set([...this.#left, lane].filter(({ isIdle }) => !isIdle));
+    stream.retire();
+    this.#left = new Set([...this.#left, stream].filter(({ isIdle }) => !isIdle));
     for (const listener of [...this.#lossListeners]) listener();
   }
 
-  async #search(): Promise<Lane | RpcError> {
+  async #search(): Promise<NodeStream | RpcError> {
     const { timers } = this.#connection.platform;
-    const opens = this.#round.map((server) => () => new Lane(this.#connection, server, (lane) => this.leave(lane)));
+    const opens = this.#round.map(
+      (server) => () => new NodeStream(this.#connection, server, (stream) => this.leave(stream)),
+    );
     const found = await search(opens, { timers, isWanted: () => !this.#isClosed });
     this.#searching = undefined;
     if (found instanceof RpcError) return found;
-    const { lane, cluster } = found;
-    this.#servers.learn(cluster, lane.server);
-    this.#current = lane;
-    this.#arrive(addressText(lane.server));
-    return lane;
+    const { stream, cluster } = found;
+    this.#servers.learn(cluster, stream.server);
+    this.#current = stream;
+    this.#arrive(addressText(stream.server));
+    return stream;
   }
 
   #arrive(at: string): void {

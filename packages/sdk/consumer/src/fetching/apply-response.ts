@@ -15,16 +15,16 @@ export interface Truncation extends TopicPartition {
 }
 
 /** The necessary next steps. */
-export interface AnswerEffect {
+export interface ResponseEffect {
   readonly refreshMetadata: boolean;
   readonly truncation?: Truncation | undefined;
   /** The node does not know the current leader, so its metadata may be old. */
   readonly isCutOff?: boolean;
 }
 
-const nothing: AnswerEffect = { refreshMetadata: false };
+const nothing: ResponseEffect = { refreshMetadata: false };
 
-export function applyAnswer(
+export function applyResponse(
   state: PartitionState,
   result: FetchPartitionResult,
   known: FailureMoment & {
@@ -32,9 +32,9 @@ export function applyAnswer(
     /** Whether the metadata has an address of this node. */
     readonly hasAddress?: (nodeId: number) => boolean;
   },
-): AnswerEffect {
+): ResponseEffect {
   if (result.error === undefined) {
-    state.answered();
+    state.responded();
     if (result.preferredReplica !== undefined) {
       if (known.hasAddress?.(result.preferredReplica) === false) {
         // The node has returned since the last refresh.
@@ -82,10 +82,10 @@ function damaged(state: PartitionState, reason: string): void {
   // Buffered records before the damage are returned first.
   if (state.reader.position < state.reader.endOffset) return;
   const { topic, partition, reader } = state;
-  const place = { topic, partition, offset: reader.position, endOffset: reader.position + 1 };
+  const unreadable = { topic, partition, offset: reader.position, endOffset: reader.position + 1 };
   state.problem = new CorruptBatchError(
     `the batch of ${topic}-${partition} at offset ${reader.position} is damaged where it is stored: ${reason}; seek behind it to continue, and check the disk of its leader`,
-    place,
+    unreadable,
   );
 }
 
@@ -102,11 +102,11 @@ function diverged(
   const { position } = reader;
   if (endOffset >= position) {
     // Only buffered records are concerned. They are fetched again.
-    state.place(position, topicId, epoch);
+    state.setPosition(position, topicId, epoch);
     return undefined;
   }
   if (policy !== 'none') {
-    state.place(endOffset, topicId, epoch);
+    state.setPosition(endOffset, topicId, epoch);
     return { topic, partition, position, continuesAt: endOffset };
   }
   reader.seek(position, reader.endEpoch);
@@ -129,8 +129,8 @@ function outOfRange(state: PartitionState, policy: ConsumerSettings['autoOffsetR
  */
 export function applyNewTopic(state: PartitionState, policy: ConsumerSettings['autoOffsetReset']): void {
   const { topic, partition, reader } = state;
-  const place = `offset ${reader.position} of ${topic}-${partition}`;
-  reset(state, policy, `the topic ${topic} was deleted and created again, so ${place} is another record`);
+  const location = `offset ${reader.position} of ${topic}-${partition}`;
+  reset(state, policy, `the topic ${topic} was deleted and created again, so ${location} is another record`);
 }
 
 /** Only this function changes a position without a call of the application. */

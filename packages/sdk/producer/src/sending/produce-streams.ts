@@ -7,10 +7,10 @@ import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rp
 export type ProduceStream = RequestStream<ProduceRequest, ProduceResponse>;
 
 /** The streams by node. If the address of a node changes, it gets a new stream. */
-export class NodeLanes {
+export class ProduceStreams {
   readonly #connection: Connection;
   readonly #drained: () => void;
-  readonly #lanes = new Map<
+  readonly #streams = new Map<
     number,
     { readonly key: string; readonly address: ServerAddress; readonly stream: ProduceStream }
   >();
@@ -22,7 +22,7 @@ export class NodeLanes {
 
   to(nodeId: number, address: ServerAddress): ProduceStream {
     const key = `${address.host}:${address.port}`;
-    const known = this.#lanes.get(nodeId);
+    const known = this.#streams.get(nodeId);
     if (known?.key === key) return known.stream;
     known?.stream.close();
     const { channels, platform, settings } = this.#connection;
@@ -33,20 +33,20 @@ export class NodeLanes {
       lendsRequests: true,
       budget: { bytesOf, applies: 'afterBreak', mayUpload: true },
     });
-    this.#lanes.set(nodeId, { key, address, stream });
+    this.#streams.set(nodeId, { key, address, stream });
     return stream;
   }
 
-  /** See `Connection.leaderAnswered`. */
-  answered(nodeId: number, { partitions }: ProduceResponse): void {
-    const lane = this.#lanes.get(nodeId);
+  /** See `Connection.leaderResponded`. */
+  responded(nodeId: number, { partitions }: ProduceResponse): void {
+    const node = this.#streams.get(nodeId);
     const isRefused = partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    if (lane !== undefined) this.#connection.leaderAnswered(lane.address, isRefused, lane.stream);
+    if (node !== undefined) this.#connection.leaderResponded(node.address, isRefused, node.stream);
   }
 
   close(): void {
-    for (const { stream } of this.#lanes.values()) stream.close();
-    this.#lanes.clear();
+    for (const { stream } of this.#streams.values()) stream.close();
+    this.#streams.clear();
   }
 }
 

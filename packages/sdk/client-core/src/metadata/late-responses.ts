@@ -6,7 +6,7 @@
 import { RpcError, type Timer } from '@ottla/base';
 import { leaderOf } from '../cluster-view.ts';
 import type { Connection } from '../connection/connection.ts';
-import { answerLateMs } from '../limits.ts';
+import { responseLateMs } from '../limits.ts';
 import type { MetadataView } from './metadata-view.ts';
 
 /** A request on a stream to one node. */
@@ -17,12 +17,12 @@ export interface LeaderRequest {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
 }
 
-export class LateAnswers {
+export class LateResponses {
   readonly #connection: Connection;
   readonly #metadata: MetadataView;
   readonly #refresh: () => void;
   /** From when on the response to each request is late, on the monotonic clock. */
-  readonly #unanswered = new Map<LeaderRequest, number>();
+  readonly #pending = new Map<LeaderRequest, number>();
   #timer: Timer | undefined;
 
   /** `refresh` requests the current metadata, and calls `refreshed` afterwards. */
@@ -34,13 +34,13 @@ export class LateAnswers {
 
   /** `waitMs`: the server may wait for this time before it responds. */
   sent(request: LeaderRequest, waitMs = 0): void {
-    this.#unanswered.set(request, this.#nowMs() + waitMs + answerLateMs);
+    this.#pending.set(request, this.#nowMs() + waitMs + responseLateMs);
     this.#timer ??= this.#nextCheck();
   }
 
   /** The request has a response, or has failed. */
   ended(request: LeaderRequest): void {
-    this.#unanswered.delete(request);
+    this.#pending.delete(request);
   }
 
   /** Ends the streams to nodes that do not lead the partitions of late requests any more. */
@@ -52,7 +52,7 @@ export class LateAnswers {
 
   close(): void {
     this.#timer?.cancel();
-    this.#unanswered.clear();
+    this.#pending.clear();
   }
 
   #nowMs(): number {
@@ -60,8 +60,8 @@ export class LateAnswers {
   }
 
   #nextCheck(): Timer {
-    return this.#connection.platform.timers.after(answerLateMs, () => {
-      this.#timer = this.#unanswered.size > 0 ? this.#nextCheck() : undefined;
+    return this.#connection.platform.timers.after(responseLateMs, () => {
+      this.#timer = this.#pending.size > 0 ? this.#nextCheck() : undefined;
       const late = this.#late();
       for (const nodeId of new Set(late.map((request) => request.nodeId))) {
         const address = this.#metadata.view.nodes.get(nodeId);
@@ -73,7 +73,7 @@ export class LateAnswers {
 
   #late(): readonly LeaderRequest[] {
     const nowMs = this.#nowMs();
-    return [...this.#unanswered].filter(([, lateAtMs]) => lateAtMs <= nowMs).map(([request]) => request);
+    return [...this.#pending].filter(([, lateAtMs]) => lateAtMs <= nowMs).map(([request]) => request);
   }
 
   #hasMoved({ nodeId, partitions }: LeaderRequest): boolean {

@@ -2,14 +2,14 @@
 import { ErrorCode } from '@ottla/base';
 import type { FetchPartitionResult } from '@ottla/rpc';
 import { describe, expect, it } from 'vitest';
-import { applyAnswer } from '../../src/fetching/apply-answer.ts';
+import { applyResponse } from '../../src/fetching/apply-response.ts';
 import { PartitionState } from '../../src/fetching/partition-state.ts';
 import { resolveConsumerOptions } from '../../src/options.ts';
 import { batch, ports } from '../batches.ts';
 
 function stateAt(offset: number): PartitionState {
   const state = new PartitionState({ topic: 't', partition: 0 }, ports);
-  state.place(offset);
+  state.setPosition(offset);
   return state;
 }
 
@@ -38,7 +38,7 @@ const known = (autoOffsetReset: 'earliest' | 'latest' | 'none') => ({
 describe('a fetch response', () => {
   it('has records', () => {
     const state = stateAt(0);
-    expect(applyAnswer(state, result(0, batch(0, ['a'])), known('none'))).toEqual({ refreshMetadata: false });
+    expect(applyResponse(state, result(0, batch(0, ['a'])), known('none'))).toEqual({ refreshMetadata: false });
     expect(state.reader.endOffset).toBe(1);
     expect(state.highWatermark).toBe(10);
   });
@@ -48,7 +48,7 @@ describe('a fetch response', () => {
     (code) => {
       const state = stateAt(5);
       const currentLeader = { leaderId: 2, leaderEpoch: 3 };
-      expect(applyAnswer(state, { ...result(code), currentLeader }, known('latest'))).toEqual({
+      expect(applyResponse(state, { ...result(code), currentLeader }, known('latest'))).toEqual({
         refreshMetadata: true,
       });
       expect(state.startAt).toBeUndefined();
@@ -59,7 +59,7 @@ describe('a fetch response', () => {
 
   it('of a node that does not know the leader causes a metadata refresh from another node, and is no fault', () => {
     const state = stateAt(5);
-    const effect = applyAnswer(state, result(ErrorCode.NOT_LEADER_OR_FOLLOWER), known('latest'));
+    const effect = applyResponse(state, result(ErrorCode.NOT_LEADER_OR_FOLLOWER), known('latest'));
     expect(effect).toEqual({ refreshMetadata: true, isCutOff: true });
     expect(state.fault).toBeUndefined();
     expect(state.reader.position).toBe(5);
@@ -71,22 +71,22 @@ describe('a fetch response', () => {
     const nearer = { ...result(0), preferredReplica: 3 };
     const found = { ...known('none'), hasAddress: () => false };
 
-    expect(applyAnswer(state, nearer, found)).toEqual({ refreshMetadata: true });
+    expect(applyResponse(state, nearer, found)).toEqual({ refreshMetadata: true });
     expect([state.nearest, state.notBeforeMs > 1_000]).toEqual([undefined, true]);
-    expect(applyAnswer(state, nearer, known('none'))).toEqual({ refreshMetadata: false });
+    expect(applyResponse(state, nearer, known('none'))).toEqual({ refreshMetadata: false });
     expect(state.nearest?.nodeId).toBe(3);
   });
 
   it('with CORRUPT_MESSAGE fails the poll after the buffered records, and keeps the position', () => {
     const state = stateAt(0);
-    applyAnswer(state, result(0, batch(0, ['a'])), known('none'));
-    applyAnswer(state, result(ErrorCode.CORRUPT_MESSAGE), known('earliest'));
+    applyResponse(state, result(0, batch(0, ['a'])), known('none'));
+    applyResponse(state, result(ErrorCode.CORRUPT_MESSAGE), known('earliest'));
     expect(state.problem).toBeUndefined();
     state.reader.peek();
     state.reader.advance();
     state.reader.peek();
 
-    applyAnswer(state, result(ErrorCode.CORRUPT_MESSAGE), known('earliest'));
+    applyResponse(state, result(ErrorCode.CORRUPT_MESSAGE), known('earliest'));
 
     expect(state.problem).toMatchObject({ code: 'corruptBatch', topic: 't', partition: 0, offset: 1 });
     expect(state.startAt).toBeUndefined();
@@ -94,25 +94,25 @@ describe('a fetch response', () => {
 
   it('with OFFSET_OUT_OF_RANGE resets the position by the policy, or fails the next poll', () => {
     const reset = stateAt(5);
-    applyAnswer(reset, result(ErrorCode.OFFSET_OUT_OF_RANGE), known('earliest'));
+    applyResponse(reset, result(ErrorCode.OFFSET_OUT_OF_RANGE), known('earliest'));
     expect(reset.startAt).toBe('policy');
 
     const failing = stateAt(5);
-    applyAnswer(failing, result(ErrorCode.OFFSET_OUT_OF_RANGE), known('none'));
+    applyResponse(failing, result(ErrorCode.OFFSET_OUT_OF_RANGE), known('none'));
     expect(failing.problem).toMatchObject({ code: 'offsetOutOfRange', offset: 5, topic: 't', partition: 0 });
   });
 
   it('with OFFSET_OUT_OF_RANGE has no effect while records are buffered', () => {
     const state = stateAt(0);
-    applyAnswer(state, result(0, batch(0, ['a'])), known('earliest'));
-    applyAnswer(state, result(ErrorCode.OFFSET_OUT_OF_RANGE), known('earliest'));
+    applyResponse(state, result(0, batch(0, ['a'])), known('earliest'));
+    applyResponse(state, result(ErrorCode.OFFSET_OUT_OF_RANGE), known('earliest'));
     expect(state.startAt).toBeUndefined();
     expect(state.reader.peek()?.offset).toBe(0);
   });
 
   it('with a final error fails the next poll', () => {
     const state = stateAt(5);
-    applyAnswer(state, result(ErrorCode.TOPIC_AUTHORIZATION_FAILED), known('earliest'));
+    applyResponse(state, result(ErrorCode.TOPIC_AUTHORIZATION_FAILED), known('earliest'));
     expect(state.problem).toMatchObject({
       code: 'requestFailed',
       kafkaError: 'TOPIC_AUTHORIZATION_FAILED',

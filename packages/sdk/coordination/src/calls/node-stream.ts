@@ -2,7 +2,7 @@
  * The stream to one node. First the node is asked to describe the cluster. So requests are sent only to a node that
  * responds, and an unreachable node never gets one.
  *
- *   probing ──answered──▶ open ──replaced by another lane──▶ retired ──nothing in flight──▶ closed
+ *   probing ──responded──▶ open ──replaced by another stream──▶ retired ──nothing in flight──▶ closed
  */
 import { RpcError } from '@ottla/base';
 import { type Connection, RequestStream, type ServerAddress } from '@ottla/client-core';
@@ -11,11 +11,11 @@ import { probeMsMax } from '../limits.ts';
 import { bytesOfCall, packedCalls } from './packed-calls.ts';
 
 /** The result of a request. `sent`: the node may have begun it. */
-export type LaneEnd =
-  | { readonly kind: 'answered'; readonly response: CallResponse }
+export type StreamEnd =
+  | { readonly kind: 'responded'; readonly response: CallResponse }
   | { readonly kind: 'failed'; readonly error: RpcError; readonly sent: boolean };
 
-export class Lane {
+export class NodeStream {
   readonly server: ServerAddress;
   /** Resolves with the node's response or with the error. Never rejects. */
   readonly probed: Promise<DescribeClusterResponse | RpcError>;
@@ -26,14 +26,14 @@ export class Lane {
   #refusedMs: number | undefined;
 
   /** `over` is called when the node is gone or shutting down. */
-  constructor(connection: Connection, server: ServerAddress, over: (lane: Lane) => void) {
+  constructor(connection: Connection, server: ServerAddress, over: (stream: NodeStream) => void) {
     const { platform, settings, channels } = connection;
     this.server = server;
     const channel = channels.to(server);
     this.#stream = new RequestStream(packedCalls(channel, platform.timers), {
       timers: platform.timers,
       clientId: settings.clientId,
-      endsWhenAnswered: true,
+      endsWhenDrained: true,
       timesOutAlone: true,
       budget: { bytesOf: bytesOfCall, applies: 'always' },
       over: () => over(this),
@@ -46,11 +46,11 @@ export class Lane {
   }
 
   /** Sends a request. `end` is called once. */
-  send(request: Omit<CallRequest, 'correlationId'>, timeoutMs: number, end: (end: LaneEnd) => void): void {
+  send(request: Omit<CallRequest, 'correlationId'>, timeoutMs: number, end: (end: StreamEnd) => void): void {
     this.#stream.send((correlationId) => ({ ...request, correlationId }), timeoutMs, {
-      answered: (response) => {
+      responded: (response) => {
         this.#closeWhenIdle();
-        end({ kind: 'answered', response });
+        end({ kind: 'responded', response });
       },
       failed: (error, sent) => {
         this.#closeWhenIdle();
