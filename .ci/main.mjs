@@ -103,7 +103,7 @@ function sourceId() {
 
 /**
  * A part starts when all that it uses is free, and not before an earlier part that waits for the same. A part that waits for the Docker
- * engine or for its turn to compute lets others pass, because it would keep a place for suites empty until then.
+ * engine or for its turn to compute lets others pass, because it would keep a slot for suites empty until then.
  */
 async function runSideBySide(parts) {
   const waiting = new Set(parts);
@@ -128,7 +128,7 @@ async function runSideBySide(parts) {
 }
 
 async function runPart({ name, command, needs, uses, reportsSkips }) {
-  // A part that takes all places also takes those of the background, and keeps its priority.
+  // A part that takes all slots also takes those of the background, and keeps its priority.
   const run = uses?.background === 1 ? inBackground : shell;
   const [log, partStartedMs] = [logOf(name), performance.now()];
   console.log(`[${clock()}] ${name} starts`);

@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs';
 import { root } from '../scripts/run.mjs';
 
 /**
- * How much can be in use at a time. In the full tier, a part that computes takes one of the two places for suites. With more at once, the
+ * How much can be in use at a time. In the full tier, a part that computes takes one of the two slots for suites. With more at once, the
  * steady loads of the suites starve the nodes on two cores, and cases time out. A part in the `background` gets the time that they leave.
  */
 export const capacity = { computing: 1, suites: 2, waiting: 1, engine: 1, background: 1 };
@@ -17,7 +17,7 @@ const alone = { computing: 1, ...onlySuite };
 /** The time of `npm test` is a promise, so it is measured without simulations beside it. */
 const wholeMachine = { ...alone, background: Infinity };
 const computing = { computing: 1 };
-/** A place of its own for suites that use less than a third of a processor. */
+/** A slot of its own for suites that use less than a third of a processor. */
 const waiting = { waiting: 1 };
 /** Only for work on virtual time, which has no timeouts. */
 const background = { background: 1 };
@@ -73,7 +73,7 @@ const inOwnNetwork = (one) => ({ ...one, command: `unshare --net sh -ec 'ip link
 
 const kubernetesNeeds = 'control-plane kubelet helm image minio releases';
 
-/** Runs a suite beside a new Kubernetes cluster. It takes one place for Kubernetes, and one for the pods. */
+/** Runs a suite beside a new Kubernetes cluster. It takes one slot for Kubernetes, and one for the pods. */
 function onKubernetes(name) {
   const one = suites(name, `deploy/kubernetes/${name}`, { needs: kubernetesNeeds, uses: { suites: 2 } });
   return { ...one, command: `node --import tsx test-e2e/deploy/kubernetes/cluster/main.ts env ${one.command}` };
@@ -323,7 +323,7 @@ const longParts = words(
 );
 
 /**
- * A part that needs all places for suites lets the running ones end first, which idles the machine. So these parts come at the start.
+ * A part that needs all slots for suites lets the running ones end first, which idles the machine. So these parts come at the start.
  * Those with the Docker engine and those that compute follow, because they run one after another.
  */
 function startRank({ name, uses }) {

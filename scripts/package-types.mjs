@@ -19,14 +19,14 @@ export async function writePackageTypes(target, entryPoints) {
   for (let source = waiting.pop(); source !== undefined; source = waiting.pop()) {
     if (written.has(source)) continue;
     written.add(source);
-    const from = placeOf(source, target);
+    const from = destinationOf(source, target);
     const text = withDirectImports(source)
       .replace(/\n?\/\/# sourceMappingURL=.*\s*$/, '\n')
       .replace(specifierPattern, (whole, before, quote, specifier) => {
         const wanted = fileOf(specifier, source);
         if (wanted === undefined) return whole;
         waiting.push(wanted);
-        const path = relative(dirname(from), placeOf(wanted, target))
+        const path = relative(dirname(from), destinationOf(wanted, target))
           .replaceAll(sep, '/')
           .replace(/\.d\.ts$/, '.js');
         return `${before}${quote}${path.startsWith('.') ? path : `./${path}`}${quote}`;
@@ -37,7 +37,7 @@ export async function writePackageTypes(target, entryPoints) {
 }
 
 /** `packages/sdk/producer/dist/options.d.ts` becomes `producer/options.d.ts`. */
-function placeOf(source, target) {
+function destinationOf(source, target) {
   const [, name, , ...rest] = relative(join(root, 'packages'), source).split(sep);
   return join(target, name, ...rest);
 }

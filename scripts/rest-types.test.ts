@@ -10,25 +10,25 @@ import {
 } from '../packages/programs/http/src/rest/operation.ts';
 import { restTypes } from './documents/rest-types.ts';
 
-const typesOf = (answer: Shape): string => restTypes([{ id: 'one', answer }]).replace(/\s+/g, ' ');
+const typesOf = (response: Shape): string => restTypes([{ id: 'one', response }]).replace(/\s+/g, ' ');
 
 it('turns shapes into types, with their descriptions', () => {
-  const answer = members({
+  const response = members({
     ids: list(integer(), 'In order.'),
     state: choice(['on', 'off']),
     key: { type: ['string', 'null'] },
   });
 
-  expect(typesOf(answer)).toContain(
-    "answer: { /** In order. */ readonly ids: ReadonlyArray<number>; readonly state: 'on' | 'off'; readonly key: string | null; }",
+  expect(typesOf(response)).toContain(
+    "response: { /** In order. */ readonly ids: ReadonlyArray<number>; readonly state: 'on' | 'off'; readonly key: string | null; }",
   );
 });
 
 it('lets only the writer of an optional member set it to undefined', () => {
-  const operations = [{ id: 'one', query: { 'asked?': text() }, answer: members({ 'answered?': text() }) }];
+  const operations = [{ id: 'one', query: { 'asked?': text() }, response: members({ 'response?': text() }) }];
 
-  expect(restTypes(operations)).toContain('RestTypes<UnsetInput = never, UnsetAnswer = undefined>');
-  expect(restTypes(operations)).toMatch(/asked\?: string \| UnsetInput;.*answered\?: string \| UnsetAnswer;/s);
+  expect(restTypes(operations)).toContain('RestTypes<UnsetInput = never, UnsetResponse = undefined>');
+  expect(restTypes(operations)).toMatch(/asked\?: string \| UnsetInput;.*returned\?: string \| UnsetReturned;/s);
 });
 
 it('copies a type of the admin SDK with the types that it uses, and imports nothing', () => {

@@ -30,12 +30,12 @@ function* lengths({ pages, read }) {
   const guides = pages.filter((path) => /^docs\/(guides|operations)\//.test(path));
   const reference = pages.filter((path) => path.startsWith('docs/reference/'));
   const warnings = count(guides, /^ *> \[!(WARNING|CAUTION)\]/gm);
-  const place = 'docs/guides and docs/operations';
+  const location = 'docs/guides and docs/operations';
   const rules = [
     ['README.md', wordsOf(['README.md']), 'words', readmeWordsMax, 'move details to docs/'],
-    [place, guides.length, 'pages', guidesMax.pages, 'merge pages by task'],
-    [place, wordsOf(guides), 'words', guidesMax.words, 'move rare cases to the reference'],
-    [place, warnings, 'warning boxes', guidesMax.warnings, 'keep a box only for lost data or open access'],
+    [location, guides.length, 'pages', guidesMax.pages, 'merge pages by task'],
+    [location, wordsOf(guides), 'words', guidesMax.words, 'move rare cases to the reference'],
+    [location, warnings, 'warning boxes', guidesMax.warnings, 'keep a box only for lost data or open access'],
     ['the manual', wordsOf([...guides, ...reference]), 'words', manualWordsMax, 'cut what repeats another page'],
   ];
   for (const [name, found, unit, most, advice] of rules)

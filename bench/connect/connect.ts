@@ -38,7 +38,7 @@ export const connectScenario: Scenario = {
     const rows = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_CONNECT_ROWS'] ?? 150_000);
     const folder = makeFolder('connect');
     const measure = async (server: Server, node: BenchNode): Promise<ScenarioResult> => {
-      const setup = { server, node, place: { node: node.process, folder } };
+      const setup = { server, node, environment: { node: node.process, folder } };
       const measures = jars === undefined ? [] : await compareSources(context, setup, rows, jars.found);
       progress('the sinks');
       if (only !== 'live') measures.push(...(await measureSinkBacklog(setup, 2 * rows)));
@@ -59,12 +59,12 @@ async function compareSources(
   rows: number,
   classPath: string,
 ): Promise<Measure[]> {
-  const { server, place } = setup;
+  const { server, environment } = setup;
   const liveSeconds = options.quick ? 1 : 4;
-  const startOttla = (name: string): Engine => startOurs(debeziumConfig(server, name, name, place), place);
+  const startOttla = (name: string): Engine => startOurs(debeziumConfig(server, name, name, environment), environment);
   const startPeer = (name: string): Engine => {
-    const config = { ...debeziumConfig(server, name, name, place), ...tuning };
-    return startDebezium(['java', ...javaFlags, '-cp', classPath], [config], place, workerTuning);
+    const config = { ...debeziumConfig(server, name, name, environment), ...tuning };
+    return startDebezium(['java', ...javaFlags, '-cp', classPath], [config], environment, workerTuning);
   };
   const small = await runCapture(setup, { name: 'small', rows: rows / 10, liveSeconds: 0, start: startOttla });
   const ours: Capture[] = [];

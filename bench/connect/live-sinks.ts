@@ -23,7 +23,7 @@ interface Sent {
 export interface Destination extends AsyncDisposable {
   readonly config: Config;
   /** Called every few milliseconds. Resolves with a function that tells whether a record has arrived. */
-  look(): Promise<(record: Sent) => boolean>;
+  poll(): Promise<(record: Sent) => boolean>;
   /** Throws unless it has exactly the records with these ids, in the promised order. */
   check(ids: readonly number[]): Promise<void>;
 }
@@ -60,7 +60,7 @@ export async function measureLiveSinks(setup: Setup, seconds: number): Promise<T
 
 /** The cells of one row. */
 export async function runLive(setup: Setup, name: string, load: LiveLoad, seconds: number): Promise<string[]> {
-  const { node, place } = setup;
+  const { node, environment } = setup;
   const topics = Array.from({ length: load.topicCount }, (_, index) => `${name}_${index}`);
   await node.admin.createTopics(topics.map((topic) => ({ name: topic, partitions: 6 })));
   await using destination = await load.open(topics);
@@ -76,22 +76,22 @@ export async function runLive(setup: Setup, name: string, load: LiveLoad, second
     const { partition, offset } = await producer.send({ topic, key: `user-${id % keyCount}`, value });
     waiting.push({ id, sentMs, topic, partition, offset });
   };
-  const look = async (): Promise<boolean> => {
-    const hasArrived = await destination.look();
+  const poll = async (): Promise<boolean> => {
+    const hasArrived = await destination.poll();
     const arrivedMs = performance.now();
     for (const record of waiting.filter(hasArrived)) arrived.push({ ...record, arrivedMs });
     waiting = waiting.filter((record) => !hasArrived(record));
     return waiting.length === 0;
   };
   const config = { name, topics: topics.join(), 'key.converter': 'string', ...destination.config };
-  return await withEngine(startOurs(config, place), async (engine) => {
+  return await withEngine(startOurs(config, environment), async (engine) => {
     const pid = engine.child.pid ?? 0;
     const during = async (durationMs: number): Promise<void> => {
       const endMs = performance.now() + durationMs;
-      await engine.until('the end of the traffic', () => look().then(() => performance.now() >= endMs));
+      await engine.until('the end of the traffic', () => poll().then(() => performance.now() >= endMs));
     };
     await Promise.all(Array.from({ length: 30 }, send));
-    await engine.until('the first records', look);
+    await engine.until('the first records', poll);
     const stop = atRate(recordsPerSecond, send);
     await during(250 * seconds);
     const before = { ms: performance.now(), cpuSeconds: cpuSecondsOf(pid) };
@@ -99,7 +99,7 @@ export async function runLive(setup: Setup, name: string, load: LiveLoad, second
     const endMs = performance.now();
     const cpuShare = (1_000 * (cpuSecondsOf(pid) - before.cpuSeconds)) / (endMs - before.ms);
     await stop();
-    if (load.isTooSlow !== true) await engine.until('the last record', look);
+    if (load.isTooSlow !== true) await engine.until('the last record', poll);
     await destination.check(arrived.map(({ id }) => id));
     // Records arrive in batches, so the rate is taken from one batch to another.
     const times = arrived.map(({ arrivedMs }) => arrivedMs).filter((ms) => ms >= before.ms && ms <= endMs);
@@ -130,7 +130,7 @@ export async function distantTables(setup: Setup, topics: readonly string[]): Pr
       'primary.key.mode': 'record_value',
       'primary.key.fields': 'id',
     },
-    look: async () => {
+    poll: async () => {
       // The sink creates the table at its start.
       const rows = await server.run(`select * from ${schema}.offsets`).catch(() => []);
       const ends = new Map(
@@ -175,7 +175,7 @@ async function slowServer(requestsMax: number): Promise<Destination> {
       'http.api.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}/\${key}`,
       'max.in.flight.requests': String(requestsMax),
     },
-    look:
+    poll:
       async () =>
       ({ id }) =>
         arrived.has(id),

@@ -1,13 +1,13 @@
 /** What the measurements of Connect share: their servers, the captured rows, and steady traffic. */
 import { once } from 'node:events';
-import type { Engine, Place } from '../../test-e2e/connect/sql/debezium.ts';
+import type { Engine, Environment } from '../../test-e2e/connect/sql/debezium.ts';
 import type { Server } from '../../test-e2e/connect/sql/servers.ts';
 import type { BenchNode } from '../lib/nodes.ts';
 
 export interface Setup {
   readonly server: Server;
   readonly node: BenchNode;
-  readonly place: Place;
+  readonly environment: Environment;
 }
 
 export const columns =

@@ -51,7 +51,7 @@ async function publishCopied({ server, node }: Setup, rows: number): Promise<voi
   }
 }
 
-async function runSink({ server, place }: Setup, name: string, rows: number): Promise<number> {
+async function runSink({ server, environment }: Setup, name: string, rows: number): Promise<number> {
   await server.run(`create table written (${columns}); checkpoint`);
   const config = { name, 'connector.class': 'sql-sink', topics: 'written', ...server.url('public') };
   // One connection, because a new one for each question would take processor time from the sink.
@@ -62,8 +62,8 @@ async function runSink({ server, place }: Setup, name: string, rows: number): Pr
       ({ rows: [row] }) => Number(row?.next_offset ?? 0),
       () => 0,
     );
-  const rate = await withEngine(startOurs(config, place), (engine) => rateOf(engine, count, 0, rows)).finally(() =>
-    client.end(),
+  const rate = await withEngine(startOurs(config, environment), (engine) => rateOf(engine, count, 0, rows)).finally(
+    () => client.end(),
   );
   if ((await server.run('select * from copied except select * from written')).length > 0)
     throw new Error('the sink has lost rows');

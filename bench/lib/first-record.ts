@@ -47,14 +47,14 @@ async function attempt(port: number, topic: string): Promise<boolean> {
 
 /** Requests the metadata of the topic, which creates it. */
 async function isLed(connection: KafkaConnection, topic: string): Promise<boolean> {
-  const answer = await connection.call({
+  const response = await connection.call({
     key: ApiKey.Metadata,
     version: metadataVersion,
     encode: (writer, version) =>
       encodeMetadataRequest(writer, { topics: [{ name: topic }], ...metadataFlags }, version),
     decode: decodeMetadataResponse,
   });
-  const found = answer.topics[0];
+  const found = response.topics[0];
   return found?.errorCode === 0 && (found.partitions[0]?.leaderId ?? -1) >= 0;
 }
 
@@ -67,7 +67,7 @@ const metadataFlags = {
 async function isStored(connection: KafkaConnection, topic: string): Promise<boolean> {
   const { bytes } = prepareBatch(1, valueBytes);
   const partitionData = [{ index: 0, records: bytes }];
-  const answer = await connection.call({
+  const response = await connection.call({
     key: ApiKey.Produce,
     version: produceVersion,
     encode: (writer, version) =>
@@ -78,5 +78,5 @@ async function isStored(connection: KafkaConnection, topic: string): Promise<boo
       ),
     decode: decodeProduceResponse,
   });
-  return answer.responses[0]?.partitionResponses[0]?.errorCode === 0;
+  return response.responses[0]?.partitionResponses[0]?.errorCode === 0;
 }

@@ -6,18 +6,18 @@ import net from 'node:net';
 import { FrameSplitter, openResponse, type Reader, startRequest, type Writer } from '@ottla/kafka-protocol';
 
 /** A request that waits for its response. */
-export interface KafkaCall<Answer> {
+export interface KafkaCall<Result> {
   readonly key: number;
   readonly version: number;
   readonly encode: (writer: Writer, version: number) => void;
-  readonly decode: (reader: Reader, version: number) => Answer;
+  readonly decode: (reader: Reader, version: number) => Result;
 }
 
 /** Receives the incoming bytes. The view is valid only during the call. */
 export type TakeBytes = (bytes: Buffer) => void;
 
 const readBufferBytes = 1024 * 1024;
-const answerBytesMax = 128 * 1024 * 1024;
+const responseBytesMax = 128 * 1024 * 1024;
 export const benchClientId = 'bench';
 
 /** Connects. `take` may be changed later. Until then, received bytes are an error. */
@@ -60,7 +60,7 @@ export class KafkaConnection {
   }
 
   /** One request with its response. */
-  call<Answer>({ key, version, encode, decode }: KafkaCall<Answer>): Promise<Answer> {
+  call<Result>({ key, version, encode, decode }: KafkaCall<Result>): Promise<Result> {
     const writer = startRequest({
       requestApiKey: key,
       requestApiVersion: version,
@@ -68,7 +68,7 @@ export class KafkaConnection {
       clientId: benchClientId,
     });
     encode(writer, version);
-    const splitter = new FrameSplitter(answerBytesMax);
+    const splitter = new FrameSplitter(responseBytesMax);
     return new Promise((resolve, reject) => {
       this.onFailure(reject);
       this.take = (bytes) => {

@@ -5,9 +5,9 @@ export type Reading = ReadonlyMap<string, number>;
 
 /** Requests the metrics of a node. */
 export async function readMetrics(httpPort: number): Promise<Reading> {
-  const answer = await fetch(`http://127.0.0.1:${httpPort}/metrics`);
+  const response = await fetch(`http://127.0.0.1:${httpPort}/metrics`);
   const reading = new Map<string, number>();
-  for (const line of (await answer.text()).split('\n')) {
+  for (const line of (await response.text()).split('\n')) {
     const [, name, value] = /^([a-zA-Z_:][\w:]*)(?:\{[^}]*\})? (\S+)/.exec(line) ?? [];
     if (name !== undefined && !reading.has(name)) reading.set(name, Number(value));
   }

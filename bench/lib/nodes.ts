@@ -70,8 +70,8 @@ function benchNode(running: RunningNode, dataDir: string, admin: Admin): BenchNo
       await sleep(settleMs);
     },
     recordsIn: async (topic, partitions) => {
-      const places = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
-      const ends = await admin.listOffsets(places, 'latest');
+      const topicPartitions = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
+      const ends = await admin.listOffsets(topicPartitions, 'latest');
       return ends.reduce((sum, { offset }) => sum + offset, 0);
     },
   };

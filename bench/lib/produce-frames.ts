@@ -29,7 +29,7 @@ export function produceFrame(topic: string, partitions: readonly number[], acks:
 }
 
 /** The response of a server without a log to any of them. */
-export function produceAnswerFrame(topic: string): Buffer {
+export function produceResponseFrame(topic: string): Buffer {
   const writer = startResponse({ key: ApiKey.Produce, version, correlationId: 7 });
   const partitionResponses = [{ index: 0, errorCode: 0, baseOffset: 0 }];
   encodeProduceResponse(writer, { responses: [{ name: topic, partitionResponses }] }, version);
@@ -38,8 +38,8 @@ export function produceAnswerFrame(topic: string): Buffer {
 
 /** The first error code in the response to a `produceFrame`. `frame` has no size field. */
 export function produceErrorIn(frame: Uint8Array): number {
-  const answer = decodeProduceResponse(openResponse(frame, ApiKey.Produce, version).body, version);
-  const partitions = answer.responses[0]?.partitionResponses ?? [];
+  const response = decodeProduceResponse(openResponse(frame, ApiKey.Produce, version).body, version);
+  const partitions = response.responses[0]?.partitionResponses ?? [];
   return (partitions.find(({ errorCode }) => errorCode !== 0) ?? partitions[0])?.errorCode ?? -1;
 }
 

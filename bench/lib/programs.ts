@@ -52,15 +52,15 @@ export async function withProgram<Result>(file: string, use: (program: Program) 
 function callProgram<Output>(child: ChildProcess, file: string, input: object): Promise<Output> {
   return new Promise((resolve, reject) => {
     const ended = (code: number | null, signal: string | null): void => {
-      child.off('message', answered);
+      child.off('message', callback);
       reject(new Error(`bench/${file} ended (${signal ?? code}) during a call; its output above has the reason`));
     };
-    const answered = (reply: Reply): void => {
+    const callback = (reply: Reply): void => {
       child.off('close', ended);
       if (reply.failure === undefined) resolve(reply.output as Output);
       else reject(new Error(`bench/${file}: ${reply.failure}`));
     };
-    child.once('message', answered);
+    child.once('message', callback);
     child.once('close', ended);
     child.send(input, (error) => {
       if (error !== null) reject(error);

@@ -6,12 +6,12 @@ type Handle = (input: never) => unknown;
 /** Handles calls with a function, whose input comes from the benchmark, until the benchmark ends. */
 export function serve(handle: Handle): void {
   process.on('message', (input) => {
-    void answer(handle, input).then((reply) => process.send?.(reply));
+    void respond(handle, input).then((reply) => process.send?.(reply));
   });
   process.on('disconnect', () => process.exit(0));
 }
 
-async function answer(handle: Handle, input: unknown): Promise<Reply> {
+async function respond(handle: Handle, input: unknown): Promise<Reply> {
   try {
     return { output: await handle(input as never) };
   } catch (error) {

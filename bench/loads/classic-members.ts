@@ -145,7 +145,7 @@ class Member {
     this.#endPause();
   }
 
-  #call<Answer>(call: KafkaCall<Answer>): Promise<Answer> {
+  #call<Result>(call: KafkaCall<Result>): Promise<Result> {
     return this.#connection.call(call);
   }
 

@@ -28,7 +28,7 @@ class Sending {
   readonly #load: ProduceLoad;
   readonly #splitter = new FrameSplitter();
   #sent = 0;
-  #answered = 0;
+  #responded = 0;
   #startedMs = 0;
   #done: (value: { requests: number; seconds: number }) => void = () => undefined;
 
@@ -61,11 +61,11 @@ class Sending {
 
   #send(): void {
     if (this.#isOver) {
-      if (this.#answered === this.#sent)
+      if (this.#responded === this.#sent)
         this.#done({ requests: this.#sent, seconds: (performance.now() - this.#startedMs) / 1_000 });
       return;
     }
-    while (this.#sent - this.#answered < this.#load.inFlight && !this.#isOver) {
+    while (this.#sent - this.#responded < this.#load.inFlight && !this.#isOver) {
       this.#connection.socket.write(this.#frames[this.#sent % this.#frames.length] ?? Buffer.alloc(0));
       this.#sent += 1;
     }
@@ -75,7 +75,7 @@ class Sending {
     for (const frame of this.#splitter.push(bytes)) {
       const error = produceErrorIn(frame);
       if (error !== 0) throw new Error(`a produce request failed with error ${error}`);
-      this.#answered += 1;
+      this.#responded += 1;
     }
     this.#send();
   }

@@ -63,7 +63,7 @@ function request(topic: string, wanted: readonly number[], offsets: readonly num
   return Buffer.concat(writer.finishFrame());
 }
 
-/** One request at a time. The socket reads each response to its place in `frame`. */
+/** One request at a time. The socket reads each response to its position in `frame`. */
 async function connect(port: number): Promise<{ exchange: (request: Buffer) => Promise<Buffer>; close: () => void }> {
   let filled = 0;
   const callback = (count: number): boolean => {

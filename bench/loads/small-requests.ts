@@ -4,7 +4,7 @@
  */
 import { KafkaConnection } from '../lib/kafka-connection.ts';
 import { prepareBatch } from '../lib/prepared-batches.ts';
-import { produceAnswerFrame, produceFrame } from '../lib/produce-frames.ts';
+import { produceFrame, produceResponseFrame } from '../lib/produce-frames.ts';
 import { serve } from '../lib/serve.ts';
 import type { LoadOutcome } from './load.ts';
 
@@ -26,7 +26,7 @@ serve(async (load: SmallRequestsLoad): Promise<LoadOutcome> => {
     const request = produceFrame(load.topic, [partition], -1, batch.bytes);
     const connection = await KafkaConnection.open(port);
     const endMs = startedMs + load.seconds * 1000;
-    return send(connection, request, produceAnswerFrame(load.topic).length, endMs).finally(() => connection.close());
+    return send(connection, request, produceResponseFrame(load.topic).length, endMs).finally(() => connection.close());
   });
   const requests = (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
   const seconds = (performance.now() - startedMs) / 1000;
@@ -42,10 +42,10 @@ function send(connection: KafkaConnection, request: Buffer, responseBytes: numbe
     connection.onFailure(reject);
     connection.take = ({ length }) => {
       receivedBytes += length;
-      const answered = receivedBytes / responseBytes;
-      for (; sent - answered <= requestsPerWrite && performance.now() < endMs; sent += requestsPerWrite)
+      const responded = receivedBytes / responseBytes;
+      for (; sent - responded <= requestsPerWrite && performance.now() < endMs; sent += requestsPerWrite)
         connection.socket.write(requests);
-      if (answered >= sent) resolve(sent);
+      if (responded >= sent) resolve(sent);
     };
     connection.take(Buffer.alloc(0));
   });

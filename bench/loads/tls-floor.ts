@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
 import { FrameMeter } from '../lib/frame-meter.ts';
-import { produceAnswerFrame } from '../lib/produce-frames.ts';
+import { produceResponseFrame } from '../lib/produce-frames.ts';
 import { serve } from '../lib/serve.ts';
 
 /** Starts the server, and returns its port. */
@@ -15,7 +15,7 @@ export interface TlsFloorCall {
 
 serve(async ({ keystore }: TlsFloorCall): Promise<number> => {
   const pem = readFileSync(keystore);
-  const response = produceAnswerFrame('floor');
+  const response = produceResponseFrame('floor');
   const server = createServer({ key: pem, cert: pem, noDelay: true }, (socket) => {
     const meter = new FrameMeter(0, () => socket.write(response));
     socket.on('data', (bytes: Buffer) => meter.push(bytes));

@@ -32,7 +32,7 @@ const requestBytesMax = 1024 * 1024;
 serve(async ({ topic, leaders, batchBytes, recordBytes, seconds }: WriteLoad): Promise<LoadOutcome> => {
   const batch = prepareBatch(batchBytes, recordBytes);
   const perRequest = Math.max(1, Math.min(batchesPerRequestMax, Math.floor(requestBytesMax / batch.bytes.length)));
-  const lanes: { connection: KafkaConnection; requests: Request[] }[] = [];
+  const streams: { connection: KafkaConnection; requests: Request[] }[] = [];
   for (const { port, partitions } of leaders) {
     const requests = Array.from({ length: Math.ceil(partitions.length / perRequest) }, (_, index) => {
       const own = partitions.slice(index * perRequest, (index + 1) * perRequest);
@@ -41,15 +41,17 @@ serve(async ({ topic, leaders, batchBytes, recordBytes, seconds }: WriteLoad): P
     for (let writer = 0; writer < writers; writer += 1) {
       const first = writer % requests.length;
       const inTurn = [...requests.slice(first), ...requests.slice(0, first)];
-      lanes.push({ connection: await KafkaConnection.open(port), requests: inTurn });
+      streams.push({ connection: await KafkaConnection.open(port), requests: inTurn });
     }
   }
   const startMs = performance.now();
-  const sent = await Promise.all(lanes.map((lane) => send(lane.connection, lane.requests, startMs + seconds * 1000)));
+  const sent = await Promise.all(
+    streams.map((stream) => send(stream.connection, stream.requests, startMs + seconds * 1000)),
+  );
   const tookSeconds = (performance.now() - startMs) / 1000;
-  for (const { connection } of lanes) connection.close();
-  const batches = sent.reduce((sum, lane) => sum + lane.batches, 0);
-  const requests = sent.reduce((sum, lane) => sum + lane.requests, 0);
+  for (const { connection } of streams) connection.close();
+  const batches = sent.reduce((sum, stream) => sum + stream.batches, 0);
+  const requests = sent.reduce((sum, stream) => sum + stream.requests, 0);
   return { requests, records: batches * batch.records, bytes: batches * batch.bytes.length, seconds: tookSeconds };
 });
 
@@ -62,15 +64,15 @@ function send(
   return new Promise((resolve, reject) => {
     const splitter = new FrameSplitter();
     const sent = { requests: 0, batches: 0 };
-    let answered = 0;
+    let responded = 0;
     const fill = (): void => {
-      while (sent.requests - answered < inFlight && performance.now() < endMs) {
+      while (sent.requests - responded < inFlight && performance.now() < endMs) {
         const { frame, batches } = requests[sent.requests % requests.length] as Request;
         connection.socket.write(frame);
         sent.requests += 1;
         sent.batches += batches;
       }
-      if (answered === sent.requests) resolve(sent);
+      if (responded === sent.requests) resolve(sent);
     };
     connection.onFailure(reject);
     connection.take = (bytes) => {
@@ -78,7 +80,7 @@ function send(
         for (const frame of splitter.push(bytes)) {
           const error = produceErrorIn(frame);
           if (error !== 0) throw new Error(`a produce request failed with error ${error}`);
-          answered += 1;
+          responded += 1;
         }
         fill();
       } catch (error) {

@@ -31,14 +31,14 @@ async function consume(work: ConsumeWork): Promise<WorkOutcome> {
   const described = (await consumer.metadata({ topics: [work.topic] })).topics.get(work.topic);
   if (described === undefined) throw new Error(`the metadata do not name ${work.topic}`);
   const node = described.partitions[0]?.leader ?? -1;
-  const place = { partition: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1, partitionMaxBytes: fetchBytesMax };
+  const position = { partition: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1, partitionMaxBytes: fetchBytesMax };
   const fetch = (fetchOffset: bigint): ReturnType<Consumer['fetch']> =>
     consumer.fetch({
       node,
       maxWaitTime: 500,
       minBytes: 1,
       maxBytes: fetchBytesMax,
-      topics: [{ topicId: described.id, partitions: [{ ...place, fetchOffset }] }],
+      topics: [{ topicId: described.id, partitions: [{ ...position, fetchOffset }] }],
     });
   const count = new ConsumeCount(work);
   for (let position = 0n, next = fetch(0n); ; ) {

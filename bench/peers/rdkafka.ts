@@ -32,7 +32,7 @@ export interface RdProducer {
 export interface RdConsumer {
   connect(options: object, called: Called<unknown>): void;
   disconnect(called: Called<unknown>): void;
-  assign(places: ReadonlyArray<{ topic: string; partition: number; offset: number }>): void;
+  assign(partitions: ReadonlyArray<{ topic: string; partition: number; offset: number }>): void;
   setDefaultConsumeTimeout(ms: number): void;
   consume(count: number, called: Called<readonly ReadMessage[]>): void;
 }

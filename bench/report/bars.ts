@@ -35,13 +35,13 @@ export function drawBars(figure: BarFigure): string {
   return picture(width, bottom + margin.bottom, title, parts);
 }
 
-interface Place {
+interface Layout {
   readonly left: number;
   readonly top: number;
   readonly x: (value: number) => number;
 }
 
-function drawGroup({ label, values }: BarFigure['groups'][number], { left, top, x }: Place): string[] {
+function drawGroup({ label, values }: BarFigure['groups'][number], { left, top, x }: Layout): string[] {
   const middle = top + (values.length * barHeight) / 2;
   const bars = values.flatMap((value, index) => {
     const y = top + index * barHeight;

@@ -18,7 +18,7 @@ type Point = readonly [number, number];
 
 /** A scale: the position of a value, from 0 to 1, and the labelled values. */
 interface Scale {
-  readonly place: (value: number) => number;
+  readonly fractionOf: (value: number) => number;
   readonly ticks: readonly number[];
 }
 
@@ -30,8 +30,8 @@ export function drawCurve(figure: CurveFigure): string {
   const yMost = Math.max(...points.map(([, y]) => y), 0);
   const ys = axes === 'percentiles' ? logScale(points.map(([, y]) => y)) : linearScale(yMost);
   const bottom = margin.top + plotHeight;
-  const x = (value: number): number => margin.left + xs.place(value) * (width - margin.left - margin.right);
-  const y = (value: number): number => bottom - ys.place(value) * plotHeight;
+  const x = (value: number): number => margin.left + xs.fractionOf(value) * (width - margin.left - margin.right);
+  const y = (value: number): number => bottom - ys.fractionOf(value) * plotHeight;
   const parts = [
     text(margin.left, 20, title, { bold: true, size: 15 }),
     ...xs.ticks.flatMap((value) => [
@@ -47,7 +47,7 @@ export function drawCurve(figure: CurveFigure): string {
     ]),
     text(margin.left - 6, margin.top - 8, yTitle, { anchor: 'end', size: 11 }),
     text(width - margin.right, bottom + 34, xTitle, { anchor: 'end', size: 11 }),
-    ...lines.map((each, index) => path(placed(each.points, x, y), colourOf(index))),
+    ...lines.map((each, index) => path(scaled(each.points, x, y), colourOf(index))),
     ...lines.flatMap(({ label }, index) => key(label, index, bottom + 34)),
   ];
   return picture(width, bottom + margin.bottom + lines.length * legendLine, title, parts);
@@ -55,7 +55,7 @@ export function drawCurve(figure: CurveFigure): string {
 
 const colourOf = (index: number): string => seriesColours[index % seriesColours.length] ?? inks.axis;
 
-function placed(points: readonly Point[], x: (value: number) => number, y: (value: number) => number): Point[] {
+function scaled(points: readonly Point[], x: (value: number) => number, y: (value: number) => number): Point[] {
   return points.filter((point) => Number.isFinite(point[1])).map((point) => [x(point[0]), y(point[1])] as const);
 }
 
@@ -70,7 +70,7 @@ function key(label: string, index: number, from: number): string[] {
 /** Each additional nine has the same width. */
 function percentileScale(): Scale {
   const most = nines(percentileMost);
-  return { place: (value) => nines(Math.min(value, percentileMost)) / most, ticks: percentileTicks };
+  return { fractionOf: (value) => nines(Math.min(value, percentileMost)) / most, ticks: percentileTicks };
 }
 
 const nines = (percentile: number): number => -Math.log10(1 - percentile / 100);
@@ -83,7 +83,7 @@ function logScale(values: readonly number[]): Scale {
     [1, 2, 5].map((factor) => factor * 10 ** (least + index)),
   );
   return {
-    place: (value) => (Math.log10(Math.max(value, 10 ** least)) - least) / (most - least),
+    fractionOf: (value) => (Math.log10(Math.max(value, 10 ** least)) - least) / (most - least),
     ticks: [...marks.flat(), 10 ** most],
   };
 }
@@ -91,5 +91,5 @@ function logScale(values: readonly number[]): Scale {
 function linearScale(most: number): Scale {
   const marks = ticks(most, tickCount);
   const last = marks.at(-1) ?? 1;
-  return { place: (value) => value / last, ticks: marks };
+  return { fractionOf: (value) => value / last, ticks: marks };
 }

@@ -82,11 +82,11 @@ async function createTopics(admin: Admin, total: number, progress: BenchContext[
   return topics;
 }
 
-const untilServed = (admin: Admin, places: Parameters<Admin['listOffsets']>[0]): Promise<boolean> =>
+const untilServed = (admin: Admin, partitions: Parameters<Admin['listOffsets']>[0]): Promise<boolean> =>
   until(
     'the leaders answer',
     () =>
-      admin.listOffsets(places, 'latest').then(
+      admin.listOffsets(partitions, 'latest').then(
         () => true,
         () => false,
       ),

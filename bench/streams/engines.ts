@@ -103,10 +103,10 @@ async function isDone({ admin }: BenchNode, application: string, inputs: readonl
   const isInternal = (name: string): boolean =>
     name.startsWith(`${application}-`) && /-(repartition|topic)$/.test(name);
   const topics = (await admin.listTopics()).filter(({ name }) => inputs.includes(name) || isInternal(name));
-  const places = topics.flatMap(({ name, partitions: length }) =>
+  const partitions = topics.flatMap(({ name, partitions: length }) =>
     Array.from({ length }, (_, partition) => ({ topic: name, partition })),
   );
-  return (await admin.listOffsets(places, 'latest')).every(({ topic, partition, offset }) => {
+  return (await admin.listOffsets(partitions, 'latest')).every(({ topic, partition, offset }) => {
     const committed = group?.offsets.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
     // Kafka Streams commits nothing for an empty partition. The last offset of an internal topic is a marker.
     return Math.max(committed, 0) >= offset - (isInternal(topic) ? 1 : 0);
@@ -144,8 +144,8 @@ export async function follow(node: BenchNode, topic: string, listener: ResultLis
     keyDeserializer: serdes.string,
     valueDeserializer: serdes.string,
   });
-  const places = await consumer.partitionsFor(topic);
-  consumer.assign(places);
+  const partitions = await consumer.partitionsFor(topic);
+  consumer.assign(partitions);
   let isAtEnd = (): boolean => false;
   const read = async (): Promise<void> => {
     while (!isAtEnd()) for (const { key, value } of await consumer.poll(50)) listener(key, value);
@@ -154,7 +154,7 @@ export async function follow(node: BenchNode, topic: string, listener: ResultLis
   // The returned function reports the failure.
   reading.catch(() => undefined);
   return async () => {
-    const ends = await node.admin.listOffsets(places, 'latest');
+    const ends = await node.admin.listOffsets(partitions, 'latest');
     isAtEnd = () => ends.every((end) => (consumer.positionNow(end) ?? -1) >= end.offset);
     await reading;
   };

@@ -84,7 +84,7 @@ async function measureGroups({ kafka, ottla, pairs, progress }: Match, sizes: Gr
   };
 }
 
-/** Creates the topic, with one record in each partition. Kafka answers the creation before it leads all partitions. */
+/** Creates the topic, with one record in each partition. Kafka confirms the creation before it leads all partitions. */
 async function fill({ name, port }: Candidate, partitions: number): Promise<void> {
   await createTopic(`127.0.0.1:${port}`, topic, partitions);
   const connection = await KafkaConnection.open(port);

@@ -143,8 +143,8 @@ async function fairKeys({ options, progress }: BenchContext): Promise<Measure[]>
     // The first round warms everything up.
     for (let round = 0; round <= options.pairs; round += 1) {
       progress(`fair, round ${round} of ${options.pairs}`);
-      for (const [place, { key, fair, rates }] of loads.entries()) {
-        await using queue = new Queue(`keys-${round}-${place}`, { bootstrapServers, fair, orderByKey: false });
+      for (const [position, { key, fair, rates }] of loads.entries()) {
+        await using queue = new Queue(`keys-${round}-${position}`, { bootstrapServers, fair, orderByKey: false });
         const jobs = Array.from({ length: fairKeyCount * jobsPerKey }, (_, index) => ({
           data,
           key: `key-${key(index)}`,

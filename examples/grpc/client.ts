@@ -13,7 +13,7 @@ interface Message {
 }
 
 interface Messages {
-  PublishBatch(request: object, answered: (error: Error | null, answer: { results: object[] }) => void): void;
+  PublishBatch(request: object, callback: (error: Error | null, response: { results: object[] }) => void): void;
   Subscribe(request: object): AsyncIterable<{ readonly messages: readonly Message[] }>;
   close(): void;
 }

@@ -107,7 +107,7 @@ async function serves(log: PartitionLog, time: VirtualTime, values: ReadonlyMap<
   return refused > 0 ? 'partly served' : served > 0 ? 'served' : 'empty';
 }
 
-/** INV: no byte is returned that was not written at that place. */
+/** INV: no byte is returned that was not written at that position. */
 function mustBeWritten(chunk: Uint8Array, values: ReadonlyMap<number, string>): number {
   let count = 0;
   const end = forEachBatch(chunk, (at) => {
@@ -151,9 +151,9 @@ function damaged(files: ReadonlyMap<string, Uint8Array>, script: Uint8Array): Re
     const name = names[file % Math.max(1, names.length)];
     const bytes = name === undefined ? undefined : changed.get(name);
     if (name === undefined || bytes === undefined) continue;
-    const place = ((high << 8) | low) % (bytes.length + 1);
+    const position = ((high << 8) | low) % (bytes.length + 1);
     const other = changed.get(names[value % names.length] ?? name) ?? bytes;
-    const next = edited(bytes, { what: what % 8, place, length, value, other });
+    const next = edited(bytes, { what: what % 8, position, length, value, other });
     if (next === undefined) changed.delete(name);
     else changed.set(name, next);
   }
@@ -164,22 +164,22 @@ function edited(
   bytes: Uint8Array,
   how: {
     readonly what: number;
-    readonly place: number;
+    readonly position: number;
     readonly length: number;
     readonly value: number;
     readonly other: Uint8Array;
   },
 ): Uint8Array | undefined {
-  const { what, place, length, value, other } = how;
+  const { what, position, length, value, other } = how;
   const copy = Uint8Array.from(bytes);
   if (what === 0) return undefined;
-  if (what === 1) return copy.subarray(0, place);
-  if (what === 2) return copy.fill(value, place, place + length);
-  if (what === 3) return joined(copy.subarray(0, place), copy.subarray(place + length));
-  if (what === 4) return joined(copy, other.subarray(place % (other.length + 1)));
+  if (what === 1) return copy.subarray(0, position);
+  if (what === 2) return copy.fill(value, position, position + length);
+  if (what === 3) return joined(copy.subarray(0, position), copy.subarray(position + length));
+  if (what === 4) return joined(copy, other.subarray(position % (other.length + 1)));
   if (what === 5) return other;
-  if (what === 6) return joined(copy.subarray(0, place), copy.subarray(Math.max(0, place - length)));
-  if (place < copy.length) copy[place] = (copy[place] ?? 0) ^ (1 << (value & 7));
+  if (what === 6) return joined(copy.subarray(0, position), copy.subarray(Math.max(0, position - length)));
+  if (position < copy.length) copy[position] = (copy[position] ?? 0) ^ (1 << (value & 7));
   return copy;
 }
 
@@ -200,7 +200,7 @@ async function writeLog(): Promise<Written> {
       nowMs: timeMs,
     });
     if (outcome.kind !== 'appended') throw new Error(`the log that is damaged later was not written: ${outcome.kind}`);
-    for (const [place, text] of texts.entries()) values.set(outcome.startOffset + place, text);
+    for (const [position, text] of texts.entries()) values.set(outcome.startOffset + position, text);
     if (index % 4 === 3) await time.settle(log.sync());
   }
   await time.settle(log.sync());

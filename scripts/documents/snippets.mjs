@@ -111,15 +111,15 @@ function declaredNamesOf(code) {
 
 /** The copy of a program is compiled with the tests, or by its framework. */
 function* problemsOf(program, { page, line, code, original, file }) {
-  const placeOf = (position) => `${page}:${line + file.getLineAndCharacterOfPosition(position).line}`;
+  const locationOf = (position) => `${page}:${line + file.getLineAndCharacterOfPosition(position).line}`;
   for (const { index } of code.matchAll(/\bvoid \w+\.close\(/g))
-    yield `${placeOf(index)}: await close after the handlers, or pass () => client.close() to process.once`;
+    yield `${locationOf(index)}: await close after the handlers, or pass () => client.close() to process.once`;
   if (original !== undefined) return;
   for (const { start, messageText } of [
     ...program.getSyntacticDiagnostics(file),
     ...program.getSemanticDiagnostics(file),
   ])
-    yield `${placeOf(start)}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`;
+    yield `${locationOf(start)}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`;
 }
 
 function missingMethodsOf(checker, ambientFile, blocks) {

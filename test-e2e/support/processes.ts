@@ -1,4 +1,4 @@
-/** Child processes of the suites: functions that run a program and that look for one. */
+/** Child processes of the suites: functions that run a program and that search for one. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

@@ -9,11 +9,11 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-const answerBytesMax = 1 << 30;
+const responseBytesMax = 1 << 30;
 
 export class RawClient {
   readonly socket: Socket;
-  readonly #splitter = new FrameSplitter(answerBytesMax);
+  readonly #splitter = new FrameSplitter(responseBytesMax);
   readonly #waiting: Waiting[] = [];
   #nextId = 1;
   isClosed = false;
@@ -105,7 +105,11 @@ export async function createTopics(client: RawClient, names: readonly string[]):
     configs: [{ name: 'max.message.bytes', value: '4000000' }],
   }));
   const request = { topics, timeoutMs: 10_000, validateOnly: false };
-  const answer = await client.send<{ topics: { name: string; errorCode: number }[] }>(ApiKey.CreateTopics, 5, request);
-  const failed = answer.topics.find(({ errorCode }) => errorCode !== 0);
+  const response = await client.send<{ topics: { name: string; errorCode: number }[] }>(
+    ApiKey.CreateTopics,
+    5,
+    request,
+  );
+  const failed = response.topics.find(({ errorCode }) => errorCode !== 0);
   if (failed !== undefined) throw new Error(`topic ${failed.name} was refused with code ${failed.errorCode}`);
 }

@@ -39,7 +39,7 @@ export function createTopic(
   );
 }
 
-interface Place {
+interface ReadRange {
   readonly topic: string;
   readonly partition: number;
   readonly from?: number;
@@ -52,18 +52,18 @@ interface Place {
  */
 export function readPartition(
   bootstrap: string,
-  place: Place,
+  range: ReadRange,
   take: (message: KafkaJsMessage) => void,
 ): Promise<number> {
-  let { from = 0, atMost = Infinity } = place;
-  return until(`the leader of ${place.topic}-${place.partition} serves its records`, () =>
-    readFromLeader(bootstrap, { ...place, from, atMost }, (message) => {
+  let { from = 0, atMost = Infinity } = range;
+  return until(`the leader of ${range.topic}-${range.partition} serves its records`, () =>
+    readFromLeader(bootstrap, { ...range, from, atMost }, (message) => {
       take(message);
       from = Number(message.offset) + 1;
       atMost -= 1;
     }).catch((error: unknown) => {
       if ((error as { readonly type?: string }).type !== 'NOT_LEADER_FOR_PARTITION') throw error;
-      console.log(`  the leader of ${place.topic}-${place.partition} has moved during the read, at offset ${from}`);
+      console.log(`  the leader of ${range.topic}-${range.partition} has moved during the read, at offset ${from}`);
       return undefined;
     }),
   );
@@ -71,17 +71,17 @@ export function readPartition(
 
 async function readFromLeader(
   bootstrap: string,
-  place: Required<Place>,
+  range: Required<ReadRange>,
   take: (message: KafkaJsMessage) => void,
 ): Promise<number> {
-  const { topic, partition } = place;
+  const { topic, partition } = range;
   const cluster = await connectKafkaJsCluster(bootstrap);
   try {
     await cluster.addTargetTopic(topic);
     const [nodeId = ''] = Object.keys(cluster.findLeaderForPartitions(topic, [partition]));
     const broker = await cluster.findBroker({ nodeId });
     let taken = 0;
-    for (let position = place.from; ; ) {
+    for (let position = range.from; ; ) {
       const requested = [{ partition, fetchOffset: position, maxBytes: fetchBytesMax }];
       const request = {
         maxWaitTime: 500,
@@ -99,7 +99,7 @@ async function readFromLeader(
         take(message);
         position = Number(message.offset) + 1;
         taken += 1;
-        if (taken === place.atMost) return position;
+        if (taken === range.atMost) return position;
       }
       if (position >= Number(part.highWatermark)) return position;
     }

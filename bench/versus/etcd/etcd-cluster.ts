@@ -79,11 +79,11 @@ function startMember({ name, clientPort, peerPort }: Member, all: readonly Membe
 async function leaderAmong(all: readonly Member[]): Promise<Member | undefined> {
   for (const member of all) {
     try {
-      const answer = await fetch(`http://127.0.0.1:${member.clientPort}/v3/maintenance/status`, {
+      const response = await fetch(`http://127.0.0.1:${member.clientPort}/v3/maintenance/status`, {
         method: 'POST',
         body: '{}',
       });
-      const { leader, header } = (await answer.json()) as { leader?: string; header?: { member_id?: string } };
+      const { leader, header } = (await response.json()) as { leader?: string; header?: { member_id?: string } };
       if (leader !== undefined && leader === header?.member_id) return member;
     } catch {
       // It is not running yet.

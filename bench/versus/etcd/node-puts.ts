@@ -24,8 +24,8 @@ async function putToEtcd(load: PutLoad): Promise<PutOutcome> {
   const put = (path: string): Promise<unknown> =>
     new Promise((resolve, reject) => {
       const request = Buffer.concat([field(1, Buffer.from(path)), value]);
-      client.makeUnaryRequest('/etcdserverpb.KV/Put', same, same, request, (error, answer) => {
-        if (error === null) resolve(answer);
+      client.makeUnaryRequest('/etcdserverpb.KV/Put', same, same, request, (error, response) => {
+        if (error === null) resolve(response);
         else reject(error);
       });
     });

@@ -21,7 +21,7 @@ export interface Input {
 
 export const keys: readonly string[] = ['ada', 'bob', 'cy', 'dan'];
 
-/** The fates of inputs that must have no effect, by the place of the effect. */
+/** The fates of inputs that must have no effect, by the location of the effect. */
 const withoutEffect = { topic: ['removed', 'undone'], cluster: ['undone'], outside: [] } as const;
 
 export class Ledger {
@@ -59,8 +59,8 @@ export class Ledger {
   }
 
   /** Throws unless `effects` has the id of each input once, as far as its fate demands and allows. */
-  expectOnce(what: string, effects: readonly number[], place: keyof typeof withoutEffect): void {
-    const forbidden: readonly Fate[] = withoutEffect[place];
+  expectOnce(what: string, effects: readonly number[], location: keyof typeof withoutEffect): void {
+    const forbidden: readonly Fate[] = withoutEffect[location];
     const wrong = this.inputs.flatMap(({ id, fate, mayBeMissing, timesMax }) => {
       const times = effects.filter((effect) => effect === id).length;
       const least = (fate === 'kept' || fate === 'trimmed') && !mayBeMissing ? 1 : 0;

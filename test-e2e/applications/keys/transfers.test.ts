@@ -67,7 +67,7 @@ class Tellers {
   /** By the number of their call. */
   readonly #ends: ((result: TransferResult) => void)[] = [];
   /** The transfers of killed processes. The others repeat them, as a user without a response would. */
-  readonly #unanswered: number[] = [];
+  readonly #pending: number[] = [];
 
   constructor(bootstrap: string) {
     this.#bootstrap = bootstrap;
@@ -92,7 +92,7 @@ class Tellers {
       }
       while (!child.killed && open.size < transfersInFlight) {
         const next = this.#ends.length;
-        const serial = this.#unanswered.pop() ?? this.audit.nextSerial((next * 0.618) % 1);
+        const serial = this.#pending.pop() ?? this.audit.nextSerial((next * 0.618) % 1);
         this.#ends.push(this.audit.begin(serial));
         open.set(next, serial);
         // The exit reports a process that cannot take it.
@@ -112,7 +112,7 @@ class Tellers {
     teller.child.kill('SIGKILL');
     await teller.ended;
     this.counts.unknown += teller.open.size;
-    this.#unanswered.push(...teller.open.values());
+    this.#pending.push(...teller.open.values());
   }
 
   async killAll(): Promise<void> {

@@ -1,4 +1,4 @@
-/** The servers of the suite, and what each case gets of them: a database of its own, clients, and ways to look at the result. */
+/** The servers of the suite, and what each case gets of them: a database of its own, clients, and ways to check the result. */
 import type { Finding } from '@ottla/admin';
 import type { LogFields, Logger } from '@ottla/base';
 import { type Client, type ConnectOptions, connect } from '@ottla/client';

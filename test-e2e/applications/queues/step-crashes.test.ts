@@ -50,7 +50,7 @@ test('no run is lost, no stored step runs again and no child is added twice whil
       await sleep(1_000);
     }
     state.isOver = true;
-    // A job that has missed its signal looks only after an hour.
+    // A job that has missed its signal checks only after an hour.
     const results = await Promise.all((await adding).map((id) => runs.result(id, { timeout: '2m' })));
 
     const { steps, repeats, children, problems } = review(eventsIn(file));

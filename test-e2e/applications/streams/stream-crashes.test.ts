@@ -12,7 +12,7 @@ import { Producer } from '@ottla/producer';
 import { expect } from 'vitest';
 import { compiled } from '../../../packages/foundation/testing/test/support/compiled.ts';
 import type { RealCluster } from '../../support/cluster/real-cluster.ts';
-import { allSayInSync } from '../../support/cluster/under-replicated.ts';
+import { allReportInSync } from '../../support/cluster/under-replicated.ts';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { sized } from '../../support/settings.ts';
 import { test } from '../../support/test.ts';
@@ -139,7 +139,7 @@ async function causeFaults(
     await sleep(frozenMs);
     resume();
   }
-  await until('all replicas are in sync', () => allSayInSync(cluster.members));
+  await until('all replicas are in sync', () => allReportInSync(cluster.members));
 }
 
 function batchResults(events: readonly Event[]): Record<string, Map<string, string>> {
@@ -169,10 +169,10 @@ async function readResults(
     ...{ bootstrapServers, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },
     ...{ keyDeserializer: serdes.string, valueDeserializer: serdes.string },
   });
-  const places = await consumer.partitionsFor(topic);
-  const ends = await admin.listOffsets(places, 'latest');
+  const partitions = await consumer.partitionsFor(topic);
+  const ends = await admin.listOffsets(partitions, 'latest');
   const values = new Map<string, (string | null)[]>();
-  consumer.assign(places);
+  consumer.assign(partitions);
   await until(`${topic} is read`, async () => {
     for (let records; (records = await consumer.poll(20)).length > 0; )
       for (const { key, value } of records) values.set(key!, [...(values.get(key!) ?? []), value]);

@@ -34,7 +34,7 @@ const stableMs = 5_000;
 /** A group that needs longer than this is wrong on any machine. */
 const endlessMs = 180_000;
 const writePauseMs = 100;
-const lookPauseMs = 500;
+const checkPauseMs = 500;
 
 export class GroupRun {
   readonly #plan: GroupPlan;
@@ -172,7 +172,7 @@ export class GroupRun {
   async #watch(): Promise<void> {
     while (this.#isWriting) {
       this.#processed.committed(await this.#committed());
-      await sleep(lookPauseMs);
+      await sleep(checkPauseMs);
     }
   }
 

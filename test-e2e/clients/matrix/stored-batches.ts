@@ -1,4 +1,4 @@
-/** Looks at the stored batches of topics. */
+/** Inspects the stored batches of topics. */
 import { CodecId } from '@ottla/base';
 import { ApiKey } from '@ottla/kafka-protocol';
 import { batchCodec, batchEndOffset, batchRecordCount, forEachBatch } from '@ottla/record-batch';

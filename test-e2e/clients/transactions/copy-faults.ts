@@ -3,7 +3,7 @@ import type { Admin } from '@ottla/admin';
 import { partitionOfGroup } from '@ottla/coordinators';
 import { killed, type NodeFault, suspended } from '../../support/cluster/node-faults.ts';
 import type { Member, RealCluster } from '../../support/cluster/real-cluster.ts';
-import { allSayInSync } from '../../support/cluster/under-replicated.ts';
+import { allReportInSync } from '../../support/cluster/under-replicated.ts';
 import { sleep, until } from '../../support/wait.ts';
 import type { Copier } from './copier.ts';
 
@@ -58,7 +58,7 @@ async function onNode(cluster: RealCluster, victim: Member, fault: NodeFault, ro
   await fault.run(cluster, victim);
   await until('all replicas are in sync', async () => {
     await sleep(250);
-    return allSayInSync(cluster.members);
+    return allReportInSync(cluster.members);
   });
   return `node ${victim.id}, ${role}, ${fault.name}`;
 }

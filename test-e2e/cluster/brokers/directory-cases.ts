@@ -19,7 +19,7 @@ export async function resizeUnderLoad(host: Host, release: string): Promise<void
     await host.startWith(brokers, { program, flags: ['--set', 'balancer.interval.ms=1000'] });
   };
   const untilOn = (brokers: number): Promise<void> =>
-    load.untilPlaced(
+    load.untilAssigned(
       `${brokers} brokers have the partitions`,
       (all) => all.every(({ length }) => length === 1) && new Set(all.flat()).size === brokers,
     );

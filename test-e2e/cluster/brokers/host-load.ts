@@ -42,7 +42,10 @@ export class HostLoad {
   }
 
   /** Waits until all replicas are in sync, and the lists of replicas of the partitions are as wanted. */
-  async untilPlaced(sentence: string, isWanted: (replicas: readonly (readonly number[])[]) => boolean): Promise<void> {
+  async untilAssigned(
+    sentence: string,
+    isWanted: (replicas: readonly (readonly number[])[]) => boolean,
+  ): Promise<void> {
     await until(
       `${this.#topic}: ${sentence}`,
       async () => {

@@ -48,7 +48,7 @@ async function loseHost(): Promise<void> {
   const three = new HostLoad(survivor, 'three-replicas');
   await Promise.all([two.start(nodePrograms.slice(0, 1), 2), three.start(nodePrograms, 3)]);
   await untilOnHosts(three, voters);
-  await two.untilPlaced('all brokers have replicas', (all) => new Set(all.flat()).size === 9);
+  await two.untilAssigned('all brokers have replicas', (all) => new Set(all.flat()).size === 9);
 
   // The cable goes first, so that no closed connection tells the others.
   ip([], [`link del host${lostId}`]);
@@ -71,7 +71,7 @@ async function loseHost(): Promise<void> {
 
 function untilOnHosts(load: HostLoad, wanted: readonly number[]): Promise<void> {
   const hostsOf = (replicas: readonly number[]): number[] => replicas.map((id) => id % 100_000).sort((a, b) => a - b);
-  return load.untilPlaced(`each partition is once on each of the hosts ${wanted.join()}`, (all) =>
+  return load.untilAssigned(`each partition is once on each of the hosts ${wanted.join()}`, (all) =>
     all.every((replicas) => hostsOf(replicas).join() === wanted.join()),
   );
 }

@@ -1,5 +1,5 @@
 /**
- * The clients of a scenario: in each place a producer of the SDK, a Kafka producer, and a member of two consumer groups, one for each
+ * The clients of a scenario: in each site a producer of the SDK, a Kafka producer, and a member of two consumer groups, one for each
  * protocol. Every acknowledged record must be there once and in order.
  */
 
@@ -9,7 +9,7 @@ import { TimedLedger } from '../../support/load/timed-ledger.ts';
 import { nodePrograms, type RunningWriter, startWriter } from '../../support/load/writers.ts';
 import { readPartition } from '../../support/topics.ts';
 import { until } from '../../support/wait.ts';
-import type { Place } from './cluster.ts';
+import type { Site } from './cluster.ts';
 import { Group, type Topic } from './group.ts';
 
 /** Records per second of all producers together. */
@@ -31,17 +31,17 @@ export class Clients {
   readonly #writers: readonly RunningWriter[];
   readonly #groups: readonly Group[];
 
-  constructor(topic: Topic, places: readonly Place[]) {
+  constructor(topic: Topic, sites: readonly Site[]) {
     this.#topic = topic;
-    const recordsPerSecond = String(rate / places.length / nodePrograms.length);
-    this.#writers = places.flatMap((place) =>
+    const recordsPerSecond = String(rate / sites.length / nodePrograms.length);
+    this.#writers = sites.flatMap((site) =>
       nodePrograms.map((program) => {
-        const name = `${program.name}-${place.name}`;
-        const command = place.command([...program.command, '--rate', recordsPerSecond]);
-        return startWriter({ ...program, name, command }, place[program.listener], topic, this.#ledger);
+        const name = `${program.name}-${site.name}`;
+        const command = site.command([...program.command, '--rate', recordsPerSecond]);
+        return startWriter({ ...program, name, command }, site[program.listener], topic, this.#ledger);
       }),
     );
-    this.#groups = Object.values(nodeMembers).map((program) => new Group(program, topic, places));
+    this.#groups = Object.values(nodeMembers).map((program) => new Group(program, topic, sites));
   }
 
   /** Resolves when each producer gets an acknowledgement. */

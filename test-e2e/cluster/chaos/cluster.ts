@@ -3,7 +3,7 @@ import { isReady } from '../../support/node-process.ts';
 import { until } from '../../support/wait.ts';
 
 /** Where clients run, and how they reach the nodes from there. */
-export interface Place {
+export interface Site {
   readonly name: string;
   /** The addresses of the Kafka listeners of all nodes. */
   readonly kafka: string;
@@ -50,7 +50,7 @@ export interface ChaosCluster {
   /** Nodes that do not serve now, because of a fault. */
   readonly away: ReadonlySet<number>;
   /** The first one is this machine. */
-  readonly places: readonly Place[];
+  readonly sites: readonly Site[];
   /** kill -9. */
   kill(id: number): Promise<void>;
   /** A normal stop. Throws an error if the exit code is not 0. */

@@ -24,7 +24,7 @@ import {
   hasSurvived,
   type Machines,
   mustBeZero,
-  type Place,
+  type Site,
 } from './cluster.ts';
 
 type Container = ReturnType<ContainerRuntimeClient['container']['getById']>;
@@ -51,7 +51,7 @@ export class ContainerCluster implements ChaosCluster {
   readonly kind = 'containers';
   readonly ids: readonly number[] = ids;
   readonly away: Set<number> = new Set();
-  readonly places: readonly Place[];
+  readonly sites: readonly Site[];
   readonly #client: ContainerRuntimeClient;
   readonly #network: StartedNetwork;
   readonly #image: string;
@@ -74,7 +74,7 @@ export class ContainerCluster implements ChaosCluster {
     this.#clientsName = `${nodes[0]?.name}-clients`;
     const outside = (port: 'kafka' | 'grpc'): string => nodes.map(({ ports }) => `127.0.0.1:${ports[port]}`).join();
     const inside = (port: number): string => nodes.map(({ name }) => `${name}:${port}`).join();
-    this.places = [
+    this.sites = [
       { name: 'outside', kafka: outside('kafka'), grpc: outside('grpc'), command: (program) => program },
       {
         name: 'inside',

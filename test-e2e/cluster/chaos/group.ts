@@ -1,5 +1,5 @@
 /**
- * A consumer group with a member in each place. It must process all records, and a member that gets a partition must not begin before the
+ * A consumer group with a member in each site. It must process all records, and a member that gets a partition must not begin before the
  * offset that the group has committed.
  */
 import { Admin } from '@ottla/admin';
@@ -8,11 +8,11 @@ import { GroupMember } from '../../clients/groups/group-member.ts';
 import type { MemberEvent, MemberProgram } from '../../clients/groups/member-programs.ts';
 import { Processed } from '../../clients/groups/processed.ts';
 import { sleep, until } from '../../support/wait.ts';
-import type { Place } from './cluster.ts';
+import type { Site } from './cluster.ts';
 
 const sessionMs = 10_000;
 const processedMsMax = 300_000;
-const lookPauseMs = 1_000;
+const checkPauseMs = 1_000;
 /** Lines of a member may arrive later than the response to a later request. */
 const lateMs = 10_000;
 
@@ -38,16 +38,16 @@ export class Group {
   readonly #floors = new Map<string, number>();
   #isOver = false;
 
-  constructor(program: MemberProgram, topic: Topic, places: readonly Place[]) {
+  constructor(program: MemberProgram, topic: Topic, sites: readonly Site[]) {
     this.name = program.name;
     this.#processed = new Processed(topic.partitions, 1);
-    this.#admin = new Admin({ bootstrapServers: places[0]?.grpc ?? '' });
-    this.#members = places.map((place) => {
-      const { kafka, grpc } = place;
-      const command: MemberProgram['command'] = (joining) => place.command(program.command(joining));
-      const placed = { ...program, name: `${program.name} ${place.name}`, command };
+    this.#admin = new Admin({ bootstrapServers: sites[0]?.grpc ?? '' });
+    this.#members = sites.map((site) => {
+      const { kafka, grpc } = site;
+      const command: MemberProgram['command'] = (joining) => site.command(program.command(joining));
+      const atSite = { ...program, name: `${program.name} ${site.name}`, command };
       const joining = { kafka, grpc, topic: topic.name, group: program.name, sessionMs };
-      return new GroupMember(placed, joining, (member, event) => this.#happened(member, event));
+      return new GroupMember(atSite, joining, (member, event) => this.#happened(member, event));
     });
     this.#watching = this.#watchCommits();
   }
@@ -101,7 +101,7 @@ export class Group {
       const [group] = await this.#admin.describeGroups([this.name], { lag: false }).catch(() => []);
       const offsets = new Map(group?.offsets.map(({ partition, offset }) => [partition, offset]));
       if (offsets.size > 0) this.#commits = [...this.#commits.slice(-30), { atMs: performance.now(), offsets }];
-      await sleep(lookPauseMs);
+      await sleep(checkPauseMs);
     }
   }
 }

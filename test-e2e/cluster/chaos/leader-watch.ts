@@ -20,7 +20,7 @@ export class LeaderWatch {
   constructor(cluster: ChaosCluster, topic: string) {
     this.#cluster = cluster;
     this.#topic = topic;
-    this.#admin = new Admin({ bootstrapServers: cluster.places[0]?.grpc ?? '', requestTimeoutMs });
+    this.#admin = new Admin({ bootstrapServers: cluster.sites[0]?.grpc ?? '', requestTimeoutMs });
     this.#watching = this.#watch();
   }
 

@@ -7,14 +7,14 @@ import {
   type Heal,
   hasSurvived,
   mustBeZero,
-  type Place,
+  type Site,
 } from './cluster.ts';
 
 export class ProcessCluster implements ChaosCluster {
   readonly kind = 'processes';
   readonly ids: readonly number[];
   readonly away: Set<number> = new Set();
-  readonly places: readonly Place[];
+  readonly sites: readonly Site[];
   readonly #cluster: RealCluster;
   readonly #earlier: string | undefined;
 
@@ -22,7 +22,7 @@ export class ProcessCluster implements ChaosCluster {
     this.#cluster = cluster;
     this.#earlier = earlier;
     this.ids = cluster.members.map(({ id }) => id);
-    this.places = [
+    this.sites = [
       { name: 'local', kafka: cluster.kafkaBootstrap(), grpc: cluster.bootstrap(), command: (program) => program },
     ];
   }

@@ -55,7 +55,7 @@ export async function runScenario({ scenario, seed, seconds, start }: Run, optio
 
 async function measure(cluster: ChaosCluster, scenario: Scenario, seed: number, seconds: number): Promise<Measured> {
   await createTopic(cluster);
-  const clients = new Clients(topic, cluster.places);
+  const clients = new Clients(topic, cluster.sites);
   const watch = new LeaderWatch(cluster, topic.name);
   const faults: Faults = { faults: 0, inSyncMs: 0 };
   const startedMs = performance.now();
@@ -77,14 +77,14 @@ async function measure(cluster: ChaosCluster, scenario: Scenario, seed: number, 
   await watch.close();
   const spent = Math.round((performance.now() - startedMs) / 1_000);
   const running = cluster.ids.findIndex((id) => !cluster.away.has(id));
-  const bootstrap = cluster.places[0]?.kafka.split(',')[running] ?? '';
+  const bootstrap = cluster.sites[0]?.kafka.split(',')[running] ?? '';
   const records = await clients.finish(bootstrap).finally(() => clients.close());
   return { seconds: spent, ...faults, withoutLeaderMs, stallMs, stalls, ...records };
 }
 
 /** Repeated, because the result of a request is unknown if the leader of the metadata changes meanwhile. */
 async function createTopic(cluster: ChaosCluster): Promise<void> {
-  const admin = new Admin({ bootstrapServers: cluster.places[0]?.grpc ?? '' });
+  const admin = new Admin({ bootstrapServers: cluster.sites[0]?.grpc ?? '' });
   await until(
     'the topic exists',
     async () => {

@@ -39,7 +39,7 @@ export const selfRepair: Scenario = {
   prepare: async (kind) =>
     kind === 'containers' ? { brokers: 2, envOf: () => env } : { missing: 'it needs containers' },
   round: async (cluster) => {
-    const admin = new Admin({ bootstrapServers: cluster.places[0]?.grpc ?? '' });
+    const admin = new Admin({ bootstrapServers: cluster.sites[0]?.grpc ?? '' });
     try {
       if (cluster.machines !== undefined) await threeFaults(cluster, cluster.machines, admin);
       return 3;
@@ -88,7 +88,7 @@ async function threeFaults(cluster: ChaosCluster, machines: Machines, admin: Adm
 /** The test's own surroundings cause these: its ports have no logins, and many nodes share one disk. */
 const ofSurroundings = ['logins', 'sync of the disk'];
 
-async function untilClean({ places }: ChaosCluster, warnings: readonly string[]): Promise<void> {
+async function untilClean({ sites }: ChaosCluster, warnings: readonly string[]): Promise<void> {
   let found: readonly string[] = [];
   const isClean = async (): Promise<boolean> => {
     await sleep(1000);
@@ -98,7 +98,7 @@ async function untilClean({ places }: ChaosCluster, warnings: readonly string[])
       'doctor',
       '--json',
       '--bootstrap-server',
-      places[0]?.grpc ?? '',
+      sites[0]?.grpc ?? '',
     ]);
     const findings = stdout.startsWith('[') ? (JSON.parse(stdout) as readonly Finding[]) : [];
     found = findings

@@ -9,10 +9,10 @@ import { addressOf, type Host, type Network, test } from './network.ts';
 
 const startFirst = 'ottla start --host 0.0.0.0 --advertised-host a';
 
-test('a node says that its name is a loopback address, and its advice lets others join', async ({ network }) => {
+test('a node reports that its name is a loopback address, and its advice lets others join', async ({ network }) => {
   const [a, b] = await Promise.all([network.host('a'), network.host('b')]);
   await a.start('ottla start --host a');
-  await a.says(/Stop it with/);
+  await a.logs(/Stop it with/);
   expect(a.output()).not.toContain('beyond this machine');
   const [, flags] = /^local: a is 127\.0\.1\.1 .* with (--host .*)$/m.exec(a.output()) ?? [];
   await a.stop();
@@ -36,7 +36,7 @@ test('a node and a client exit in time after another machine was lost', async ({
     process.once('SIGTERM', () => client.close().then(() => clearInterval(running)));
     console.log('sent');`;
   writeFileSync(join(client.home, 'send.mjs'), program);
-  await client.launch('node send.mjs').says(/sent/);
+  await client.launch('node send.mjs').logs(/sent/);
 
   network.unplug(c);
 
@@ -62,7 +62,7 @@ test.for(['', '--host 0.0.0.0', '--brokers 2'])(
     for (const start of ['first', 'later']) {
       await b.stop();
       await vpn('delete', addressOf('b'));
-      await b.launch(`ottla start --join a ${flags}`).says(/node\.waiting/);
+      await b.launch(`ottla start --join a ${flags}`).logs(/node\.waiting/);
       await vpn('add', addressOf('b'));
       await untilMembers(a, ['a', addressOf('b'), addressOf('c')]);
       await expectWriteToAll(a, start);
@@ -85,7 +85,7 @@ test('a node that joins over IPv6 does not use a temporary address', async ({ ne
 
   await Promise.all([a.start('ottla start --host fd77::1'), b.start('ottla start --join fd77::1')]);
 
-  await b.says(/other nodes +\[fd77::2\]:9094/);
+  await b.logs(/other nodes +\[fd77::2\]:9094/);
 });
 
 async function grow(network: Network): Promise<[Host, Host, Host]> {

@@ -43,7 +43,7 @@ test('one node grows to three in three commands, and each machine is replaced in
     // One of the new machines gets the address of the lost one.
     const replacement = lost === b ? b : await site.machine();
     replacement.launch('--join', others);
-    await replacement.says(lost === b ? /members readmit/ : /Ottla is ready/);
+    await replacement.logs(lost === b ? /members readmit/ : /Ottla is ready/);
     await site.ottla('cluster', ...(lost === b ? ['members', 'readmit', id] : ['remove', id, '--execute']));
     await site.expectVoters(...members.add(replacement));
   }

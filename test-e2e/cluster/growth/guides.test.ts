@@ -94,7 +94,7 @@ test('a secured node advertises its name, and doctor reports an address that its
   const [, advice] = /`(ottla security issue DIR [^`]+)`/.exec(problems[0]!.remedy) ?? [];
   await client.run(advice!.replace('DIR', 'secure'));
   copyCertificates(client, a, 1);
-  await a.says(/tls\.reloaded/);
+  await a.logs(/tls\.reloaded/);
   expect(await problemsOf(client)).toEqual([]);
   await client.run(`echo again | kcat -P -b a:9092 -t orders ${kcatLogin(client)}`);
 });

@@ -70,11 +70,11 @@ export class Machine {
   }
 
   ready(): Promise<void> {
-    return this.says(/Ottla is ready/);
+    return this.logs(/Ottla is ready/);
   }
 
   /** Fails as soon as the process has exited or has become ready without these words. */
-  async says(words: RegExp): Promise<void> {
+  async logs(words: RegExp): Promise<void> {
     const isDecided = (): boolean => !this.isRunning || this.output().includes('Ottla is ready');
     await until(`${this.peer} says ${words}`, () => words.test(this.output()) || isDecided());
     expect(this.output()).toMatch(words);

@@ -152,10 +152,10 @@ export class Host {
   }
 
   start(line: string): Promise<void> {
-    return this.launch(line).says(/Ottla is ready/);
+    return this.launch(line).logs(/Ottla is ready/);
   }
 
-  async says(words: RegExp): Promise<void> {
+  async logs(words: RegExp): Promise<void> {
     await until(`${this.name} says ${words}`, () => words.test(this.output()) || this.#child === undefined);
     expect(this.output()).toMatch(words);
   }

@@ -38,7 +38,7 @@ describe('with --join', () => {
     const second = await site.machine();
     await first.start();
 
-    await second.launch('--join', first.peer).says(/nothing listens at .* with a --host that this machine reaches/);
+    await second.launch('--join', first.peer).logs(/nothing listens at .* with a --host that this machine reaches/);
     await first.kill('SIGTERM');
     await first.start('--host', first.host);
 
@@ -50,12 +50,12 @@ describe('with --join', () => {
     const first = await firstNode(site);
     const second = await site.machine();
 
-    await second.launch().says(/has created a new cluster/);
+    await second.launch().logs(/has created a new cluster/);
     await second.kill('SIGTERM');
     await second.launch('--join', first.peer).exitsWith(/a cluster of its own.*an empty data directory/);
     await second.destroy();
     await second.launch('--join', '').exitsWith(/join is empty/);
-    await second.launch('--join', `${first.host}:${first.ports.grpc}`).says(/is no peer port/);
+    await second.launch('--join', `${first.host}:${first.ports.grpc}`).logs(/is no peer port/);
     await second.kill();
 
     await second.start('--join', first.peer);
@@ -70,7 +70,7 @@ describe('with --join', () => {
     for (const machine of [a, c]) {
       await machine.kill();
       renameSync(machine.directory, `${machine.directory}-volume`);
-      await machine.launch(...machine.flags).says(/members readmit/);
+      await machine.launch(...machine.flags).logs(/members readmit/);
       await site.writeAndRead();
       await machine.destroy();
       renameSync(`${machine.directory}-volume`, machine.directory);
@@ -107,7 +107,7 @@ describe('with --join', () => {
     await site.writeAndRead();
 
     await a.destroy();
-    await a.launch(...flagsOf(a)).says(/members readmit/);
+    await a.launch(...flagsOf(a)).logs(/members readmit/);
     await readmit(site, a, 1);
     await a.kill('SIGTERM');
     await a.start(...flagsOf(a));
@@ -132,7 +132,7 @@ describe('with --join', () => {
 
     // A new id at the address of a lost node.
     await d.destroy();
-    await d.launch('--join', b.peer, '--node-id', '9').says(/remove node 4 in the same change/);
+    await d.launch('--join', b.peer, '--node-id', '9').logs(/remove node 4 in the same change/);
     await site.ottla('cluster', 'members', 'add', `9@${d.peer}`, '--remove', '4');
     await site.expectVoters(b, c, d);
     await site.writeAndRead();
@@ -177,8 +177,8 @@ describe('with --join', () => {
     for (const machine of [first, second]) await machine.kill();
     renameSync(first.directory, `${first.directory}-volume`);
 
-    await second.launch(...second.flags).says(/no leader yet/);
-    await first.launch(...first.flags).says(/had another data directory/);
+    await second.launch(...second.flags).logs(/no leader yet/);
+    await first.launch(...first.flags).logs(/had another data directory/);
 
     await first.destroy();
     renameSync(`${first.directory}-volume`, first.directory);
@@ -211,7 +211,7 @@ describe('with --join', () => {
     const second = await site.machine();
     await first.start(...config);
 
-    await second.launch('--join', first.peer).says(/both need the same security settings/);
+    await second.launch('--join', first.peer).logs(/both need the same security settings/);
     await second.kill();
     await second.launch(...config, '--join', first.peer).exitsWith(/needs --node-id/);
     await second.launch(...config, '--join', first.peer, '--node-id', '4').exitsWith(/security issue DIR --node 4/);
@@ -222,7 +222,7 @@ describe('with --join', () => {
     // A single node would close its peer port with this setting, which the recovery of the admin password needs.
     await first.kill('SIGTERM');
     await first.start(...config, '--set', 'security.allow.plaintext=true');
-    await second.launch(...config).says(/Ottla is ready: node 4/);
+    await second.launch(...config).logs(/Ottla is ready: node 4/);
   });
 
   test('a host with two brokers needs no ids either', async ({ site }) => {
@@ -250,7 +250,7 @@ describe('with members add', () => {
     const first = await firstNode(site, (own) => flagsOf(1, own));
     const second = await site.machine();
 
-    await second.launch(...flagsOf(2, first, flag)).says(advice);
+    await second.launch(...flagsOf(2, first, flag)).logs(advice);
     const servers = ['--bootstrap-server', `${first.host}:${first.ports.grpc}`];
     expect((await site.attempt('cluster', 'members', 'add', `2@${second.peer}`, ...servers)).code).not.toBe(0);
     await (flag === '--node-id' ? second.kill() : second.destroy());
@@ -263,7 +263,7 @@ describe('with members add', () => {
     const first = await firstNode(site, () => ['--cluster-id', 'shop']);
     const second = await site.machine();
 
-    await second.launch(...flagsOf(2, first)).says(new RegExp(`members add 2@${second.peer}`));
+    await second.launch(...flagsOf(2, first)).logs(new RegExp(`members add 2@${second.peer}`));
     await site.ottla('cluster', 'members', 'add', `2@${second.peer}`);
 
     await site.expectVoters(first, second);
@@ -279,7 +279,7 @@ describe('with members add', () => {
       const { clusterId } = await site.admin((admin) => admin.describeCluster());
       const b = (await site.machine()).launch(...flagsOf(2, a, '--cluster-id'), '--cluster-id', clusterId);
       const c = (await site.machine()).launch(...flagsOf(3, a, '--cluster-id'), '--cluster-id', clusterId);
-      for (const machine of [b, c]) await machine.says(/members add/);
+      for (const machine of [b, c]) await machine.logs(/members add/);
       await site.ottla('cluster', 'members', 'add', `2@${b.peer}`, `3@${c.peer}`);
       site.program = program;
       for (const machine of [a, b, c]) {
@@ -292,7 +292,7 @@ describe('with members add', () => {
       await site.expectVoters(a, b, c);
 
       await a.destroy();
-      await a.launch(...a.flags).says(/members readmit 1/);
+      await a.launch(...a.flags).logs(/members readmit 1/);
       await site.writeAndRead();
       await readmit(site, a, 1);
       await site.expectVoters(a, b, c);

@@ -42,7 +42,7 @@ test('an older cluster below the mount point does not serve, and can go on at an
   const second = await hideBelowCluster(site, first);
 
   for (let start = 1; start <= 2; start += 1) {
-    await first.launch(...first.flags).says(/has a separate cluster.*another --peer-port/);
+    await first.launch(...first.flags).logs(/has a separate cluster.*another --peer-port/);
     await first.exitsWith(/are kept.*start the node again/);
     expect(first.output()).not.toContain('Ottla is ready');
   }
@@ -62,7 +62,7 @@ test('a directory of 0.7.0 with the cluster id of its caller stops, and stays st
   await first.launch(...first.flags).exitsWith(/has a separate cluster/);
 
   await second.kill();
-  await first.launch(...first.flags).says(/delete \S+claimed/);
+  await first.launch(...first.flags).logs(/delete \S+claimed/);
 });
 
 test('doctor keeps reporting a caller that has the same ids and no leader', async ({ site }) => {
@@ -103,7 +103,7 @@ test.for(['has', 'lacks'])(
     }
     const mount = await setAside(first);
 
-    await first.launch(...first.flags).says(certificate === 'has' ? /had another data directory/ : /--join HOST/);
+    await first.launch(...first.flags).logs(certificate === 'has' ? /had another data directory/ : /--join HOST/);
     expect(readFileSync(join(first.directory, 'node.json'), 'utf8').includes(second.peer)).toBe(certificate === 'has');
 
     await mount();
@@ -125,7 +125,7 @@ test('an empty first node that allows plaintext can be readmitted', async ({ sit
   await first.launch(...first.flags, ...opened).exitsWith(/--join HOST, and with its --node-id/);
   await first
     .launch(...first.flags, '--join', others.map(({ peer }) => peer).join(), '--node-id', '1')
-    .says(/members readmit 1/);
+    .logs(/members readmit 1/);
   const removal = await site.attempt('cluster', 'remove', '1', '--execute');
   expect(removal).toMatchObject({ code: 1, stderr: expect.stringContaining('members readmit 1') });
   await site.ottla('cluster', 'members', 'readmit', '1');
@@ -164,5 +164,5 @@ test('a first node that would ignore calls needs --join, also if it requires its
 
   first.launch(...first.flags, '--set', 'super.users=User:ANONYMOUS', '--data-dir-required', 'true');
 
-  await first.says(new RegExp(`add --join ${second.peer}`));
+  await first.logs(new RegExp(`add --join ${second.peer}`));
 });

@@ -101,12 +101,12 @@ test('a voter with an empty disk is refused, and a node with a new id replaces i
   const heir = await cluster.addMember(6);
   const starting = cluster.start(heir);
   await waitsToJoin(heir);
-  const place = `${heir.id}@${addressOf(heir)}`;
+  const heirAddress = `${heir.id}@${addressOf(heir)}`;
   const replaced = await cluster.cli(
     'cluster',
     'members',
     'add',
-    place,
+    heirAddress,
     '--remove',
     String(initialVoter.id),
     '--force',

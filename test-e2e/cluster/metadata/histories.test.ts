@@ -26,7 +26,7 @@ import { sleep } from '../../support/wait.ts';
 import { KeyClient } from './key-client.ts';
 
 const histories = sized(3);
-const answersMin = 1_000;
+const responsesMin = 1_000;
 const clients = 8;
 const keys = 5;
 const pauseMsMost = 30;
@@ -56,7 +56,7 @@ async function oneHistory(cluster: RealCluster, number: number): Promise<void> {
   const reported: string[] = [];
   const endMs = performance.now() + withinMs;
   try {
-    while (reported.length < 2 || recorder.answered < answersMin) {
+    while (reported.length < 2 || recorder.responded < responsesMin) {
       if (performance.now() > endMs) break;
       await sleep(calmMs);
       reported.push(await injectFaults(cluster, faults[(number + reported.length) % faults.length] ?? 'kill', random));
@@ -70,12 +70,14 @@ async function oneHistory(cluster: RealCluster, number: number): Promise<void> {
 }
 
 function evaluate(recorder: Recorder, number: number, reported: readonly string[]): void {
-  const { answered } = recorder;
+  const { responded } = recorder;
   const history = recorder.history();
   const verdict = checkLinearizability(history);
   const revisions = checkRevisions(history);
-  const unknown = history.length - answered;
-  console.log(`  history ${number}: ${answered} answered, ${unknown} unknown, ${reported.join(', ')}: ${verdict.kind}`);
+  const unknown = history.length - responded;
+  console.log(
+    `  history ${number}: ${responded} answered, ${unknown} unknown, ${reported.join(', ')}: ${verdict.kind}`,
+  );
   onTestFailed(() => {
     const file = join(tmpdir(), `ottla-history-${seed}-${number}.jsonl`);
     writeFileSync(file, history.map((call) => `${JSON.stringify(call)}\n`).join(''));
@@ -83,7 +85,7 @@ function evaluate(recorder: Recorder, number: number, reported: readonly string[
   });
   expect.soft(verdict.kind, verdict.kind === 'linearizable' ? '' : verdict.message).toBe('linearizable');
   expect.soft(revisions.slice(0, 3), 'the first contradictions among its revisions').toEqual([]);
-  expect.soft(answered, 'the answered calls').toBeGreaterThanOrEqual(answersMin);
+  expect.soft(responded, 'the answered calls').toBeGreaterThanOrEqual(responsesMin);
 }
 
 interface World {
@@ -105,8 +107,8 @@ async function runClient(world: World, at: number, random: SeededRandomness): Pr
     if (outcome.kind === 'refused') call.refused();
     else if (outcome.kind === 'unknown') call.unknown();
     else {
-      call.answered(outcome.answer);
-      if (request.kind === 'get' && outcome.answer.kind === 'get') seen.set(request.path, outcome.answer.key);
+      call.responded(outcome.result);
+      if (request.kind === 'get' && outcome.result.kind === 'get') seen.set(request.path, outcome.result.key);
     }
     await sleep(random.below(pauseMsMost));
   }

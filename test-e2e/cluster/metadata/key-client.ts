@@ -12,11 +12,11 @@ import {
   KeyComparison,
   type KeyOperation,
 } from '@ottla/rpc';
-import type { CallCondition, CallOperation, KeyAnswer, KeyRequest, KeyView } from '@ottla/simulator';
+import type { CallCondition, CallOperation, KeyRequest, KeyResult, KeyView } from '@ottla/simulator';
 
 /** The result of a request. `refused`: it had no effect and will have none. */
 export type KeyOutcome =
-  | { readonly kind: 'answered'; readonly answer: KeyAnswer }
+  | { readonly kind: 'responded'; readonly result: KeyResult }
   | { readonly kind: 'refused' }
   | { readonly kind: 'unknown' };
 
@@ -46,9 +46,9 @@ export class KeyClient {
   async ask(request: KeyRequest): Promise<KeyOutcome> {
     const response = await this.#send(askOf(request));
     if (response === undefined) return { kind: 'unknown' };
-    const { error, answer } = response;
+    const { error, answer: result } = response;
     if (error !== undefined) return { kind: refusals.includes(error.code) ? 'refused' : 'unknown' };
-    return answer === undefined ? { kind: 'unknown' } : { kind: 'answered', answer: answerOf(answer) };
+    return result === undefined ? { kind: 'unknown' } : { kind: 'responded', result: keyResultOf(result) };
   }
 
   close(): void {
@@ -142,22 +142,22 @@ function operationOf(operation: CallOperation): KeyOperation {
   return { operation: { kind, value } };
 }
 
-function answerOf(answer: NonNullable<CallResponse['answer']>): KeyAnswer {
-  switch (answer.kind) {
+function keyResultOf(result: NonNullable<CallResponse['answer']>): KeyResult {
+  switch (result.kind) {
     case 'get':
-      return { kind: 'get', revision: answer.value.revision, key: viewOf(answer.value.key) };
+      return { kind: 'get', revision: result.value.revision, key: viewOf(result.value.key) };
     case 'list':
       return {
         kind: 'list',
-        revision: answer.value.revision,
-        keys: answer.value.keys.map((key) => ({ path: key.path, ...seen(key) })),
+        revision: result.value.revision,
+        keys: result.value.keys.map((key) => ({ path: key.path, ...seen(key) })),
       };
     case 'transaction': {
-      const { held, revision, results } = answer.value;
+      const { held, revision, results } = result.value;
       return { kind: 'transact', held, revision, before: results.map(({ previous }) => viewOf(previous)) };
     }
     default:
-      throw new Error(`a node answered a request for keys with ${answer.kind}`);
+      throw new Error(`a node answered a request for keys with ${result.kind}`);
   }
 }
 

@@ -8,7 +8,7 @@ import { expect, onTestFinished } from 'vitest';
 import { killed, type NodeFault, slowDisk, stopped, suspended, unreached } from '../../support/cluster/node-faults.ts';
 import type { Member, RealCluster } from '../../support/cluster/real-cluster.ts';
 import { SlowDisks } from '../../support/cluster/slow-disk.ts';
-import { allSayInSync } from '../../support/cluster/under-replicated.ts';
+import { allReportInSync } from '../../support/cluster/under-replicated.ts';
 import { seededRandom } from '../../support/dataset.ts';
 import { Processed } from '../../support/load/processed.ts';
 import { TimedLedger } from '../../support/load/timed-ledger.ts';
@@ -172,7 +172,7 @@ async function recovered(cluster: RealCluster, admin: Admin): Promise<RecoveryTi
       if (partitions.length === 0 || partitions.some(({ leaderId }) => leaderId < 0)) return false;
       leaders ??= performance.now() - startedMs;
       if (partitions.some(({ inSyncReplicaIds }) => inSyncReplicaIds.length < 3)) return false;
-      return allSayInSync(brokersOf(cluster));
+      return allReportInSync(brokersOf(cluster));
     },
     hangMsMax,
   );

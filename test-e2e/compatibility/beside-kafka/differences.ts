@@ -48,32 +48,32 @@ export function differencesOf(kafka: unknown, ottla: unknown): Difference[] {
   return found;
 }
 
-interface Place {
+interface FieldPath {
   readonly path: string;
   /** The last name in the path. */
   readonly field: string;
 }
 
-function compare(kafka: unknown, ottla: unknown, place: Place, found: Difference[]): void {
-  if (Array.isArray(kafka) && Array.isArray(ottla)) compareLists(kafka, ottla, place, found);
+function compare(kafka: unknown, ottla: unknown, at: FieldPath, found: Difference[]): void {
+  if (Array.isArray(kafka) && Array.isArray(ottla)) compareLists(kafka, ottla, at, found);
   else if (isStructure(kafka) && isStructure(ottla)) {
     for (const name of new Set([...Object.keys(kafka), ...Object.keys(ottla)])) {
-      const path = place.path === '' ? name : `${place.path}.${name}`;
+      const path = at.path === '' ? name : `${at.path}.${name}`;
       compare(valueAt(kafka, name), valueAt(ottla, name), { path, field: name }, found);
     }
-  } else if (kafka !== ottla) found.push({ path: place.path, kafka: textOf(kafka), ottla: textOf(ottla) });
+  } else if (kafka !== ottla) found.push({ path: at.path, kafka: textOf(kafka), ottla: textOf(ottla) });
 }
 
-function compareLists(kafka: readonly unknown[], ottla: readonly unknown[], place: Place, found: Difference[]): void {
+function compareLists(kafka: readonly unknown[], ottla: readonly unknown[], at: FieldPath, found: Difference[]): void {
   if (!kafka.some(isStructure) && !ottla.some(isStructure)) {
     const [left, right] = [JSON.stringify(kafka), JSON.stringify(ottla)];
-    if (left !== right) found.push({ path: place.path, kafka: left, ottla: right });
+    if (left !== right) found.push({ path: at.path, kafka: left, ottla: right });
     return;
   }
   const [left, right] = [byIdentity(kafka), byIdentity(ottla)];
   for (const identity of new Set([...left.keys(), ...right.keys()])) {
-    const path = namedLists.has(place.field) ? `${place.path}[${identity}]` : `${place.path}[]`;
-    compare(left.get(identity) ?? missing, right.get(identity) ?? missing, { path, field: place.field }, found);
+    const path = namedLists.has(at.field) ? `${at.path}[${identity}]` : `${at.path}[]`;
+    compare(left.get(identity) ?? missing, right.get(identity) ?? missing, { path, field: at.field }, found);
   }
 }
 

@@ -113,7 +113,7 @@ function isOfState({ path, kafka, ottla }: Difference): boolean {
 function changesMetadata(key: number, request: Readonly<Record<string, unknown>>, kafka: Outcome): boolean {
   if (key === ApiKey.Metadata) return request['allowAutoTopicCreation'] === true;
   if (!changing.has(key) || unsettling.has(key) || request['validateOnly'] === true) return false;
-  return kafka.kind !== 'answered' || /"errorCode":0[,}]/.test(JSON.stringify(kafka.answer));
+  return kafka.kind !== 'responded' || /"errorCode":0[,}]/.test(JSON.stringify(kafka.response));
 }
 
 /** Kafka drops all but the last batch for a partition, and with acks=0 there is no response that shows it. */
@@ -219,9 +219,9 @@ class History implements HistoryResult {
     const end = performance.now() + creationMsMax;
     for (;;) {
       const outcome = await this.#kafka.ask(ask);
-      if (ask.key !== ApiKey.Metadata || outcome.kind !== 'answered') return outcome;
+      if (ask.key !== ApiKey.Metadata || outcome.kind !== 'responded') return outcome;
       const { allowAutoTopicCreation } = ask.request as { readonly allowAutoTopicCreation: boolean };
-      const { topics } = outcome.answer as { readonly topics: readonly { readonly errorCode: number }[] };
+      const { topics } = outcome.response as { readonly topics: readonly { readonly errorCode: number }[] };
       const isComing = topics.some(({ errorCode }) => errorCode === 3 || errorCode === 5);
       if (!allowAutoTopicCreation || !isComing || performance.now() > end) return outcome;
       await sleep(creationPollMs);
@@ -230,11 +230,11 @@ class History implements HistoryResult {
 
   #differences(api: string, [kafka, ottla]: readonly [Outcome, Outcome]): Difference[] {
     if (kafka.kind !== ottla.kind) return [{ path: 'outcome', kafka: kafka.kind, ottla: ottla.kind }];
-    if (kafka.kind !== 'answered' || ottla.kind !== 'answered') return [];
+    if (kafka.kind !== 'responded' || ottla.kind !== 'responded') return [];
     const { prefix } = this.#draws;
     return differencesOf(
-      normalForm(kafka.answer, { api, peer: this.#kafka, prefix }),
-      normalForm(ottla.answer, { api, peer: this.#ottla, prefix }),
+      normalForm(kafka.response, { api, peer: this.#kafka, prefix }),
+      normalForm(ottla.response, { api, peer: this.#ottla, prefix }),
     );
   }
 
@@ -244,12 +244,12 @@ class History implements HistoryResult {
       [this.#kafka, outcomes[0]],
       [this.#ottla, outcomes[1]],
     ] as const) {
-      if (outcome.kind !== 'answered') continue;
-      const answer = outcome.answer as Readonly<Record<string, number>>;
-      if (key === ApiKey.InitProducerId && answer['errorCode'] === 0)
-        peer.producers.push({ id: answer['producerId'] ?? -1, epoch: answer['producerEpoch'] ?? -1 });
-      if (key === ApiKey.JoinGroup) learnMember(peer, outcome.answer as JoinGroupResponse);
-      if (key === ApiKey.Fetch && answer['errorCode'] === 0) peer.sessionId = answer['sessionId'] ?? 0;
+      if (outcome.kind !== 'responded') continue;
+      const response = outcome.response as Readonly<Record<string, number>>;
+      if (key === ApiKey.InitProducerId && response['errorCode'] === 0)
+        peer.producers.push({ id: response['producerId'] ?? -1, epoch: response['producerEpoch'] ?? -1 });
+      if (key === ApiKey.JoinGroup) learnMember(peer, outcome.response as JoinGroupResponse);
+      if (key === ApiKey.Fetch && response['errorCode'] === 0) peer.sessionId = response['sessionId'] ?? 0;
     }
     // A session that only one of them has is not used again.
     if (this.#kafka.sessionId === 0 || this.#ottla.sessionId === 0) this.#kafka.sessionId = this.#ottla.sessionId = 0;

@@ -7,13 +7,13 @@ import { ApiKey, codecs, FrameSplitter, openResponse, startRequest } from '@ottl
 
 /** The result of a request. */
 export type Outcome =
-  | { readonly kind: 'answered'; readonly answer: unknown }
+  | { readonly kind: 'responded'; readonly response: unknown }
   /** The broker closed the connection without a response. */
   | { readonly kind: 'closed' }
   /** No response, and the connection remains open: right for a produce request with acks=0. */
   | { readonly kind: 'silent' }
   /** No response in time. */
-  | { readonly kind: 'unanswered' }
+  | { readonly kind: 'noResponse' }
   /** A response that the codec of the protocol cannot decode. */
   | { readonly kind: 'unreadable'; readonly why: string };
 
@@ -33,8 +33,8 @@ export interface KnownProducer {
   readonly epoch: number;
 }
 
-const answerBytesMax = 1 << 27;
-const answerMsMax = 15_000;
+const responseBytesMax = 1 << 27;
+const responseMsMax = 15_000;
 const clientId = 'beside-kafka';
 const adminAddress = '127.0.0.1';
 
@@ -70,18 +70,18 @@ export class Peer {
     if (typeof frame === 'string') return { kind: frame };
     try {
       const { body } = openResponse(frame, key, version);
-      return { kind: 'answered', answer: codecs.get(key)?.decodeResponse(body, version) };
+      return { kind: 'responded', response: codecs.get(key)?.decodeResponse(body, version) };
     } catch (error) {
       return { kind: 'unreadable', why: String(error) };
     }
   }
 
   /** Sends a request that must succeed. */
-  async need<Answer>(key: number, version: number, request: unknown): Promise<Answer> {
+  async need<Result>(key: number, version: number, request: unknown): Promise<Result> {
     let outcome = await this.ask({ key, version, request, isAdmin: true });
     // The broker may have closed the connection because of the previous requests.
     if (outcome.kind === 'closed') outcome = await this.ask({ key, version, request, isAdmin: true });
-    if (outcome.kind === 'answered') return outcome.answer as Answer;
+    if (outcome.kind === 'responded') return outcome.response as Result;
     throw new Error(`${this.name} did not answer API ${key} version ${version}: ${JSON.stringify(outcome)}`);
   }
 
@@ -103,11 +103,11 @@ function isSilent(key: number, request: unknown): boolean {
   return key === ApiKey.Produce && (request as { readonly acks: number }).acks === 0;
 }
 
-type Heard = Uint8Array | 'closed' | 'silent' | 'unanswered';
+type Heard = Uint8Array | 'closed' | 'silent' | 'noResponse';
 
 class Connection {
   readonly socket: Socket;
-  readonly #splitter = new FrameSplitter(answerBytesMax);
+  readonly #splitter = new FrameSplitter(responseBytesMax);
   #hear: ((heard: Heard) => void) | undefined;
   isClosed = false;
 
@@ -138,10 +138,10 @@ class Connection {
     if (isSilentRequest) frames.push(frameOf(ApiKey.ApiVersions, 0, 2, {}));
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
-        this.#hear?.('unanswered');
+        this.#hear?.('noResponse');
         this.isClosed = true;
         this.socket.destroy();
-      }, answerMsMax);
+      }, responseMsMax);
       this.#hear = (heard) => {
         clearTimeout(timer);
         this.#hear = undefined;

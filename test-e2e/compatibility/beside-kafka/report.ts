@@ -71,7 +71,7 @@ function textOf({ title, example, versions, count }: Kind, suite: string): strin
 }
 
 function shortOutcome(outcome: Outcome): string {
-  return outcome.kind === 'answered' ? shortJson(outcome.answer) : JSON.stringify(outcome);
+  return outcome.kind === 'responded' ? shortJson(outcome.response) : JSON.stringify(outcome);
 }
 
 function shortJson(value: unknown): string {

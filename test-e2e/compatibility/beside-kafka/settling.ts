@@ -83,8 +83,8 @@ export class Settling {
 
 async function learnIds(peer: Peer, names: readonly string[]): Promise<void> {
   const topics = names.map((name) => ({ name, topicId: noId }));
-  const answer = await peer.need<Topics>(ApiKey.Metadata, 12, { topics, allowAutoTopicCreation: false });
-  for (const { name, topicId, errorCode } of answer.topics) {
+  const response = await peer.need<Topics>(ApiKey.Metadata, 12, { topics, allowAutoTopicCreation: false });
+  for (const { name, topicId, errorCode } of response.topics) {
     if (errorCode !== 0) continue;
     const known = peer.topicIds.get(name) ?? [];
     if (!known.includes(topicId)) peer.topicIds.set(name, [...known, topicId]);

@@ -83,7 +83,12 @@ class Member {
     return [response.errorCode || (partitions.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0), ...acquired];
   }
 
-  async say(firstOffset: number, lastOffset: number, acknowledgeTypes: number[], more: object = {}): Promise<unknown> {
+  async acknowledge(
+    firstOffset: number,
+    lastOffset: number,
+    acknowledgeTypes: number[],
+    more: object = {},
+  ): Promise<unknown> {
     const request = { ...this.#request([{ firstOffset, lastOffset, acknowledgeTypes }], more), ...more };
     const response = await this.peer.need<protocol.ShareAcknowledgeResponse>(
       ApiKey.ShareAcknowledge,
@@ -201,23 +206,23 @@ async function story(broker: Peer['name'], port: number, name: string, version: 
     fetch: () => askUntil(() => first.fetch(), hasRecords),
     'fetch with a wrong epoch': () => first.fetch({ shareSessionEpoch: 999 }),
     'fetch of held records': () => second.fetch(),
-    'accept a record of another member': () => second.say(0, 0, [accept]),
-    'too few types': () => first.say(0, 2, [accept, accept]),
-    'an unknown type': () => first.say(0, 0, [9]),
-    'accept with epoch 0': () => first.say(0, 0, [accept], { shareSessionEpoch: 0 }),
-    'release, accept, reject': () => first.say(0, 2, [release, accept, reject]),
-    'accept twice': () => first.say(1, 1, [accept]),
-    'renew without saying so': () => first.say(3, 3, [renew]),
-    renew: () => (version < 2 ? Promise.resolve() : first.say(3, 3, [renew], { isRenewAck: true })),
+    'accept a record of another member': () => second.acknowledge(0, 0, [accept]),
+    'too few types': () => first.acknowledge(0, 2, [accept, accept]),
+    'an unknown type': () => first.acknowledge(0, 0, [9]),
+    'accept with epoch 0': () => first.acknowledge(0, 0, [accept], { shareSessionEpoch: 0 }),
+    'release, accept, reject': () => first.acknowledge(0, 2, [release, accept, reject]),
+    'accept twice': () => first.acknowledge(1, 1, [accept]),
+    'renew without saying so': () => first.acknowledge(3, 3, [renew]),
+    renew: () => (version < 2 ? Promise.resolve() : first.acknowledge(3, 3, [renew], { isRenewAck: true })),
     'fetch the released record': () => askUntil(() => second.fetch(), hasRecords),
-    'accept it': () => second.say(0, 0, [accept]),
+    'accept it': () => second.acknowledge(0, 0, [accept]),
     // Kafka's start offset is that of an earlier write.
     lag: async () => JSON.stringify(await offsets()).replace(/\d+,(\d+\]+)$/, '$1'),
     'reset with members': reset,
     'forget with members': forget,
-    'close the session': () => first.say(3, 3, [accept], { shareSessionEpoch: -1 }),
+    'close the session': () => first.acknowledge(3, 3, [accept], { shareSessionEpoch: -1 }),
     'fetch what the session held': () => askUntil(() => second.fetch(), hasRecords),
-    'close the second session': () => second.say(4, 5, [accept], { shareSessionEpoch: -1 }),
+    'close the second session': () => second.acknowledge(4, 5, [accept], { shareSessionEpoch: -1 }),
     leave: () => Promise.all([first, second].map((member) => codeOf(member.beat(-1)))),
     'describe without members': describe,
     reset,

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { Producer } from '@ottla/producer';
 import { expect } from 'vitest';
 import { killed } from '../../support/cluster/node-faults.ts';
-import { allSayInSync } from '../../support/cluster/under-replicated.ts';
+import { allReportInSync } from '../../support/cluster/under-replicated.ts';
 import { guideBlocks, guideCommands } from '../../support/guide-blocks.ts';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { freePort } from '../../support/ports.ts';
@@ -88,7 +88,7 @@ test('the table gets each record once, while each node is killed', async ({ need
     for (const member of cluster.members) {
       console.log(`  node ${member.id} is killed at ${(await caughtUp()).length} rows`);
       await killed.run(cluster, member);
-      await until('all replicas are in sync', () => allSayInSync(cluster.members));
+      await until('all replicas are in sync', () => allReportInSync(cluster.members));
     }
     input.isOpen = false;
     await writing;

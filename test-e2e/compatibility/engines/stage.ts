@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { killed } from '../../support/cluster/node-faults.ts';
 import type { ClusterOptions, RealCluster } from '../../support/cluster/real-cluster.ts';
-import { allSayInSync } from '../../support/cluster/under-replicated.ts';
+import { allReportInSync } from '../../support/cluster/under-replicated.ts';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { lightJava } from '../../support/programs/java.ts';
 import { sleep, until } from '../../support/wait.ts';
@@ -85,7 +85,7 @@ export class Stage {
     for (const member of this.cluster.members) {
       console.log(`  node ${member.id} is killed at ${await before()}`);
       await killed.run(this.cluster, member);
-      await this.until('all replicas are in sync', () => allSayInSync(this.cluster.members));
+      await this.until('all replicas are in sync', () => allReportInSync(this.cluster.members));
     }
   }
 

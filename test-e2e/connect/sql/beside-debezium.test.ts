@@ -25,7 +25,7 @@ test("our sources publish Debezium's keys, operations and rows", async ({ need, 
   await using postgres = await startServer('postgres', need(await findServer('postgres')));
   await using mariadb = await startServer('mariadb', need(await findServer('mariadb')));
   const servers = [postgres, mariadb];
-  const place = { node: node.process, folder };
+  const environment = { node: node.process, folder };
   const bootstrapServers = node.bootstrap();
   const names = servers.flatMap(({ system }) => sides.map((side) => `${side}_${system}`));
   const topics = names.flatMap((name) => tables.map((table) => `${name}.shop.${table}`));
@@ -39,15 +39,15 @@ test("our sources publish Debezium's keys, operations and rows", async ({ need, 
   for (const server of servers) await server.run(firstRows(server));
   const configs = (side: string) =>
     servers.map((server) => ({
-      ...debeziumConfig(server, 'shop', `${side}_${server.system}`, place),
+      ...debeziumConfig(server, 'shop', `${side}_${server.system}`, environment),
       'skipped.operations': 'none',
       ...(server.isPostgres && { 'read.unchanged.values': 'false' }),
       'column.mask.hash.SHA-256.with.salt.first': 'shop.whole.a',
       'column.mask.hash.v2.SHA-256.with.salt.second': 'shop.whole.b',
     }));
   const engines: Engine[] = [
-    startDebezium(java, configs('debezium'), place),
-    ...configs('ottla').map((config) => startOurs(config, place)),
+    startDebezium(java, configs('debezium'), environment),
+    ...configs('ottla').map((config) => startOurs(config, environment)),
   ];
   const untilRows = (table: string, count: number): Promise<unknown> =>
     Promise.all(

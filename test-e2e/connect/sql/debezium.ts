@@ -12,7 +12,7 @@ export interface Engine {
   until(sentence: string, condition: () => Promise<boolean> | boolean): Promise<unknown>;
 }
 
-export interface Place {
+export interface Environment {
   readonly node: RunningNode;
   readonly folder: string;
 }
@@ -25,7 +25,7 @@ const classes = {
 const hangMsMax = 180_000;
 
 /** A config that both engines accept. `name` is also the prefix of its topics. */
-export function debeziumConfig(server: Server, schema: string, name: string, { node }: Place): Config {
+export function debeziumConfig(server: Server, schema: string, name: string, { node }: Environment): Config {
   const json = ['key', 'value'].flatMap((part) => [
     [`${part}.converter`, 'org.apache.kafka.connect.json.JsonConverter'],
     [`${part}.converter.schemas.enable`, 'false'],
@@ -54,7 +54,7 @@ export function debeziumConfig(server: Server, schema: string, name: string, { n
 export function startDebezium(
   java: readonly string[],
   configs: readonly Config[],
-  { node, folder }: Place,
+  { node, folder }: Environment,
   workerSettings: Config = {},
 ): Engine {
   const worker = {
@@ -74,7 +74,7 @@ export function startDebezium(
   ]);
 }
 
-export function startOurs(config: Config, { node, folder }: Place): Engine {
+export function startOurs(config: Config, { node, folder }: Environment): Engine {
   const server = ['--bootstrap-server', `127.0.0.1:${node.ports.grpc}`];
   return startEngine([process.execPath, program, 'connect', 'run', propertiesFile(config, folder), ...server]);
 }

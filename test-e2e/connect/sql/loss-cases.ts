@@ -56,7 +56,7 @@ export const lossCases: Cases = {
   'a task that is frozen in a transaction does not block its successor': async (trial) => {
     await trial.run('create table TO.items (id int check (id > 0))');
     const config = trial.sinkConfig('items');
-    const place = { topic: 'items', partition: 0 };
+    const topicPartition = { topic: 'items', partition: 0 };
     const scope = {
       ...createPluginContext(),
       task: 0,
@@ -74,8 +74,8 @@ export const lossCases: Cases = {
       reject,
     });
     try {
-      await frozen.open?.([place]);
-      const written = frozen.put([{ ...place, value: { id: 0 }, origin: { ...place, offset: 0 } }]);
+      await frozen.open?.([topicPartition]);
+      const written = frozen.put([{ ...topicPartition, value: { id: 0 }, origin: { ...topicPartition, offset: 0 } }]);
       // On a stalled machine, the server may end the transaction before the row is refused.
       void Promise.resolve(written)
         .then(() => frozen.flush?.([], false))

@@ -118,7 +118,7 @@ export class Samples {
   /** Three rows from this id on: the usual values, the extreme ones, and nulls. */
   insert(schema: string, id: number): string {
     const rows = [1, 2, 3].map(
-      (place, index) => `(${id + index}, ${this.#samples.map((one) => one[place] ?? 'null').join()})`,
+      (position, index) => `(${id + index}, ${this.#samples.map((one) => one[position] ?? 'null').join()})`,
     );
     return `insert into ${schema}.samples values ${rows.join()}`;
   }

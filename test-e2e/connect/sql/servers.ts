@@ -49,9 +49,9 @@ export class Server {
     if (this.isPostgres) return `generate_series(${first}, ${last}) n`;
     if (this.system === 'mariadb') return `(select seq n from mysql.seq_${first}_to_${last}) numbers`;
     const digit = `(${Array.from({ length: 10 }, (_, index) => `select ${index} d`).join(' union all ')})`;
-    const places = Array.from(String(last - first), (_, place) => place);
-    const sum = places.map((place) => `p${place}.d * ${10 ** place}`).join(' + ');
-    return `(select ${first} + ${sum} n from ${places.map((place) => `${digit} p${place}`).join()} having n <= ${last}) numbers`;
+    const powers = Array.from(String(last - first), (_, power) => power);
+    const sum = powers.map((power) => `p${power}.d * ${10 ** power}`).join(' + ');
+    return `(select ${first} + ${sum} n from ${powers.map((power) => `${digit} p${power}`).join()} having n <= ${last}) numbers`;
   }
 
   /** The config of a change source for all tables of a schema. */

@@ -6,7 +6,7 @@ import { Admin } from '@ottla/admin';
 import { Consumer, type ConsumerRecord, serdes } from '@ottla/consumer';
 import { root } from '../../support/processes.ts';
 
-export interface Place {
+export interface Environment {
   readonly grpc: string;
   /** An empty directory. */
   readonly folder: string;
@@ -17,7 +17,7 @@ export const text: Readonly<Record<string, string>> = { 'key.converter': 'string
 export const waitMs = 90_000;
 
 /** The committed records of a topic. It waits for the markers of transactions, which follow the response to a commit. */
-export async function readAll({ grpc }: Place, topic: string): Promise<ConsumerRecord<unknown, string | null>[]> {
+export async function readAll({ grpc }: Environment, topic: string): Promise<ConsumerRecord<unknown, string | null>[]> {
   const options = { isolationLevel: 'read_committed', autoOffsetReset: 'earliest', maxPollRecords: 10_000 } as const;
   const consumer = new Consumer<unknown, string | null>({
     bootstrapServers: grpc,
@@ -37,13 +37,17 @@ export async function readAll({ grpc }: Place, topic: string): Promise<ConsumerR
   }
 }
 
-/** Each lane must count from 0 without a gap or a repetition. Returns the length of each. */
-export function laneLengths(records: readonly { readonly value: string | null }[]): number[] {
+/** Each sequence must count from 0 without a gap or a repetition. Returns the length of each. */
+export function sequenceLengths(records: readonly { readonly value: string | null }[]): number[] {
   const lengths: number[] = [];
   for (const { value } of records) {
-    const [lane = 0, number] = (value ?? '').split(':').map(Number);
-    deepStrictEqual(number, lengths[lane] ?? 0, `lane ${lane} has ${number} in place of ${lengths[lane] ?? 0}`);
-    lengths[lane] = (lengths[lane] ?? 0) + 1;
+    const [sequence = 0, number] = (value ?? '').split(':').map(Number);
+    deepStrictEqual(
+      number,
+      lengths[sequence] ?? 0,
+      `sequence ${sequence} has ${number} in place of ${lengths[sequence] ?? 0}`,
+    );
+    lengths[sequence] = (lengths[sequence] ?? 0) + 1;
   }
   return lengths;
 }

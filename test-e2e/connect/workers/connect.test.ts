@@ -3,7 +3,7 @@
 import { realpathSync } from 'node:fs';
 import { shortSessionFlags } from '../../support/connect-worker.ts';
 import { testWithNode } from '../../support/test.ts';
-import type { Place } from './common.ts';
+import type { Environment } from './common.ts';
 import { continuingBatches } from './continuing.ts';
 import { deployedWorkers } from './deployed.ts';
 import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from './foreground.ts';
@@ -15,7 +15,7 @@ import { workersTakeOver } from './takeover.ts';
 
 const test = testWithNode({ flags: shortSessionFlags });
 
-const cases: Record<string, (place: Place) => Promise<void>> = {
+const cases: Record<string, (environment: Environment) => Promise<void>> = {
   'a finite source ends, continues at its position, and begins again after a reset': finiteSource,
   'batches that continue are committed together or not at all': continuingBatches,
   'check names a misspelled setting and a server that is down': checkNamesProblems,

@@ -3,9 +3,9 @@ import { deepStrictEqual } from 'node:assert';
 import { defineSource } from '@ottla/connect';
 import { runConnectors } from '@ottla/connect-worker';
 import { until } from '../../support/wait.ts';
-import { type Place, readAll, text, waitMs } from './common.ts';
+import { type Environment, readAll, text, waitMs } from './common.ts';
 
-export async function continuingBatches(place: Place): Promise<void> {
+export async function continuingBatches(environment: Environment): Promise<void> {
   const topic = 'continuing';
   let [starts, sent] = [0, 0];
   const source = defineSource({
@@ -28,10 +28,10 @@ export async function continuingBatches(place: Place): Promise<void> {
     },
   });
   await runConnectors([{ name: topic, 'connector.class': 'parts', ...text }], {
-    ...{ client: { bootstrapServers: place.grpc }, plugins: [source], signal: AbortSignal.timeout(waitMs) },
+    ...{ client: { bootstrapServers: environment.grpc }, plugins: [source], signal: AbortSignal.timeout(waitMs) },
     moved: (records) => void (sent += records),
   });
 
-  const values = (await readAll(place, topic)).map(({ value }) => value);
+  const values = (await readAll(environment, topic)).map(({ value }) => value);
   deepStrictEqual(values, ['2:1', '2:2', '2:3']);
 }

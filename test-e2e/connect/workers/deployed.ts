@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 import { startConnectWorker } from '../../support/connect-worker.ts';
 import { root } from '../../support/processes.ts';
-import type { Place } from './common.ts';
+import type { Environment } from './common.ts';
 
-export async function deployedWorkers({ grpc, folder }: Place): Promise<void> {
+export async function deployedWorkers({ grpc, folder }: Environment): Promise<void> {
   const read = (path: string): string =>
     readFileSync(join(root, 'deploy', path), 'utf8').replaceAll('/var/lib/ottla', folder);
   const service = parse(read('compose.connect.yaml')).services.connect;

@@ -7,31 +7,31 @@ import { startConnectRun } from '../../support/connect-worker.ts';
 import { program } from '../../support/node-process.ts';
 import { type Finished, runToEnd } from '../../support/processes.ts';
 import { until } from '../../support/wait.ts';
-import { laneLengths, linesOf, type Place, pluginFile, readAll, waitMs } from './common.ts';
+import { type Environment, linesOf, pluginFile, readAll, sequenceLengths, waitMs } from './common.ts';
 
-export async function finiteSource(place: Place): Promise<void> {
-  const source = 'connector.class: numbers\ntopic: finite\nlanes: 2\ntasks.max: 2\nvalue.converter: string\n';
-  const file = write(place, 'finite.yaml', `${source}count: 1000`);
-  const first = await ottla(place, 'run', file, '--json');
-  write(place, 'finite.yaml', `${source}count: 1500`);
-  const second = await ottla(place, 'run', file, '--json');
+export async function finiteSource(environment: Environment): Promise<void> {
+  const source = 'connector.class: numbers\ntopic: finite\nsequences: 2\ntasks.max: 2\nvalue.converter: string\n';
+  const file = write(environment, 'finite.yaml', `${source}count: 1000`);
+  const first = await ottla(environment, 'run', file, '--json');
+  write(environment, 'finite.yaml', `${source}count: 1500`);
+  const second = await ottla(environment, 'run', file, '--json');
 
   deepStrictEqual([first.code, second.code], [0, 0], first.stderr + second.stderr);
   deepStrictEqual(
     [first, second].map(({ stdout }) => JSON.parse(stdout).records as number),
     [2000, 1000],
   );
-  deepStrictEqual(laneLengths(await readAll(place, 'finite')), [1500, 1500]);
+  deepStrictEqual(sequenceLengths(await readAll(environment, 'finite')), [1500, 1500]);
 
-  write(place, 'finite.yaml', `${source}count: 5`);
-  const again = await ottla(place, 'run', file, '--reset-offsets');
+  write(environment, 'finite.yaml', `${source}count: 5`);
+  const again = await ottla(environment, 'run', file, '--reset-offsets');
   match(again.stderr, /finite: 10 records/);
 }
 
-export async function checkNamesProblems(place: Place): Promise<void> {
-  const wrong = write(place, 'wrong.properties', 'connector.class=numbers\r\ntopic=a\r\nlane=2\r\n');
+export async function checkNamesProblems(environment: Environment): Promise<void> {
+  const wrong = write(environment, 'wrong.properties', 'connector.class=numbers\r\ntopic=a\r\nsequence=2\r\n');
   const down = write(
-    place,
+    environment,
     'down.json',
     JSON.stringify({
       name: 'down',
@@ -39,57 +39,65 @@ export async function checkNamesProblems(place: Place): Promise<void> {
     }),
   );
 
-  const { code, stdout } = await ottla(place, 'check', wrong, down);
+  const { code, stdout } = await ottla(environment, 'check', wrong, down);
 
   strictEqual(code, 1);
-  match(stdout, /error +lane is not a supported setting. Did you mean lanes\?/);
+  match(stdout, /error +sequence is not a supported setting. Did you mean sequences\?/);
   match(stdout, /error +the server is down \(undefined \*{8}\)/);
 }
 
 /** C11: the second process takes the transactional id, and the first cannot commit afterwards. */
-export async function replacedRunIsFenced(place: Place): Promise<void> {
+export async function replacedRunIsFenced(environment: Environment): Promise<void> {
   const file = write(
-    place,
+    environment,
     'twice.yaml',
     'connector.class: numbers\ntopic: twice\npause: 5ms\nvalue.converter: string',
   );
-  const options = { grpc: place.grpc, flags: ['--plugin', pluginFile] };
+  const options = { grpc: environment.grpc, flags: ['--plugin', pluginFile] };
   const first = startConnectRun(file, options);
   await until(
     'the first one has committed',
-    async () => (await readAll(place, 'twice').catch(() => [])).length > 0,
+    async () => (await readAll(environment, 'twice').catch(() => [])).length > 0,
     waitMs,
   );
   const second = startConnectRun(file, options);
 
   strictEqual(await first.exited, 1, first.output());
-  const before = (await readAll(place, 'twice')).length;
-  await until('the second one has committed', async () => (await readAll(place, 'twice')).length > before, waitMs);
+  const before = (await readAll(environment, 'twice')).length;
+  await until(
+    'the second one has committed',
+    async () => (await readAll(environment, 'twice')).length > before,
+    waitMs,
+  );
 
   match(first.output(), /another producer has taken/);
   strictEqual(await second.stop(), 0, second.output());
-  laneLengths(await readAll(place, 'twice'));
+  sequenceLengths(await readAll(environment, 'twice'));
 }
 
-export async function badRecords(place: Place): Promise<void> {
-  const producer = new Producer({ bootstrapServers: place.grpc });
+export async function badRecords(environment: Environment): Promise<void> {
+  const producer = new Producer({ bootstrapServers: environment.grpc });
   const values = ['"a1"', '{broken', '"quiet"', '"refused"', '"a2"'];
   await producer.sendMany(values.map((value) => ({ topic: 'mixed', partition: 0, value, headers: { own: 'x' } })));
   await producer.close();
-  const output = join(place.folder, 'mixed.txt');
+  const output = join(environment.folder, 'mixed.txt');
   const sink = `connector.class: append\ntopics: [mixed]\nfile: ${output}\nvalue.converter: json\nvalue.converter.schemas.enable: false\ntransforms:\n  - type: shout\n`;
 
-  const strict = await ottla(place, 'run', write(place, 'mixed.yaml', sink));
+  const strict = await ottla(environment, 'run', write(environment, 'mixed.yaml', sink));
   strictEqual(strict.code, 1);
   match(strict.stderr, /The record at offset 1 of mixed, partition 0, failed in VALUE_CONVERTER/);
 
-  const file = write(place, 'mixed.yaml', `${sink}errors:\n  tolerance: all\n  deadletterqueue.topic.name: letters`);
-  const tolerant = startConnectRun(file, { grpc: place.grpc, flags: ['--plugin', pluginFile] });
+  const file = write(
+    environment,
+    'mixed.yaml',
+    `${sink}errors:\n  tolerance: all\n  deadletterqueue.topic.name: letters`,
+  );
+  const tolerant = startConnectRun(file, { grpc: environment.grpc, flags: ['--plugin', pluginFile] });
   await until('the sink has written', () => linesOf(output).length > 1 || !tolerant.isRunning(), waitMs);
   strictEqual(await tolerant.stop(), 0, tolerant.output());
 
   deepStrictEqual(linesOf(output), ['A1', 'A2']);
-  const letters = (await readAll(place, 'letters')).map(({ value, headers }) => {
+  const letters = (await readAll(environment, 'letters')).map(({ value, headers }) => {
     const header = (name: string): string =>
       Buffer.from(headers.find(({ key }) => key === name)?.value ?? []).toString();
     return [value, ...['own', '__connect.errors.offset', '__connect.errors.stage'].map(header)];
@@ -100,12 +108,12 @@ export async function badRecords(place: Place): Promise<void> {
   ]);
 }
 
-function write({ folder }: Place, name: string, content: string): string {
+function write({ folder }: Environment, name: string, content: string): string {
   writeFileSync(join(folder, name), content);
   return join(folder, name);
 }
 
-function ottla({ grpc }: Place, ...parameters: string[]): Promise<Finished> {
+function ottla({ grpc }: Environment, ...parameters: string[]): Promise<Finished> {
   const command = [
     process.execPath,
     program,

@@ -12,18 +12,18 @@ import { callRest, type RestResponse } from '../../support/connect-worker.ts';
 import { program } from '../../support/node-process.ts';
 import { runToEnd } from '../../support/processes.ts';
 import { sleep, until } from '../../support/wait.ts';
-import { laneLengths, linesOf, type Place, pluginFile, readAll, text, waitMs } from './common.ts';
+import { type Environment, linesOf, pluginFile, readAll, sequenceLengths, text, waitMs } from './common.ts';
 
 const secretKey = 'the key of the workers in these tests';
 
 const loadPlugins = async (): Promise<Plugin[]> => (await import(pathToFileURL(pluginFile).href)).plugins;
 
 /** C11, C12 and U9. */
-export async function outageAndSecrets(place: Place): Promise<void> {
+export async function outageAndSecrets(environment: Environment): Promise<void> {
   const seen: string[] = [];
   const worker = await startWorker({
-    ...{ client: { bootstrapServers: place.grpc }, group: 'secrets', port: 0, plugins: await loadPlugins() },
-    ...{ directories: [place.folder], variables: { CONNECT_PASSWORD: 'marker-of-variable' } },
+    ...{ client: { bootstrapServers: environment.grpc }, group: 'secrets', port: 0, plugins: await loadPlugins() },
+    ...{ directories: [environment.folder], variables: { CONNECT_PASSWORD: 'marker-of-variable' } },
     secretKey,
     logger: createConnectLogger({ level: 'debug', destination: { write: (line) => void seen.push(line) } }),
   });
@@ -41,7 +41,7 @@ export async function outageAndSecrets(place: Place): Promise<void> {
       },
       waitMs,
     );
-  const [outage, file] = [join(place.folder, 'outage'), join(place.folder, 'secret.txt')];
+  const [outage, file] = [join(environment.folder, 'outage'), join(environment.folder, 'secret.txt')];
   const common = { ...text, outage, url: 'db://me:marker-of-url@host/x', 'errors.retry.delay.max.ms': '200' };
   const source = {
     ...common,
@@ -54,7 +54,11 @@ export async function outageAndSecrets(place: Place): Promise<void> {
   try {
     strictEqual((await rest('POST', '/connectors', { name: 'in', config: source })).status, 201);
     await untilTask('in', /RUNNING fine/);
-    await until('there are records', async () => (await readAll(place, 'secret').catch(() => [])).length > 0, waitMs);
+    await until(
+      'there are records',
+      async () => (await readAll(environment, 'secret').catch(() => [])).length > 0,
+      waitMs,
+    );
     writeFileSync(outage, '');
     strictEqual((await rest('PUT', '/connectors/out/config', sink)).status, 201);
     await untilTask('in', /^FAILED the server is down \(db:\/\/me:\*{8}@host\/x \*{8}\)/);
@@ -65,7 +69,7 @@ export async function outageAndSecrets(place: Place): Promise<void> {
     deepStrictEqual((await rest('GET', '//connectors/in//config/')).body, shown);
     for (const path of ['?expand=info&expand=status', '/in', '/in/tasks', '/out/topics'])
       await rest('GET', `/connectors${path}`);
-    for (const key of ['lanes', 'outage', 'errors.tolerance'])
+    for (const key of ['sequences', 'outage', 'errors.tolerance'])
       strictEqual((await rest('PATCH', '/connectors/in/config', { [key]: '/${env:CONNECT_PASSWORD}' })).status, 400);
 
     strictEqual((await rest('PUT', '/connectors/in/config', { ...shown, step: '3' })).status, 200);
@@ -85,7 +89,7 @@ export async function outageAndSecrets(place: Place): Promise<void> {
   }
   match(seen.join('\n'), /server\.down/);
   doesNotMatch(seen.join('\n'), /marker-/);
-  laneLengths(await readAll(place, 'secret'));
+  sequenceLengths(await readAll(environment, 'secret'));
 }
 
 async function guards(

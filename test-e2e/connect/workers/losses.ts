@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { closingAdmin } from '../../support/closing-admin.ts';
 import { startConnectRun, startConnectWorker } from '../../support/connect-worker.ts';
 import { sleep, until } from '../../support/wait.ts';
-import { linesOf, type Place, pluginFile, text, waitMs } from './common.ts';
+import { type Environment, linesOf, pluginFile, text, waitMs } from './common.ts';
 
 const source = { ...text, 'connector.class': 'numbers', pause: '200ms' };
 
-export async function crashLoop({ grpc }: Place): Promise<void> {
+export async function crashLoop({ grpc }: Environment): Promise<void> {
   const flags = ['--plugin', pluginFile, '--group', 'crashing', '--session-timeout', '2s'];
   let worker = await startConnectWorker({ grpc, flags });
   try {
@@ -32,7 +32,7 @@ export async function crashLoop({ grpc }: Place): Promise<void> {
   }
 }
 
-export async function deletedTopic({ grpc, folder }: Place): Promise<void> {
+export async function deletedTopic({ grpc, folder }: Environment): Promise<void> {
   await using admin = closingAdmin(grpc);
   const file = join(folder, 'out.txt');
   const configs = [
@@ -57,7 +57,7 @@ export async function deletedTopic({ grpc, folder }: Place): Promise<void> {
   }
 }
 
-export async function deletedPositions({ grpc, folder }: Place): Promise<void> {
+export async function deletedPositions({ grpc, folder }: Environment): Promise<void> {
   await using admin = closingAdmin(grpc);
   const file = join(folder, 'in.yaml');
   const topic = 'forgetting';

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { program, startNodeProcess } from '../../support/node-process.ts';
 import { runToEnd } from '../../support/processes.ts';
-import { linesOf, type Place } from './common.ts';
+import { type Environment, linesOf } from './common.ts';
 
 const ownModule = /^\/\/ packages\/(connect\/|sdk\/connect\/|programs\/cli\/\w+\/commands\/connect).*/gm;
 const library = /node_modules\/(pg|mysql2|@vlasky|mongodb|@aws-sdk|csv-|hyparquet).*/g;
 
-export async function nodeLoadsNoConnect({ folder }: Place): Promise<void> {
+export async function nodeLoadsNoConnect({ folder }: Environment): Promise<void> {
   const flagsFor = (name: string): string[] => {
     const hooks = `import { appendFileSync } from 'node:fs';
       export const load = (url, context, next) =>

@@ -16,23 +16,23 @@ function connect({ outage, password, url }, { logger }, Failure = Error) {
 
 const numbers = defineSource({
   name: 'numbers',
-  doc: 'Counts in several lanes, which the tasks share.',
+  doc: 'Counts in several sequences, which the tasks share.',
   settings: {
     ...server,
     topic: { type: 'string', required: true, doc: 'The topic.' },
-    lanes: { type: 'int', default: 1, doc: 'The number of counters.' },
-    count: { type: 'int', doc: 'Where each lane ends.' },
-    step: { type: 'int', default: 10, doc: 'Records of a lane in one batch.' },
+    sequences: { type: 'int', default: 1, doc: 'The number of counters.' },
+    count: { type: 'int', doc: 'Where each sequence ends.' },
+    step: { type: 'int', default: 10, doc: 'Records of a sequence in one batch.' },
     pause: { type: 'duration', default: 0, doc: 'The time between two batches.' },
     padding: { type: 'size', default: 0, doc: 'Spaces behind each value.' },
   },
-  taskCount: (config) => config.lanes,
+  taskCount: (config) => config.sequences,
   check: async (config, context) => [connect(config, context) ?? { level: 'ok', message: 'The server is up.' }],
   start(config, context) {
     connect(config, context);
-    const lanes = Array.from({ length: config.lanes }, (_, lane) => lane)
-      .filter((lane) => lane % context.taskCount === context.task)
-      .map((lane) => ({ lane, next: context.position({ lane })?.next ?? 0 }));
+    const sequences = Array.from({ length: config.sequences }, (_, sequence) => sequence)
+      .filter((sequence) => sequence % context.taskCount === context.task)
+      .map((sequence) => ({ sequence, next: context.position({ sequence })?.next ?? 0 }));
     const { topic, step, count = Infinity } = config;
     const padding = ' '.repeat(config.padding);
     return {
@@ -40,11 +40,11 @@ const numbers = defineSource({
         if (config.pause > 0) await context.sleep(config.pause);
         connect(config, context);
         const records = [];
-        for (const one of lanes)
+        for (const one of sequences)
           for (const end = Math.min(count, one.next + step); one.next < end; one.next += 1)
-            records.push({ topic, key: one.lane, value: `${one.lane}:${one.next}${padding}` });
-        const positions = lanes.map(({ lane, next }) => ({ partition: { lane }, offset: { next } }));
-        return { records, positions, done: lanes.every(({ next }) => next >= count) };
+            records.push({ topic, key: one.sequence, value: `${one.sequence}:${one.next}${padding}` });
+        const positions = sequences.map(({ sequence, next }) => ({ partition: { sequence }, offset: { next } }));
+        return { records, positions, done: sequences.every(({ next }) => next >= count) };
       },
     };
   },

@@ -5,9 +5,9 @@ import { startWorker, type Worker } from '@ottla/connect-worker';
 import { Coordination, textOf } from '@ottla/coordination';
 import { callRest } from '../../support/connect-worker.ts';
 import { until } from '../../support/wait.ts';
-import { type Place, waitMs } from './common.ts';
+import { type Environment, waitMs } from './common.ts';
 
-export async function storedSecrets({ grpc }: Place): Promise<void> {
+export async function storedSecrets({ grpc }: Environment): Promise<void> {
   const config = { 'connector.class': 'login', pin: 'marker-pin', url: 'db://host/x?password=a;marker-url' };
   const used: string[] = [];
   const login = defineSource({

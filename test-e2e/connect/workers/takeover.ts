@@ -5,30 +5,30 @@ import { type ConnectWorker, startConnectWorker } from '../../support/connect-wo
 import { program } from '../../support/node-process.ts';
 import { runToEnd } from '../../support/processes.ts';
 import { sleep, until } from '../../support/wait.ts';
-import { laneLengths, linesOf, type Place, pluginFile, readAll, text, waitMs } from './common.ts';
+import { type Environment, linesOf, pluginFile, readAll, sequenceLengths, text, waitMs } from './common.ts';
 
 const source = {
   ...text,
   'connector.class': 'numbers',
-  topic: 'lanes',
-  lanes: '4',
+  topic: 'sequences',
+  sequences: '4',
   pause: '50ms',
   'topic.creation.default.partitions': '4',
 };
 
-export async function workersTakeOver(place: Place): Promise<void> {
-  const flags = ['--plugin', pluginFile, '--allow-dir', place.folder, '--session-timeout', '3s'];
-  const start = (): Promise<ConnectWorker> => startConnectWorker({ grpc: place.grpc, flags });
+export async function workersTakeOver(environment: Environment): Promise<void> {
+  const flags = ['--plugin', pluginFile, '--allow-dir', environment.folder, '--session-timeout', '3s'];
+  const start = (): Promise<ConnectWorker> => startConnectWorker({ grpc: environment.grpc, flags });
   const [one, other] = await Promise.all([start(), start()]);
-  const file = join(place.folder, 'lanes.txt');
+  const file = join(environment.folder, 'sequences.txt');
   try {
-    await one.put('lanes', { ...source, 'tasks.max': '4' });
-    await other.put('copy', { ...text, 'connector.class': 'append', topics: 'lanes', file, 'tasks.max': '2' });
+    await one.put('sequences', { ...source, 'tasks.max': '4' });
+    await other.put('copy', { ...text, 'connector.class': 'append', topics: 'sequences', file, 'tasks.max': '2' });
     await progressOn(one, [one, other]);
 
     process.kill(other.pid, 'SIGSTOP');
     await progressOn(one, [one]);
-    await one.put('lanes', { ...source, 'tasks.max': '3' });
+    await one.put('sequences', { ...source, 'tasks.max': '3' });
     await progressOn(one, [one]);
     process.kill(other.pid, 'SIGCONT');
     await progressOn(one, [one, other]);
@@ -37,23 +37,26 @@ export async function workersTakeOver(place: Place): Promise<void> {
 
     await until(
       'the command shows the source running',
-      async () => /lanes +source +2 +RUNNING/.test(await ottla(other, 'status')),
+      async () => /sequences +source +2 +RUNNING/.test(await ottla(other, 'status')),
       waitMs,
     );
-    await ottla(other, 'stop', 'lanes');
+    await ottla(other, 'stop', 'sequences');
     let lengths: number[] = [];
     await until(
       'the topic, the positions and the file are equal',
       async () => {
         await sleep(200);
-        lengths = laneLengths(await readAll(place, 'lanes'));
+        lengths = sequenceLengths(await readAll(environment, 'sequences'));
         const isEqual = String(lengths) === String(await positions(other));
         return isEqual && new Set(linesOf(file)).size === lengths.reduce((sum, length) => sum + length);
       },
       waitMs,
     );
     deepStrictEqual(lengths.length, 4);
-    match(await (await fetch(`${other.url}/metrics`)).text(), /ottla_connect_records_total\{connector="lanes"\} [1-9]/);
+    match(
+      await (await fetch(`${other.url}/metrics`)).text(),
+      /ottla_connect_records_total\{connector="sequences"\} [1-9]/,
+    );
     strictEqual(await other.stop(), 0, other.output());
   } catch (error) {
     console.error(`${one.output().slice(-3_000)}\n---\n${other.output().slice(-3_000)}`);
@@ -63,7 +66,7 @@ export async function workersTakeOver(place: Place): Promise<void> {
   }
 }
 
-/** Waits until all tasks run on exactly these workers, and each lane has advanced. */
+/** Waits until all tasks run on exactly these workers, and each sequence has advanced. */
 async function progressOn(asked: ConnectWorker, workers: readonly ConnectWorker[]): Promise<void> {
   const wanted = workers.map(({ url }) => `RUNNING ${new URL(url).host}`).sort();
   await until(
@@ -71,24 +74,24 @@ async function progressOn(asked: ConnectWorker, workers: readonly ConnectWorker[
     async () => {
       await sleep(100);
       const { body } = await asked.rest('GET', '/connectors?expand=status');
-      const tasks: { state: string; worker_id: string }[] = [...body.lanes.status.tasks, ...body.copy.status.tasks];
+      const tasks: { state: string; worker_id: string }[] = [...body.sequences.status.tasks, ...body.copy.status.tasks];
       return String([...new Set(tasks.map((task) => `${task.state} ${task.worker_id}`))].sort()) === String(wanted);
     },
     waitMs,
   );
   const before = await positions(asked);
   await until(
-    'each lane advances',
-    async () => (await positions(asked)).every((next, lane) => next > (before[lane] ?? 0)),
+    'each sequence advances',
+    async () => (await positions(asked)).every((next, sequence) => next > (before[sequence] ?? 0)),
     waitMs,
   );
 }
 
 async function positions(worker: ConnectWorker): Promise<number[]> {
-  const { status, body } = await worker.rest('GET', '/connectors/lanes/offsets');
+  const { status, body } = await worker.rest('GET', '/connectors/sequences/offsets');
   strictEqual(status, 200, JSON.stringify(body));
   const next = [0, 0, 0, 0];
-  for (const { partition, offset } of body.offsets) next[partition.lane] = offset.next;
+  for (const { partition, offset } of body.offsets) next[partition.sequence] = offset.next;
   return next;
 }
 

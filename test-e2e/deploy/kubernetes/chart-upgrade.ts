@@ -20,7 +20,7 @@ export async function checkUpgrade(helm: Helm, plane: ControlPlane): Promise<voi
   });
   await helm.must('install', 'events', released, inNamespace, requiredValues, values);
 
-  // Argo CD renders the chart without a look at the installed release.
+  // Argo CD renders the chart without reading the installed release.
   await helm.must('template', 'events', chart, requiredValues, values, '--set=allowUnknownSettings=true');
   const upgrade = ['upgrade', 'events', chart, inNamespace];
   for (const flags of [['--reuse-values'], [requiredValues, values]]) {

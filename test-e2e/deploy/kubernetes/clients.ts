@@ -45,8 +45,8 @@ export class Clients {
   async check(): Promise<void> {
     const stdin = { contents: writer, resolveDir: root };
     const input = buildSync({ stdin, bundle: true, platform: 'node', write: false }).outputFiles[0]!.text;
-    const write = async (place: string, node: readonly string[], broker: string): Promise<void> => {
-      const values = Array.from({ length: partitions }, (_, number) => `${place} ${this.#written.length + number}`);
+    const write = async (location: string, node: readonly string[], broker: string): Promise<void> => {
+      const values = Array.from({ length: partitions }, (_, number) => `${location} ${this.#written.length + number}`);
       expectExit(await runToEnd([...node, '--input-type=commonjs', '-', broker, ...values], { input }));
       this.#written.push(...values);
     };
@@ -57,10 +57,10 @@ export class Clients {
     this.#expectAll('outside', await runToEnd([process.execPath, program, ...consume, this.#outside.grpc]));
   }
 
-  #expectAll(place: string, { code, stdout, stderr }: Finished): void {
-    expect.soft(code, `the exit code of the reader ${place}: ${stderr}`).toBe(0);
+  #expectAll(location: string, { code, stdout, stderr }: Finished): void {
+    expect.soft(code, `the exit code of the reader ${location}: ${stderr}`).toBe(0);
     expect
-      .soft(stdout.trim().split('\n').sort(), `the records of the reader ${place}`)
+      .soft(stdout.trim().split('\n').sort(), `the records of the reader ${location}`)
       .toEqual(this.#written.toSorted());
   }
 }

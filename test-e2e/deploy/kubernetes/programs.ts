@@ -33,7 +33,7 @@ export async function findMachinePrograms(): Promise<Found<string>> {
 
 async function prepare(names: readonly string[], packages: readonly string[], folder: string): Promise<Found<string>> {
   const bin = `${folder}/bin/`;
-  const complete = [bin, ''].find((place) => names.every((name) => hasProgram(`${place}${name}`)));
+  const complete = [bin, ''].find((location) => names.every((name) => hasProgram(`${location}${name}`)));
   if (complete !== undefined) return { found: complete };
   const missing = `${names.filter((name) => !hasProgram(name)).join(', ')} are not in the path`;
   if (!hasProgram('micromamba')) return { missing: `${missing}, and micromamba, which installs them, is missing too` };

@@ -7,7 +7,7 @@ import { NodeDidNotStart, type NodeOptions, type RunningNode, startNodeProcess }
 import { createTopic, quietKafka, readPartition } from '../../support/topics.ts';
 
 /** Partition 0 of a topic. */
-interface Place {
+interface Target {
   readonly kafka: string;
   readonly topic: string;
 }
@@ -18,7 +18,7 @@ const sentenceCharactersMin = 20;
  * Starts a node that must refuse to start: with a non-zero exit code and one sentence with the reason, and without a
  * stack trace.
  */
-export async function expectRefusal(options: NodeOptions, says: RegExp): Promise<void> {
+export async function expectRefusal(options: NodeOptions, message: RegExp): Promise<void> {
   const started = await startOrRefusal(options);
   if (!(started instanceof NodeDidNotStart)) {
     await started.kill();
@@ -27,9 +27,9 @@ export async function expectRefusal(options: NodeOptions, says: RegExp): Promise
   const { code, output } = started;
   expectFailureCode(code);
   expect.soft(output, 'a stack trace instead of a sentence').not.toMatch(/^\s+at .+:\d+:\d+/m);
-  const sentence = output.split('\n').find((line) => says.test(line)) ?? '';
+  const sentence = output.split('\n').find((line) => message.test(line)) ?? '';
   expect
-    .soft(sentence.length, `the line with ${String(says)} in: ${output}`)
+    .soft(sentence.length, `the line with ${String(message)} in: ${output}`)
     .toBeGreaterThanOrEqual(sentenceCharactersMin);
   console.log(`    said: ${sentence.trim().slice(0, 240)}`);
 }
@@ -47,7 +47,7 @@ export function expectFailureCode(code: number | null): void {
 }
 
 /** Creates a topic with one partition. */
-export async function newTopic(node: SingleNode, topic: string, configs: Record<string, string> = {}): Promise<Place> {
+export async function newTopic(node: SingleNode, topic: string, configs: Record<string, string> = {}): Promise<Target> {
   const kafka = node.kafkaBootstrap();
   await createTopic(kafka, topic, 1, configs);
   return { kafka, topic };
@@ -55,12 +55,12 @@ export async function newTopic(node: SingleNode, topic: string, configs: Record<
 
 /** Writes `name-0`, `name-1` … until one fails or the count is reached. Returns the number of acknowledged records. */
 export async function writeUntilFailure(
-  place: Place,
+  target: Target,
   name: string,
   count: number,
   valueBytes = 100,
 ): Promise<{ acknowledged: number; error: Error | undefined }> {
-  const producer = quietKafka(place.kafka).producer({
+  const producer = quietKafka(target.kafka).producer({
     retry: { retries: 2, initialRetryTime: 50 },
     createPartitioner: kafkajs.Partitioners.DefaultPartitioner,
   });
@@ -73,7 +73,7 @@ export async function writeUntilFailure(
       value: `${name}-${acknowledged + index}:`.padEnd(valueBytes, 'x'),
     }));
     try {
-      await producer.send({ topic: place.topic, acks: -1, timeout: 5_000, messages });
+      await producer.send({ topic: target.topic, acks: -1, timeout: 5_000, messages });
       acknowledged += size;
     } catch (failure) {
       error = asError(failure);
@@ -86,9 +86,14 @@ export async function writeUntilFailure(
 const asError = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));
 
 /** No acknowledged record is missing, and no record has bytes that were never sent. */
-export async function expectKept(place: Place, name: string, acknowledged: number, when = 'at the end'): Promise<void> {
+export async function expectKept(
+  target: Target,
+  name: string,
+  acknowledged: number,
+  when = 'at the end',
+): Promise<void> {
   const found: string[] = [];
-  await readPartition(place.kafka, { topic: place.topic, partition: 0 }, ({ value }) =>
+  await readPartition(target.kafka, { topic: target.topic, partition: 0 }, ({ value }) =>
     found.push(value?.toString('latin1') ?? ''),
   );
   const mine = found

@@ -33,12 +33,12 @@ describe('a node refuses to start with a sentence, and keeps its records,', () =
     node: SingleNode,
     startWithFault: (dataDir: string) => Promise<void>,
   ): Promise<void> {
-    const place = await newTopic(node, 'kept');
-    const { acknowledged } = await writeUntilFailure(place, 'kept', records);
+    const target = await newTopic(node, 'kept');
+    const { acknowledged } = await writeUntilFailure(target, 'kept', records);
     await node.stop();
     await startWithFault(node.dataDir);
     await node.start();
-    await expectKept(place, 'kept', acknowledged);
+    await expectKept(target, 'kept', acknowledged);
   }
 
   test('if a port is in use', async ({ startNode, onTestFinished }) => {
@@ -67,15 +67,15 @@ describe('a node refuses to start with a sentence, and keeps its records,', () =
   // FAULT-83.
   test('in the directory of a running process', async ({ startNode }) => {
     const first = await startNode();
-    const place = await newTopic(first, 'kept');
-    const before = await writeUntilFailure(place, 'before', records);
+    const target = await newTopic(first, 'kept');
+    const before = await writeUntilFailure(target, 'before', records);
 
     await expectRefusal({ dataDir: first.dataDir }, /(lock|already|another process|in use)/i);
 
-    const after = await writeUntilFailure(place, 'after', records);
+    const after = await writeUntilFailure(target, 'after', records);
     expect.soft(after.error, 'the first process no longer serves').toBeUndefined();
-    await expectKept(place, 'before', before.acknowledged);
-    await expectKept(place, 'after', after.acknowledged);
+    await expectKept(target, 'before', before.acknowledged);
+    await expectKept(target, 'after', after.acknowledged);
   });
 
   test('in a read-only directory', async ({ startNode, skip }) => {
@@ -126,10 +126,10 @@ for (const [disk, flags] of Object.entries(disks))
 // FAULT-63.
 test('a damaged byte of a segment is never served, and the records return with the byte', async ({ startNode }) => {
   const node = await startNode();
-  const place = await newTopic(node, 'damaged', { 'segment.bytes': String(mebibyte) });
-  const soundPlace = await newTopic(node, 'sound');
-  const damaged = await writeUntilFailure(place, 'damaged', 400, valueBytes);
-  const sound = await writeUntilFailure(soundPlace, 'sound', 100);
+  const target = await newTopic(node, 'damaged', { 'segment.bytes': String(mebibyte) });
+  const soundTarget = await newTopic(node, 'sound');
+  const damaged = await writeUntilFailure(target, 'damaged', 400, valueBytes);
+  const sound = await writeUntilFailure(soundTarget, 'sound', 100);
   await node.stop();
   const [victim] = filesBelow(join(node.dataDir, 'logs'), '.log')
     .filter((file) => statSync(file).size > mebibyte / 2)
@@ -141,7 +141,7 @@ test('a damaged byte of a segment is never served, and the records return with t
 
   flipByte(victim);
   await node.start();
-  await expectKept(place, 'damaged', damaged.acknowledged, 'after the byte was put back');
+  await expectKept(target, 'damaged', damaged.acknowledged, 'after the byte was put back');
 });
 
 // FAULT-71.
@@ -150,24 +150,24 @@ test('a node recovers after it had no file descriptors left', async ({ startNode
   const recoverySecondsMax = 5;
   const node = await startNode();
   const pid = String(node.process.pid);
-  const place = await newTopic(node, 'before');
-  const before = await writeUntilFailure(place, 'before', 200);
+  const target = await newTopic(node, 'before');
+  const before = await writeUntilFailure(target, 'before', 200);
   const open = (await runToEnd(['sh', '-c', `ls /proc/${pid}/fd | wc -l`])).stdout.trim();
 
   const limited = await runToEnd(['prlimit', '--pid', pid, `--nofile=${Number(open) + descriptorsLeft}:`]);
   skip(limited.code !== 0, `prlimit failed (${limited.stderr.trim()})`);
-  const refused = await openMany(place.kafka);
+  const refused = await openMany(target.kafka);
   await runToEnd(['prlimit', '--pid', pid, '--nofile=1024:']);
   console.log(`    ${refused} of ${topicsTried} topics could not be written while descriptors were short`);
 
-  let after = await writeUntilFailure(place, 'after', 200);
+  let after = await writeUntilFailure(target, 'after', 200);
   for (let attempt = 0; after.acknowledged === 0 && attempt < recoverySecondsMax; attempt += 1) {
     await sleep(1_000);
-    after = await writeUntilFailure(place, 'after', 200);
+    after = await writeUntilFailure(target, 'after', 200);
   }
   expect.soft(after.error, 'the limit is lifted, but writing fails').toBeUndefined();
-  await expectKept(place, 'before', before.acknowledged);
-  await expectKept(place, 'after', after.acknowledged);
+  await expectKept(target, 'before', before.acknowledged);
+  await expectKept(target, 'after', after.acknowledged);
 });
 
 test('a node works with its standard error on a full volume', async ({ startNode, skip }) => {
@@ -175,49 +175,49 @@ test('a node works with its standard error on a full volume', async ({ startNode
   const standardError = openSync('/dev/full', 'w');
   const node = await startNode({ standardError });
   closeSync(standardError);
-  const place = await newTopic(node, 'unheard');
+  const target = await newTopic(node, 'unheard');
 
-  const written = await writeUntilFailure(place, 'written', 200);
+  const written = await writeUntilFailure(target, 'written', 200);
 
   expect.soft(written.error).toBeUndefined();
-  await expectKept(place, 'written', written.acknowledged);
+  await expectKept(target, 'written', written.acknowledged);
   expect(await node.stop()).toBe(0);
 });
 
 // FAULT-85.
 test('a node continues after its process was paused', async ({ startNode }) => {
   const node = await startNode();
-  const place = await newTopic(node, 'paused');
-  const before = await writeUntilFailure(place, 'before', 200);
+  const target = await newTopic(node, 'paused');
+  const before = await writeUntilFailure(target, 'before', 200);
 
   process.kill(node.process.pid, 'SIGSTOP');
   await sleep(4_000);
   process.kill(node.process.pid, 'SIGCONT');
 
-  const after = await writeUntilFailure(place, 'after', 200);
+  const after = await writeUntilFailure(target, 'after', 200);
   expect.soft(after.error, 'writing fails after the pause').toBeUndefined();
-  await expectKept(place, 'before', before.acknowledged);
-  await expectKept(place, 'after', after.acknowledged);
+  await expectKept(target, 'before', before.acknowledged);
+  await expectKept(target, 'after', after.acknowledged);
 });
 
 async function fillDisk(node: SingleNode, ballast: string): Promise<void> {
-  const place = await newTopic(node, 'full', { 'segment.bytes': String(4 * mebibyte) });
+  const target = await newTopic(node, 'full', { 'segment.bytes': String(4 * mebibyte) });
   writeFileSync(ballast, Buffer.alloc(48 * mebibyte));
-  const filled = await writeUntilFailure(place, 'full', 20_000, valueBytes);
+  const filled = await writeUntilFailure(target, 'full', 20_000, valueBytes);
   expect.soft(filled.error, 'the disk never became full').toBeDefined();
   console.log(`    the client got: ${String(filled.error).slice(0, 200)}`);
-  await expectKept(place, 'full', filled.acknowledged, 'while the disk is full');
+  await expectKept(target, 'full', filled.acknowledged, 'while the disk is full');
   rmSync(ballast);
-  let after = await writeUntilFailure(place, 'after', 100, valueBytes);
+  let after = await writeUntilFailure(target, 'after', 100, valueBytes);
   if (after.error !== undefined) {
     await sleep(3_000);
-    after = await writeUntilFailure(place, 'after', 100, valueBytes);
+    after = await writeUntilFailure(target, 'after', 100, valueBytes);
   }
   expect.soft(after.error, 'space came back, but writing still fails').toBeUndefined();
   await node.kill();
   await node.start();
-  await expectKept(place, 'full', filled.acknowledged);
-  await expectKept(place, 'after', after.acknowledged);
+  await expectKept(target, 'full', filled.acknowledged);
+  await expectKept(target, 'after', after.acknowledged);
   await node.stop();
 }
 

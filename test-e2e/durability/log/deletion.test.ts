@@ -94,7 +94,7 @@ async function checkNewTopic(cluster: RealCluster, topic: string): Promise<void>
 
 async function write(cluster: RealCluster, topic: string, partition: number, records: number): Promise<void> {
   const input = Array.from({ length: records }, (_, index) => `${String(index).padStart(100, '.')}\n`).join('');
-  // With enable.idempotence, kcat 1.7 spins while it waits for an answer, and 40 of them leave the nodes no processor.
+  // With enable.idempotence, kcat 1.7 spins while it waits for a response, and 40 of them leave the nodes no processor.
   const batches = ['-X', 'batch.num.messages=300', '-X', 'max.in.flight=1'];
   await kcat(cluster, ['-P', '-t', topic, '-p', String(partition), ...batches], input);
 }

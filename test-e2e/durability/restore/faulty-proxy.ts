@@ -54,10 +54,10 @@ export class FaultyProxy {
     const { method, url: path, headers } = asked;
     const passed = request({ host: '127.0.0.1', port: this.#minio.port, agent: this.#agent, method, path, headers });
     passed.on('error', () => response.destroy());
-    const [answer] = (await once(asked.pipe(passed), 'response')) as [IncomingMessage];
-    response.writeHead(answer.statusCode ?? 502, answer.headers);
-    let bytesLeft = fault === undefined ? Infinity : Number(answer.headers['content-length'] ?? 0) / 2;
-    for await (const piece of answer as AsyncIterable<Buffer>) {
+    const [result] = (await once(asked.pipe(passed), 'response')) as [IncomingMessage];
+    response.writeHead(result.statusCode ?? 502, result.headers);
+    let bytesLeft = fault === undefined ? Infinity : Number(result.headers['content-length'] ?? 0) / 2;
+    for await (const piece of result as AsyncIterable<Buffer>) {
       bytesLeft -= piece.length;
       if (bytesLeft < 0 || response.destroyed) break;
       await this.#transmit(piece.length);

@@ -14,9 +14,9 @@ const proxy = createServer((asked, response) => {
     asked.resume().on('end', () => setTimeout(() => response.end(), delayMs));
     return;
   }
-  const passed = request({ host: '127.0.0.1', port, method, path, headers }, (answer) => {
-    answer.on('error', () => response.destroy());
-    setTimeout(() => answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)), delayMs);
+  const passed = request({ host: '127.0.0.1', port, method, path, headers }, (result) => {
+    result.on('error', () => response.destroy());
+    setTimeout(() => result.pipe(response.writeHead(result.statusCode ?? 502, result.headers)), delayMs);
   });
   passed.on('error', () => response.destroy());
   asked.on('error', () => passed.destroy());

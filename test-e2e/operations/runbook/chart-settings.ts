@@ -14,7 +14,7 @@ interface Variable {
 }
 
 /** They name pods, so the suite has its own. */
-const placeVariables = [
+const addressVariables = [
   'OTTLA_CLUSTER_ID',
   'OTTLA_METADATA_NODES',
   'OTTLA_JOIN',
@@ -34,7 +34,7 @@ export async function chartSettings(program: string, flags: readonly string[]): 
     );
     const settings: Record<string, string> = {};
     for (const { name, value } of variables)
-      if (name.startsWith('OTTLA_') && value !== undefined && !placeVariables.includes(name)) settings[name] = value;
+      if (name.startsWith('OTTLA_') && value !== undefined && !addressVariables.includes(name)) settings[name] = value;
     return settings;
   } finally {
     rmSync(folder, { recursive: true });

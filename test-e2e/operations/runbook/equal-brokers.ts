@@ -31,9 +31,9 @@ async function compare(admin: Admin, brokers: readonly StageBroker[]): Promise<v
   mustBeSame(`the metadata of ${brokers.map(({ id }) => id).join()}`, await Promise.all(brokers.map(metadataOf)));
   for (const { name, topicId, partitions } of await admin.describeTopics([], { sizes: false })) {
     const [tiered] = await admin.describeConfigs({ type: 'topic', name }, ['remote.storage.enable']);
-    const places = partitions.map(({ partition }) => ({ topic: name, partition }));
-    const starts = await admin.listOffsets(places, 'earliest');
-    const ends = await admin.listOffsets(places, 'latest');
+    const topicPartitions = partitions.map(({ partition }) => ({ topic: name, partition }));
+    const starts = await admin.listOffsets(topicPartitions, 'earliest');
+    const ends = await admin.listOffsets(topicPartitions, 'latest');
     for (const { partition, replicaIds } of partitions) {
       const subject = `${name}-${partition} on ${replicaIds.join()}`;
       const logs = replicaIds.map((id) =>

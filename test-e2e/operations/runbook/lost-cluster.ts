@@ -89,13 +89,13 @@ async function loseCluster(stage: Stage): Promise<Member> {
 
 /** It needs `--force`, because the old cluster has used the bucket in the last three minutes. */
 function takeOver(stage: Stage, first: Member, ...flags: readonly string[]): Promise<string> {
-  const place = [
+  const identityFlags = [
     '--data-dir',
     stage.cluster.directoryOf(first),
     '--nodes',
     [0, 1, 2].map((step) => first.id + step).join(),
   ];
-  return offline('restore', bucketOf(stage), '--take-over', '--force', ...place, ...flags);
+  return offline('restore', bucketOf(stage), '--take-over', '--force', ...identityFlags, ...flags);
 }
 
 async function startAndGrow(stage: Stage, first: Member): Promise<void> {

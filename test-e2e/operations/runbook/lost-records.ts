@@ -20,7 +20,7 @@ async function loseLeadersLog(stage: Stage, topic: string) {
   await cluster.kill(leader!.member);
   rmSync(leader!.path, { recursive: true });
   await cluster.start(leader!.member);
-  await untilDoctorSays(
+  await untilDoctorReports(
     stage,
     `of ${topic}: the election compares the logs of the replicas, and waits for node ${follower!.id}`,
   );
@@ -40,7 +40,7 @@ async function readSetAside(stage: Stage): Promise<void> {
   await cluster.mustCli('topic', 'elect-leaders', 'forked', '--unclean');
   await write(cluster, 'forked', ['new']);
   await cluster.start(late);
-  const [file = ''] = /\S+\.diverged-\S+\.log/.exec(await untilDoctorSays(stage, '.diverged-')) ?? [];
+  const [file = ''] = /\S+\.diverged-\S+\.log/.exec(await untilDoctorReports(stage, '.diverged-')) ?? [];
   expect(await offline('record', 'dump', file), 'the records of the file').toEqual('kept\n');
   expect(await read(cluster, 'forked'), 'the records of forked').toEqual(['new']);
   const isAlerting = async (): Promise<boolean> =>
@@ -51,7 +51,7 @@ async function readSetAside(stage: Stage): Promise<void> {
   await cluster.mustCli('topic', 'delete', 'forked');
 }
 
-async function untilDoctorSays({ cluster }: Stage, text: string): Promise<string> {
+async function untilDoctorReports({ cluster }: Stage, text: string): Promise<string> {
   let output = '';
   await untilPasses(async () => {
     output = (await cluster.cli('doctor', '--json')).stdout;

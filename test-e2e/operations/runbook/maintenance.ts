@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { leftovers, mustBeHealthy, stuckAfterMs, untilStatus } from '../../support/cluster/healthy.ts';
 import { portsOfHost } from '../../support/ports.ts';
 import { until } from '../../support/wait.ts';
-import { type Procedure, placeOf, type Stage, untilInSync } from './stage.ts';
+import { memberAddressOf, type Procedure, type Stage, untilInSync } from './stage.ts';
 
 export const maintenance: readonly Procedure[] = [
   ['a lock is taken from its holder', closeSession, 'A lock that is not released'],
@@ -88,5 +88,5 @@ async function moveNode(stage: Stage): Promise<void> {
   expect(await cluster.stop(moved), 'the exit code of the node').toEqual(0);
   moved.ports = await portsOfHost();
   await cluster.start(moved);
-  await cluster.mustCli('cluster', 'members', 'add', placeOf(moved));
+  await cluster.mustCli('cluster', 'members', 'add', memberAddressOf(moved));
 }

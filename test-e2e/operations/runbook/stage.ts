@@ -239,12 +239,12 @@ export class Stage {
 
   async #addWhenWaiting(added: readonly Member[], flags: readonly string[]): Promise<void> {
     for (const member of added) await untilStatus(member, '/readyz', 'ottla cluster members add');
-    await this.cluster.mustCli('cluster', 'members', 'add', ...added.map(placeOf), ...flags);
+    await this.cluster.mustCli('cluster', 'members', 'add', ...added.map(memberAddressOf), ...flags);
   }
 }
 
 /** `id@host:port` of its peer port. */
-export function placeOf({ id, ports }: Member): string {
+export function memberAddressOf({ id, ports }: Member): string {
   return `${id}@127.0.0.1:${ports.peer}`;
 }
 

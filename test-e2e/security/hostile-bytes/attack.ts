@@ -65,10 +65,10 @@ function attackers(): Promise<void>[] {
 
 /** Frames may create topics. A few at a time are enough. */
 async function keepTidy(): Promise<void> {
-  for (let looks = 1; !isOver; looks += 1) {
+  for (let checks = 1; !isOver; checks += 1) {
     await sleep(tidyEveryMs);
     await tidy().catch((error: unknown) => print(`attacker: ${String(error)}`));
-    if (looks % 15 === 0) print(`attacker: ${plan.total} frames so far`);
+    if (checks % 15 === 0) print(`attacker: ${plan.total} frames so far`);
   }
 }
 

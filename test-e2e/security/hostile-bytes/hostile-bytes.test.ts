@@ -20,7 +20,7 @@ import { startProbes } from './probe.ts';
 const loopDelayP999MsMax = 50;
 const residentGrowthBytesMax = 512 * 1024 * 1024;
 const probeWriteMsMax = 5_000;
-const lookEveryMs = 500;
+const checkEveryMs = 500;
 const framesAskedMax = 20;
 
 const frames = sized(20_000);
@@ -102,7 +102,7 @@ class Watch {
   constructor(node: RunningNode) {
     this.#node = node;
     this.#residentBytes = node.residentBytes();
-    this.#timer = setInterval(() => this.#look(), lookEveryMs);
+    this.#timer = setInterval(() => this.#check(), checkEveryMs);
   }
 
   follow(attacker: ChildProcess): void {
@@ -114,8 +114,8 @@ class Watch {
   }
 
   async stop(): Promise<void> {
-    await sleep(lookEveryMs);
-    this.#look();
+    await sleep(checkEveryMs);
+    this.#check();
     clearInterval(this.#timer);
     const megabytes = (bytes: number): string => `${Math.round(bytes / 1024 / 1024)} MB`;
     console.log(`  resident ${megabytes(this.#residentBytes)} before, at most ${megabytes(this.#mostBytes)}`);
@@ -125,7 +125,7 @@ class Watch {
     expect.soft(this.#defects, 'the log lines that no input may cause').toEqual([]);
   }
 
-  #look(): void {
+  #check(): void {
     const bytes = this.#node.residentBytes();
     if (bytes === 0) this.#attacker?.kill();
     this.#mostBytes = Math.max(this.#mostBytes, bytes);

@@ -21,7 +21,7 @@ export async function idle(stage: Stage, count: number): Promise<void> {
   const { node } = stage;
   const before = node.residentBytes();
   const clients = await openMany(count, node.ports.kafka);
-  const asking = clients.filter((_, place) => place % 2 === 0);
+  const asking = clients.filter((_, position) => position % 2 === 0);
   for (let index = 0; index < asking.length; index += 50) await Promise.all(asking.slice(index, index + 50).map(ask));
   const open = (await stage.metric('ottla_door_connections', 'door="kafka"')) ?? 0;
   const grown = node.residentBytes() - before;
@@ -62,14 +62,14 @@ export async function silentInFrame(stage: Stage): Promise<() => Promise<void>> 
 export async function churn(stage: Stage, seconds: number): Promise<void> {
   const startMs = performance.now();
   let opened = 0;
-  let answered = 0;
+  let responded = 0;
   for (let tick = 0; tick < seconds * 20; tick += 1) {
     const wave = Array.from({ length: churnPerSecond / 20 }, async (_, index) => {
       const client = await RawClient.open(stage.node.ports.kafka, `127.0.0.${2 + (index % 20)}`);
       opened += 1;
       if (index % 2 === 0) {
         await ask(client);
-        answered += 1;
+        responded += 1;
       }
       if (index % 4 === 3) client.socket.resetAndDestroy();
       else client.socket.destroy();
@@ -78,8 +78,8 @@ export async function churn(stage: Stage, seconds: number): Promise<void> {
     await sleep(Math.max(0, startMs + (tick + 1) * 50 - performance.now()));
   }
   const perSecond = Math.round(opened / ((performance.now() - startMs) / 1000));
-  console.log(`${opened} connections came and went, ${perSecond} a second; ${answered} asked and were answered`);
-  expect.soft(answered, 'the answered connections').toBeGreaterThanOrEqual(opened / 2);
+  console.log(`${opened} connections came and went, ${perSecond} a second; ${responded} asked and were served`);
+  expect.soft(responded, 'the served connections').toBeGreaterThanOrEqual(opened / 2);
 }
 
 async function ask(client: RawClient): Promise<void> {

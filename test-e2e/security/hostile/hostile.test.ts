@@ -51,7 +51,7 @@ test('clients that never read cost bounded memory, and an honest client is serve
   await stage.expectCleanEnd();
 });
 
-test('a node that stops answers the requests in flight, and closes all connections', async ({ need }) => {
+test('a node that stops completes the requests in flight, and closes all connections', async ({ need }) => {
   need(findProcessFiles());
   await using stage = await startStage();
 

@@ -16,13 +16,13 @@ const own = createHistogram();
 let atMs = performance.now();
 let usedMs = cpuMs();
 const isOnlyVoter = process.argv[1] === import.meta.filename;
-for (const timer of [setInterval(look, everyMs), setInterval(notify, 1000)]) if (!isOnlyVoter) timer.unref();
+for (const timer of [setInterval(check, everyMs), setInterval(notify, 1000)]) if (!isOnlyVoter) timer.unref();
 process.on('SIGUSR2', () => {
   late.reset();
   own.reset();
 });
 
-function look() {
+function check() {
   const nowMs = performance.now();
   const nowUsedMs = cpuMs();
   const lateMs = Math.max(0, nowMs - atMs - everyMs);

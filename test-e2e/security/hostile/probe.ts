@@ -6,7 +6,7 @@ import { fetchRequest, produceRequest, type RawClient } from '../../support/raw-
 import { sleep } from '../../support/wait.ts';
 import { batchOf } from './batches.ts';
 
-interface Answered {
+interface ProbeResponse {
   readonly responses: readonly { readonly partitionResponses: readonly { errorCode: number; baseOffset: number }[] }[];
 }
 interface Fetched {
@@ -64,7 +64,11 @@ export class Probe {
   }
 
   async #round(): Promise<void> {
-    const produced = await this.#client.send<Answered>(ApiKey.Produce, 9, produceRequest(this.#topic, this.#batch));
+    const produced = await this.#client.send<ProbeResponse>(
+      ApiKey.Produce,
+      9,
+      produceRequest(this.#topic, this.#batch),
+    );
     const { errorCode, baseOffset } = produced.responses[0]?.partitionResponses[0] ?? { errorCode: -1, baseOffset: -1 };
     if (errorCode !== 0) throw new Error(`its produce was refused with code ${errorCode}`);
     const request = fetchRequest(this.#topic, 4_000_000, 5000, baseOffset);

@@ -32,13 +32,13 @@ export async function shutdown(stage: Stage): Promise<void> {
       () => open.delete(name),
     );
   };
-  const answered = { produces: 0, fetches: 0 };
+  const responded = { produces: 0, fetches: 0 };
   clients.forEach((client, index) => {
     follow(`socket ${index}`, new Promise((resolve) => client.socket.once('close', resolve)));
     const kind = index % (kinds - 3);
     if (kind === 1)
       void client.send(ApiKey.Fetch, 12, fetchRequest('quiet', 1000, 60_000, 0)).then(
-        () => (answered.fetches += 1),
+        () => (responded.fetches += 1),
         () => undefined,
       );
     else if (kind === 2) client.socket.write(Buffer.from([0, 1, 0, 0, 7]));
@@ -49,23 +49,23 @@ export async function shutdown(stage: Stage): Promise<void> {
   await sleep(500);
   for (let index = 0; index < each; index += 1)
     void clients[index * (kinds - 3)]?.send(ApiKey.Produce, 9, produceRequest('open', batchOf(1000))).then(
-      () => (answered.produces += 1),
+      () => (responded.produces += 1),
       () => undefined,
     );
   await sleep(2);
   // Nothing is written to that topic, so only the stop can end these fetches.
-  expect.soft(answered.fetches, 'the fetches that were answered before the stop').toBe(0);
+  expect.soft(responded.fetches, 'the fetches that were served before the stop').toBe(0);
   const startMs = performance.now();
   const code = await node.stop();
   const tookMs = performance.now() - startMs;
   for (const client of clients) client.socket.resume();
   await sleep(500);
   console.log(
-    `stopped within ${tookMs.toFixed(0)} ms with ${each * kinds} clients; ${answered.produces} of ${each} produces and ${answered.fetches} of ${each} fetches were answered`,
+    `stopped within ${tookMs.toFixed(0)} ms with ${each * kinds} clients; ${responded.produces} of ${each} produces and ${responded.fetches} of ${each} fetches were served`,
   );
   expect.soft(code, 'the exit code').toBe(0);
   expectWithin('stopping', tookMs, stopMsMax);
-  expect.soft(answered, 'the answered requests that were under way').toEqual({ produces: each, fetches: each });
+  expect.soft(responded, 'the served requests that were under way').toEqual({ produces: each, fetches: each });
   expect.soft([...open], 'the connections that are still open').toEqual([]);
   await Promise.all(others.map((close) => close()));
 }

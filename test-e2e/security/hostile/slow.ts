@@ -29,17 +29,17 @@ export async function neverRead(stage: Stage): Promise<void> {
     for (let request = 0; request < 3; request += 1)
       client.send(ApiKey.Fetch, 12, fetchRequest('much', askedBytes)).catch(() => undefined);
   }
-  for (let look = 0; look < 50; look += 1) {
+  for (let check = 0; check < 50; check += 1) {
     await sleep(100);
     most = Math.max(most, node.residentBytes() - before);
   }
   const waiting = (await stage.metric('ottla_response_memory_bytes')) ?? 0;
   const mebibytes = (most / 1_048_576).toFixed(1);
   console.log(
-    `${readers} clients that never read grew the node by ${mebibytes} MiB (at most 256 MiB); ${(waiting / 1_048_576).toFixed(1)} MiB of answers wait for them`,
+    `${readers} clients that never read grew the node by ${mebibytes} MiB (at most 256 MiB); ${(waiting / 1_048_576).toFixed(1)} MiB of responses wait for them`,
   );
   // If they were refused or got empty responses, the node would not grow either.
-  expect.soft(waiting, 'the bytes of answers that wait').toBeGreaterThanOrEqual(2 * batchBytes);
+  expect.soft(waiting, 'the bytes of responses that wait').toBeGreaterThanOrEqual(2 * batchBytes);
   expect.soft(most, 'the bytes by which the node has grown').toBeLessThanOrEqual(readerBytesMax);
   await closeAll(clients);
 }

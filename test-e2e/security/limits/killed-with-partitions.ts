@@ -48,8 +48,10 @@ async function writeToAll({ ports }: RunningNode): Promise<void> {
   const records = batchOf(recordBytes);
   const partitionData = Array.from({ length: partitionCount }, (_, index) => ({ index, records }));
   const request = { acks: -1, timeoutMs: 30_000, transactionalId: null, topicData: [{ name: topic, partitionData }] };
-  const answer = await client.send<Produced>(ApiKey.Produce, 9, request);
-  const refused = answer.responses.flatMap((one) => one.partitionResponses).filter(({ errorCode }) => errorCode !== 0);
+  const response = await client.send<Produced>(ApiKey.Produce, 9, request);
+  const refused = response.responses
+    .flatMap((one) => one.partitionResponses)
+    .filter(({ errorCode }) => errorCode !== 0);
   expect.soft(refused.length, `the partitions that refused a record, first: ${refused[0]?.errorMessage}`).toBe(0);
   client.socket.destroy();
 }
@@ -59,7 +61,7 @@ async function endsOf({ ports }: RunningNode): Promise<number> {
   const client = await RawClient.open(ports.kafka);
   const partitions = Array.from({ length: partitionCount }, (_, partitionIndex) => ({ partitionIndex, timestamp: -1 }));
   const request = { replicaId: -1, isolationLevel: 0, topics: [{ name: topic, partitions }] };
-  const answer = await client.send<Ends>(ApiKey.ListOffsets, 5, request);
+  const response = await client.send<Ends>(ApiKey.ListOffsets, 5, request);
   client.socket.destroy();
-  return answer.topics[0]?.partitions.filter(({ errorCode, offset }) => errorCode === 0 && offset === 1).length ?? 0;
+  return response.topics[0]?.partitions.filter(({ errorCode, offset }) => errorCode === 0 && offset === 1).length ?? 0;
 }

@@ -24,13 +24,13 @@ export async function refusedWithinMs(
   words: readonly string[],
 ): Promise<void> {
   const startMs = performance.now();
-  const said = (): boolean =>
+  const logged = (): boolean =>
     stage.node
       .output()
       .split('\n')
       .some((line) => words.every((word) => line.includes(word)));
   await until(`${name} is refused`, () => client.isClosed, 60_000);
-  await until(`the log has a line with ${words.join(' and ')}`, said, startMs + 60_000 - performance.now());
+  await until(`the log has a line with ${words.join(' and ')}`, logged, startMs + 60_000 - performance.now());
   const ms = performance.now() - startMs;
   console.log(`  ${name}: refused after ${ms.toFixed(0)} ms`);
   expectWithin(`the refusal of ${name}`, ms, refusalMsMax);

@@ -91,15 +91,15 @@ export const tooManyElements: Load = {
 
 /** All get responses, although several arrive at the same time. */
 export const mostElements: Load = {
-  name: 'requests with as many elements as may be are answered',
+  name: 'requests with as many elements as may be are served',
   prepare: () => {
     const frames = most.map((one) => ({ ...one, frame: frameFor(one) }));
     return Promise.resolve(async (stage) => {
       for (const { api, elements, frame } of frames) {
         const startMs = performance.now();
-        await Promise.all(Array.from({ length: clientsAtOnce }, () => answered(stage, frame)));
+        await Promise.all(Array.from({ length: clientsAtOnce }, () => expectResponse(stage, frame)));
         const ms = performance.now() - startMs;
-        console.log(`  ${clientsAtOnce} × ${api} with ${elements} elements were answered in ${ms.toFixed(0)} ms`);
+        console.log(`  ${clientsAtOnce} × ${api} with ${elements} elements were served in ${ms.toFixed(0)} ms`);
       }
       expect.soft(stage.sockets(), 'the sockets of the node').toBeGreaterThan(0);
     });
@@ -107,10 +107,10 @@ export const mostElements: Load = {
 };
 
 /** The response is not decoded here, because an honest client shares this process. */
-async function answered(stage: Stage, frame: Buffer): Promise<void> {
+async function expectResponse(stage: Stage, frame: Buffer): Promise<void> {
   const client = await RawClient.open(stage.node.ports.kafka);
   client.socket.write(frame);
-  await until('a large request is answered', () => client.socket.bytesRead > 0 || client.isClosed, 60_000);
+  await until('a large request is served', () => client.socket.bytesRead > 0 || client.isClosed, 60_000);
   if (client.socket.bytesRead === 0) throw new Error('a request within the limits was refused');
   client.socket.destroy();
 }

@@ -41,7 +41,7 @@ async function createTopic(
 ): Promise<{ readonly errorCode: number; readonly errorMessage: string }> {
   const topic = { name, numPartitions: partitionsEach, replicationFactor: 1, assignments: [], configs: [] };
   const request = { topics: [topic], timeoutMs: 30_000, validateOnly: false };
-  const answer = await admin.send<Created>(ApiKey.CreateTopics, 5, request);
-  const { errorCode = -1, errorMessage } = answer.topics[0] ?? {};
+  const response = await admin.send<Created>(ApiKey.CreateTopics, 5, request);
+  const { errorCode = -1, errorMessage } = response.topics[0] ?? {};
   return { errorCode, errorMessage: errorMessage ?? '' };
 }

@@ -50,7 +50,7 @@ async function lookUp(port: number): Promise<number | undefined> {
   const client = await RawClient.open(port);
   const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp: firstMs + records - 1 }];
   const request = { replicaId: -1, isolationLevel: 0, topics: [{ name: 'times', partitions }] };
-  const answer = await client.send<Listed>(ApiKey.ListOffsets, 6, request);
+  const response = await client.send<Listed>(ApiKey.ListOffsets, 6, request);
   client.socket.destroy();
-  return answer.topics[0]?.partitions[0]?.offset;
+  return response.topics[0]?.partitions[0]?.offset;
 }

@@ -26,14 +26,14 @@ export const tooLarge: Load = {
     const metadata = frameOf({ key: ApiKey.Metadata, version: 9, correlationId: 1 }, { topics: [] });
     metadata.writeInt32BE(frameBytes);
     return Promise.resolve(async (stage) => {
-      const answer = await stage.admin.send<Produced>(ApiKey.Produce, 9, request);
-      const { errorCode = 0, errorMessage = '' } = answer.responses[0]?.partitionResponses[0] ?? {};
+      const response = await stage.admin.send<Produced>(ApiKey.Produce, 9, request);
+      const { errorCode = 0, errorMessage = '' } = response.responses[0]?.partitionResponses[0] ?? {};
       console.log(`  a record of ${recordBytes} bytes: ${errorMessage}`);
       expect.soft(errorCode, 'the error of the record').toBe(10);
       expect.soft(errorMessage ?? '').toMatch(/has 50000\d\d bytes and max.message.bytes is 4000000/);
       const client = await RawClient.open(stage.node.ports.kafka);
-      const frameAnswer = await client.sendFrame<Produced>(ApiKey.Produce, 9, tooLong);
-      const refused = frameAnswer.responses[0]?.partitionResponses[0];
+      const frameResponse = await client.sendFrame<Produced>(ApiKey.Produce, 9, tooLong);
+      const refused = frameResponse.responses[0]?.partitionResponses[0];
       console.log(`  a request with ${frameBytes} bytes of records: ${refused?.errorMessage}`);
       expect.soft(refused?.errorCode, 'the error of the request').toBe(10);
       expect.soft(refused?.errorMessage ?? '').toContain('socket.request.max.bytes');

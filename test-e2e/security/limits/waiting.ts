@@ -28,9 +28,9 @@ export const waitingFetches: Load = {
       const clients = await openMany(waitingClients, stage.node.ports.kafka);
       for (const { socket } of clients) socket.write(bytes);
       await sleep(5000);
-      const answered = clients.filter(({ socket }) => socket.bytesRead > 0).length;
+      const responded = clients.filter(({ socket }) => socket.bytesRead > 0).length;
       const closed = clients.filter(({ isClosed }) => isClosed).length;
-      expect.soft({ answered, closed }, 'the clients with waiting fetches').toEqual({ answered: 0, closed: 0 });
+      expect.soft({ responded, closed }, 'the clients with waiting fetches').toEqual({ responded: 0, closed: 0 });
       await closeAll(clients);
     };
   },
@@ -38,7 +38,7 @@ export const waitingFetches: Load = {
 
 /** Clients that request large batches and read nothing. */
 export const slowReaders: Load = {
-  name: `answers wait for ${slowClients} readers of large batches that take nothing`,
+  name: `responses wait for ${slowClients} readers of large batches that take nothing`,
   prepare: async ({ admin }) => {
     await createTopics(admin, ['heavy']);
     const batch = batchOf(largeBatchBytes);
@@ -53,8 +53,8 @@ export const slowReaders: Load = {
       }
       await sleep(5000);
       const heldBytes = (await stage.metric('ottla_response_memory_bytes')) ?? 0;
-      console.log(`  ${(heldBytes / 1_048_576).toFixed(0)} MiB of answers wait for them`);
-      expect.soft(heldBytes, 'the bytes of answers that wait').toBeGreaterThanOrEqual(largeBatchBytes);
+      console.log(`  ${(heldBytes / 1_048_576).toFixed(0)} MiB of responses wait for them`);
+      expect.soft(heldBytes, 'the bytes of responses that wait').toBeGreaterThanOrEqual(largeBatchBytes);
       await closeAll(clients);
     };
   },

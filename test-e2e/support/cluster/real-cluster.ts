@@ -133,9 +133,9 @@ export class RealCluster extends Deployment {
           `${voter.id}@${this.#options.withoutProxies === true ? `127.0.0.1:${voter.ports.peer}` : addressOf(voter)}`,
       )
       .join(',');
-    const place = ['--node-id', String(id), '--cluster-id', 'e2e', '--metadata-nodes', initialVoters];
+    const identityFlags = ['--node-id', String(id), '--cluster-id', 'e2e', '--metadata-nodes', initialVoters];
     return [
-      ...place,
+      ...identityFlags,
       ...(roles === bothRoles ? [] : ['--roles', roles]),
       '--log-level',
       this.#options.logLevel ?? process.env['OTTLA_LOG_LEVEL'] ?? 'warn',

@@ -4,15 +4,15 @@ import type { Member } from './real-cluster.ts';
 const metric = 'ottla_partitions_under_replicated ';
 
 /**
- * Whether no running broker leads a partition that lacks an in-sync replica. A node that was cut off answers requests about topics with the
+ * Whether no running broker leads a partition that lacks an in-sync replica. A node that was cut off responds to requests about topics with the
  * state from before, in which all replicas are in sync. The other nodes know better.
  */
-export async function allSayInSync(brokers: readonly Member[]): Promise<boolean> {
+export async function allReportInSync(brokers: readonly Member[]): Promise<boolean> {
   const counts = await Promise.all(brokers.filter(({ node }) => node !== undefined).map(underReplicatedOn));
   return counts.every((count) => count === 0);
 }
 
-/** Undefined: the node gives no answer. */
+/** Undefined: the node gives no response. */
 async function underReplicatedOn({ ports }: Member): Promise<number | undefined> {
   try {
     const text = await (await fetch(`http://127.0.0.1:${ports.http}/metrics`)).text();

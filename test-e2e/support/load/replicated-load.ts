@@ -4,7 +4,7 @@
  */
 import { Admin } from '@ottla/admin';
 import type { Member } from '../cluster/real-cluster.ts';
-import { allSayInSync } from '../cluster/under-replicated.ts';
+import { allReportInSync } from '../cluster/under-replicated.ts';
 import { readPartition } from '../topics.ts';
 import { until } from '../wait.ts';
 import { Processed } from './processed.ts';
@@ -93,7 +93,7 @@ export class ReplicatedLoad {
         if (described === undefined) return false;
         if (described.partitions.some(({ inSyncReplicaIds }) => inSyncReplicaIds.length < this.#topic.replicas))
           return false;
-        return allSayInSync(this.#brokers);
+        return allReportInSync(this.#brokers);
       },
       withinMs,
     );

@@ -73,8 +73,8 @@ async function startProxy(port: number, folder: string): Promise<number> {
     const { host: _replaced, ...headers } = request.headers;
     const upstream = requestTo({ host: '127.0.0.1', port, method: request.method, path: request.url, headers });
     upstream.on('error', () => response.destroy());
-    upstream.on('response', (answer) =>
-      pipeline(answer, response.writeHead(answer.statusCode ?? 502, answer.headers), () => undefined),
+    upstream.on('response', (result) =>
+      pipeline(result, response.writeHead(result.statusCode ?? 502, result.headers), () => undefined),
     );
     request.pipe(upstream);
   });

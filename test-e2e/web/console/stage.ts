@@ -128,8 +128,10 @@ async function startProxy(port: number): Promise<ReturnType<typeof createServer>
     if (!url.startsWith(`${prefix}/`)) return void outgoing.writeHead(404).end();
     const forwarded = request(
       { host: '127.0.0.1', port, method, headers, path: url.slice(prefix.length), agent: false },
-      (answer) =>
-        answer.on('error', () => outgoing.destroy()).pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
+      (response) =>
+        response
+          .on('error', () => outgoing.destroy())
+          .pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers)),
     );
     incoming.pipe(forwarded).on('error', () => outgoing.destroy());
   });

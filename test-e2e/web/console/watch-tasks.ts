@@ -16,8 +16,8 @@ export const watchTasks: Tasks = {
     await producer.sendMany(
       Array.from({ length: 20 }, (_, n) => ({ topic: 'watched', partition: n % 2, value: `${n}` })),
     );
-    const places = [0, 1].map((partition) => ({ topic: 'watched', partition, offset: 4 }));
-    await admin.setGroupOffsets(`by ${markup}`, [...places, { topic: 'gaps', partition: 0, offset: 0 }]);
+    const partitions = [0, 1].map((partition) => ({ topic: 'watched', partition, offset: 4 }));
+    await admin.setGroupOffsets(`by ${markup}`, [...partitions, { topic: 'gaps', partition: 0, offset: 0 }]);
     await visitor.open('topics/watched/consumers');
     await visitor.seesRows('groups', [0, 3], [`by ${markup} 12`]);
     await inspect('consumers');

@@ -141,8 +141,8 @@ export async function startProvider(imitation: Imitation, consoleUrl: string): P
         return void response.writeHead(303, { location: `${consoleUrl}?${result.toString()}` }).end();
       }
     }
-    const place = request.headers.authorization === undefined ? 'body' : 'header';
-    if (pathname === `${mountPath}/token` && place !== (secretIn ?? place)) {
+    const location = request.headers.authorization === undefined ? 'body' : 'header';
+    if (pathname === `${mountPath}/token` && location !== (secretIn ?? location)) {
       state.misplacedSecrets += 1;
       return void response.writeHead(401, { 'content-type': 'application/json' }).end('{"error":"invalid_client"}');
     }

@@ -105,7 +105,7 @@ test.each(['KMS.ThrottlingException', 'BadDigest', 'IncompleteBody'])(
   },
 );
 
-test('400 for HEAD, which cannot say that a token has expired, is retriable', async () => {
+test('400 for HEAD, which cannot report that a token has expired, is retriable', async () => {
   const listing =
     '<ListBucketResult><Contents><Key>topics/a/partition=0/a+0+0000000000.json</Key></Contents></ListBucketResult>';
   const endpoint = await serveDuringTest(({ method }, response) =>

@@ -315,7 +315,7 @@ it('a run outlasts the loss of the metadata leader', async () => {
   expect(lines).toEqual(['update topic a', 'update topic b']);
 });
 
-it('startCluster fits a file for production to its brokers, and says so', async () => {
+it('startCluster fits a file for production to its brokers, and reports it', async () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (event: string) => void warnings.push(event) };
 

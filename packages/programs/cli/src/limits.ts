@@ -38,7 +38,7 @@ export const manualMatchesMax = 10;
 export const revokedCheckedMax = 20;
 /** Milliseconds for which `cluster remove` repeats the change of the members, and waits until the broker is fenced. */
 export const removalMsMax = 60_000;
-/** Milliseconds between two looks at that broker. */
+/** Milliseconds between two checks of that broker. */
 export const removalPollMs = 100;
 /** Milliseconds for which `cluster remove` waits until a learner has the missing vote. Then it warns of the even number of voters. */
 export const promotionMsMax = 5_000;

@@ -5,7 +5,7 @@ import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 const topic = 'spread';
-const places: readonly TopicPartition[] = [0, 1, 2, 3, 4, 5].map((partition) => ({ topic, partition }));
+const partitions: readonly TopicPartition[] = [0, 1, 2, 3, 4, 5].map((partition) => ({ topic, partition }));
 
 let cluster: Cluster;
 let admin: Admin;
@@ -15,9 +15,9 @@ let led: ReadonlyMap<number, readonly number[]>;
 beforeAll(async () => {
   cluster = await startCluster({ brokers: 3 });
   admin = new Admin({ bootstrapServers: cluster.nodes[0]?.grpcBootstrap ?? '' });
-  await admin.createTopics([{ name: topic, partitions: places.length, replicationFactor: 1 }]);
+  await admin.createTopics([{ name: topic, partitions: partitions.length, replicationFactor: 1 }]);
   const producer = new Producer({ bootstrapServers: cluster.grpcBootstrap });
-  for (const { partition } of places)
+  for (const { partition } of partitions)
     await producer.sendMany(Array.from({ length: partition + 1 }, () => ({ topic, partition, value: 'x' })));
   await producer.close();
   const [described] = await admin.describeTopics([topic], { sizes: false });
@@ -36,8 +36,8 @@ afterAll(async () => {
 
 it('offsets and sizes of all partitions are returned, for any leaders', async () => {
   expect([...led.values()].map(({ length }) => length)).toEqual([2, 2, 2]);
-  const ends = await admin.listOffsets(places, 'latest');
-  expect(ends.map(({ partition, offset }) => [partition, offset])).toEqual(places.map((_, at) => [at, at + 1]));
+  const ends = await admin.listOffsets(partitions, 'latest');
+  expect(ends.map(({ partition, offset }) => [partition, offset])).toEqual(partitions.map((_, at) => [at, at + 1]));
 
   const [described] = await admin.describeTopics([topic]);
   expect(described?.partitions.map(({ highWatermark }) => highWatermark)).toEqual([1, 2, 3, 4, 5, 6]);
@@ -46,7 +46,12 @@ it('offsets and sizes of all partitions are returned, for any leaders', async ()
 
 it('records are deleted on any leader, and each partition has its own error', async () => {
   const results = await Promise.allSettled(
-    admin.deleteRecordsEach(places.map((place) => ({ ...place, beforeOffset: place.partition === 2 ? 100 : 1 }))),
+    admin.deleteRecordsEach(
+      partitions.map((topicPartition) => ({
+        ...topicPartition,
+        beforeOffset: topicPartition.partition === 2 ? 100 : 1,
+      })),
+    ),
   );
   expect(results.map((result) => (result.status === 'fulfilled' ? result.value : 'refused'))).toEqual([
     ...[1, 1, 'refused', 1, 1, 1],
@@ -65,7 +70,7 @@ it('an unavailable node affects only the partitions that it leads', async () => 
     expect(unknownBecause).toContain(away.includes(partition) ? 'it is on broker 3' : '');
   }
 
-  const asking = admin.listOffsetsEach(places, 'latest', 1_000);
+  const asking = admin.listOffsetsEach(partitions, 'latest', 1_000);
   const results = await Promise.allSettled(asking);
   const failed = results.flatMap(({ status }, partition) => (status === 'rejected' ? [partition] : []));
   expect(failed).toEqual(away);

@@ -1,4 +1,4 @@
-/** What the command says to typical mistakes. No server is needed. */
+/** What the command prints for typical mistakes. No server is needed. */
 import { expect, it } from 'vitest';
 import { freePort } from '../../node/test/support/free-port.ts';
 import { ottla } from './typed.ts';
@@ -16,7 +16,7 @@ it.each([
 });
 
 it.each(['status', 'doctor', 'topic list', 'topic describe orders', 'consume orders', 'key get /a'])(
-  '%s without a node says how to start one',
+  '%s without a node explains how to start one',
   async (line) => {
     const port = await freePort();
 

@@ -128,7 +128,7 @@ test('a restore for several nodes advises the start that they can join', async (
   expect(out).toContain(`run: ottla start --data-dir ${dataDir}\n`);
 });
 
-test('a second return to the same point fails, until the command says that it is meant', async () => {
+test('a second return to the same point fails, until the command reports that it is meant', async () => {
   const { producer, run } = await started();
   const rollBack = ['topic', 'restore', 'orders', '--point', 'good', '--replace'];
   const values = async (): Promise<string> => (await run('consume', 'orders', '--from-beginning', '--exit-at-end')).out;
@@ -252,8 +252,8 @@ test('a key and its value leave a stream store, a queue, its dead letters and th
   queue.work(() => Promise.reject(new Error('secret error')), { onError: () => undefined });
   await expect.poll(() => filesWith('__dlq.errors.cause', join(root, 'bucket/topics')), slowly).not.toEqual([]);
   await queue.close();
-  for (const place of ['node', 'state', 'bucket'])
-    expect(filesWith('secret address', join(root, place))).not.toEqual([]);
+  for (const location of ['node', 'state', 'bucket'])
+    expect(filesWith('secret address', join(root, location))).not.toEqual([]);
 
   expect(await run('config', 'set', 'broker', 'all', 'log.cleaner.max.compaction.lag.ms=1s')).toMatchObject({
     code: 0,

@@ -32,7 +32,7 @@ async function metricsOfLeader(): Promise<string> {
   return (await fetch(`http://127.0.0.1:${node?.ports.http}/metrics`)).text();
 }
 
-it('a paused balancer shows what it would repair, and doctor and the metrics say that it does not', async () => {
+it('a paused balancer shows what it would repair, and doctor and the metrics report that it does not', async () => {
   const paused = await run('cluster', 'balancer', 'pause');
   await cluster.kill(4);
   await vi.waitFor(
@@ -78,8 +78,8 @@ it('a lost node is removed by one command, which can be repeated', async () => {
 }, 60_000);
 
 it('a topic that is placed by hand stays until the balancer may adopt it', async () => {
-  const places = [0, 1, 2, 3, 4].map((partition) => ({ topic: 'orders', partition, replicaIds: [1, 2, 3] }));
-  await admin.reassignPartitions(places);
+  const partitions = [0, 1, 2, 3, 4].map((partition) => ({ topic: 'orders', partition, replicaIds: [1, 2, 3] }));
+  await admin.reassignPartitions(partitions);
   await vi.waitFor(
     async () => expect(await admin.balancer.status()).toMatchObject({ state: 'idle', manualPartitions: 5 }),
     patiently,

@@ -262,14 +262,14 @@ async function runSinkUntil(
 }
 
 test('an unreadable record has one dead letter, although its topic is postponed and read again', async () => {
-  const place = { topic: 'postponed', partition: 0 };
+  const topicPartition = { topic: 'postponed', partition: 0 };
   const config = {
     'errors.tolerance': 'all',
     'errors.deadletterqueue.topic.name': 'letters',
     'offset.flush.interval.ms': '100',
   };
   let received = 0;
-  const postponed = [{ ...place, offset: 0 }];
+  const postponed = [{ ...topicPartition, offset: 0 }];
   const task = {
     put: async (records: readonly unknown[]) => {
       received += records.length;
@@ -278,7 +278,7 @@ test('an unreadable record has one dead letter, although its topic is postponed 
   };
   let letters: number | undefined;
 
-  await runSinkUntil(place.topic, config, task, async (consumer) => {
+  await runSinkUntil(topicPartition.topic, config, task, async (consumer) => {
     expect(received).toBe(4);
     letters = (await consumer.endOffsets([{ topic: 'letters', partition: 0 }]))[0]?.offset;
   });

@@ -4,12 +4,12 @@ import { expect, it } from 'vitest';
 import { namesExcessArguments } from '../src/excess-arguments.ts';
 
 /** The error for a command line; undefined if it ran. */
-async function saidTo(...words: readonly string[]): Promise<string | undefined> {
-  let said: string | undefined;
+async function errorFor(...words: readonly string[]): Promise<string | undefined> {
+  let printed: string | undefined;
   const program = namesExcessArguments(new Command('ottla')).exitOverride();
   program.configureOutput({
     writeErr: (text) => {
-      said ??= text.trim();
+      printed ??= text.trim();
     },
   });
   const topic = program.command('topic');
@@ -22,19 +22,19 @@ async function saidTo(...words: readonly string[]): Promise<string | undefined> 
     expect(error).toBeInstanceOf(CommanderError);
     expect(error).toMatchObject({ exitCode: 2 });
   }
-  return said;
+  return printed;
 }
 
 it('excess arguments are named in the error', async () => {
-  expect(await saidTo('topic', 'create', 'orders', '3')).toBe(
+  expect(await errorFor('topic', 'create', 'orders', '3')).toBe(
     "error: 'create' does not accept '3'; it accepts <name> and options",
   );
-  expect(await saidTo('topic', 'list', 'a', 'b')).toBe(
+  expect(await errorFor('topic', 'list', 'a', 'b')).toBe(
     "error: 'list' does not accept 'a', nor 'b'; it accepts only options",
   );
 });
 
 it('a command with a variable number of arguments has no excess ones', async () => {
-  expect(await saidTo('topic', 'delete', 'a', 'b', 'c')).toBeUndefined();
-  expect(await saidTo('topic', 'create', 'orders')).toBeUndefined();
+  expect(await errorFor('topic', 'delete', 'a', 'b', 'c')).toBeUndefined();
+  expect(await errorFor('topic', 'create', 'orders')).toBeUndefined();
 });

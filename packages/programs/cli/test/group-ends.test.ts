@@ -8,11 +8,11 @@ test('a partition that moves to another member is not waited for, and a new one 
     [0, 3],
     [1, 0],
   ]);
-  const place = (partition: number): TopicPartition => ({ topic: 't', partition });
+  const topicPartition = (partition: number): TopicPartition => ({ topic: 't', partition });
   const ends = new GroupEnds(
     {
-      assignment: () => [...positions.keys()].map(place),
-      endOffsets: async (places) => places.map((one) => ({ ...one, offset: 3 })),
+      assignment: () => [...positions.keys()].map(topicPartition),
+      endOffsets: async (partitions) => partitions.map((one) => ({ ...one, offset: 3 })),
       positionNow: ({ partition }) => {
         if (!positions.has(partition)) throw new Error('not assigned');
         return positions.get(partition);
@@ -22,12 +22,12 @@ test('a partition that moves to another member is not waited for, and a new one 
   );
 
   const states = [ends.areReached()];
-  await ends.assigned([place(0), place(1)]);
+  await ends.assigned([topicPartition(0), topicPartition(1)]);
   states.push(ends.areReached());
   // The consumer removes the partition before it calls `revoked`.
   positions.delete(1);
   states.push(ends.areReached());
-  ends.revoked([place(1)]);
+  ends.revoked([topicPartition(1)]);
   positions.set(2, 0);
   states.push(ends.areReached());
 

@@ -12,9 +12,9 @@ test('a group without a coordinator is reported after a while, and not again at 
   );
 
   notices.logger.debug('consumer.group.disconnected', { reason: 'node 2 is down' });
-  for (nowMs = 0; nowMs < 9_000; nowMs += 250) notices.look(0);
-  notices.look(1);
-  notices.look(0);
+  for (nowMs = 0; nowMs < 9_000; nowMs += 250) notices.check(0);
+  notices.check(1);
+  notices.check(0);
 
   expect(sentences).toEqual(['group billing cannot be joined, trying again: node 2 is down']);
 });

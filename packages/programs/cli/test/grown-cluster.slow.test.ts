@@ -21,7 +21,7 @@ async function grownCluster() {
     await Promise.all([...running.values()].map((node) => node.stop()));
     rmSync(folder, { recursive: true });
   });
-  const placeOf = (id: number): string => `${id}@127.0.0.1:${ports.get(id)!.peer}`;
+  const memberAddressOf = (id: number): string => `${id}@127.0.0.1:${ports.get(id)!.peer}`;
   const servers = ids.map((id) => `127.0.0.1:${ports.get(id)!.grpc}`).join();
 
   const start = async (id: number, list: string): Promise<void> => {
@@ -31,9 +31,9 @@ async function grownCluster() {
   const stop = (id: number): Promise<void> => running.get(id)!.stop();
   const members = (...args: readonly string[]) => ottla('cluster', 'members', ...args, '--bootstrap-server', servers);
 
-  await start(1, placeOf(1));
-  const joining = [2, 3].map((id) => start(id, placeOf(1)));
-  const added = await members('add', placeOf(2), placeOf(3));
+  await start(1, memberAddressOf(1));
+  const joining = [2, 3].map((id) => start(id, memberAddressOf(1)));
+  const added = await members('add', memberAddressOf(2), memberAddressOf(3));
   await Promise.all(joining);
   const admin = new Admin({ bootstrapServers: servers });
   onTestFinished(() => admin.close());
@@ -50,12 +50,12 @@ async function grownCluster() {
     await expect.poll(() => start(id, list), { timeout: waitMs }).toBeUndefined();
     expect(await readmitted).toMatchObject({ code: 0, out: expect.stringContaining(`node ${id} votes again`) });
   };
-  return { added, placeOf, start, stop, replaceDisk };
+  return { added, memberAddressOf, start, stop, replaceDisk };
 }
 
 test('with the list of all voters, each can lose its disk', { timeout }, async () => {
-  const { added, placeOf, start, stop, replaceDisk } = await grownCluster();
-  const list = ids.map(placeOf).join();
+  const { added, memberAddressOf, start, stop, replaceDisk } = await grownCluster();
+  const list = ids.map(memberAddressOf).join();
 
   expect(added).toMatchObject({ code: 0 });
   for (const id of ids) {
@@ -67,7 +67,7 @@ test('with the list of all voters, each can lose its disk', { timeout }, async (
 });
 
 test('without that list, the first voter returns with a list of the others', { timeout }, async () => {
-  const { placeOf, replaceDisk } = await grownCluster();
+  const { memberAddressOf, replaceDisk } = await grownCluster();
 
-  await replaceDisk(1, [2, 3].map(placeOf).join());
+  await replaceDisk(1, [2, 3].map(memberAddressOf).join());
 });

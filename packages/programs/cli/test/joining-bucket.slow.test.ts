@@ -39,7 +39,7 @@ test('the printed commands have the flags with which a new node keeps the backup
   expect((await run('backup now')).code).toBe(0);
 });
 
-test('a node without the bucket says so at its start, and doctor also when it asks that node', {
+test('a node without the bucket reports it at its start, and doctor also when it asks that node', {
   timeout,
 }, async () => {
   const { url, run, add } = await clusterWithBackup();
@@ -53,7 +53,7 @@ test('a node without the bucket says so at its start, and doctor also when it as
   });
 });
 
-test('a node with the bucket but without backup.enable says so too', { timeout }, async () => {
+test('a node with the bucket but without backup.enable reports it too', { timeout }, async () => {
   const { url, run, add } = await clusterWithBackup();
 
   await using node = await add({ 'remote.storage.url': url });

@@ -92,7 +92,7 @@ test('a repeated command restores the settings from before the one that was inte
   await coordination.close();
 }, 60_000);
 
-test('a rebalance gives a new broker its share of a topic, and says "evenly" only with the leaders elected', async () => {
+test('a rebalance gives a new broker its share of a topic, and reports "evenly" only with the leaders elected', async () => {
   const cordon = { type: 'broker', name: '4' } as const;
   await admin.alterConfigs(cordon, [{ name: 'cordoned.log.dirs', operation: 'set', value: '*' }]);
   await admin.createTopics([

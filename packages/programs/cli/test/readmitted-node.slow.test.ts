@@ -44,7 +44,7 @@ async function bringBack(id: number, ...flags: readonly string[]): Promise<void>
     const { quorum } = await admin.describeQuorum();
     return quorum?.changing === false && quorum.members.every((member) => member.id !== id);
   };
-  // A command that ends before the node has started has failed, and its output says why.
+  // A command that ends before the node has started has failed, and its output explains why.
   let early: Ended | undefined;
   void command.then((ended) => (early = ended));
   await expect.poll(async () => early !== undefined || (await isGone()), { timeout: withinMs }).toBe(true);

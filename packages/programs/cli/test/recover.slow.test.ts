@@ -31,7 +31,7 @@ beforeAll(async () => {
 }, 240_000);
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-it('without --execute it says what may be lost, and changes nothing', async () => {
+it('without --execute it explains what may be lost, and changes nothing', async () => {
   const { code, out } = await ottla('recover', '--data-dir', dataDir);
 
   expect(code).toBe(0);

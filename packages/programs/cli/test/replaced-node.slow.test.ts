@@ -15,7 +15,7 @@ async function startNew(nodeId: number, cluster: Cluster) {
     'cluster.id': cluster.clusterId,
     'metadata.nodes': cluster.nodes.map(({ ports }, index) => `${index + 1}@127.0.0.1:${ports.peer}`).join(),
   };
-  return { place: `${nodeId}@127.0.0.1:${peer}`, starting: startNode({ memory: true, ports: { peer }, settings }) };
+  return { address: `${nodeId}@127.0.0.1:${peer}`, starting: startNode({ memory: true, ports: { peer }, settings }) };
 }
 
 test('after the loss of two nodes, a new one and the others get their replicas', async () => {
@@ -29,10 +29,10 @@ test('after the loss of two nodes, a new one and the others get their replicas',
   await producer.close();
   await cluster.kill(1);
   await cluster.kill(3);
-  const { place, starting } = await startNew(5, cluster);
+  const { address, starting } = await startNew(5, cluster);
 
   const replaced = await ottla(
-    ...['cluster', 'members', 'add', place, '--remove', '2', '--remove', '4', '--bootstrap-server', server],
+    ...['cluster', 'members', 'add', address, '--remove', '2', '--remove', '4', '--bootstrap-server', server],
   );
   const [orders] = await admin.describeTopics(['orders'], { sizes: false });
   await admin.close();
@@ -52,11 +52,11 @@ test('a node that still runs can be replaced through its own address, although i
   const port = leaving?.ports.grpc ?? 0;
   const admin = new Admin({ bootstrapServers: cluster.nodes[0]?.grpcBootstrap ?? '' });
   await admin.createTopics([{ name: 'orders', partitions: 4, replicationFactor: 3 }]);
-  const { place, starting } = await startNew(4, cluster);
+  const { address, starting } = await startNew(4, cluster);
   // The client begins with a random server, and most of them are this node.
   const servers = ['127.0.0.1', 'localhost', 'LOCALHOST', 'Localhost', 'localHost'].map((host) => `${host}:${port}`);
 
-  const command = ['cluster', 'members', 'add', place, '--bootstrap-server', servers.join()];
+  const command = ['cluster', 'members', 'add', address, '--bootstrap-server', servers.join()];
 
   const mistyped = await ottla(...command, '--remove', '22');
   const replaced = await ottla(...command, '--remove', '2');
@@ -106,9 +106,9 @@ test('a replacement whose replicas cannot be copied has the exit code 1', async 
   await admin.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 3 }]);
   await admin.alterConfigs({ type: 'broker', name: '' }, [{ name: 'cordoned.log.dirs', operation: 'set', value: '*' }]);
   await admin.close();
-  const { place, starting } = await startNew(4, cluster);
+  const { address, starting } = await startNew(4, cluster);
 
-  const replaced = await ottla('cluster', 'members', 'add', place, '--remove', '2', '--bootstrap-server', server);
+  const replaced = await ottla('cluster', 'members', 'add', address, '--remove', '2', '--bootstrap-server', server);
 
   expect(replaced).toMatchObject({ code: 1, out: 'the voters of the metadata quorum are now 1, 3, 4\n' });
   expect(replaced.err).toContain('the members are changed, but not all replicas of node 2 are replaced');

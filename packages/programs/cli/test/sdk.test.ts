@@ -152,54 +152,58 @@ describe('producer and consumer', () => {
   });
 
   it('a consumer seeks to offsets, the beginning, the end and timestamps', async () => {
-    const place = { topic: 'seeking', partition: 0 };
+    const topicPartition = { topic: 'seeking', partition: 0 };
     for (let index = 0; index < 10; index += 1)
-      await producer.send({ ...place, value: `v${index}`, timestamp: someTimeMs + index * 1_000 });
+      await producer.send({ ...topicPartition, value: `v${index}`, timestamp: someTimeMs + index * 1_000 });
     const consumer = consumerOf();
-    consumer.assign([place]);
-    consumer.seek(place, 7);
+    consumer.assign([topicPartition]);
+    consumer.seek(topicPartition, 7);
     expect(values(await read(consumer, 3))).toEqual(['v7', 'v8', 'v9']);
     consumer.seekToBeginning();
     expect(values(await read(consumer, 1))[0]).toBe('v0');
     consumer.seekToEnd();
-    expect(await consumer.position(place)).toBe(10);
-    expect(await consumer.beginningOffsets([place])).toEqual([{ ...place, offset: 0 }]);
-    expect(await consumer.endOffsets([place])).toEqual([{ ...place, offset: 10 }]);
+    expect(await consumer.position(topicPartition)).toBe(10);
+    expect(await consumer.beginningOffsets([topicPartition])).toEqual([{ ...topicPartition, offset: 0 }]);
+    expect(await consumer.endOffsets([topicPartition])).toEqual([{ ...topicPartition, offset: 10 }]);
     const [at, beyond] = await consumer.offsetsForTimes([
-      { ...place, timestamp: someTimeMs + 3_500 },
-      { ...place, timestamp: someTimeMs + 100_000 },
+      { ...topicPartition, timestamp: someTimeMs + 3_500 },
+      { ...topicPartition, timestamp: someTimeMs + 100_000 },
     ]);
-    expect(at).toEqual({ ...place, offset: 4, timestamp: someTimeMs + 4_000 });
+    expect(at).toEqual({ ...topicPartition, offset: 4, timestamp: someTimeMs + 4_000 });
     expect(beyond).toBeUndefined();
     await consumer.close();
   });
 
   it('a paused partition returns nothing and keeps its position', async () => {
-    const place = { topic: 'pausing', partition: 0 };
-    await producer.sendMany([{ ...place, value: 'a' }]);
+    const topicPartition = { topic: 'pausing', partition: 0 };
+    await producer.sendMany([{ ...topicPartition, value: 'a' }]);
     const consumer = consumerOf();
-    consumer.assign([place]);
-    consumer.pause([place]);
-    expect(consumer.paused()).toEqual([place]);
+    consumer.assign([topicPartition]);
+    consumer.pause([topicPartition]);
+    expect(consumer.paused()).toEqual([topicPartition]);
     expect(await consumer.poll(200)).toEqual([]);
-    consumer.resume([place]);
+    consumer.resume([topicPartition]);
     expect(values(await read(consumer, 1))).toEqual(['a']);
     await consumer.close();
   });
 
   it('a record that cannot be deserialized is named, and the consumer can skip it', async () => {
-    const place = { topic: 'poison', partition: 0 };
-    await producer.sendMany(['1', '{', '3'].map((value) => ({ ...place, value })));
+    const topicPartition = { topic: 'poison', partition: 0 };
+    await producer.sendMany(['1', '{', '3'].map((value) => ({ ...topicPartition, value })));
     const consumer = new Consumer({
       bootstrapServers: node.grpcBootstrap,
       autoOffsetReset: 'earliest',
       valueDeserializer: serdes.json,
     });
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
     const [first] = await read(consumer, 1);
     expect(first?.value).toBe(1);
     for (let attempt = 0; attempt < 2; attempt += 1)
-      await expect(consumer.poll(5_000)).rejects.toMatchObject({ code: 'deserialization', ...place, offset: 1 });
+      await expect(consumer.poll(5_000)).rejects.toMatchObject({
+        code: 'deserialization',
+        ...topicPartition,
+        offset: 1,
+      });
     consumer.skip();
     const [third] = await read(consumer, 1);
     expect(third).toMatchObject({ offset: 2, value: 3 });
@@ -207,17 +211,17 @@ describe('producer and consumer', () => {
   });
 
   it('an invalid offset is reset, or fails without a reset policy', async () => {
-    const place = { topic: 'range', partition: 0 };
-    await producer.sendMany(['a', 'b', 'c'].map((value) => ({ ...place, value })));
-    expect(await admin.deleteRecords(place, 2)).toBe(2);
+    const topicPartition = { topic: 'range', partition: 0 };
+    await producer.sendMany(['a', 'b', 'c'].map((value) => ({ ...topicPartition, value })));
+    expect(await admin.deleteRecords(topicPartition, 2)).toBe(2);
     const resetting = consumerOf();
-    resetting.assign([place]);
-    resetting.seek(place, 0);
+    resetting.assign([topicPartition]);
+    resetting.seek(topicPartition, 0);
     expect(values(await read(resetting, 1))).toEqual(['c']);
     await resetting.close();
     const failing = consumerOf({ autoOffsetReset: 'none' });
-    failing.assign([place]);
-    failing.seek(place, 0);
+    failing.assign([topicPartition]);
+    failing.seek(topicPartition, 0);
     await expect(failing.poll(5_000)).rejects.toMatchObject({ code: 'offsetOutOfRange', offset: 0 });
     await failing.close();
   });
@@ -242,15 +246,17 @@ describe('producer and consumer', () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'ottla-sdk-'));
     const first = await startNode({ dataDir });
     const sending = new Producer({ bootstrapServers: first.grpcBootstrap, batchSize: 2_000 });
-    const place = { topic: 'restart', partition: 0 };
-    await sending.send({ ...place, value: '0' });
+    const topicPartition = { topic: 'restart', partition: 0 };
+    await sending.send({ ...topicPartition, value: '0' });
     const consumer = consumerOf({ bootstrapServers: first.grpcBootstrap });
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
 
     const promises: Promise<unknown>[] = [];
-    for (let value = 1; value < 2_000; value += 1) promises.push(sending.send({ ...place, value: String(value) }));
+    for (let value = 1; value < 2_000; value += 1)
+      promises.push(sending.send({ ...topicPartition, value: String(value) }));
     const stopping = first.stop();
-    for (let value = 2_000; value < 4_000; value += 1) promises.push(sending.send({ ...place, value: String(value) }));
+    for (let value = 2_000; value < 4_000; value += 1)
+      promises.push(sending.send({ ...topicPartition, value: String(value) }));
     await stopping;
     const second = await startNode({ dataDir, ports: first.ports });
     await Promise.all(promises);

@@ -224,7 +224,7 @@ test('a primary serves no standby but the one that it was last paired with', { t
   expect(await west.ok('standby status')).toContain('is not paired with this cluster');
 });
 
-test('workers that stay at the former primary, or start there, say where the primary is', { timeout }, async () => {
+test('workers that stay at the former primary, or start there, report where the primary is', { timeout }, async () => {
   const [east, west] = await Promise.all([site(), site()]);
   const work = (handler: () => void): Promise<unknown> =>
     new Promise((onError) => {

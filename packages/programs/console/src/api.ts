@@ -6,7 +6,7 @@ import type { RegistryErrorBody, RestErrorBody } from './generated/http-types.ts
 import { refreshMs } from './limits.ts';
 import { loginPath, request, type Sending } from './request.ts';
 
-/** A refusal or failure. The status is 0 if the node did not answer. */
+/** A refusal or failure. The status is 0 if the node did not respond. */
 export class ApiError extends Error {
   readonly status: number;
   /** The header `WWW-Authenticate`. */
@@ -35,14 +35,14 @@ export function path(parts: TemplateStringsArray, ...names: readonly (string | n
   );
 }
 
-export async function send<Answer>(method: string, target: string, sending: Sending = {}): Promise<Answer> {
+export async function send<Result>(method: string, target: string, sending: Sending = {}): Promise<Result> {
   const lost = (): never => {
     sending.signal?.throwIfAborted();
     throw new ApiError(0, `The node does not answer.${method === 'GET' ? '' : ' It may have done the request.'}`);
   };
   const response = await request(method, target, sending).catch(lost);
   const text = await response.text().catch(lost);
-  if (response.ok) return (text === '' ? undefined : JSON.parse(text)) as Answer;
+  if (response.ok) return (text === '' ? undefined : JSON.parse(text)) as Result;
   if (response.status === 401 && target !== loginPath) void queries.invalidateQueries({ queryKey: [loginPath] });
   throw refusalOf(response, text);
 }
@@ -52,7 +52,7 @@ export function refusalOf({ status, headers }: Response, text: string): ApiError
     const { error, message, code } = JSON.parse(text) as Partial<RestErrorBody & RegistryErrorBody & ConnectErrorBody>;
     return new ApiError(status, message ?? error ?? `Status ${status}.`, headers.get('www-authenticate') ?? '', code);
   } catch {
-    // The answer is one of a proxy.
+    // The response comes from a proxy.
     return new ApiError(status >= 502 ? 0 : status, `The node does not answer; a proxy reports status ${status}.`);
   }
 }
@@ -61,17 +61,17 @@ export const queries: QueryClient = new QueryClient({
   defaultOptions: { queries: { retry: false, networkMode: 'always', gcTime: 60_000 } },
 });
 
-/** The last answer, and the error of the last attempt. */
-export type Reading<Answer> = Pick<
-  UseQueryResult<Answer>,
+/** The last response, and the error of the last attempt. */
+export type Reading<Result> = Pick<
+  UseQueryResult<Result>,
   'data' | 'error' | 'refetch' | 'isFetching' | 'isFetchedAfterMount' | 'dataUpdatedAt'
 >;
 
 /** Reads a path again and again. A refusal is asked seldom, because the node logs each one. */
-export function useApi<Answer>(target: string | undefined, everyMs: number = refreshMs): Reading<Answer> {
+export function useApi<Result>(target: string | undefined, everyMs: number = refreshMs): Reading<Result> {
   const query = useQuery({
     queryKey: [target],
-    queryFn: ({ signal }) => send<Answer>('GET', target ?? '', { signal }),
+    queryFn: ({ signal }) => send<Result>('GET', target ?? '', { signal }),
     enabled: target !== undefined,
     refetchInterval: ({ state }) =>
       statusOf(state.error) === 401

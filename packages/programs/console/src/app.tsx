@@ -23,14 +23,14 @@ import { TopicsPage } from './pages/topics.tsx';
 import { TransactionsPage } from './pages/transactions.tsx';
 import { switchZone } from './preferences.ts';
 import { loginPath } from './request.ts';
-import type { RestAnswer } from './rest-types.ts';
+import type { RestResponse } from './rest-types.ts';
 import { Sidebar } from './sidebar.tsx';
 import { zone } from './time-zone.ts';
 import { Page } from './ui/page.tsx';
 import { Empty, Failure, Loading, Notice } from './ui/states.tsx';
 import { Toast } from './ui/toast.tsx';
 
-type Login = RestAnswer<'describeLogin'>;
+type Login = RestResponse<'describeLogin'>;
 
 function pageAt([section = '', name = '', view = '']: readonly string[]): ReactNode {
   switch (section) {

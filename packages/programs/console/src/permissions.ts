@@ -3,9 +3,9 @@ import { useQueries } from '@tanstack/react-query';
 import { queryOf } from './address.ts';
 import { send } from './api.ts';
 import { permissionsRefreshMs } from './limits.ts';
-import type { RestAnswer, RestInput } from './rest-types.ts';
+import type { RestInput, RestResponse } from './rest-types.ts';
 
-type Permitted = RestAnswer<'listOwnPermissions'>;
+type Permitted = RestResponse<'listOwnPermissions'>;
 
 /** An operation, the type of a resource, and its name. Without a name, any resource of that type is enough. */
 export type Permission = readonly [
@@ -23,7 +23,7 @@ export interface Guarded {
 
 export const onCluster = (operation: Permission[0]): Permission => [operation, 'cluster', 'kafka-cluster'];
 
-/** Why the user may not perform an action. Undefined if they may, and as long as the node has not said otherwise. */
+/** Why the user may not perform an action. Undefined if they may, and as long as the node has not reported otherwise. */
 export function useRefusal({ needs, orNeeds }: Guarded): string | undefined {
   const targets = [...new Set([...needs, ...(orNeeds ? [orNeeds] : [])].map(targetOf))];
   const responses = useQueries({

@@ -6,5 +6,5 @@ type ClientTypes = RestTypes<undefined, never>;
 /** The body of an operation, or its query if it has no body. */
 export type RestInput<Id extends keyof ClientTypes> = ClientTypes[Id]['input'];
 
-/** The JSON that an operation answers with. For a stream, it is the data of one event. */
-export type RestAnswer<Id extends keyof ClientTypes> = ClientTypes[Id]['answer'];
+/** The JSON that an operation returns. For a stream, it is the data of one event. */
+export type RestResponse<Id extends keyof ClientTypes> = ClientTypes[Id]['response'];

@@ -4,13 +4,13 @@ import { link, useAddress } from './address.ts';
 import { send } from './api.ts';
 import { switchTheme } from './preferences.ts';
 import { loginPath } from './request.ts';
-import type { RestAnswer } from './rest-types.ts';
+import type { RestResponse } from './rest-types.ts';
 import { zone } from './time-zone.ts';
 import { QuickAction } from './ui/dialog.tsx';
 import { Brand, Icon, type IconName } from './ui/icon.tsx';
 
 interface SidebarProps {
-  readonly login: RestAnswer<'describeLogin'>;
+  readonly login: RestResponse<'describeLogin'>;
   /** Switches between local time and UTC. */
   readonly onZone: () => void;
 }

@@ -33,7 +33,7 @@ import { isTokenRequest, withToken } from './token-requests.ts';
 
 export interface HttpRoutes {
   /** `target` is the path with the query, as in the first line of a request. */
-  answer(method: string, target: string, incoming: Incoming): Promise<Response>;
+  handle(method: string, target: string, incoming: Incoming): Promise<Response>;
   /** Each route as `GET /subjects/:subject`. Each has a rule in `httpRules`. */
   readonly names: readonly string[];
   /** Ends the requests that read records, and closes the clients. */
@@ -90,7 +90,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     return refuse(c, new HttpError(500, 'the request failed on the node, which has logged why'));
   });
   return {
-    answer: async (method, target, incoming) => {
+    handle: async (method, target, incoming) => {
       const request = requestOf(method, target, incoming);
       return request === undefined ? new Response(null, { status: 400 }) : app.fetch(request, { incoming });
     },

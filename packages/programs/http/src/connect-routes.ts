@@ -3,7 +3,7 @@ import { messageOf } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import type { HttpEnv } from './context.ts';
-import { connectAnswerMsMax, connectProbeMsMax, connectWorkerKeptMs } from './limits.ts';
+import { connectProbeMsMax, connectResponseMsMax, connectWorkerKeptMs } from './limits.ts';
 
 /** The worker that was found last. Each search is a failed login in the audit log, so the result is kept. */
 interface Chosen {
@@ -27,30 +27,30 @@ async function forward(c: Context<HttpEnv>, chosen: Chosen): Promise<Response> {
   if (nowMs >= chosen.untilMs)
     Object.assign(chosen, { url: await findWorker(c), untilMs: nowMs + connectWorkerKeptMs });
   const login = node.requiresLogin && authorization !== undefined ? { authorization } : {};
-  const answer = await fetch(`${chosen.url}${pathname.slice('/connect'.length)}${search}`, {
+  const response = await fetch(`${chosen.url}${pathname.slice('/connect'.length)}${search}`, {
     method: c.req.method,
     headers: { accept: 'application/json', 'content-type': 'application/json', ...login },
     body: body.length === 0 || c.req.method === 'GET' || c.req.method === 'HEAD' ? null : body,
     redirect: 'error',
-    signal: AbortSignal.timeout(connectAnswerMsMax),
+    signal: AbortSignal.timeout(connectResponseMsMax),
   }).catch((error: unknown) => {
     chosen.untilMs = -Infinity;
     throw new HttpError(504, `the Connect worker did not answer, and may have done the request: ${reasonOf(error)}`);
   });
-  if (answer.status === 401) {
-    await answer.body?.cancel();
+  if (response.status === 401) {
+    await response.body?.cancel();
     throw new HttpError(
       403,
       'the Connect worker does not accept your login; it needs a password or token of this cluster',
     );
   }
-  const status = answer.status as 200;
-  return answer.body === null
+  const status = response.status as 200;
+  return response.body === null
     ? c.body(null, status)
-    : c.body(answer.body, status, { 'content-type': 'application/json' });
+    : c.body(response.body, status, { 'content-type': 'application/json' });
 }
 
-/** The first worker that answers. One without logins would give every user of this node all rights on its connectors. */
+/** The first worker that responds. One without logins would give every user of this node all rights on its connectors. */
 async function findWorker(c: Context<HttpEnv>): Promise<string> {
   const { connectUrls, requiresLogin } = c.var.node;
   if (connectUrls.length === 0)
@@ -58,7 +58,7 @@ async function findWorker(c: Context<HttpEnv>): Promise<string> {
   let reason = '';
   for (const given of connectUrls) {
     const url = (given.includes('://') ? given : `http://${given}`).replace(/\/+$/, '');
-    const signal = AbortSignal.timeout(given === connectUrls.at(-1) ? connectAnswerMsMax : connectProbeMsMax);
+    const signal = AbortSignal.timeout(given === connectUrls.at(-1) ? connectResponseMsMax : connectProbeMsMax);
     const probe = await fetch(`${url}/connector-plugins`, { redirect: 'error', signal }).catch(reasonOf);
     if (typeof probe === 'string') reason = probe;
     else {

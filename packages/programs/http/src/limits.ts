@@ -16,7 +16,7 @@ export const decodingJobBytesMax: number = 4 * 1024 * 1024;
 export const browseDecodedCharsMax: number = 8 * 1024 * 1024;
 /** Records that one HTTP request writes or reads. Exceeding it returns status 400. */
 export const httpRecordsMax = 10_000;
-/** Bytes of trace headers that one HTTP request adds to all its records. Above this limit, `baggage` or `tracestate` is left out, and the response says so. */
+/** Bytes of trace headers that one HTTP request adds to all its records. Above this limit, `baggage` or `tracestate` is left out, and the response reports that. */
 export const traceBytesPerRequestMax: number = 4 * 1024 * 1024;
 /** Bytes of records in one HTTP response. Use the response's cursor to read the rest. */
 export const httpReadBytesMax: number = 4 * 1024 * 1024;
@@ -50,13 +50,13 @@ export const signInRenewalLeadMs = 30_000;
 export const signInBodyBytesMax: number = 16 * 1024;
 /** Records on one page when browsing a topic. Exceeding it returns status 400. */
 export const browseRecordsMax = 1_000;
-/** Milliseconds after which a search answers with what it has found. Its cursor leads to the rest. */
+/** Milliseconds after which a search responds with what it has found. Its cursor leads to the rest. */
 export const searchMsMax = 700;
 /** Bytes of records that a request for a page holds, shared among its partitions. Above: it reads fewer at a time. */
 export const browseHeldBytes: number = 8 * 1024 * 1024;
 /** The same while it reads records that are larger than their share. Above: it reads fewer partitions at a time. */
 export const browseHeldBytesMax: number = 32 * 1024 * 1024;
-/** Offsets beyond a page whose records are counted on request. Above: the answer has only the number of offsets. */
+/** Offsets beyond a page whose records are counted on request. Above: the response has only the number of offsets. */
 export const countedOffsetsMax = 50_000;
 /** The same in bytes of records. */
 export const countedBytesMax: number = 8 * 1024 * 1024;
@@ -72,22 +72,22 @@ export const convertedCharsPerByteMax = 16;
 export const convertedDepthMax = 200;
 /** Milliseconds in which the topology of a stream application must be read. Then the records of its stores stay bytes, with the reason. */
 export const topologyReadMsMax = 5_000;
-/** Keys, locks, elections or sessions in one response. Above this limit, the response says that it is incomplete. */
+/** Keys, locks, elections or sessions in one response. Above this limit, the response reports that it is incomplete. */
 export const coordinationListMax = 1_000;
-/** Groups whose lag one request adds up. Above this limit, the response says that it is incomplete. */
+/** Groups whose lag one request adds up. Above this limit, the response reports that it is incomplete. */
 export const lagGroupsMax = 200;
 /**
- * Groups that one request searches to find a topic's consumers. Above this limit, the response says that it is
+ * Groups that one request searches to find a topic's consumers. Above this limit, the response reports that it is
  * incomplete.
  */
 export const searchedGroupsMax = 2_000;
 /** Groups that are described in one call for that. */
 export const groupsPerCallMax = 50;
-/** Milliseconds in which a Connect worker must answer. Then the answer is 504. */
-export const connectAnswerMsMax = 60_000;
+/** Milliseconds in which a Connect worker must respond. Then the response is 504. */
+export const connectResponseMsMax = 60_000;
 /** Milliseconds after which the next Connect worker is tried, if there is one. */
 export const connectProbeMsMax = 3_000;
-/** Milliseconds for which requests go to the same Connect worker, while it answers. Then the workers are tried again. */
+/** Milliseconds for which requests go to the same Connect worker, while it responds. Then the workers are tried again. */
 export const connectWorkerKeptMs = 60_000;
-/** Characters of the results of a job's steps in one response. A result that does not fit is left out, and its step says so. */
+/** Characters of the results of a job's steps in one response. A result that does not fit is left out, and its step reports that. */
 export const stepResultCharsMax = 250_000;

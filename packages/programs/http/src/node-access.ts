@@ -15,7 +15,7 @@ import type {
 } from '@ottla/registry';
 import type { SignInResponse, SignInStart } from './response-types.ts';
 
-/** The place of a console that is mounted in an application. */
+/** The location of a console that is mounted in an application. */
 export interface ConsoleMount {
   /** What the page must put before its relative links. */
   readonly linkPrefix: string;

@@ -51,7 +51,7 @@ async function setUp() {
   const routes = createHttpRoutes(nodeOf(nodes, refusals));
   onTestFinished(() => time.settle(routes.close()));
   const send = (method: string, path: string, headers: Incoming['headers'], respondWith?: Incoming['respondWith']) =>
-    routes.answer(method, `/api/v1${path}`, { headers, localPort: 1, respondWith } as Incoming);
+    routes.handle(method, `/api/v1${path}`, { headers, localPort: 1, respondWith } as Incoming);
   const follow = async (authorization: string) => {
     const stream = { text: '', isEnded: false };
     const read = async (body: PulledBody): Promise<void> => {

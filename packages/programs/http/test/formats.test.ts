@@ -32,7 +32,7 @@ it.each([
   ['c1', 'does not exist'],
   [`${'91'.repeat(300)}00`, 'more than 200 levels'],
   ['00'.repeat(2 ** 21 + 1), 'more than 2097152 bytes'],
-])('says why bytes are no MessagePack (%#)', (hex, reason) => {
+])('explains why bytes are no MessagePack (%#)', (hex, reason) => {
   expect(converted(bytes(hex), 'msgpack')).toEqual({ format: 'msgpack', problem: expect.stringContaining(reason) });
 });
 
@@ -52,7 +52,7 @@ it.each([
   expect(found && 'json' in found ? `${found.format} ${found.json}` : found).toBe(expected);
 });
 
-it('reads a number in the format that the user names, or says why not', () => {
+it('reads a number in the format that the user names, or explains why not', () => {
   expect(converted(bytes('ffff'), 'uint')).toEqual({ format: 'uint16', json: '65535' });
   expect(converted(bytes('ffffff'), 'int')).toMatchObject({ problem: expect.stringContaining('it has 3 bytes') });
 });

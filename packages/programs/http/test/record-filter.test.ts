@@ -5,9 +5,9 @@ const values = { a: '{"n":1,"t":"tea"}', b: '{"n":2,"t":"tea or exit(1)"}', c: '
 
 function keysOf(filter: string): string {
   const matches = parseFilter(filter);
-  const place = { topic: 't', partition: 0, offset: 0, timestamp: 0, headers: [] };
+  const position = { topic: 't', partition: 0, offset: 0, timestamp: 0, headers: [] };
   return Object.entries(values)
-    .filter(([key, value]) => matches({ record: { ...place, key: Buffer.from(key), value: Buffer.from(value) } }))
+    .filter(([key, value]) => matches({ record: { ...position, key: Buffer.from(key), value: Buffer.from(value) } }))
     .map(([key]) => key)
     .join('');
 }

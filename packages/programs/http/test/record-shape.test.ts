@@ -7,8 +7,8 @@ it('keeps the bytes of a record without its batch', () => {
     { key: 'h', value: batch.subarray(5, 8) },
     { key: 'h', value: null },
   ];
-  const place = { topic: 't', partition: 0, offset: 1, timestamp: 2 };
-  const record = { ...place, key: batch.subarray(1, 1), value: batch.subarray(2, 4), headers };
+  const position = { topic: 't', partition: 0, offset: 1, timestamp: 2 };
+  const record = { ...position, key: batch.subarray(1, 1), value: batch.subarray(2, 4), headers };
 
   const own = withOwnBytes(record);
 

@@ -124,7 +124,7 @@ export const jobTextCharsPerTurnMax: number = 256 * 1024;
 /** How often a node saves the time in its data directory. */
 export const lastTimeSaveMs = 600_000;
 
-/** How often it looks whether that is due, and whether its clock counts as right again. */
+/** How often it checks whether that is due, and whether its clock counts as right again. */
 export const lastTimeRetryMs = 1000;
 
 /** A node that starts later than this after its saved time treats that like a jump of its clock. */
@@ -135,7 +135,7 @@ export const brokersPerHostMax = 32;
 /** The distance between the ids of the brokers of a host. A node with this id or a higher one cannot have further brokers. */
 export const brokerIdStep = 100_000;
 
-/** Milliseconds for one response of the registry that a link reads. Above: this sync of the schemas fails, and the status says so. */
+/** Milliseconds for one response of the registry that a link reads. Above: this sync of the schemas fails, and the status reports that. */
 export const sourceRegistryMsMax = 10_000;
 /** Bytes of such a response. A larger one fails the sync too. */
 export const sourceRegistryBytesMax: number = 16 * 1024 * 1024;

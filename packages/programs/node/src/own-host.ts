@@ -60,9 +60,9 @@ export function machineAddresses(): readonly string[] {
 export async function reachesPeer(localAddress: string, peers: readonly string[]): Promise<boolean> {
   const attempts = peers
     .flatMap((address) => peerPlaceOf(address) ?? [])
-    .map(async (place) => {
+    .map(async (peer) => {
       const signal = AbortSignal.timeout(ownHostCheckMs);
-      const socket = connect({ ...place, localAddress, family: isIP(localAddress), signal });
+      const socket = connect({ ...peer, localAddress, family: isIP(localAddress), signal });
       await once(socket, 'connect').finally(() => socket.destroy());
     });
   return Promise.any(attempts).then(

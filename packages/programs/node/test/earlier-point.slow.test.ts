@@ -239,7 +239,7 @@ test('a lost manifest of the new cluster is not replaced by one with later recor
   });
 });
 
-test('a replacement below level 11 says that its undo point may lack the last records', async () => {
+test('a replacement below level 11 reports that its undo point may lack the last records', async () => {
   rmSync(stage, { recursive: true });
   mkdirSync(bucket, { recursive: true });
   await foundAtLevel(10, join(stage, 'old'));

@@ -42,9 +42,9 @@ async function stateOf(admin: Admin): Promise<unknown[]> {
   const values = configs.map((all) =>
     all.filter(({ name }) => name !== 'remote.storage.enable').map(({ name, value }) => `${name}=${value}`),
   );
-  const places = ['tiered', 'compacted'].map((topic) => ({ topic, partition: 0 }));
+  const partitions = ['tiered', 'compacted'].map((topic) => ({ topic, partition: 0 }));
   const ends = await Promise.all(
-    (['earliest', 'latest', { timestampMs: 0 }] as const).map((at) => admin.listOffsets(places, at)),
+    (['earliest', 'latest', { timestampMs: 0 }] as const).map((at) => admin.listOffsets(partitions, at)),
   );
   const [group] = await admin.describeGroups(['readers'], { lag: false });
   const [points] = await admin.describeConfigs({ type: 'broker', name: '1' }, ['backup.retention.ms']);

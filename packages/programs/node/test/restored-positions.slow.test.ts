@@ -76,7 +76,7 @@ test('positions, cursors and state directories from after the point are not used
   }
 });
 
-test('a history says that it may be cut once its partition has lost records', async () => {
+test('a history reports that it may be cut once its partition has lost records', async () => {
   await using node = await startNode({ memory: true });
   const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
   await admin.createTopics([{ name: 't', partitions: 1, configs: { 'key.index.enable': 'true' } }]);

@@ -16,7 +16,7 @@ export const recoverWithinMs = 30_000;
 export const finalReadWithinMs = 120_000;
 
 /** Milliseconds between two checks whether all clients get responses again. */
-export const recoveryLookMs = 50;
+export const recoveryCheckMs = 50;
 
 /** Milliseconds in which clients finish operations in flight before the final read. The others remain unknown. */
 export const drainMs = 1000;
@@ -37,7 +37,7 @@ export const batchesInFlightMax = 5;
 export const sampleEveryMs = 40;
 
 /** Milliseconds that a client waits for a response. Then it considers the connection broken. */
-export const answerWithinMs = 2500;
+export const responseWithinMs = 2500;
 
 /** Milliseconds that a client waits for a connection. */
 export const connectWithinMs = 500;

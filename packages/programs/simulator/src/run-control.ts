@@ -1,7 +1,7 @@
 /** Advances the virtual time of a run phase by phase, and collects its violations. */
 import { VirtualTime } from '@ottla/testing';
 import type { Violation } from './checkers/violation.ts';
-import { clusterRecoverWithinMs, recoveryLookMs, violationsMax } from './limits.ts';
+import { clusterRecoverWithinMs, recoveryCheckMs, violationsMax } from './limits.ts';
 import { Timeline } from './trace/timeline.ts';
 
 export interface RunOptions {
@@ -61,7 +61,7 @@ export class RunControl {
 
   /** Lets time pass until `findProblem` finds none. Throws the last problem if the cluster does not recover in time. */
   async untilSolved(findProblem: () => string | undefined): Promise<void> {
-    if (!(await this.until(clusterRecoverWithinMs, recoveryLookMs, () => findProblem() === undefined)))
+    if (!(await this.until(clusterRecoverWithinMs, recoveryCheckMs, () => findProblem() === undefined)))
       throw new Error(findProblem());
   }
 

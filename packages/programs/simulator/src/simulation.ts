@@ -13,7 +13,14 @@ import { checkRun } from './checkers/history-checkers.ts';
 import { minimumTraffic } from './checkers/traffic.ts';
 import type { Violation } from './checkers/violation.ts';
 import { History, indexOf, topicOf } from './history/history.ts';
-import { drainMs, finalReadWithinMs, recoverWithinMs, recoveryLookMs, sampleEveryMs, startWithinMs } from './limits.ts';
+import {
+  drainMs,
+  finalReadWithinMs,
+  recoverWithinMs,
+  recoveryCheckMs,
+  sampleEveryMs,
+  startWithinMs,
+} from './limits.ts';
 import { RunControl, type RunOptions } from './run-control.ts';
 import type { Timeline } from './trace/timeline.ts';
 import { Catalog } from './workload/catalog.ts';
@@ -168,7 +175,7 @@ class Simulation {
     await this.#control.within(startWithinMs, 'start', this.#supervisor.up());
     await this.#readAll();
     assert(this.#machine.node !== undefined, 'the node is up at the end');
-    this.#sampler.look(this.#machine.node);
+    this.#sampler.inspect(this.#machine.node);
     await this.#control.within(startWithinMs, 'stop', this.#machine.stop());
   }
 
@@ -179,7 +186,7 @@ class Simulation {
       await this.#control.within(startWithinMs, 'start', this.#supervisor.up());
     }
     const before = this.#clients.acknowledged();
-    if (await this.#control.until(recoverWithinMs, recoveryLookMs, () => this.#isServed(before))) return;
+    if (await this.#control.until(recoverWithinMs, recoveryCheckMs, () => this.#isServed(before))) return;
     const message = `not every client is served ${recoverWithinMs} ms after the last fault`;
     this.#control.report({ invariant: 'liveness', message });
   }
@@ -203,7 +210,7 @@ class Simulation {
   #sample(): void {
     this.#control.time.timers.after(sampleEveryMs, () => {
       const { node } = this.#machine;
-      if (node !== undefined) this.#sampler.look(node);
+      if (node !== undefined) this.#sampler.inspect(node);
       if (this.#phase !== 'over') this.#sample();
     });
   }

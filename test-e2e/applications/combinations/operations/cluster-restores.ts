@@ -119,7 +119,7 @@ async function restoreCluster(trial: Trial, point: string, takeOver: boolean): P
   if (takeOver) site.bucket = lost.bucket;
   const platform = site.machines[0]!.platform();
   await platform.files.makeDirectory(dataDir);
-  // The restore moves its store to its final place by renaming a directory, which a virtual store does not have.
+  // The restore moves its store to its final path by renaming a directory, which a virtual store does not have.
   const keyValueStores: typeof platform.keyValueStores = {
     ...platform.keyValueStores,
     open: async (path) => {

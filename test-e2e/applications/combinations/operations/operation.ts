@@ -50,8 +50,8 @@ export async function until(
   effect: string,
   hasHappened: () => boolean | Promise<boolean>,
 ): Promise<void> {
-  for (let looks = 0; !(await hasHappened()); looks += 1) {
-    if (looks === 60) throw new Error(`not true after 20 minutes: ${effect}`);
+  for (let checks = 0; !(await hasHappened()); checks += 1) {
+    if (checks === 60) throw new Error(`not true after 20 minutes: ${effect}`);
     await world.passQuickly(20_000);
   }
 }

@@ -89,7 +89,7 @@ export class SourceTopics {
     return this.#restoring.size > 0 && this.#restoring.has(topic);
   }
 
-  /** A promise only if the result is not known. */
+  /** Returns a promise only if the result is not known. */
   isCompacted(topic: string): boolean | Promise<boolean> {
     return this.#compacted.get(topic) ?? this.#readPolicy(topic);
   }

@@ -39,7 +39,7 @@ export type BinlogEntry =
       readonly isLenient?: true;
     }
   | { readonly kind: 'skipped'; readonly rows: number }
-  /** The server means that changes are missing here. */
+  /** The server reports that changes are missing here. */
   | { readonly kind: 'incident' }
   | RowsEntry;
 

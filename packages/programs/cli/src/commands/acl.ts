@@ -201,12 +201,12 @@ async function check(user: string, flags: AclFlags & { readonly memberOf?: reado
   const rights = rightsOf(flags).filter(
     (one) => one.resourceType !== 'subject' || flags.subject?.includes(one.resourceName) === true,
   );
-  const places = flags.host?.map((host) => ({ host })) ?? [{}];
+  const origins = flags.host?.map((host) => ({ host })) ?? [{}];
   const who = { principal: principalOf(user), ...(flags.memberOf && { groups: flags.memberOf }) };
   const questions = rights
     .flatMap(singleRights)
     .flatMap(({ operation, resourceType, resourceName }) =>
-      places.map((place) => ({ ...who, operation, resourceType, resourceName, ...place }) as AccessQuestion),
+      origins.map((origin) => ({ ...who, operation, resourceType, resourceName, ...origin }) as AccessQuestion),
     );
   const results = await withAdmin(flags, (admin) =>
     Promise.all(questions.map(async (question) => ({ ...question, ...(await admin.acls.check(question)) }))),

@@ -18,7 +18,7 @@ import { plainMessage } from '../output/plain-message.ts';
 import { notice, noticeInterruption, noticeJson, printJson, printLines } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
 
 interface ApplyFlags extends RegistryFlags {
@@ -161,5 +161,5 @@ async function exportTo(path: string | undefined, flags: ExportFlags): Promise<v
   if (flags.force !== true && existsSync(file))
     throw new UsageError(`${path} exists already; name another file, or add --force to replace it`);
   await replaceFile(file, (append) => append(Buffer.from(text)));
-  say(flags, `wrote ${path}`, { file: path });
+  printOutcome(flags, `wrote ${path}`, { file: path });
 }

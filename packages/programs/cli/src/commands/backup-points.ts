@@ -7,7 +7,7 @@ import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
-import { type ClientFlags, clientCommand, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 
 export function addPointCommands(backup: Command): void {
   clientCommand(
@@ -55,7 +55,7 @@ async function verify(
   const verified = await verifyBackup({ ...bucketLocation(url), point: flags.point, onProgress });
   const { id, takenAtMs, partitions, readBytes, restorable, lost } = verified;
   const summary = `point ${id} of ${new Date(takenAtMs).toISOString()} ${restorable ? 'can be restored' : 'is damaged'}: ${counted(partitions, 'partition')}, ${sizeText(readBytes)} read`;
-  say(flags, [summary, ...lost.map(lossText)], verified);
+  printOutcome(flags, [summary, ...lost.map(lossText)], verified);
   if (!restorable) throw new Error(adviceFor(verified));
 }
 
@@ -88,11 +88,11 @@ async function keep(name: string, flags: ClientFlags & { readonly point?: number
     await storage.keepPoint(flags.point, name);
     return flags.point;
   });
-  say(flags, `point ${id} is kept with all its records until "ottla backup release ${name}"`, { id, name });
+  printOutcome(flags, `point ${id} is kept with all its records until "ottla backup release ${name}"`, { id, name });
 }
 
 async function release(name: string, flags: ClientFlags): Promise<void> {
   const id = await withAdmin(flags, ({ storage }) => storage.releasePoint(name));
   if (id === undefined) throw new Error(`no point is kept as "${name}"; "ottla backup status" shows the names`);
-  say(flags, `point ${id} is no longer kept as "${name}", and expires like any other`, { id, name });
+  printOutcome(flags, `point ${id} is no longer kept as "${name}", and expires like any other`, { id, name });
 }

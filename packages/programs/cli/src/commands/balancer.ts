@@ -6,7 +6,7 @@ import { Argument, type Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
-import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
 import { uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 
@@ -108,7 +108,7 @@ async function change(flags: ClientFlags, task: (admin: Admin) => Promise<void>)
   const running = status.moves.filter(({ state }) => state !== 'planned').length;
   const goOn = `the copies of ${counted(running, 'replica')} continue; "ottla cluster moves --cancel" cancels them`;
   const isHalted = status.state === 'off' || status.state === 'paused';
-  say(flags, [headline(status), ...(isHalted && running > 0 ? [goOn] : [])], status);
+  printOutcome(flags, [headline(status), ...(isHalted && running > 0 ? [goOn] : [])], status);
 }
 
 async function adopt(topic: string, flags: ClientFlags): Promise<void> {
@@ -117,5 +117,5 @@ async function adopt(topic: string, flags: ClientFlags): Promise<void> {
     partitions === 0
       ? `no partition of ${topic} was placed by hand`
       : `the balancer may now move ${counted(partitions, 'more partition')} of ${topic}`;
-  say(flags, text, { topic, partitions });
+  printOutcome(flags, text, { topic, partitions });
 }

@@ -5,7 +5,7 @@ import { notice } from '../output/print.ts';
 const noticedWaitMs = 1000;
 const noticeIntervalMs = 10_000;
 
-/** The bucket of a command that needs no node, with the variables that a node reads. It says when it waits for the bucket. */
+/** The bucket of a command that needs no node, with the variables that a node reads. It prints a notice when it waits for the bucket. */
 export function bucketLocation(url: string): BackupLocation {
   let noticedAtMs = -Infinity;
   return {

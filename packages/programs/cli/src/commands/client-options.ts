@@ -100,7 +100,7 @@ export function print<Item>(
 }
 
 /** Prints the result: one line or several, or an object with `--json`. */
-export function say(flags: ClientFlags, text: string | readonly string[], result: object): void {
+export function printOutcome(flags: ClientFlags, text: string | readonly string[], result: object): void {
   if (flags.json === true) printJson(result);
   else printLines(...[text].flat());
 }

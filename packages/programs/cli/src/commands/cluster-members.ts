@@ -8,7 +8,7 @@ import { duration } from '../input/typed-values.ts';
 import { completeOf, nodesText, placesText } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, repeated, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, repeated, withAdmin } from './client-options.ts';
 import { changeUntilDone, isNoMember } from './member-change.ts';
 import { lagOf } from './member-lag.ts';
 import { type LeftToDo, leftToDo } from './member-progress.ts';
@@ -28,8 +28,8 @@ const timeoutSecondsDefault = 300;
 /** Kubernetes waits up to five minutes before it starts a failed container again. */
 const readmissionSecondsDefault = 600;
 /** Checks whether another membership change has ended, before this one is requested anyway. */
-const settledLooksMax = 10;
-const settledLookMs = 300;
+const settledChecksMax = 10;
+const settledCheckMs = 300;
 
 /** Adds the commands. */
 export function addMemberCommands(cluster: Command): void {
@@ -78,7 +78,7 @@ function changing(command: Command, timeoutSeconds: number = timeoutSecondsDefau
 
 async function list(flags: ClientFlags): Promise<void> {
   const quorum = await quorumOf(flags);
-  if (flags.json === true) say(flags, '', quorum);
+  if (flags.json === true) printOutcome(flags, '', quorum);
   else printMembers(flags, quorum);
 }
 
@@ -93,7 +93,7 @@ async function remove(texts: readonly string[], flags: ChangeFlags): Promise<voi
 async function readmitMember(text: string, flags: ReadmitFlags): Promise<void> {
   const { id, address } = text.includes('@') ? memberOf(text) : { id: idOf(text), address: undefined };
   const outcome = await readmit(flags, id, address);
-  say(flags, outcome, await quorumOf(flags));
+  printOutcome(flags, outcome, await quorumOf(flags));
 }
 
 async function change(given: ChangeFlags, named: Required<MemberChange>): Promise<void> {
@@ -108,7 +108,7 @@ async function change(given: ChangeFlags, named: Required<MemberChange>): Promis
   }
   const quorum = await quorumOf(flags);
   const voters = quorum.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
-  say(flags, [...done, `the voters of the metadata quorum are now ${voters.join(', ')}`], quorum);
+  printOutcome(flags, [...done, `the voters of the metadata quorum are now ${voters.join(', ')}`], quorum);
   if (voters.length % 2 === 0 && flags.json !== true)
     notice(
       `${voters.length} voters tolerate the failure of ${voters.length / 2 - 1}, as many as ${voters.length - 1} would; an odd number is better`,
@@ -154,10 +154,10 @@ async function takeBack(flags: ChangeFlags, remove: readonly number[]): Promise<
  * returns the whole change.
  */
 function undone(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<LeftToDo> {
-  return pollUntil(defaultClientPlatform(), { intervalMs: settledLookMs }, async (attempt) => {
+  return pollUntil(defaultClientPlatform(), { intervalMs: settledCheckMs }, async (attempt) => {
     const { quorum } = (await queryServers(flags, () => Promise.resolve())).health;
     if (quorum?.changing === false) return leftToDo(wanted, quorum);
-    return (quorum === undefined || attempt === settledLooksMax) && { left: wanted, done: [] };
+    return (quorum === undefined || attempt === settledChecksMax) && { left: wanted, done: [] };
   });
 }
 

@@ -3,7 +3,7 @@ import type { ExaminedNode, FeatureLevel } from '@ottla/admin';
 import { nodesText, ottlaVersion } from '@ottla/base';
 import type { Command } from 'commander';
 import { notice } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 
 interface UpgradeFlags extends ClientFlags {
   readonly execute?: boolean;
@@ -30,7 +30,7 @@ async function upgrade(flags: UpgradeFlags): Promise<void> {
     // The levels are raised by now, so a failure here must not hide them.
     nodes: execute ? await admin.examineNodes().catch(() => []) : [],
   }));
-  say(flags, upgradeText(levels, execute).split('\n'), levels);
+  printOutcome(flags, upgradeText(levels, execute).split('\n'), levels);
   if (version !== ottlaVersion)
     notice(`these are the levels of version ${version}, which the node that was asked runs`);
   const older = [...new Set([...levels.flatMap(({ olderBrokerIds }) => olderBrokerIds), ...olderNodes(nodes)])];

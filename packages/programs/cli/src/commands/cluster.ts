@@ -7,7 +7,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { distributionText } from '../output/distribution-text.ts';
 import { notice, printLines } from '../output/print.ts';
 import { addBalancerCommands } from './balancer.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
 import { addUpgradeCommand } from './cluster-upgrade.ts';
 import { addThrottle, type HostFlags, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
@@ -75,7 +75,7 @@ async function status(flags: ClientFlags): Promise<void> {
   // Scripts can see from the exit code that the metadata cannot be changed.
   if (health.quorum === undefined) process.exitCode = 1;
   if (flags.json === true) {
-    say(flags, '', { ...cluster, topics: topics.length, ...health });
+    printOutcome(flags, '', { ...cluster, topics: topics.length, ...health });
     return;
   }
   printLines(`cluster ${cluster.clusterId}  version ${cluster.version}  topics ${topics.length}`, '');
@@ -126,7 +126,7 @@ function stateOf({ fenced, shuttingDown }: BrokerHealth): string {
 
 async function transferLeader(id: number, flags: ClientFlags): Promise<void> {
   await withAdmin(flags, (admin) => admin.transferLeader(id));
-  say(flags, `node ${id} is now the metadata leader`, { leaderId: id });
+  printOutcome(flags, `node ${id} is now the metadata leader`, { leaderId: id });
 }
 
 async function decommission(nodeId: number, flags: HostFlags): Promise<void> {
@@ -148,7 +148,7 @@ async function rebalance(flags: MoveFlags): Promise<void> {
 
 async function snapshot(flags: ClientFlags): Promise<void> {
   const taken = await withAdmin(flags, (admin) => admin.takeSnapshot());
-  say(flags, `node ${taken.nodeId} has a snapshot of the metadata up to position ${taken.position}`, taken);
+  printOutcome(flags, `node ${taken.nodeId} has a snapshot of the metadata up to position ${taken.position}`, taken);
   if (flags.json !== true)
     notice('this shortens the metadata log, and is not a backup; "ottla snapshot save FILE" saves the metadata');
 }

@@ -4,12 +4,12 @@ import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import {
   configuring,
   consultInheritingTopics,
   consultUses,
-  sayPlan,
+  printUsePlan,
   type UseFlags,
   withUseFlags,
 } from './topic-uses.ts';
@@ -100,8 +100,8 @@ async function alter(
     return affected;
   });
   const names = changes.map((one) => one.name);
-  if (flags.plan === true) sayPlan(flags, result);
-  else say(flags, `changed ${names.join(', ')} of ${type} ${name}`, { type, name, changed: names, ...result });
+  if (flags.plan === true) printUsePlan(flags, result);
+  else printOutcome(flags, `changed ${names.join(', ')} of ${type} ${name}`, { type, name, changed: names, ...result });
 }
 
 function resourceOf(type: string, name: string): ConfigResource {

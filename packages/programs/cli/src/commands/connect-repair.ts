@@ -9,8 +9,8 @@ import { type ConnectFlags, connectOptionsOf, groupOption, readConnectors, withC
 
 type UntilSignal = (task: (signal: AbortSignal) => Promise<void>) => Promise<void>;
 
-/** After this many looks without an answer, `snapshot` says why it may wait. */
-const silentLooks = 20;
+/** After this many polls without a response, `snapshot` explains why it may wait. */
+const silentPolls = 20;
 
 export function addConnectRepairCommands(connect: Command, untilSignal: UntilSignal): void {
   withConnectFlags(connect.command('verify <file...>'))
@@ -104,9 +104,9 @@ async function snapshot(name: string, table: string, flags: SnapshotFlags, signa
   const { requestSnapshot } = await import('@ottla/connect-worker');
   const { progressed, finish } = copyProgress(name, table);
   const options = { client: clientOptionsOf(flags), group: flags.group, force: flags.force, signal, progressed };
-  const answer = await requestSnapshot(name, table, options).finally(finish);
-  if (answer?.state === 'refused') throw new UsageError(answer.message ?? `${name} has refused the request`);
-  const { state = 'requested', copied = 0, deleted = 0, message = null } = answer ?? {};
+  const response = await requestSnapshot(name, table, options).finally(finish);
+  if (response?.state === 'refused') throw new UsageError(response.message ?? `${name} has refused the request`);
+  const { state = 'requested', copied = 0, deleted = 0, message = null } = response ?? {};
   if (state !== 'done') process.exitCode = 130;
   if (flags.json === true) {
     printJson({ name, table, state, copied, deleted, message });
@@ -163,11 +163,11 @@ interface CopyProgress {
 function copyProgress(source: string, table: string): CopyProgress {
   const output = progressOutput();
   let progress: ReturnType<typeof startProgress> | undefined;
-  let looks = 0;
+  let polls = 0;
   let shown = 0;
   return {
     progressed: (now) => {
-      if (now === undefined && ++looks === silentLooks)
+      if (now === undefined && ++polls === silentPolls)
         notice(
           `${source} has not begun: it is not running, is behind the log of its database, waits for a transaction that has written the table, or still copies another table. The request stays stored if you stop waiting.`,
         );

@@ -8,7 +8,7 @@ import { type Command, Option } from 'commander';
 import { explainNamedFile } from '../files/input-file.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, say } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome } from './client-options.ts';
 import { readConnectors } from './connect-flags.ts';
 import { securityOptionsOf } from './security-flags.ts';
 
@@ -43,7 +43,7 @@ export function addConnectRestCommands(connect: Command): void {
   add('config <name>', "show a connector's configuration, with secrets masked").action(
     async (name: string, flags: RestFlags) => {
       const { config } = await call<ConnectorInfo>(flags, 'GET', pathOf(name));
-      say(
+      printOutcome(
         flags,
         Object.entries(config).map(([key, value]) => `${key}: ${JSON.stringify(value)}`),
         config,
@@ -54,7 +54,7 @@ export function addConnectRestCommands(connect: Command): void {
     add(`${verb} <name...>`, description).action(async (names: readonly string[], flags: RestFlags) => {
       for (const name of names) {
         await call(flags, method, pathOf(name) + path);
-        say(flags, `${done} ${name}`, { [done]: name });
+        printOutcome(flags, `${done} ${name}`, { [done]: name });
       }
     });
   add('offsets <name>', "show a connector's offsets, or change them while the connector is stopped")
@@ -76,7 +76,7 @@ async function apply(files: readonly string[], flags: RestFlags): Promise<void> 
     const { name = '' } = config;
     if (name === '') throw new UsageError('each connector of a file with several needs a name');
     const info = await call<ConnectorInfo>(flags, 'PUT', `${pathOf(name)}/config`, JSON.stringify(config));
-    say(flags, `applied ${name}; \`ottla connect status\` shows its tasks`, info);
+    printOutcome(flags, `applied ${name}; \`ottla connect status\` shows its tasks`, info);
   }
 }
 

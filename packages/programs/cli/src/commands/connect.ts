@@ -10,7 +10,7 @@ import { duration, wholeNumber } from '../input/typed-values.ts';
 import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
 import { UsageError } from '../usage-error.ts';
-import { counted, repeated, say } from './client-options.ts';
+import { counted, printOutcome, repeated } from './client-options.ts';
 import {
   type ConnectFlags,
   connectOptionsOf,
@@ -160,7 +160,9 @@ async function work(flags: WorkerFlags): Promise<void> {
       },
     );
     if (worker === undefined) return;
-    say(flags, `the worker has joined the group ${flags.group}; its REST API is at ${worker.url}`, { url: worker.url });
+    printOutcome(flags, `the worker has joined the group ${flags.group}; its REST API is at ${worker.url}`, {
+      url: worker.url,
+    });
     if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
     await worker.close();
   });

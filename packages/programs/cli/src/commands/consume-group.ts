@@ -93,8 +93,8 @@ async function print(consumer: Consumer<Bytes, Bytes>, how: Printing): Promise<v
         return;
       }
     }
-    how.notices.look(consumer.groupMetadata().generationId);
-    fault.look(consumer.unreachable());
+    how.notices.check(consumer.groupMetadata().generationId);
+    fault.check(consumer.unreachable());
     if (polled.length === 0 && how.flags.exitAtEnd === true) failIfUnreachable(consumer);
   }
   await consumer.commit();

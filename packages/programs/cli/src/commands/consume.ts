@@ -141,7 +141,7 @@ async function printRecords(
     const printed = polled.filter((record) => reading.includes(record)).slice(0, left);
     left -= printed.length;
     if (printed.length > 0) await writeOut(Buffer.concat(printed.map((record) => how.format(record))));
-    fault.look(consumer.unreachable());
+    fault.check(consumer.unreachable());
     if (polled.length === 0) reading.failIfUnavailable();
   }
 }

@@ -4,7 +4,7 @@ import type { ElectedPartition, TopicPartition } from '@ottla/admin';
 import type { Command } from 'commander';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 
 interface ElectFlags extends ClientFlags {
   readonly all?: boolean;
@@ -43,7 +43,7 @@ function report(flags: ClientFlags, elected: readonly ElectedPartition[]): void 
   const refused = elected.filter(({ refusedBecause }) => refusedBecause !== undefined);
   if (refused.length > 0) process.exitCode = 1;
   const count = elected.length - refused.length;
-  say(flags, `${counted(count, 'partition')} ${count === 1 ? 'has' : 'have'} the requested leader`, {
+  printOutcome(flags, `${counted(count, 'partition')} ${count === 1 ? 'has' : 'have'} the requested leader`, {
     partitions: elected,
   });
   if (flags.json === true) return;

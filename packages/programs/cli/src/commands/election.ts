@@ -12,7 +12,7 @@ import { jsonField } from '../output/format.ts';
 import { printLines } from '../output/print.ts';
 import { shortValue } from '../output/value.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, say, staleOption } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, staleOption } from './client-options.ts';
 import { withCoordination } from './with-coordination.ts';
 
 /** Waiting candidates of each election in the output; a server returns no more. */
@@ -60,7 +60,7 @@ async function list(prefix: string | undefined, flags: ListFlags, lock: boolean)
     for await (const election of coordination.elections(wanted)) found.push(election);
   });
   if (flags.json === true) {
-    say(flags, '', found.map(electionJson));
+    printOutcome(flags, '', found.map(electionJson));
     return;
   }
   if (found.length === 0) {
@@ -108,7 +108,7 @@ async function release(name: string, flags: ReleaseFlags): Promise<void> {
     await coordination.removeCandidate(lock, lock.leader);
     const next = await nextHolder(coordination, name);
     const after = next === undefined ? 'its queue was empty' : `the new holder is session ${next.id} of ${next.owner}`;
-    say(flags, `released lock ${name} of ${holder}; ${after}`, {
+    printOutcome(flags, `released lock ${name} of ${holder}; ${after}`, {
       name,
       released: true,
       from: { sessionId: session.id, owner: session.owner },

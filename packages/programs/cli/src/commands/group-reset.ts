@@ -11,7 +11,15 @@ import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
+import {
+  type ClientFlags,
+  clientCommand,
+  counted,
+  print,
+  printOutcome,
+  repeated,
+  withAdmin,
+} from './client-options.ts';
 import { missingGroup } from './missing-group.ts';
 
 interface ResetFlags extends ClientFlags {
@@ -65,7 +73,7 @@ async function reset(groupId: string, flags: ResetFlags): Promise<void> {
     }
   });
   if (flags.json === true) {
-    say(flags, '', { groupId, executed, offsets });
+    printOutcome(flags, '', { groupId, executed, offsets });
     return;
   }
   print(flags, offsets, {

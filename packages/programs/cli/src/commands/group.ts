@@ -5,7 +5,7 @@ import { placesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printLines } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 import { addResetCommand } from './group-reset.ts';
 import { findGroup, isMissingGroup, missingGroup } from './missing-group.ts';
@@ -57,7 +57,7 @@ async function describe(names: readonly string[], flags: ClientFlags): Promise<v
 function describeOne(flags: ClientFlags, group: GroupDescription): void {
   const { groupId, state, protocol, protocolType, members, offsets } = group;
   const assignor = protocol === '' ? '' : `  assignor ${protocol}`;
-  say(flags, `group ${groupId}  state ${state}  ${counted(members.length, 'member')}${assignor}`, {});
+  printOutcome(flags, `group ${groupId}  state ${state}  ${counted(members.length, 'member')}${assignor}`, {});
   if (protocolType === 'share') {
     notice(`a share group has no committed offsets; "ottla queue describe ${groupId}" shows its records`);
     return;
@@ -100,11 +100,11 @@ async function remove(names: readonly string[], flags: ClientFlags): Promise<voi
         throw isMissingGroup(error) ? await missingGroup(admin, name) : error;
       });
       deleted.push(name);
-      if (flags.json !== true) say(flags, `deleted group ${name}`, {});
+      if (flags.json !== true) printOutcome(flags, `deleted group ${name}`, {});
       for (const { topic } of queues) notice(afterQueueDeletion(name, topic));
     }),
   );
-  if (flags.json === true) say(flags, '', { deleted });
+  if (flags.json === true) printOutcome(flags, '', { deleted });
 }
 
 function afterQueueDeletion(group: string, topic: string): string {

@@ -15,7 +15,7 @@ import { writeOut } from '../output/standard-streams.ts';
 import { table } from '../output/table.ts';
 import { isPlainText, shortValue } from '../output/value.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, say } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, printOutcome } from './client-options.ts';
 import { deleteBelow, deleteOne } from './key-deletion.ts';
 import { addKeyWatchCommand } from './key-watch.ts';
 import { missingKey } from './missing-key.ts';
@@ -63,12 +63,12 @@ async function get(path: string, flags: GetFlags): Promise<void> {
   if (flags.output !== undefined && flags.output !== '-') {
     const file = homePath('--output', flags.output);
     await replaceFile(file, (append) => append(value));
-    say(flags, `${file} has the value of ${path}: ${counted(value.byteLength, 'byte')}`, {
+    printOutcome(flags, `${file} has the value of ${path}: ${counted(value.byteLength, 'byte')}`, {
       path,
       file,
       bytes: value.byteLength,
     });
-  } else if (flags.json === true) say(flags, '', keyJson(key));
+  } else if (flags.json === true) printOutcome(flags, '', keyJson(key));
   else if (flags.output === '-' || !process.stdout.isTTY) await writeOut(value);
   else if (isPlainText(value)) await writeOut(`${Buffer.from(value).toString('utf8')}\n`);
   else
@@ -92,7 +92,7 @@ async function put(path: string, text: string | undefined, flags: PutFlags): Pro
   const { version, createRevision, modRevision, sessionId } = key;
   const stays = sessionId === 0 ? '' : `; it still ends with session ${sessionId}`;
   const done = `${version === 1 ? 'created' : 'wrote'} ${path}: ${counted(value.byteLength, 'byte')}, revision ${modRevision}${stays}`;
-  say(flags, done, { path, bytes: value.byteLength, version, createRevision, modRevision, sessionId });
+  printOutcome(flags, done, { path, bytes: value.byteLength, version, createRevision, modRevision, sessionId });
 }
 
 /** A key of a session remains in that session. Otherwise a service would remain registered after its end. */
@@ -120,7 +120,7 @@ async function list(prefix = '/', flags: ListFlags): Promise<void> {
   await withCoordination(flags, async (coordination) => {
     if (flags.count === true) {
       const count = await coordination.count(prefix);
-      say(flags, String(count), { prefix, count });
+      printOutcome(flags, String(count), { prefix, count });
     } else if (flags.json === true) await listJson(coordination, prefix, flags);
     else await listTable(coordination, prefix, flags);
   });
@@ -194,6 +194,6 @@ async function remove(paths: readonly string[], flags: DeleteFlags): Promise<voi
       const what = flags.prefix === true ? `${counted(count, 'key')} that began with ${path}` : path;
       if (flags.json !== true) printLines(`deleted ${what}`);
     }
-    if (flags.json === true) say(flags, '', { deleted });
+    if (flags.json === true) printOutcome(flags, '', { deleted });
   });
 }

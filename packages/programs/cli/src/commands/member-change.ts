@@ -69,14 +69,14 @@ class ChangeProgress {
   constructor(admin: Admin, { add }: Required<MemberChange>) {
     this.#admin = admin;
     this.#newMembers = add.map(({ id }) => id);
-    this.#timer = setInterval(() => void this.#look(), progressEveryMs);
+    this.#timer = setInterval(() => void this.#check(), progressEveryMs);
   }
 
   end(): void {
     clearInterval(this.#timer);
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     try {
       const { quorum } = await this.#admin.describeQuorum();
       this.#notify(

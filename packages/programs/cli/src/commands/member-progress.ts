@@ -11,7 +11,7 @@ export interface LeftToDo {
 /** A repeated request, for example after a lost response, must not fail because the change is in effect already. */
 export function leftToDo({ add, remove }: Required<MemberChange>, { members }: QuorumView): LeftToDo {
   const memberOf = (id: number): QuorumMember | undefined => members.find((member) => member.id === id);
-  const votesThere = ({ id, address }: MemberPlace): boolean => {
+  const votesThere = ({ id, address }: MemberAddress): boolean => {
     const member = memberOf(id);
     return member?.role === 'voter' && member.address === address;
   };
@@ -25,7 +25,7 @@ export function leftToDo({ add, remove }: Required<MemberChange>, { members }: Q
   };
 }
 
-type MemberPlace = NonNullable<MemberChange['add']>[number];
+type MemberAddress = NonNullable<MemberChange['add']>[number];
 
 /** Whether the whole change is in effect and committed. */
 export function isThrough(change: Required<MemberChange>, quorum: QuorumView): boolean {

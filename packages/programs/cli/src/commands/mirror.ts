@@ -5,7 +5,7 @@ import { duration } from '../input/typed-values.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { interruptible, progressMs, progressPrinter } from './long-request.ts';
 import { type LinkFlags, linkOptionsOf, newLinkOptionsOf, withLinkFlags } from './mirror-flags.ts';
 import {
@@ -136,7 +136,7 @@ async function update(name: string, flags: LinkFlags): Promise<void> {
 
 async function change(flags: ClientFlags, task: (admin: Admin) => Promise<MirrorStatus>): Promise<void> {
   const status = await withAdmin(flags, task);
-  say(flags, headline(status), status);
+  printOutcome(flags, headline(status), status);
   if (flags.json !== true) printNotices(status.notices.filter(({ blocks, kind }) => blocks || kind === 'source'));
 }
 
@@ -214,7 +214,7 @@ async function preview(
     if (flags.json !== true) printPreview(notices);
     return notices;
   }
-  say(flags, `nothing was promoted, because of ${isRefused ? `--fail-on ${flags.failOn}` : '--dry-run'}`, {
+  printOutcome(flags, `nothing was promoted, because of ${isRefused ? `--fail-on ${flags.failOn}` : '--dry-run'}`, {
     topics: [],
     notices,
   });
@@ -235,7 +235,7 @@ async function remove(name: string, flags: ClientFlags & { readonly deleteTopics
     await mirrors.delete(name, { deleteTopics: flags.deleteTopics });
     return status.notices.filter(({ kind }) => kind === 'write');
   });
-  say(flags, `deleted mirror ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, {
+  printOutcome(flags, `deleted mirror ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, {
     name,
     notices,
     ...affected,

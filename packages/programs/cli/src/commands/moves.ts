@@ -15,7 +15,7 @@ import type { Command } from 'commander';
 import { size } from '../input/typed-values.ts';
 import { interruptedMsMax } from '../limits.ts';
 import { notice, noticeInterruption } from '../output/print.ts';
-import { type ClientFlags, counted, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, counted, print, printOutcome, withAdmin } from './client-options.ts';
 
 export interface MoveFlags extends ClientFlags {
   readonly execute?: boolean;
@@ -52,7 +52,7 @@ export async function planOrMove(
   await withAdmin(flags, async (admin) => {
     if (flags.execute === true) {
       const result = await withProgress(flags, (options) => admin.moves.run(aim, options));
-      say(flags, flags.json === true ? '' : await done(admin), result);
+      printOutcome(flags, flags.json === true ? '' : await done(admin), result);
       return;
     }
     const moves = await admin.moves.plan(aim);
@@ -62,7 +62,7 @@ export async function planOrMove(
     }
     const ongoing = await admin.listReassignments();
     const begun = `moves of ${counted(ongoing.length, 'partition')} have begun; see "ottla cluster moves"`;
-    say(flags, `nothing to move: ${ongoing.length > 0 ? begun : await done(admin)}`, {});
+    printOutcome(flags, `nothing to move: ${ongoing.length > 0 ? begun : await done(admin)}`, {});
   });
 }
 
@@ -149,7 +149,7 @@ export async function showMoves(flags: ClientFlags & { readonly cancel?: boolean
         ] as const,
     );
     const rest = throttleEnded ? ', and ended their throttle' : '';
-    say(flags, `cancelled the moves of ${counted(cancelled, 'partition')}${rest}`, { cancelled });
+    printOutcome(flags, `cancelled the moves of ${counted(cancelled, 'partition')}${rest}`, { cancelled });
     for (const { id, state } of balancer?.brokers ?? [])
       if (state === 'cordoned' && flags.json !== true) notice(cordonTexts.cordoned(id));
     return;

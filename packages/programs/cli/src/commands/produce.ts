@@ -42,7 +42,7 @@ interface ProduceFlags extends ProduceSchemaFlags {
 type PlainRecord = ProducerRecord<string | Uint8Array, Uint8Array>;
 
 /** Milliseconds between two checks for partitions that cannot be written. */
-const lookMs = 250;
+const checkMs = 250;
 
 /** Concurrent calls of `sendMany`. Above: reading of the input waits. */
 const callsMax = 16;
@@ -130,7 +130,7 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
   const sending = new Sending(producer, progress);
   const started = performance.now();
   const fault = new Fault(notice, 'written');
-  const looking = setInterval(() => fault.look(producer.unreachable()), lookMs);
+  const checking = setInterval(() => fault.check(producer.unreachable()), checkMs);
   try {
     const raw = flags.raw === true;
     const input = raw ? inputOf(flags) : textInput(inputOf(flags));
@@ -142,7 +142,7 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
   } finally {
     await sending.finish();
     await producer.close();
-    clearInterval(looking);
+    clearInterval(checking);
     progress?.finish();
   }
   const topicCreated = await created.wasMissing();

@@ -17,7 +17,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
 import { detailsOf, type ShownSteps, type SignalFlags, sendSignal, stepsOf } from './queue-steps.ts';
 
 interface JobFlags extends ClientFlags {
@@ -193,14 +193,14 @@ async function show(group: string, id: string, flags: JobFlags): Promise<void> {
   const fields = Object.entries<unknown>({
     ...jsonOf(brief),
     waitsFor: job.waitsFor && jobWaitReasons[job.waitsFor],
-    // The delay of such a job ends at its next look at its signals, and its steps show how long it really waits.
+    // The delay of such a job ends at its next check of its signals, and its steps show how long it really waits.
     ...(waitsInSteps !== undefined && { waitsFor: waitsInSteps, until: undefined }),
     ...aboutSteps,
   });
   const lines = fields.flatMap(([name, value]) =>
     value === undefined || value === null ? [] : [`${name.padEnd(12)} ${lineOf(value)}`],
   );
-  say(flags, [...lines, ...failureLines(job)], { ...jsonOf(job), ...run });
+  printOutcome(flags, [...lines, ...failureLines(job)], { ...jsonOf(job), ...run });
   if (flags.json === true || steps.length === 0) return;
   printLines('');
   print<StepInfo>(flags, steps, {
@@ -219,7 +219,7 @@ async function signal(group: string, id: string, name: string, flags: SignalFlag
     const { state } = await existing(admin.queues.jobs(group, group), group, id);
     throw new Error(`job ${id} is ${state}, so it takes no more signals`);
   });
-  say(flags, `sent signal ${name} to job ${id} of ${group}`, { group, id, name, signalled: true });
+  printOutcome(flags, `sent signal ${name} to job ${id} of ${group}`, { group, id, name, signalled: true });
 }
 
 function failureLines({ failures = [], stack }: JobDescription): string[] {
@@ -247,7 +247,7 @@ async function change(action: 'cancel' | 'promote', group: string, id: string, f
     const advice = action === 'cancel' && state === 'active' ? '; add --active to abort its handler' : '';
     throw new Error(`job ${id} is ${state}; only a ${states} job can be ${done}${advice}`);
   });
-  say(flags, `${done} job ${id} of ${group}`, { group, id, [done]: true });
+  printOutcome(flags, `${done} job ${id} of ${group}`, { group, id, [done]: true });
 }
 
 async function promote(group: string, id: string | undefined, flags: BulkFlags): Promise<void> {
@@ -259,7 +259,7 @@ async function promote(group: string, id: string | undefined, flags: BulkFlags):
     executed ? admin.promote({ state: 'delayed' }) : Promise.resolve(delayed),
   );
   const what = `${counted(jobs, 'job')} of ${group}`;
-  say(flags, executed ? `promoted ${what}` : `nothing was changed; add --execute to promote ${what}`, {
+  printOutcome(flags, executed ? `promoted ${what}` : `nothing was changed; add --execute to promote ${what}`, {
     group,
     jobs,
     executed,
@@ -278,7 +278,7 @@ async function drain(group: string, flags: BulkFlags): Promise<void> {
       : Promise.resolve(states.reduce((sum, one) => sum + (queue[one] ?? 0), 0)),
   );
   const what = `${counted(jobs, 'job')} of ${group}`;
-  say(flags, executed ? `${done} ${what}` : `nothing was changed; add --execute to ${verb} ${what}`, {
+  printOutcome(flags, executed ? `${done} ${what}` : `nothing was changed; add --execute to ${verb} ${what}`, {
     group,
     jobs,
     executed,
@@ -291,7 +291,7 @@ async function removeDead(group: string, flags: JobFlags & { readonly execute?: 
     executed ? admin.removeDead() : Promise.resolve(dead),
   );
   const what = `${counted(jobs, 'dead job')} of ${group}`;
-  say(flags, executed ? `removed ${what}` : `nothing was changed; add --execute to remove ${what}`, {
+  printOutcome(flags, executed ? `removed ${what}` : `nothing was changed; add --execute to remove ${what}`, {
     group,
     jobs,
     executed,

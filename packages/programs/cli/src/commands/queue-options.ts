@@ -6,8 +6,8 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { duration, wholeNumber } from '../input/typed-values.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, say, withAdmin } from './client-options.ts';
-import { combined, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
+import { clientCommand, printOutcome, withAdmin } from './client-options.ts';
+import { combined, consultUses, printUsePlan, type UseFlags, withUseFlags } from './topic-uses.ts';
 
 /** Null removes a config. */
 type Configs = Readonly<Record<string, string | null>>;
@@ -99,7 +99,7 @@ async function set(group: string, flags: SetFlags): Promise<void> {
       ),
     );
     if (flags.plan === true) {
-      sayPlan(flags, affected);
+      printUsePlan(flags, affected);
       return;
     }
     for (const { type, name, configs } of all) await admin.alterConfigs({ type, name }, changesOf(configs));
@@ -109,7 +109,7 @@ async function set(group: string, flags: SetFlags): Promise<void> {
         ...Object.entries(configs).map(([config, value]) => `${config}=${value ?? '(default)'}`),
       ].join(' '),
     );
-    say(flags, lines, { group, changed: all, ...affected });
+    printOutcome(flags, lines, { group, changed: all, ...affected });
   });
 }
 

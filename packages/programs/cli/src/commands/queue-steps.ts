@@ -10,7 +10,7 @@ export interface SignalFlags extends ClientFlags {
   readonly id?: string;
 }
 
-/** `stepsOmitted` says why the journal could not be read. */
+/** `stepsOmitted` explains why the journal could not be read. */
 export type ShownSteps = Partial<Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps'>> & {
   readonly stepsOmitted?: string;
 };

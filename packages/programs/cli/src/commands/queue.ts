@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
 import { reportFailure } from './each-name.ts';
 import { addCleanupCommands } from './queue-cleanup.ts';
 import { addJobCommands } from './queue-jobs.ts';
@@ -119,7 +119,7 @@ async function setPaused(group: string, flags: ClientFlags, paused: boolean): Pr
     await admin.queues.describe(group);
     await (paused ? admin.queues.pause(group) : admin.queues.resume(group));
   });
-  say(flags, `${paused ? 'paused' : 'resumed'} ${group}`, { group, paused });
+  printOutcome(flags, `${paused ? 'paused' : 'resumed'} ${group}`, { group, paused });
 }
 
 async function redrive(
@@ -137,5 +137,5 @@ async function redrive(
   });
   if (records === 0 && flags.job !== undefined)
     throw new Error(`job ${flags.job} is not dead in group ${group}, or its time for a redrive is over`);
-  say(flags, `gave ${counted(records, 'dead record')} back to ${group}`, { group, records });
+  printOutcome(flags, `gave ${counted(records, 'dead record')} back to ${group}`, { group, records });
 }

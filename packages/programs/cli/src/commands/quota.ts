@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { nameAndRest } from '../input/pattern.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 
 interface EntityFlags extends ClientFlags {
   readonly user?: string;
@@ -80,7 +80,7 @@ async function alter(flags: EntityFlags, changes: readonly QuotaChange[]): Promi
   const entity = entityOf(flags);
   await withAdmin(flags, (admin) => admin.alterQuota(entity, changes));
   const changed = changes.map(({ name }) => name);
-  say(flags, `changed ${changed.join(', ')} of ${whoseOf(entity)}`, { ...entity, changed });
+  printOutcome(flags, `changed ${changed.join(', ')} of ${whoseOf(entity)}`, { ...entity, changed });
 }
 
 /** `user alice, every client id` and the like. */

@@ -10,7 +10,7 @@ import { textInput } from '../input/text-input.ts';
 import { appendInputBytesMax, appendInputRecordsMax } from '../limits.ts';
 import { notice, noticeJson } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { counted, repeated, say } from './client-options.ts';
+import { counted, printOutcome, repeated } from './client-options.ts';
 import type { ProduceSchemaFlags } from './produce-schema.ts';
 import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
 
@@ -83,7 +83,7 @@ async function append(name: string, typedKey: string, typed: readonly string[], 
     const done = result.isRepeated
       ? 'an earlier attempt has stored this append'
       : `stored ${counted(records.length, 'record')}`;
-    say(flags, `${done}, up to position ${result.position}`, result);
+    printOutcome(flags, `${done}, up to position ${result.position}`, result);
   } catch (error) {
     if (!(error instanceof ConflictError) || flags.json !== true) throw error;
     const { code, message, position, outcome } = error;

@@ -13,7 +13,14 @@ import { readLetters } from '../resending/letters.ts';
 import { Resending } from '../resending/resending.ts';
 import { ResentOffsets } from '../resending/resent-offsets.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, clientOptionsOf, counted, say, withAdmin } from './client-options.ts';
+import {
+  type ClientFlags,
+  clientCommand,
+  clientOptionsOf,
+  counted,
+  printOutcome,
+  withAdmin,
+} from './client-options.ts';
 import { chosenPartitions, collectPartitions } from './consume-flags.ts';
 
 interface ResendFlags extends ClientFlags {
@@ -74,12 +81,12 @@ async function resend(topic: string, flags: ResendFlags): Promise<void> {
   const consumer = new Consumer({ ...client, groupId, enableAutoCommit: false });
   const coordination = new Coordination(client);
   try {
-    const places = await chosenPartitions(consumer, topic, flags.partition);
+    const partitions = await chosenPartitions(consumer, topic, flags.partition);
     const [described] = await withAdmin(flags, (admin) => admin.describeTopics([topic]));
     const path = `/resend/${topic}/${encodeURIComponent(groupId)}`;
     const copy = { coordination, path, topicId: described?.topicId ?? '' };
     const resending = new Resending({
-      read: () => readLetters(client, { places, offset: flags.offset, timestamp }),
+      read: () => readLetters(client, { partitions, offset: flags.offset, timestamp }),
       resent: new ResentOffsets(consumer, await consumer.partitionsFor(topic), copy),
       partitionCountOf: async (name) => (await consumer.partitionsFor(name)).length,
       target: flags.to,
@@ -141,7 +148,7 @@ function report({ planned, written }: Resending, flags: ResendFlags): void {
     );
   const topics = [...counts].map(([topic, records]) => ({ topic, records }));
   const records = topics.reduce((sum, one) => sum + one.records, 0);
-  say(flags, lines, { dryRun, records, topics, alreadyResent, omitted, withoutPartition });
+  printOutcome(flags, lines, { dryRun, records, topics, alreadyResent, omitted, withoutPartition });
 }
 
 function copiesText(counts: ReadonlyMap<string, number>): string {

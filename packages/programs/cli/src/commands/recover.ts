@@ -2,7 +2,7 @@
 import { type RecoveredNode, recoverNode } from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
-import { counted, say } from './client-options.ts';
+import { counted, printOutcome } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 
 interface RecoverFlags {
@@ -27,7 +27,7 @@ export function addRecoverCommand(program: Command): void {
 async function recover({ dataDir, execute = false, json = false }: RecoverFlags): Promise<void> {
   const found = await recoverNode({ dataDir, execute });
   const text = [stateText(found), ...lossText(found), '', execute ? doneText(found, dataDir) : nextText(found)];
-  say({ bootstrapServer: '', json }, text.join('\n').split('\n'), found);
+  printOutcome({ bootstrapServer: '', json }, text.join('\n').split('\n'), found);
 }
 
 function stateText({ nodeId, clusterId, members, term, position }: RecoveredNode): string {

@@ -1,5 +1,5 @@
 /**
- * `ottla cluster remove`: takes a node, or all nodes of a host, out of the cluster for good, whether it runs or not. Each step looks at what is left to do, so
+ * `ottla cluster remove`: takes a node, or all nodes of a host, out of the cluster for good, whether it runs or not. Each step checks what is left to do, so
  * an interrupted command can be repeated.
  *
  *     cordon ─▶ reduce or move the replicas ─▶ remove from the quorum ─▶ wait until it is fenced ─▶ unregister
@@ -13,7 +13,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { promotionMsMax, removalMsMax, removalPollMs, voterSilenceMsMin } from '../limits.ts';
 import { notice, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 import { unregisterWhenFenced } from './fenced-broker.ts';
 import { type Reduction, reduceReplicas, reductionSteps, reductionsWithout } from './fewer-replicas.ts';
 import { changeUntilDone } from './member-change.ts';
@@ -79,10 +79,14 @@ async function remove(nodeId: number, given: RemoveFlags): Promise<void> {
   );
   if (ties.memberIds.length === 0 && !ties.isRegistered && ties.partitions === 0) {
     const members = health.quorum?.members.map(({ id }) => id).join(', ');
-    say(given, `nothing was removed: node ${nodeId} is no part of this cluster, whose members are ${members}`, {
-      nodeId,
-      removed: false,
-    });
+    printOutcome(
+      given,
+      `nothing was removed: node ${nodeId} is no part of this cluster, whose members are ${members}`,
+      {
+        nodeId,
+        removed: false,
+      },
+    );
     return;
   }
   // A removed node does not learn what happens afterwards.
@@ -138,7 +142,7 @@ function tiesOf(
   return { nodeIds, partitions, memberIds, isRegistered: registered !== undefined, stayingHost, voters, hasLearner };
 }
 
-/** Throws if the replicas have no place. If fewer replicas would fit, the error follows the plan for that. */
+/** Throws if the replicas do not fit on the other brokers. If fewer replicas would fit, the error follows the plan for that. */
 async function planOf(admin: Admin, aim: Decommission, ties: Ties, flags: RemoveFlags): Promise<Plan> {
   try {
     return { moves: await admin.moves.plan(aim), reductions: [] };
@@ -181,7 +185,7 @@ function planLines(ties: Ties, reductions: readonly Reduction[]): readonly strin
 async function preview(admin: Admin, aim: Decommission, ties: Ties, flags: RemoveFlags): Promise<void> {
   const { moves, reductions } = await planOf(admin, aim, ties, flags);
   const result = { nodeId: aim.nodeId, removed: false, moves, ...(reductions.length > 0 && { reductions }) };
-  say(flags, planLines(ties, reductions), result);
+  printOutcome(flags, planLines(ties, reductions), result);
   if (flags.json !== true && !ties.hasLearner) await warnOfEvenVoters(admin, ties.voters.length);
 }
 
@@ -200,7 +204,7 @@ async function execute(admin: Admin, aim: Decommission, ties: Ties, flags: Remov
     );
   for (const id of ties.nodeIds) await unregisterWhenFenced(admin, id);
   const result = { nodeId: aim.nodeId, removed: true, moved, ...(reductions.length > 0 && { reductions }) };
-  say(flags, `${subjectOf(ties)} is removed; ${adviceOf(ties)}`, result);
+  printOutcome(flags, `${subjectOf(ties)} is removed; ${adviceOf(ties)}`, result);
   if (flags.json !== true && reductions.some(({ to }) => to < 3))
     notice('when the cluster has three nodes again, "ottla topic replicate --all" gives each topic three replicas');
   if (flags.json !== true && ties.voters.length % 2 === 0) await reportVoters(admin, ties);

@@ -23,7 +23,7 @@ export async function replaceReplicas(given: ReplaceFlags, { add, remove }: Requ
     Promise.all([admin.describeCluster(), admin.moves.replicasOn(remove)]),
   );
   const [cluster, held] = result;
-  // A removed node that still runs answers with old metadata.
+  // A removed node that still runs responds with old metadata.
   const flags = { ...given, bootstrapServer: [...new Set([server, ...serversBut(remove, cluster)])].join(',') };
   if (copies) await copyFrom(flags, byHost(held, health, remove), { added: add.map(({ id }) => id), removed: remove });
   else

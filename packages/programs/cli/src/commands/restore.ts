@@ -14,7 +14,7 @@ import { notice, noticeInterruption, printJson, printLines, progressOutput } fro
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
-import { print, say } from './client-options.ts';
+import { print, printOutcome } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 import { lostLines } from './topic-restore.ts';
 import { pauseLine } from './topic-retention.ts';
@@ -94,7 +94,7 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
     onProgress: progressPrinter(),
     onNotice: notice,
   });
-  say({ bootstrapServer: '', json }, report(restored, { dataDir, url, nodes }), { ...restored, dataDir });
+  printOutcome({ bootstrapServer: '', json }, report(restored, { dataDir, url, nodes }), { ...restored, dataDir });
 }
 
 /** The rate counts from the first call, which has the bytes of an unfinished restore. */

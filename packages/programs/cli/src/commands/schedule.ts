@@ -5,7 +5,7 @@ import { duration } from '../input/typed-values.ts';
 import { durationText } from '../output/duration-text.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 
 interface SetFlags extends ClientFlags {
   readonly cron?: string;
@@ -44,7 +44,7 @@ async function set(topic: string, name: string, flags: SetFlags): Promise<void> 
   const nextRun = await withAdmin(flags, (admin) =>
     admin.schedules.put({ topic, name, cron, timeZone, everyMs, key, value, skipIfUnfinished }),
   );
-  say(flags, `schedule ${name} of ${topic} runs next at ${nextRun.toISOString()}`, { topic, name, nextRun });
+  printOutcome(flags, `schedule ${name} of ${topic} runs next at ${nextRun.toISOString()}`, { topic, name, nextRun });
 }
 
 async function list(topic: string | undefined, flags: ClientFlags): Promise<void> {
@@ -73,5 +73,5 @@ async function list(topic: string | undefined, flags: ClientFlags): Promise<void
 async function remove(topic: string, name: string, flags: ClientFlags): Promise<void> {
   if (!(await withAdmin(flags, (admin) => admin.schedules.delete(topic, name))))
     throw new Error(`topic ${topic} has no schedule ${name}; "ottla schedule list" shows all`);
-  say(flags, `deleted schedule ${name} of ${topic}`, { topic, name, deleted: true });
+  printOutcome(flags, `deleted schedule ${name} of ${topic}`, { topic, name, deleted: true });
 }

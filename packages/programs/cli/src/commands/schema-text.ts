@@ -2,7 +2,7 @@
 import { typeScriptOf } from '@ottla/schema-formats';
 import { replaceFile } from '../files/replace-file.ts';
 import { printLines } from '../output/print.ts';
-import { counted, say } from './client-options.ts';
+import { counted, printOutcome } from './client-options.ts';
 import { type RegistryFlags, registryOf } from './registry-flags.ts';
 import { subjectAndVersion } from './schema-input.ts';
 
@@ -44,7 +44,7 @@ export async function writeTypes(
   if (out !== undefined) await replaceFile(out, (append) => append(Buffer.from(source)));
   if (out === undefined && flags.json !== true) printLines(...source.trimEnd().split('\n'));
   else
-    say(flags, `wrote ${counted(types.length, 'type')} to ${out ?? ''}`, {
+    printOutcome(flags, `wrote ${counted(types.length, 'type')} to ${out ?? ''}`, {
       types,
       ...(out === undefined ? { source } : { out }),
     });

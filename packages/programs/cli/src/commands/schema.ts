@@ -13,7 +13,7 @@ import { pathOption } from '../input/home-path.ts';
 import { word } from '../input/typed-values.ts';
 import { notice, noticeInterruption, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, counted, print, repeated, say } from './client-options.ts';
+import { clientCommand, counted, print, printOutcome, repeated } from './client-options.ts';
 import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
 import { type SchemaFileFlags, schemaOfFile } from './schema-input.ts';
 import { indented, writeTypes } from './schema-text.ts';
@@ -121,7 +121,7 @@ async function register(subject: string, file: string, flags: FileFlags): Promis
   const text = created
     ? `registered version ${version} of ${subject} with id ${id}`
     : `${subject} already has this schema: version ${version}, id ${id}`;
-  say(flags, text, { subject, version, id, guid, created });
+  printOutcome(flags, text, { subject, version, id, guid, created });
   if (created && schema.type === 'JSON' && flags.json !== true) noticeUncheckedKeywords(schema.schema);
 }
 
@@ -226,7 +226,11 @@ async function check(subject: string, file: string, flags: FileFlags): Promise<v
   const verdict = isNew
     ? `is valid; ${subject} has no version yet`
     : `is ${compatible ? '' : 'not '}compatible with ${subject}`;
-  say(flags, [`${file} ${verdict}`, ...problems.map((problem) => `  ${problem}`)], { subject, compatible, problems });
+  printOutcome(flags, [`${file} ${verdict}`, ...problems.map((problem) => `  ${problem}`)], {
+    subject,
+    compatible,
+    problems,
+  });
   if (!compatible) process.exitCode = 1;
 }
 
@@ -246,7 +250,7 @@ async function remove(
   });
   if (permanent) versions = await registry.delete(subject, { version, permanent });
   const text = `deleted ${versions.length === 1 ? 'version' : 'versions'} ${versions.join(', ')} of ${subject}${permanent ? ' permanently' : ''}`;
-  say(flags, text, { subject, versions, permanent });
+  printOutcome(flags, text, { subject, versions, permanent });
 }
 
 async function compatibility(
@@ -267,7 +271,7 @@ async function compatibility(
     compatibility: own.compatibility ?? global.compatibility,
     policy: own.compatibilityPolicy ?? global.compatibilityPolicy ?? 'STRICT',
   };
-  say(flags, `${subject}: ${result.compatibility ?? 'BACKWARD'}, ${result.policy}`, result);
+  printOutcome(flags, `${subject}: ${result.compatibility ?? 'BACKWARD'}, ${result.policy}`, result);
 }
 
 function globalConfigsText(
@@ -302,7 +306,7 @@ async function importFrom(
     });
     const names = new Set(imported.map(({ subject }) => subject));
     const text = `imported ${counted(imported.length, 'version')} of ${counted(names.size, 'subject')}`;
-    say(flags, text + globalConfigsText(configs), { imported, globalConfigs: configs });
+    printOutcome(flags, text + globalConfigsText(configs), { imported, globalConfigs: configs });
   } catch (error) {
     if (!stopping.signal.aborted) throw error;
     noticeInterruption('repeat the command to import the rest');

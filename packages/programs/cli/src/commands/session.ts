@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { ageText, durationText, remainingText } from '../output/duration-text.ts';
 import { printLines } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, print, say, staleOption } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, print, printOutcome, staleOption } from './client-options.ts';
 import { withCoordination } from './with-coordination.ts';
 
 /** Adds the commands. */
@@ -75,7 +75,7 @@ async function close(id: number, flags: ClientFlags & { readonly force?: boolean
         `session ${id} belongs to ${owner}, which would lose ${loss}${await heldBy(coordination, session)}; nothing was closed. Add --force to close the session`,
       );
     await coordination.endSession(id);
-    say(flags, `closed session ${id}: ${owner} lost ${loss}`, { id, owner, closed: true, keys, candidacies });
+    printOutcome(flags, `closed session ${id}: ${owner} lost ${loss}`, { id, owner, closed: true, keys, candidacies });
   });
 }
 

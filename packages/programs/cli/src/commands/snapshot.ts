@@ -9,7 +9,7 @@ import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
-import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 
 /** Adds the commands. */
@@ -50,7 +50,7 @@ interface Saved {
 async function save(file: string, flags: ClientFlags): Promise<void> {
   const saved = await withAdmin(flags, (admin) => saveTo(file, admin));
   const { clusterId, position, records, bytes } = saved;
-  say(
+  printOutcome(
     flags,
     `${file} has the metadata of cluster ${clusterId} up to position ${position}: ${counted(records, 'record')}, ${bytes} bytes`,
     saved,
@@ -104,7 +104,7 @@ async function restore(file: string, { dataDir, nodeId, host = false, json = fal
   if (!json) noticeMissingReplicas(nodeId, topicsElsewhere);
   const count = hostBrokers !== undefined && host ? ` --brokers ${hostBrokers}` : '';
   const saved = new Date(savedAtMs).toISOString();
-  say(
+  printOutcome(
     { bootstrapServer: '', json },
     `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. ${kafkaStreamsAdvice}. Stop every node of the old cluster and never start one again. Keep their flags for security and the bucket; then run: ottla start --data-dir ${dataDir}${count}`,
     { ...restored, dataDir },

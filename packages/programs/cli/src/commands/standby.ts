@@ -10,7 +10,7 @@ import { type Command, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 import { interruptible, progressMs, progressPrinter } from './long-request.ts';
 import { flagsOfProfile, securityOptionsOf, smallFile } from './security-flags.ts';
 import { phaseWords, printStandby } from './standby-report.ts';
@@ -99,7 +99,7 @@ export function addStandbyCommands(program: Command): void {
     .option('--force', 'reopen a primary that has been replaced, or erase a standby that has no recovery point yet')
     .action(async (flags: ChangeFlags) => {
       const status = await withAdmin(flags, (admin) => admin.standby.unpair({ force: flags.force }));
-      say(
+      printOutcome(
         flags,
         'unpaired; the other site keeps its data and its role, and a former primary is not closed when it returns',
         status,
@@ -135,7 +135,7 @@ async function pair(flags: PairFlags): Promise<void> {
     `paired: cluster ${status.otherClusterId} is the standby of cluster ${status.clusterId}; "ottla standby status" shows when it has a complete point`,
     'from its first point on, the standby has the users and passwords of the primary',
   ];
-  say(flags, status.tieredTopics > 0 ? [...lines, tiered] : lines, status);
+  printOutcome(flags, status.tieredTopics > 0 ? [...lines, tiered] : lines, status);
 }
 
 /** Brokers read no files for a pair, so they get the certificates that this command uses. */

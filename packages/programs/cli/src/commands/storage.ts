@@ -5,7 +5,7 @@ import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { addPointCommands, noticeDelay } from './backup-points.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 
 export function addStorageCommands(program: Command): void {
   const storage = program.command('storage').description("manage the cluster's bucket and the tiered topics in it");
@@ -89,11 +89,11 @@ async function takeOver(flags: ClientFlags & { readonly execute?: boolean }): Pr
   const { url } = await describe(flags);
   if (flags.execute !== true) {
     const text = `this cluster would become the owner of ${url}, and delete the objects there that it does not need. Any other cluster that uses this URL would lose its tiered records. If there is none, repeat the command with --execute`;
-    say(flags, text, { url, changed: false });
+    printOutcome(flags, text, { url, changed: false });
     return;
   }
   const changed = await withAdmin(flags, (admin) => admin.storage.takeOver());
-  say(flags, `this cluster ${changed ? 'now owns' : 'already owns'} ${url}`, { url, changed });
+  printOutcome(flags, `this cluster ${changed ? 'now owns' : 'already owns'} ${url}`, { url, changed });
 }
 
 async function backupStatus(flags: ClientFlags): Promise<void> {
@@ -142,5 +142,5 @@ function proofText({ backup: { proofIntervalMs, whyNoProofs }, partitions }: Sto
 
 async function backUp(flags: ClientFlags): Promise<void> {
   const point = await withAdmin(flags, (admin) => admin.storage.backUp({ onProblem: noticeDelay }));
-  say(flags, `point ${point.id} is complete; it has everything up to ${point.takenAt.toISOString()}`, point);
+  printOutcome(flags, `point ${point.id} is complete; it has everything up to ${point.takenAt.toISOString()}`, point);
 }

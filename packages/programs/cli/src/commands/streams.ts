@@ -1,7 +1,14 @@
 /** `ottla streams reset`. */
 import { resetApplication } from '@ottla/streams';
 import type { Command } from 'commander';
-import { type ClientFlags, clientCommand, clientOptionsOf, counted, say, withAdmin } from './client-options.ts';
+import {
+  type ClientFlags,
+  clientCommand,
+  clientOptionsOf,
+  counted,
+  printOutcome,
+  withAdmin,
+} from './client-options.ts';
 import { consultOtherUses } from './topic-uses.ts';
 
 /** Adds the commands. */
@@ -31,5 +38,5 @@ async function reset(applicationId: string, flags: ClientFlags & { readonly exec
     ),
     ...(executed ? [] : ['nothing was changed; add --execute']),
   ];
-  say(flags, lines, { ...result, ...affected, executed });
+  printOutcome(flags, lines, { ...result, ...affected, executed });
 }

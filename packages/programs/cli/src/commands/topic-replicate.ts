@@ -3,7 +3,7 @@ import type { Admin, TopicDescription } from '@ottla/admin';
 import { topicsText } from '@ottla/base';
 import type { Command } from 'commander';
 import { notice } from '../output/print.ts';
-import { clientCommand, say, withAdmin } from './client-options.ts';
+import { clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName } from './each-name.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
 
@@ -52,7 +52,7 @@ async function replicate(flags: MoveFlags & { readonly all?: boolean }): Promise
       replicated.push(name);
     });
     const text = replicated.length === 0 ? 'replicated no topic' : `replicated ${topicsText(replicated)}`;
-    say(flags, text, { replicated, chosen, automatic });
+    printOutcome(flags, text, { replicated, chosen, automatic });
   });
 }
 

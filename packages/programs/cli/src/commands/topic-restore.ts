@@ -7,10 +7,10 @@ import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
-import { clientCommand, counted, repeated, say, withAdmin } from './client-options.ts';
+import { clientCommand, counted, printOutcome, repeated, withAdmin } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 import { pauseLine } from './topic-retention.ts';
-import { type Affected, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
+import { type Affected, consultUses, printUsePlan, type UseFlags, withUseFlags } from './topic-uses.ts';
 
 interface RestoreFlags extends UseFlags {
   readonly as?: string;
@@ -91,7 +91,7 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
   const affected =
     flags.replace === true ? await withAdmin(flags, (admin) => announceReplacement(admin, target, flags)) : {};
   if (flags.plan === true) {
-    sayPlan(flags, affected);
+    printUsePlan(flags, affected);
     return;
   }
   const result = await withAdmin(flags, (admin) => admin.storage.restoreTopic(name, options)).catch(
@@ -107,7 +107,7 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
     );
   const warnings = [...(affected.warnings ?? []), ...(result.warnings ?? [])];
   const json = { ...result, ...affected, ...(warnings.length > 0 && { warnings }) };
-  say(flags, [...report(result, flags), ...seen.safeguards], json);
+  printOutcome(flags, [...report(result, flags), ...seen.safeguards], json);
 }
 
 async function announceReplacement(admin: Admin, topic: string, flags: RestoreFlags): Promise<Affected> {

@@ -4,14 +4,14 @@ import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, say, withAdmin } from './client-options.ts';
+import { clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName } from './each-name.ts';
 import {
   type Affected,
   combined,
   configuring,
   consultUses,
-  sayPlan,
+  printUsePlan,
   type UseFlags,
   withUseFlags,
 } from './topic-uses.ts';
@@ -58,6 +58,6 @@ async function resume(names: readonly string[], flags: UseFlags & { readonly all
       if (flags.json !== true) printLines(`resumed the retention of topic ${name}`);
     });
   });
-  if (flags.plan === true) sayPlan(flags, combined(affected));
-  else if (flags.json === true) say(flags, '', { resumed, ...combined(affected) });
+  if (flags.plan === true) printUsePlan(flags, combined(affected));
+  else if (flags.json === true) printOutcome(flags, '', { resumed, ...combined(affected) });
 }

@@ -11,7 +11,7 @@ import {
 } from '@ottla/admin';
 import { Argument, type Command } from 'commander';
 import { notice } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
 
 export interface UseFlags extends ClientFlags {
   readonly plan?: boolean;
@@ -107,7 +107,7 @@ export function combined(all: readonly Affected[]): Affected {
 }
 
 /** The output of `--plan`. */
-export function sayPlan(flags: UseFlags, affected: Affected): void {
+export function printUsePlan(flags: UseFlags, affected: Affected): void {
   const lines = linesOf(affected);
   if (lines.length === 0)
     lines.push('no known use is affected; consumer groups and plain producers do not count as uses');
@@ -115,7 +115,7 @@ export function sayPlan(flags: UseFlags, affected: Affected): void {
   if (!hasOwner && affected.refusedBecause !== undefined) lines.push(affected.refusedBecause);
   const needsForce = hasOwner || affected.refusedBecause !== undefined;
   lines.push(`nothing was changed; ${needsForce ? 'replace --plan with --force' : 'leave --plan out'} to do it`);
-  say(flags, lines, { planned: true, consequences: [], ...affected });
+  printOutcome(flags, lines, { planned: true, consequences: [], ...affected });
 }
 
 function linesOf({ consequences = [], usesIncompleteBecause }: Affected): string[] {
@@ -148,7 +148,7 @@ async function forget(kind: 'streams' | 'connector', name: string, flags: Client
       throw new Error(`${title} has declared no use that you may see; "ottla topic describe" shows those of a topic`);
     if (!(await admin.uses.withdraw({ kind, name })))
       throw new Error(`some uses of ${title} stay; you need the right to delete each of its topics`);
-    say(flags, `forgot ${counted(uses.length, 'use')} of ${title}; it declares them again if it starts`, {
+    printOutcome(flags, `forgot ${counted(uses.length, 'use')} of ${title}; it declares them again if it starts`, {
       forgotten: uses,
     });
   });

@@ -18,7 +18,15 @@ import { partitionsText } from '../output/partition-list.ts';
 import { plainMessage } from '../output/plain-message.ts';
 import { notice, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
+import {
+  type ClientFlags,
+  clientCommand,
+  counted,
+  print,
+  printOutcome,
+  repeated,
+  withAdmin,
+} from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 import { addElectLeaders } from './elect-leaders.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
@@ -31,7 +39,7 @@ import {
   combined,
   configuring,
   consultUses,
-  sayPlan,
+  printUsePlan,
   type UseFlags,
   withUseFlags,
 } from './topic-uses.ts';
@@ -108,10 +116,10 @@ async function create(name: string, flags: CreateFlags): Promise<void> {
       ifNotExists && (await admin.listTopics({ includeInternal: true })).some((there) => there.name === name);
     const [created] = exists ? [] : await admin.createTopics([wanted], { ifNotExists });
     if (created === undefined) {
-      say(flags, `topic ${name} already exists`, { name, created: false });
+      printOutcome(flags, `topic ${name} already exists`, { name, created: false });
       return;
     }
-    say(flags, `created topic ${name} with ${counted(created.partitions, 'partition')}`, {
+    printOutcome(flags, `created topic ${name} with ${counted(created.partitions, 'partition')}`, {
       ...created,
       created: true,
     });
@@ -207,8 +215,8 @@ function reportUnknown({ name, partitions }: TopicDescription): void {
     const reason = unknownBecause.replaceAll(`${name}-${partition}`, 'it').replace(/^offsets and size of it: /, '');
     byReason.set(reason, [...(byReason.get(reason) ?? []), { topic: name, partition }]);
   }
-  for (const [reason, places] of byReason)
-    notice(`${partitionsText(places)}: offsets and size are not known: ${reason}`);
+  for (const [reason, partitions] of byReason)
+    notice(`${partitionsText(partitions)}: offsets and size are not known: ${reason}`);
 }
 
 /** Only the leader of the partition knows them. */
@@ -254,8 +262,8 @@ async function alter(name: string, flags: AlterFlags): Promise<void> {
     if (replicationFactor !== undefined) await warnOfMinIsr(admin, name, replicationFactor);
     return affected;
   });
-  if (flags.plan === true) sayPlan(flags, result);
-  else say(flags, `altered topic ${name}`, { name, altered: true, ...result });
+  if (flags.plan === true) printUsePlan(flags, result);
+  else printOutcome(flags, `altered topic ${name}`, { name, altered: true, ...result });
 }
 
 function indexAfter(changes: readonly ConfigChange[]): 'on' | 'off' | 'unchanged' {
@@ -290,6 +298,6 @@ async function remove(names: readonly string[], flags: UseFlags): Promise<void> 
       if (flags.json !== true) printLines(`deleted topic ${name}`);
     }),
   );
-  if (flags.plan === true && affected.length > 0) sayPlan(flags, combined(affected));
-  else if (flags.json === true) say(flags, '', { deleted, ...combined(affected) });
+  if (flags.plan === true && affected.length > 0) printUsePlan(flags, combined(affected));
+  else if (flags.json === true) printOutcome(flags, '', { deleted, ...combined(affected) });
 }

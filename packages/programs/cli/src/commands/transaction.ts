@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 
 interface AbortFlags extends ClientFlags {
@@ -106,12 +106,15 @@ async function abort(transactionalId: string | undefined, flags: AbortFlags): Pr
     const text = aborted
       ? `aborted the transaction of ${transactionalId}`
       : `${transactionalId} has no open transaction`;
-    say(flags, text, { transactionalId, aborted });
+    printOutcome(flags, text, { transactionalId, aborted });
     return;
   }
   if (transactionalId !== undefined || topic === undefined || partition === undefined || startOffset === undefined)
     throw new UsageError('give either a transactional id, or all of --topic, --partition and --start-offset');
   const start = { topic, partition, startOffset };
   await withAdmin(flags, (admin) => admin.transactions.abortHanging(start));
-  say(flags, `aborted the transaction at offset ${startOffset} of ${topic}-${partition}`, { ...start, aborted: true });
+  printOutcome(flags, `aborted the transaction at offset ${startOffset} of ${topic}-${partition}`, {
+    ...start,
+    aborted: true,
+  });
 }

@@ -4,7 +4,7 @@ import { messageOf, nodesText, placesText } from '@ottla/base';
 import { confirmOnTerminal } from '../input/confirmation.ts';
 import { completeOf } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
-import { type ClientFlags, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, printOutcome, withAdmin } from './client-options.ts';
 import { unregisteredWith } from './whole-host.ts';
 
 export async function unregister(id: number, flags: ClientFlags & { readonly force?: boolean }): Promise<void> {
@@ -25,7 +25,7 @@ export async function unregister(id: number, flags: ClientFlags & { readonly for
   });
   const further = ids.filter((one) => one !== id);
   const rest = further.length === 0 ? '' : `, and of ${nodesText(further)} on its host`;
-  say(flags, `removed the registration of broker ${id}${rest}`, {
+  printOutcome(flags, `removed the registration of broker ${id}${rest}`, {
     id,
     unregistered: true,
     ...(further.length > 0 && { further }),

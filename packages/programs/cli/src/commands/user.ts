@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { readNewPassword } from '../input/new-password.ts';
 import { notice, printLines } from '../output/print.ts';
-import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 
 interface PasswordFlags extends ClientFlags {
   readonly newPasswordFile?: string;
@@ -38,8 +38,8 @@ async function setPassword(name: string, flags: PasswordFlags, kind: 'create' | 
     kind === 'create' ? users.create(name, password) : users.changePassword(name, password),
   );
   const done = kind === 'create' ? `created user ${name}` : `changed the password of user ${name}`;
-  if (generated === undefined) say(flags, done, { user: name });
-  else say(flags, [done, `password: ${generated}`], { user: name, password: generated });
+  if (generated === undefined) printOutcome(flags, done, { user: name });
+  else printOutcome(flags, [done, `password: ${generated}`], { user: name, password: generated });
   if (kind === 'change' && flags.json !== true)
     notice(
       'open connections of this user continue; if the old password has leaked, delete the user and create it again',
@@ -54,5 +54,5 @@ async function list(flags: ClientFlags): Promise<void> {
 
 async function remove(name: string, flags: ClientFlags): Promise<void> {
   await withAdmin(flags, (admin) => admin.users.delete(name));
-  say(flags, `deleted user ${name}; its ACLs and quotas stay`, { user: name });
+  printOutcome(flags, `deleted user ${name}; its ACLs and quotas stay`, { user: name });
 }

@@ -94,6 +94,6 @@ async function createConnector(workerUrl: string): Promise<void> {
   };
   const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify(config) };
   const response = await fetch(`${workerUrl}/connectors/orders-archive/config`, request);
-  const answer = await response.text();
-  if (!response.ok) throw new Error(`the connector of the demo was refused: ${answer}`);
+  const result = await response.text();
+  if (!response.ok) throw new Error(`the connector of the demo was refused: ${result}`);
 }

@@ -36,7 +36,7 @@ export async function replaceFile<Result>(
   }
 }
 
-/** The path without links. A directory or a device is refused, because the file could not take its place, or must not. */
+/** The path without links. A directory or a device is refused, because the file could not replace it, or must not. */
 async function replaceablePath(path: string): Promise<string> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) return path;

@@ -7,12 +7,12 @@ export function canAsk(): boolean {
   return process.stdin.isTTY && progressOutput().isTerminal;
 }
 
-/** Throws unless the user answers yes. Without a terminal it asks nothing, so that scripts go on. */
+/** Throws unless the user confirms. Without a terminal it asks nothing, so that scripts go on. */
 export async function confirmOnTerminal(question: string, refusal: string): Promise<void> {
   if (!canAsk()) return;
   progressOutput().write(`${question} [y/N] `);
   const lines = createInterface({ input: process.stdin, terminal: false });
-  const answer = await lines[Symbol.asyncIterator]().next();
+  const reply = await lines[Symbol.asyncIterator]().next();
   lines.close();
-  if (answer.done === true || !/^y(es)?$/i.test(answer.value.trim())) throw new UsageError(refusal);
+  if (reply.done === true || !/^y(es)?$/i.test(reply.value.trim())) throw new UsageError(refusal);
 }

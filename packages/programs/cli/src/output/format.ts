@@ -63,8 +63,8 @@ export function recordJson(record: FormattedRecord, isJson?: (bytes: Uint8Array)
   const part = (name: string, bytes: Uint8Array | null): string =>
     bytes !== null && isJson?.(bytes) === true ? `"${name}":${textOf(bytes)}` : members(jsonField(name, bytes));
   const headers = record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) }));
-  const place = members({ topic, partition, offset, position, lifeId, timestamp });
-  return `${printableJson(`{${place},${part('key', record.key)},${part('value', record.value)},${members({ headers })}}`)}\n`;
+  const location = members({ topic, partition, offset, position, lifeId, timestamp });
+  return `${printableJson(`{${location},${part('key', record.key)},${part('value', record.value)},${members({ headers })}}`)}\n`;
 }
 
 /** Bytes as a JSON field: text if they are valid UTF-8, otherwise base64 with `…Encoding` as a second field. */

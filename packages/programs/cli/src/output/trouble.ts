@@ -23,7 +23,7 @@ export class Fault {
   }
 
   /** Checks the partitions that are unavailable now. */
-  look(unreachable: readonly UnreachablePartition[]): void {
+  check(unreachable: readonly UnreachablePartition[]): void {
     const groups = byBrokers(unreachable.filter(({ forMs }) => forMs >= noticeAfterMs));
     for (const [brokers, notice] of this.#notices) {
       if (groups.has(brokers)) continue;

@@ -13,20 +13,20 @@ export class GroupEnds implements RebalanceListener {
     this.#isWanted = isWanted;
   }
 
-  readonly assigned = async (places: readonly TopicPartition[]): Promise<void> => {
+  readonly assigned = async (partitions: readonly TopicPartition[]): Promise<void> => {
     if (!this.#isWanted) return;
-    for (const { partition, offset } of await this.#member.endOffsets(places)) this.#ends.set(partition, offset);
+    for (const { partition, offset } of await this.#member.endOffsets(partitions)) this.#ends.set(partition, offset);
   };
 
-  readonly revoked = (places: readonly TopicPartition[]): void => {
-    for (const { partition } of places) this.#ends.delete(partition);
+  readonly revoked = (partitions: readonly TopicPartition[]): void => {
+    for (const { partition } of partitions) this.#ends.delete(partition);
   };
 
   /** Whether all partitions of the member are read to these ends. A member without partitions waits for some. */
   areReached(): boolean {
-    const places = this.#isWanted ? this.#member.assignment() : [];
-    const isRead = (place: TopicPartition): boolean =>
-      (this.#member.positionNow(place) ?? -1) >= (this.#ends.get(place.partition) ?? Infinity);
-    return places.length > 0 && places.every(isRead);
+    const partitions = this.#isWanted ? this.#member.assignment() : [];
+    const isRead = (topicPartition: TopicPartition): boolean =>
+      (this.#member.positionNow(topicPartition) ?? -1) >= (this.#ends.get(topicPartition.partition) ?? Infinity);
+    return partitions.length > 0 && partitions.every(isRead);
   }
 }

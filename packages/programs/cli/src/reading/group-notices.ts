@@ -42,7 +42,7 @@ export class GroupNotices {
   }
 
   /** Reports that the member has not joined yet. `generation` is 0 until then. */
-  look(generation: number): void {
+  check(generation: number): void {
     const nowMs = this.#nowMs();
     if (generation > 0) {
       this.#reason = undefined;

@@ -66,7 +66,8 @@ export class Reading {
     const at = timestamp === undefined ? 'earliest' : { timestamp };
     const needsStarts = timestamp !== undefined || offset !== undefined;
     const starts = needsStarts ? consumer.lookUp(partitions, { at, timeoutMs }) : [];
-    for (const [index, place] of partitions.entries()) void this.#begin(place, ends[index], starts[index]);
+    for (const [index, topicPartition] of partitions.entries())
+      void this.#begin(topicPartition, ends[index], starts[index]);
   }
 
   /** Whether a record is printed. */
@@ -92,9 +93,9 @@ export class Reading {
       return this.#failures.has(partition) || (unreachable.get(partition)?.forMs ?? 0) >= this.#giveUpMs;
     });
     if (lost.length === 0 || lost.length < left.length) return;
-    const known = lost.map((place) => {
-      const reason = this.#failures.get(place.partition) ?? 'no answer';
-      return unreachable.get(place.partition) ?? { ...place, nodeIds: [], forMs: 0, reason };
+    const known = lost.map((topicPartition) => {
+      const reason = this.#failures.get(topicPartition.partition) ?? 'no answer';
+      return unreachable.get(topicPartition.partition) ?? { ...topicPartition, nodeIds: [], forMs: 0, reason };
     });
     const groups = [...byBrokers(known).values()].map((group) => {
       const [first] = group;
@@ -106,41 +107,41 @@ export class Reading {
 
   /** Partitions that are not read to their end yet. */
   #left(): readonly TopicPartition[] {
-    return this.#partitions.filter((place) => {
-      const { partition } = place;
+    return this.#partitions.filter((topicPartition) => {
+      const { partition } = topicPartition;
       const end = this.#ends.get(partition);
       if (end === undefined || !this.#begun.has(partition)) return true;
-      return (this.#consumer.positionNow(place) ?? -1) < end;
+      return (this.#consumer.positionNow(topicPartition) ?? -1) < end;
     });
   }
 
-  async #begin(place: TopicPartition, end: Asking, start: Asking): Promise<void> {
+  async #begin(topicPartition: TopicPartition, end: Asking, start: Asking): Promise<void> {
     const { offset, timestamp } = this.#range;
     try {
       const [endsAt, startsAt] = await Promise.all([end, start]);
-      if (endsAt !== undefined) this.#ends.set(place.partition, endsAt.offset);
+      if (endsAt !== undefined) this.#ends.set(topicPartition.partition, endsAt.offset);
       if (offset !== undefined)
-        await this.#seek(place, offset, { first: startsAt?.offset ?? 0, end: endsAt?.offset ?? offset });
-      else if (startsAt !== undefined) this.#consumer.seek(place, startsAt.offset);
-      else if (timestamp !== undefined) this.#consumer.seekToEnd([place]);
-      this.#begun.add(place.partition);
-      this.#consumer.resume([place]);
+        await this.#seek(topicPartition, offset, { first: startsAt?.offset ?? 0, end: endsAt?.offset ?? offset });
+      else if (startsAt !== undefined) this.#consumer.seek(topicPartition, startsAt.offset);
+      else if (timestamp !== undefined) this.#consumer.seekToEnd([topicPartition]);
+      this.#begun.add(topicPartition.partition);
+      this.#consumer.resume([topicPartition]);
       this.#checkOffset();
     } catch (error) {
-      this.#failures.set(place.partition, messageOf(error));
+      this.#failures.set(topicPartition.partition, messageOf(error));
     }
   }
 
   /** A partition that ends before the offset is read from its end. If all do, the offset is a usage error. */
   async #seek(
-    place: TopicPartition,
+    topicPartition: TopicPartition,
     offset: number,
     { first, end }: { readonly first: number; readonly end: number },
   ): Promise<void> {
-    if (offset >= 0 && offset < first) this.#later.push(place);
+    if (offset >= 0 && offset < first) this.#later.push(topicPartition);
     const { lastRecords, exitAtEnd } = this.#range;
     const untilMs = exitAtEnd ? performance.now() + this.#giveUpMs : Infinity;
-    const range = { ...place, startOffset: first, endOffset: end };
+    const range = { ...topicPartition, startOffset: first, endOffset: end };
     const start = await lastRecords
       ?.startOf(range, -offset, () => performance.now() > untilMs)
       .catch((error: unknown) => {
@@ -148,15 +149,15 @@ export class Reading {
         if (!exitAtEnd) this.#mistake = error as Error;
         throw error;
       });
-    this.#consumer.seek(place, start ?? Math.max(first, Math.min(offset, end)));
+    this.#consumer.seek(topicPartition, start ?? Math.max(first, Math.min(offset, end)));
   }
 
   #reportLater(): void {
     if (this.#later.length === 0) return;
-    const places = this.#later;
+    const partitions = this.#later;
     this.#later = [];
     this.#range.notify?.(
-      `offset ${this.#range.offset} is no longer there in ${partitionsText(places)}: reading begins with the first record`,
+      `offset ${this.#range.offset} is no longer there in ${partitionsText(partitions)}: reading begins with the first record`,
     );
   }
 

@@ -13,7 +13,7 @@ export interface ReadLetter extends ConsumerRecord<Bytes, Bytes> {
 }
 
 export interface LetterRange {
-  readonly places: readonly TopicPartition[];
+  readonly partitions: readonly TopicPartition[];
   readonly offset: number | undefined;
   readonly timestamp: number | undefined;
 }
@@ -27,7 +27,7 @@ const lettersPerCommit = 500;
 /** Yields the letters that exist at the start. It also yields after an empty poll, so that the caller can stop. */
 export async function* readLetters(
   client: ConsumerOptions<Bytes, Bytes>,
-  { places, offset, timestamp }: LetterRange,
+  { partitions, offset, timestamp }: LetterRange,
 ): AsyncGenerator<ReadLetter[]> {
   const consumer = new Consumer<Bytes, Bytes>({
     ...client,
@@ -38,7 +38,7 @@ export async function* readLetters(
   const nextOffsets = new Map<number, number>();
   const fault = new Fault(notice, 'read');
   try {
-    const reading = new Reading(consumer, places, { offset, timestamp, exitAtEnd: true });
+    const reading = new Reading(consumer, partitions, { offset, timestamp, exitAtEnd: true });
     while (!reading.isDone()) {
       const polled = await consumer.poll(pollMs);
       yield polled
@@ -48,7 +48,7 @@ export async function* readLetters(
           nextOffsets.set(record.partition, record.offset + 1);
           return { ...record, fromOffset };
         });
-      fault.look(consumer.unreachable());
+      fault.check(consumer.unreachable());
       if (polled.length === 0) reading.failIfUnavailable();
     }
   } finally {

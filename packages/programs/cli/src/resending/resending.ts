@@ -93,8 +93,8 @@ export class Resending {
       await producer
         .send({ topic, ...originalOf(letter), ...(hasPartition && { partition }) })
         .catch((cause: unknown) => {
-          const place = `offset ${letter.offset} of ${letter.topic}-${letter.partition}`;
-          throw new Error(`the record at ${place} was not resent: ${messageOf(cause)}`, { cause });
+          const location = `offset ${letter.offset} of ${letter.topic}-${letter.partition}`;
+          throw new Error(`the record at ${location} was not resent: ${messageOf(cause)}`, { cause });
         });
       increment(this.written, topic);
       progress?.add(1, (key?.length ?? 0) + (value?.length ?? 0));

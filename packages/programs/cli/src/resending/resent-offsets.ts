@@ -24,21 +24,21 @@ interface Copied {
 
 export class ResentOffsets {
   readonly #consumer: Consumer;
-  readonly #places: readonly TopicPartition[];
+  readonly #partitions: readonly TopicPartition[];
   /** By partition. The ranges are sorted, and do not touch. */
   readonly #ranges = new Map<number, readonly Range[]>();
   /** Undefined once the user has turned out to lack the permission. */
   #copy: LastingCopy | undefined;
 
   /** The consumer has the id of the group, and reads nothing. */
-  constructor(consumer: Consumer, places: readonly TopicPartition[], copy: LastingCopy) {
+  constructor(consumer: Consumer, partitions: readonly TopicPartition[], copy: LastingCopy) {
     this.#copy = copy;
     this.#consumer = consumer;
-    this.#places = places;
+    this.#partitions = partitions;
   }
 
   async load(): Promise<void> {
-    const commits = await this.#consumer.committed(this.#places);
+    const commits = await this.#consumer.committed(this.#partitions);
     if (commits.every((one) => one === undefined)) await this.#withCopy((copy) => this.#loadCopy(copy));
     for (const committed of commits) {
       if (committed === undefined) continue;
@@ -71,7 +71,7 @@ export class ResentOffsets {
   /** Commits all partitions, which also renews their retention. */
   async save(): Promise<void> {
     await this.#consumer.commit(
-      this.#places.map(({ topic, partition }) => {
+      this.#partitions.map(({ topic, partition }) => {
         const ranges = this.#ranges.get(partition) ?? [];
         const offset = ranges[0]?.[0] === 0 ? ranges[0][1] : 0;
         return { topic, partition, offset, metadata: ranges.map((range) => range.join('-')).join() };

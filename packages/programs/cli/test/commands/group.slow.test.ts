@@ -94,7 +94,7 @@ test('the metrics of the coordinator have the lag of its groups, for any partiti
     const measured = lines.filter((line) => line.startsWith(name)).map((line) => Number(line.split(' ').at(-1)));
     return measured.toSorted();
   };
-  // On a busy machine, the leader of a partition may answer too late for a scrape. Then the next one has the lag.
+  // On a busy machine, the leader of a partition may respond too late for a scrape. Then the next one has the lag.
   const options = { interval: 50 };
   await expect.poll(() => values('ottla_group_lag_records'), options).toEqual([0, 1, 2]);
   await expect

@@ -1,4 +1,4 @@
-/** Commands whose result is easy to misread say what it does not cover. */
+/** Commands whose result is easy to misread report what it does not cover. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -62,7 +62,7 @@ test('the error for a refused record has the number of the records that were sto
   expect(err).toContain(`(at least ${end?.offset} records were stored)`);
 });
 
-test('the error says so if no record was acknowledged', async () => {
+test('the error reports it if no record was acknowledged', async () => {
   await admin.createTopics([{ name: 'small', configs: { 'max.message.bytes': '10000' } }]);
 
   const { code, err } = await ottla('produce', 'small', '--file', await fileOf(['x'.repeat(20_000)]), '--quiet');
@@ -99,7 +99,7 @@ test('the summary has the number of records without a match of --key-pattern', a
   expect(JSON.parse(json.out)).toMatchObject({ topic: 'keyed', records: 4, withoutKeyMatch: 2 });
 });
 
-test('in a terminal, the command says how to end the input', async () => {
+test('in a terminal, the command explains how to end the input', async () => {
   const lines = await withTerminal('a\nb\n', () => ottla('produce', 'typed'));
   const documents = await withTerminal('a--b', () => ottla('produce', 'typed', '--delimiter', '--'));
   const quiet = await withTerminal('a\n', () => ottla('produce', 'typed', '--quiet'));

@@ -58,9 +58,9 @@ test('returns the bytes of each letter to its partition, and counts what it leav
 
   const counts = { records: 3, alreadyResent: 0, omitted: 1, withoutPartition: 1 };
   expect(JSON.parse(out)).toEqual({ dryRun: false, topics: [{ topic: 'orders', records: 3 }], ...counts });
-  const contentsOf = async (place: { topic: string; partition: number }): Promise<unknown[]> => {
+  const contentsOf = async (topicPartition: { topic: string; partition: number }): Promise<unknown[]> => {
     const consumer = new Consumer({ bootstrapServers: node.grpcBootstrap, autoOffsetReset: 'earliest' });
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
     const records = await consumer.poll('30s');
     await consumer.close();
     return records.slice(0, 2).map((record) => [record.key, record.value, record.headers]);

@@ -223,7 +223,7 @@ test('a default of the brokers is checked against the topics that inherit it', a
   expect(await run('config unset broker all log.retention.ms')).toMatchObject({ code: 0 });
 });
 
-test('the JSON of a replacement says that it cannot be undone', async () => {
+test('the JSON of a replacement reports that it cannot be undone', async () => {
   const settings = { 'remote.storage.url': pathToFileURL(mkdtempSync(join(folder, 'bucket-'))).href };
   await using other = await startNode({ dataDir: join(folder, 'node'), settings });
   await ottla('topic', 'create', 't', '--bootstrap-server', other.grpcBootstrap);

@@ -20,11 +20,11 @@ function partition(number: number, nodeId: number, forMs: number): UnreachablePa
 
 it('the unavailable partitions and their broker are reported after a second, and also their return', () => {
   const { fault, lines } = hearing();
-  fault.look([partition(4, 2, 900), partition(1, 2, 900)]);
+  fault.check([partition(4, 2, 900), partition(1, 2, 900)]);
   expect(lines).toEqual([]);
 
-  fault.look([partition(4, 2, 1_000), partition(1, 2, 1_000)]);
-  fault.look([]);
+  fault.check([partition(4, 2, 1_000), partition(1, 2, 1_000)]);
+  fault.check([]);
 
   expect(lines).toEqual([
     'partitions 1, 4 of t (broker 2) cannot be read, trying again: connection refused',
@@ -36,7 +36,7 @@ it('each broker is reported separately, and repeated at growing intervals', () =
   const { fault, lines, clock } = hearing();
   for (; clock.nowMs <= 60_000; clock.nowMs += 250) {
     const third = clock.nowMs >= 30_000 ? [partition(3, 3, 1_000)] : [];
-    fault.look([partition(1, 2, 1_000 + clock.nowMs), ...third]);
+    fault.check([partition(1, 2, 1_000 + clock.nowMs), ...third]);
   }
   const of = (broker: number): number => lines.filter((line) => line.includes(`broker ${broker}`)).length;
   expect(lines[0]).toContain('partition 1 of t (broker 2)');
@@ -45,6 +45,6 @@ it('each broker is reported separately, and repeated at growing intervals', () =
 
 it('at most twelve partitions are named', () => {
   const { fault, lines } = hearing();
-  fault.look(Array.from({ length: 100 }, (_, number) => partition(number, 2, 1_000)));
+  fault.check(Array.from({ length: 100 }, (_, number) => partition(number, 2, 1_000)));
   expect(lines[0]).toContain('9, 10, 11 and 88 more of t');
 });

@@ -4,7 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { link, queryOf } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { onCluster } from '../permissions.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, type Values } from '../ui/fields.tsx';
@@ -12,9 +12,9 @@ import { Card, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
-type Acl = RestAnswer<'listAcls'>['acls'][number];
+type Acl = RestResponse<'listAcls'>['acls'][number];
 type NewAcl = RestInput<'createAcl'>;
-type Decision = RestAnswer<'checkAccess'>;
+type Decision = RestResponse<'checkAccess'>;
 
 const tabs = { users: 'Users', acls: 'ACLs' };
 const operations = [
@@ -56,7 +56,7 @@ export function AccessPage({ view }: { readonly view: string }): ReactNode {
 }
 
 function Users(): ReactNode {
-  const query = useApi<RestAnswer<'listUsers'>>('api/v1/users');
+  const query = useApi<RestResponse<'listUsers'>>('api/v1/users');
   return (
     <Loaded query={query}>
       {({ users }) => (
@@ -110,7 +110,7 @@ function CreateUser(): ReactNode {
     <Action
       label="Create user"
       needs={[onCluster('alter')]}
-      look="primary"
+      variant="primary"
       title="Create a user"
       submit="Create"
       run={run}
@@ -138,7 +138,7 @@ function UserActions({ name }: { readonly name: string }): ReactNode {
         label="Change password"
         needs={[onCluster('alter')]}
         about={`of ${name}`}
-        look="quiet"
+        variant="quiet"
         title={`Change the password of ${name}`}
         submit="Change"
         loss="The old password stops working, and the user's sessions of the console end."
@@ -150,7 +150,7 @@ function UserActions({ name }: { readonly name: string }): ReactNode {
         label="Delete"
         about={name}
         needs={[onCluster('alter')]}
-        look="quiet danger"
+        variant="quiet danger"
         title={`Delete user ${name}`}
         loss="The password is lost, and all connections of the user end. Its ACLs and quotas stay."
         run={remove}
@@ -165,7 +165,7 @@ const ruleOf = (acl: Acl): string =>
   `${acl.permission} ${acl.principal} ${acl.operation} on ${resourceOf(acl)} from ${acl.host}`;
 
 function Acls(): ReactNode {
-  const query = useApi<RestAnswer<'listAcls'>>('api/v1/acls', 10_000);
+  const query = useApi<RestResponse<'listAcls'>>('api/v1/acls', 10_000);
   const remove = (acl: Acl): ReactNode => {
     const run = async (): Promise<string> => {
       await send('DELETE', `api/v1/acls${queryOf(acl)}`);
@@ -180,7 +180,7 @@ function Acls(): ReactNode {
         label="Delete"
         about={ruleOf(acl)}
         needs={[onCluster('alter')]}
-        look="quiet danger"
+        variant="quiet danger"
         title="Delete an ACL"
         loss={`This deletes the rule "${ruleOf(acl)}". ${effect}`}
         run={run}
@@ -272,7 +272,7 @@ function CreateAcl(): ReactNode {
     <Action
       label="Create ACL"
       needs={[onCluster('alter')]}
-      look="primary"
+      variant="primary"
       title="Create an ACL"
       submit="Create"
       run={run}

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { path, send, useApi } from '../api.ts';
 import { onCluster } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, counted, duration, sentence, size, unknown } from '../text/format.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
 import { Select, type Values } from '../ui/fields.tsx';
@@ -11,7 +11,7 @@ import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded, Notice, type Tone } from '../ui/states.tsx';
 import { List, Table } from '../ui/table.tsx';
 
-type Status = RestAnswer<'describeBalancer'>;
+type Status = RestResponse<'describeBalancer'>;
 
 /** Of the balancer, its moves and the brokers. */
 const tones: Readonly<Record<string, Tone>> = {
@@ -178,7 +178,7 @@ function ManualTopics({ manualTopics }: Status): ReactNode {
   if (manualTopics.length === 0) return null;
   const adopt = (topic: string): ReactNode => {
     const run = async (): Promise<string> => {
-      const { partitions } = await send<RestAnswer<'adoptTopic'>>('POST', path`api/v1/topics/${topic}/adopt`);
+      const { partitions } = await send<RestResponse<'adoptTopic'>>('POST', path`api/v1/topics/${topic}/adopt`);
       return `The balancer may move ${counted(partitions, 'further partition')} of ${topic}.`;
     };
     const loss =
@@ -188,7 +188,7 @@ function ManualTopics({ manualTopics }: Status): ReactNode {
         label="Adopt"
         needs={[onCluster('alter')]}
         about={topic}
-        look="quiet"
+        variant="quiet"
         title={`Give ${topic} to the balancer`}
         loss={loss}
         run={run}

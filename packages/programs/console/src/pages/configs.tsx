@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { send, useApi } from '../api.ts';
 import type { Permission } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { refuseShortRetention } from '../text/configs.ts';
 import { duration, size } from '../text/format.ts';
@@ -13,7 +13,7 @@ import { Badge, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 import { TopicAction } from './topic-uses.tsx';
 
-export type Config = RestAnswer<'describeTopicConfigs'>['configs'][number];
+export type Config = RestResponse<'describeTopicConfigs'>['configs'][number];
 
 interface Owner {
   /** The path of its configs in the API. */
@@ -29,7 +29,7 @@ interface Owner {
 }
 
 export function Configs(owner: Owner): ReactNode {
-  const query = useApi<RestAnswer<'describeTopicConfigs'>>(owner.target);
+  const query = useApi<RestResponse<'describeTopicConfigs'>>(owner.target);
   const isOwn = ({ source }: Config): number => Number(source === owner.source);
   return (
     <Loaded query={query}>
@@ -97,7 +97,7 @@ function EditConfig({ owner, config }: { readonly owner: Owner; readonly config:
     label: 'Edit',
     about: name,
     needs: owner.needs,
-    look: 'quiet',
+    variant: 'quiet',
     title: `Edit ${name}`,
     submit: 'Save',
     run: save,

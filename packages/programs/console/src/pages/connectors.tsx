@@ -5,7 +5,7 @@ import { path, send, statusOf, useApi } from '../api.ts';
 import type { ConnectorStatus, ExpandedConnector, StateOf } from '../generated/connect-types.ts';
 import { permissionsRefreshMs } from '../limits.ts';
 import type { Permission } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, sentence, unknown } from '../text/format.ts';
 import { Action, Opener, QuickAction } from '../ui/dialog.tsx';
@@ -40,7 +40,7 @@ const warningsOf = ({ tasks }: ConnectorStatus): string[] => [
  * user sees those of several groups, any key is enough here, and the worker decides.
  */
 function useManagesConnectors(): readonly Permission[] {
-  const listed = useApi<RestAnswer<'listKeys'>>('api/v1/keys?prefix=/connect/', permissionsRefreshMs).data;
+  const listed = useApi<RestResponse<'listKeys'>>('api/v1/keys?prefix=/connect/', permissionsRefreshMs).data;
   const [group, ...others] = new Set(listed?.keys.map((key) => key.path.split('/')[2]));
   const isKnown = listed?.isComplete === true && group !== undefined && others.length === 0;
   return [['write', 'key', isKnown ? `/connect/${group}/access` : undefined]];
@@ -50,7 +50,7 @@ export function ConnectorsPage(): ReactNode {
   const query = useApi<Record<string, ExpandedConnector>>('connect/connectors?expand=status&expand=info');
   const managesConnectors = useManagesConnectors();
   const create = query.data && (
-    <Opener label="Create connector" needs={managesConnectors} look="primary">
+    <Opener label="Create connector" needs={managesConnectors} variant="primary">
       {(close) => <ConnectorForm onClose={close} />}
     </Opener>
   );
@@ -207,7 +207,7 @@ function Actions({
       <Action
         label="Delete connector"
         needs={managesConnectors}
-        look="danger"
+        variant="danger"
         title={`Delete connector ${name}`}
         submit="Delete"
         loss={loss}
@@ -223,7 +223,7 @@ function Actions({
         needs={managesConnectors}
         run={call('POST', '/restart?includeTasks=true', 'Restarted')}
       />
-      <Opener label="Edit" needs={managesConnectors} look="primary">
+      <Opener label="Edit" needs={managesConnectors} variant="primary">
         {(close) => <ConnectorForm existing={{ ...config, name }} onClose={close} />}
       </Opener>
     </>

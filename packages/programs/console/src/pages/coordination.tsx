@@ -4,7 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { go, linkWith, queryOf, useAddress } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { onCluster, useRefusal } from '../permissions.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { base64Of, bytesOf, visible } from '../text/bytes.ts';
 import { count, duration } from '../text/format.ts';
 import { DataView, Preview } from '../ui/code.tsx';
@@ -14,7 +14,7 @@ import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
-type Contest = RestAnswer<'listLocks'>['locks'][number];
+type Contest = RestResponse<'listLocks'>['locks'][number];
 
 const tabs = { keys: 'Keys', locks: 'Locks', elections: 'Elections' };
 /** Schedules, uses of topics, Connect, the outbox and throttled moves keep their state below these paths. */
@@ -25,7 +25,7 @@ const tooMany = (isComplete: boolean): string | undefined =>
 
 export function CoordinationPage({ view }: { readonly view: string }): ReactNode {
   const create = (
-    <Opener label="Create key" needs={[['write', 'key']]} look="primary">
+    <Opener label="Create key" needs={[['write', 'key']]} variant="primary">
       {(close) => <KeyForm onClose={close} />}
     </Opener>
   );
@@ -56,7 +56,7 @@ function Prefix(): ReactNode {
 
 function Keys(): ReactNode {
   const { query: address } = useAddress();
-  const query = useApi<RestAnswer<'listKeys'>>(`api/v1/keys${queryOf({ prefix: address.get('prefix') ?? '' })}`);
+  const query = useApi<RestResponse<'listKeys'>>(`api/v1/keys${queryOf({ prefix: address.get('prefix') ?? '' })}`);
   const opened = address.get('key');
   const refusal = useRefusal({ needs: [['read', 'key']] });
   const withInternal = address.has('internal');
@@ -116,7 +116,7 @@ function Keys(): ReactNode {
 
 function KeyDrawer({ name }: { readonly name: string }): ReactNode {
   const target = path`api/v1/key?path=${name}`;
-  const query = useApi<RestAnswer<'getKey'>>(target);
+  const query = useApi<RestResponse<'getKey'>>(target);
   const close = (): void => go(linkWith({ key: undefined }));
   const remove = async (): Promise<string> => {
     await send('DELETE', target);
@@ -137,7 +137,7 @@ function KeyDrawer({ name }: { readonly name: string }): ReactNode {
                 <Action
                   label="Delete key"
                   needs={[['delete', 'key', name]]}
-                  look="danger"
+                  variant="danger"
                   title={`Delete key ${name}`}
                   submit="Delete"
                   loss="Its value is lost, and programs that watch it see the deletion."
@@ -160,7 +160,7 @@ function KeyForm({
   existing,
   onClose,
 }: {
-  readonly existing?: RestAnswer<'getKey'>;
+  readonly existing?: RestResponse<'getKey'>;
   readonly onClose: () => void;
 }): ReactNode {
   const [seen] = useState(existing);
@@ -192,7 +192,9 @@ function KeyForm({
 
 function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode {
   const prefix = useAddress().query.get('prefix') ?? '';
-  const query = useApi<RestAnswer<'listLocks'> & RestAnswer<'listElections'>>(`api/v1/${kind}${queryOf({ prefix })}`);
+  const query = useApi<RestResponse<'listLocks'> & RestResponse<'listElections'>>(
+    `api/v1/${kind}${queryOf({ prefix })}`,
+  );
   return (
     <>
       {(prefix !== '' || query.error !== null || query.data?.isComplete === false) && <Prefix />}
@@ -254,7 +256,7 @@ function EndSession({
       needs={[onCluster('alter')]}
       orNeeds={['write', kind === 'locks' ? 'lock' : 'election', name]}
       about={`of ${name}`}
-      look="quiet danger"
+      variant="quiet danger"
       title={`End session ${leader.sessionId}`}
       loss={loss}
       run={run}

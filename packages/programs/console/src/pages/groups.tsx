@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { pageRows, sortedRefreshMs } from '../limits.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, duration, sumOf, unknown } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
@@ -14,11 +14,11 @@ import { useSorting } from '../ui/sorting.ts';
 import { Badge, Incomplete, Loaded, Notice, SortFailure } from '../ui/states.tsx';
 import { type Column, List, Listing, numberColumn, Table } from '../ui/table.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
-import { type Place, ResetOffsets } from './offset-reset.tsx';
+import { ResetOffsets, type ResetPartition } from './offset-reset.tsx';
 import { behindText, type GroupLag, type Lags, lagColumnsOf, lagText, repeated } from './summaries.ts';
 
-type GroupSummary = RestAnswer<'listGroups'>['groups'][number];
-export type Group = RestAnswer<'describeGroup'>;
+type GroupSummary = RestResponse<'listGroups'>['groups'][number];
+export type Group = RestResponse<'describeGroup'>;
 type Offset = Group['offsets'][number];
 
 export function GroupState({ state }: { readonly state: string }): ReactNode {
@@ -31,7 +31,7 @@ const isQueue = ({ protocolType }: GroupSummary): boolean => protocolType === 's
 const describedColumns = ['topics', 'members', 'lag', 'behind-by'];
 
 export function GroupsPage(): ReactNode {
-  const query = useApi<RestAnswer<'listGroups'>>('api/v1/groups');
+  const query = useApi<RestResponse<'listGroups'>>('api/v1/groups');
   const sortsByLags = describedColumns.includes(useSorting('groups').name);
   const ids = query.data?.groups.map(({ groupId }) => groupId) ?? [];
   const lags = useQuery({
@@ -133,7 +133,7 @@ export function GroupPage({ name }: { readonly name: string }): ReactNode {
       <Action
         label="Delete group"
         needs={[['delete', 'group', name]]}
-        look="danger"
+        variant="danger"
         title={`Delete group ${name}`}
         submit="Delete"
         loss={
@@ -143,7 +143,7 @@ export function GroupPage({ name }: { readonly name: string }): ReactNode {
         }
         run={remove}
       />
-      {!isQueue(group) && <ResetOffsets group={name} places={group.offsets} />}
+      {!isQueue(group) && <ResetOffsets group={name} partitions={group.offsets} />}
     </>
   );
   return (
@@ -173,9 +173,11 @@ export function GroupPage({ name }: { readonly name: string }): ReactNode {
 
 function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly group: Group }): ReactNode {
   const history = useHistory({ group: groupId });
-  const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+  const nameOf = ({ topic, partition }: ResetPartition): string => `${topic}-${partition}`;
   const owners = new Map(
-    members.flatMap(({ clientId, partitions }) => partitions.map((place) => [nameOf(place), clientId] as const)),
+    members.flatMap(({ clientId, partitions }) =>
+      partitions.map((topicPartition) => [nameOf(topicPartition), clientId] as const),
+    ),
   );
   const unknownBecause = offsets.find((one) => one.unknownBecause)?.unknownBecause;
   const total = unknownBecause === undefined ? sumOf(offsets.map(({ lag }) => lag)) : undefined;
@@ -215,12 +217,16 @@ function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly 
           columns={[
             ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />, undefined, ({ topic }) => topic],
             numberColumn<Offset>('Partition', ({ partition }) => partition, String),
-            ['Client', (place) => visible(owners.get(nameOf(place)) ?? unknown)],
+            ['Client', (topicPartition) => visible(owners.get(nameOf(topicPartition)) ?? unknown)],
             ['Committed', next, 'number'],
             numberColumn<Offset>('End', ({ endOffset }) => endOffset),
             numberColumn<Offset>('Lag', ({ lag }) => lag),
             numberColumn<Offset>('Behind by', ({ lagMs: ms }) => ms, duration),
-            ['Actions', (place) => <ResetOffsets group={groupId} places={offsets} only={place} />, 'actions'],
+            [
+              'Actions',
+              (topicPartition) => <ResetOffsets group={groupId} partitions={offsets} only={topicPartition} />,
+              'actions',
+            ],
           ]}
         />
       </Card>

@@ -4,12 +4,12 @@ import type { ReactNode } from 'react';
 import { queryOf } from '../address.ts';
 import { type Reading, useApi } from '../api.ts';
 import { historyRefreshMs } from '../limits.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { sentence } from '../text/format.ts';
 import { Chart, type Point } from '../ui/chart.tsx';
 import { Loaded } from '../ui/states.tsx';
 
-type History = RestAnswer<'describeHistory'>;
+type History = RestResponse<'describeHistory'>;
 
 export function useHistory(of: Partial<Record<'topic' | 'group' | 'node', string>> = {}): Reading<History> {
   return useApi<History>(`api/v1/cluster/history${queryOf(of)}`, historyRefreshMs);

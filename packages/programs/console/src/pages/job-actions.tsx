@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { messageOf, path, send, useApi } from '../api.ts';
 import type { Permission } from '../permissions.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
 import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
 
@@ -13,7 +13,7 @@ export interface QueueName {
   readonly hasSteps?: boolean | undefined;
 }
 
-export type Job = RestAnswer<'getJob'>;
+export type Job = RestResponse<'getJob'>;
 
 export interface JobProps {
   readonly queue: QueueName;
@@ -38,7 +38,7 @@ export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobP
   const change =
     (done: 'promoted' | 'redriven' | 'cancelled', route: string, body?: RestInput<'redrive'>) =>
     async (): Promise<string> => {
-      const response = await send<RestAnswer<'cancelJob'> & RestAnswer<'promoteJob'> & RestAnswer<'redrive'>>(
+      const response = await send<RestResponse<'cancelJob'> & RestResponse<'promoteJob'> & RestResponse<'redrive'>>(
         'POST',
         route,
         { body },
@@ -57,18 +57,18 @@ export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobP
           label="Promote"
           about={about}
           needs={needs}
-          look="quiet"
+          variant="quiet"
           run={change('promoted', `${target}/promote`)}
         />
       )}
-      {state === 'dead' && <QuickAction label="Run again" about={about} needs={needs} look="quiet" run={redrive} />}
+      {state === 'dead' && <QuickAction label="Run again" about={about} needs={needs} variant="quiet" run={redrive} />}
       {endedStates.includes(state) && record !== undefined && <AddCopy queue={queue} id={id} />}
       {['ready', 'delayed', 'blocked', 'dead'].includes(state) && (
         <Action
           label={verb}
           about={about}
           needs={needs}
-          look="quiet danger"
+          variant="quiet danger"
           title={`${verb} job ${id}`}
           submit={`${verb} the job`}
           dismiss="Keep the job"
@@ -81,7 +81,7 @@ export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobP
           label="Cancel"
           about={about}
           needs={needs}
-          look="quiet danger"
+          variant="quiet danger"
           title={`Cancel job ${id}`}
           submit="Cancel the job"
           dismiss="Keep the job"
@@ -97,7 +97,7 @@ type NewRecord = Exclude<RestInput<'writeRecords'>, readonly unknown[]>;
 
 /** A job is a record, and its options are headers. Resolves to the message for the user. */
 async function addJob(topic: string, body: NewRecord): Promise<string> {
-  type Written = Exclude<RestAnswer<'writeRecords'>, readonly unknown[]>;
+  type Written = Exclude<RestResponse<'writeRecords'>, readonly unknown[]>;
   const { partition, offset } = await send<Written>('POST', path`api/v1/topics/${topic}/records`, { body });
   return `Added job ${partition}-${offset}.`;
 }
@@ -119,7 +119,7 @@ function AddCopy({ queue, id }: { readonly queue: QueueName; readonly id: string
       label="Run again"
       about={`job ${id}`}
       needs={[['write', 'topic', queue.topic]]}
-      look="quiet"
+      variant="quiet"
       title={`Run job ${id} again`}
       run={run}
     >
@@ -150,7 +150,7 @@ export function AddJob({ queue: { group, topic } }: { readonly queue: QueueName 
     <Action
       label="Add job"
       needs={[['write', 'topic', topic]]}
-      look="primary"
+      variant="primary"
       title={`Add a job to ${topic}`}
       submit="Add"
       run={run}
@@ -184,7 +184,7 @@ function checkedJson(text: string): string {
 
 /** A plain share group ignores these headers, so they are offered only if the group is known to read them. */
 function JobOptions({ group }: { readonly group: string }): ReactNode {
-  const configs = useApi<RestAnswer<'describeGroupConfigs'>>(path`api/v1/groups/${group}/configs`).data?.configs;
+  const configs = useApi<RestResponse<'describeGroupConfigs'>>(path`api/v1/groups/${group}/configs`).data?.configs;
   if (configs?.find(({ name }) => name === 'share.delay.enable')?.value !== 'true') return undefined;
   return (
     <Row>

@@ -5,7 +5,7 @@ import { go, linkWith, queryOf, useAddress } from '../address.ts';
 import { ApiError, type Reading, useApi } from '../api.ts';
 import { cellCharsMax, pageRows } from '../limits.ts';
 import { keyOf } from '../records/record.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, second, sumOf, unknown } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
@@ -32,10 +32,10 @@ const states = {
 type State = keyof typeof states;
 const stateNames = Object.keys(states) as State[];
 
-type JobPage = RestAnswer<'listJobs'>;
+type JobPage = RestResponse<'listJobs'>;
 
 interface JobListProps {
-  readonly queue: RestAnswer<'listQueues'>['queues'][number];
+  readonly queue: RestResponse<'listQueues'>['queues'][number];
   /** False if the numbers of the queue lack a partition. */
   readonly hasCounts: boolean;
 }

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { link } from '../address.ts';
 import { linkedChildrenMax, pageRows } from '../limits.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, duration, second } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
@@ -11,7 +11,7 @@ import { Code, Preview } from '../ui/code.tsx';
 import { Badge, type Tone } from '../ui/states.tsx';
 import { type Column, Listing, Table } from '../ui/table.tsx';
 
-export type JobSteps = RestAnswer<'getJobSteps'>;
+export type JobSteps = RestResponse<'getJobSteps'>;
 type Step = JobSteps['steps'][number];
 
 const tones: Readonly<Record<Step['state'], Tone>> = {

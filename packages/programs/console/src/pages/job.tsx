@@ -54,7 +54,7 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
   const { id, state, record, duplicateOf } = job;
   const hasSteps = queue.hasSteps === true;
   const run = useApi<JobSteps>(hasSteps ? path`api/v1/queues/${queue.group}/jobs/${id}/steps` : undefined);
-  // The delay of such a job ends at its next look at its signals, and its steps show how long it really waits.
+  // The delay of such a job ends at its next check of its signals, and its steps show how long it really waits.
   const waitsInSteps = state === 'delayed' ? run.data?.waitsInSteps : undefined;
   const facts = Object.entries<ReactNode>({
     Id: id,
@@ -87,7 +87,7 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
       {(!hasSteps || job.failures !== undefined) && <Timeline job={job} />}
       {job.failuresOmitted !== undefined && <Notice>{sentence(job.failuresOmitted)}</Notice>}
       {job.stack !== undefined && <StackTrace stack={job.stack} />}
-      <Facts look="lines" of={Object.fromEntries(facts.filter(([, value]) => value !== undefined))} />
+      <Facts variant="lines" of={Object.fromEntries(facts.filter(([, value]) => value !== undefined))} />
       {job.progress !== undefined && <DataView title="Progress" data={{ value: JSON.stringify(job.progress) }} />}
       {job.checkpoint !== undefined && !hasSteps && (
         <DataView title="Checkpoint" data={{ value: JSON.stringify(job.checkpoint) }} />

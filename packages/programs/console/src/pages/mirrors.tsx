@@ -2,7 +2,7 @@
 
 import type { ReactNode } from 'react';
 import { useApi } from '../api.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, duration, sentence, size, unknown } from '../text/format.ts';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Empty, Loaded, type Tone } from '../ui/states.tsx';
@@ -10,7 +10,7 @@ import { List } from '../ui/table.tsx';
 
 type Copy = Link | Link['topics'][number];
 
-type Link = RestAnswer<'listMirrors'>['links'][number];
+type Link = RestResponse<'listMirrors'>['links'][number];
 
 const tones: Readonly<Record<string, Tone>> = {
   mirroring: 'good',
@@ -21,7 +21,7 @@ const tones: Readonly<Record<string, Tone>> = {
 
 const stateBadge = ({ state }: Copy): ReactNode => <Badge tone={tones[state] ?? 'neutral'}>{state}</Badge>;
 
-const useLinks = (): ReturnType<typeof useApi<RestAnswer<'listMirrors'>>> => useApi('api/v1/mirrors');
+const useLinks = (): ReturnType<typeof useApi<RestResponse<'listMirrors'>>> => useApi('api/v1/mirrors');
 
 export function MirrorsPage(): ReactNode {
   return (

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { path, useApi } from '../api.ts';
 import { onCluster } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, sentence, size, sumOf, unknown } from '../text/format.ts';
 import { Card, Facts, NameLink, Page, Tabs } from '../ui/page.tsx';
@@ -15,8 +15,8 @@ import { BrokerState } from './nodes.tsx';
 
 type Disk = NonNullable<Node['examination']>['disk'];
 
-type Node = RestAnswer<'describeNode'>;
-type Replica = RestAnswer<'listNodePartitions'>['partitions'][number];
+type Node = RestResponse<'describeNode'>;
+type Replica = RestResponse<'listNodePartitions'>['partitions'][number];
 
 const tabs = { summary: 'Summary', partitions: 'Partitions', configs: 'Configs' };
 /** One request syncs the disk of the node, and the other visits every partition. */
@@ -24,7 +24,7 @@ const slowMs = 15_000;
 
 export function NodePage({ id, view }: { readonly id: string; readonly view: string }): ReactNode {
   const query = useApi<Node>(path`api/v1/nodes/${id}`, slowMs);
-  const replicas = useApi<RestAnswer<'listNodePartitions'>>(path`api/v1/nodes/${id}/partitions`, slowMs);
+  const replicas = useApi<RestResponse<'listNodePartitions'>>(path`api/v1/nodes/${id}/partitions`, slowMs);
   const all = replicas.data?.partitions;
   return (
     <Page
@@ -83,7 +83,7 @@ function Summary({ node: { id, broker, member, address, examination } }: { reado
         </Card>
         <Card title="Addresses">
           <Facts
-            look="lines"
+            variant="lines"
             of={{
               Kafka: code(examination?.kafkaAddress),
               gRPC: code(address),
@@ -114,7 +114,7 @@ function DiskUse({ disk: { directory, freeBytes, volumeBytes, minFreeBytes } }: 
         <Notice tone="bad">The volume is too full. Clients cannot write to this node.</Notice>
       )}
       <Facts
-        look="lines"
+        variant="lines"
         of={{
           Used: isKnown ? used : unknown,
           Free: size(freeBytes),

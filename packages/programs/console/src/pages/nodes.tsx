@@ -2,14 +2,14 @@
 
 import type { ReactNode } from 'react';
 import { type Reading, useApi } from '../api.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, sentence, unknown } from '../text/format.ts';
 import { Card, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { Table } from '../ui/table.tsx';
 
-type Cluster = RestAnswer<'describeCluster'>;
-type Health = RestAnswer<'describeQuorum'>;
+type Cluster = RestResponse<'describeCluster'>;
+type Health = RestResponse<'describeQuorum'>;
 export type Broker = Health['brokers'][number];
 
 export function useNodes(): { readonly cluster: Cluster | undefined; readonly health: Reading<Health> } {

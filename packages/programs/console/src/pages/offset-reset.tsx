@@ -2,7 +2,7 @@
 
 import { type ReactNode, useRef, useState } from 'react';
 import { path, send } from '../api.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { count, counted, sumOf } from '../text/format.ts';
 import { timeHint, withZone } from '../time-zone.ts';
 import { FormDialog, Opener } from '../ui/dialog.tsx';
@@ -10,10 +10,10 @@ import { Field, Row, Select, type Values } from '../ui/fields.tsx';
 import { Notice } from '../ui/states.tsx';
 import { Table } from '../ui/table.tsx';
 
-type Plan = RestAnswer<'resetOffsets'>;
+type Plan = RestResponse<'resetOffsets'>;
 type Target = Extract<RestInput<'resetOffsets'>, { readonly to: unknown }>['to'];
 
-export interface Place {
+export interface ResetPartition {
   readonly topic: string;
   readonly partition: number;
 }
@@ -21,9 +21,9 @@ export interface Place {
 interface ResetProps {
   readonly group: string;
   /** The partitions of the group. */
-  readonly places: readonly Place[];
+  readonly partitions: readonly ResetPartition[];
   /** The one that is chosen at first. */
-  readonly only?: Place;
+  readonly only?: ResetPartition;
 }
 
 const modes = [
@@ -37,8 +37,8 @@ const modes = [
 export function ResetOffsets(props: ResetProps): ReactNode {
   const { only } = props;
   const button = only
-    ? ({ label: 'Reset', about: `${only.topic}-${only.partition}`, look: 'quiet' } as const)
-    : ({ label: 'Reset offsets', look: 'primary' } as const);
+    ? ({ label: 'Reset', about: `${only.topic}-${only.partition}`, variant: 'quiet' } as const)
+    : ({ label: 'Reset offsets', variant: 'primary' } as const);
   return (
     <Opener
       {...button}
@@ -52,7 +52,7 @@ export function ResetOffsets(props: ResetProps): ReactNode {
   );
 }
 
-function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
+function ResetDialog({ group, partitions, only, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
   const [where, setWhere] = useState({ topic: only?.topic ?? '', partition: String(only?.partition ?? '') });
   const [mode, setMode] = useState('earliest');
   const [plan, setPlan] = useState<Plan>();
@@ -77,7 +77,7 @@ function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly o
     const preview = await send<Plan>('POST', target, {
       body: { to: to as Target, ...chosen, preview: true } satisfies RestInput<'resetOffsets'>,
     });
-    // A late answer must not stand below other values.
+    // A late response must not stand below other values.
     if (changes.current === asked) setPlan(preview);
     return undefined;
   };
@@ -99,7 +99,7 @@ function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly o
           label="Topic"
           value={where.topic}
           onChange={({ target: { value } }) => setWhere({ topic: value, partition: '' })}
-          choices={[['', 'All topics'], ...new Set(places.map(({ topic }) => topic))]}
+          choices={[['', 'All topics'], ...new Set(partitions.map(({ topic }) => topic))]}
         />
         <Select
           label="Partition"
@@ -108,7 +108,7 @@ function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly o
           onChange={({ target: { value } }) => setWhere({ ...where, partition: value })}
           choices={[
             ['', 'All partitions'],
-            ...places.flatMap((one) => (one.topic === where.topic ? [`${one.partition}`] : [])),
+            ...partitions.flatMap((one) => (one.topic === where.topic ? [`${one.partition}`] : [])),
           ]}
         />
       </Row>

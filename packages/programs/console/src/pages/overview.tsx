@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { type Reading, useApi } from '../api.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, counted, sentence, size, sumOf, unknown } from '../text/format.ts';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
@@ -101,7 +101,7 @@ function Lag({ lags }: { readonly lags: Reading<Lags> }): ReactNode {
 
 /** The checks sync the disk of each node, so they run seldom. */
 function Findings(): ReactNode {
-  const query = useApi<RestAnswer<'diagnose'>>('api/v1/cluster/findings', 60_000);
+  const query = useApi<RestResponse<'diagnose'>>('api/v1/cluster/findings', 60_000);
   const again = (
     <button type="button" aria-busy={query.isFetching} onClick={() => void query.refetch()}>
       Check again

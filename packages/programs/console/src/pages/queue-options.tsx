@@ -6,7 +6,7 @@ import { deadLetterTopicOf } from '../generated/dead-letter-name.ts';
 import type { KeepKind, QueueOption } from '../generated/queue-option-table.ts';
 import { queueOptions, queueOptionText, retentionOfKeep, storedQueueOption } from '../generated/queue-options.ts';
 import type { Permission } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
@@ -16,12 +16,12 @@ import { List } from '../ui/table.tsx';
 import { type Config, ConfigSource, Configs } from './configs.tsx';
 import { TopicAction } from './topic-uses.tsx';
 
-type Described = RestAnswer<'describeGroupConfigs'>;
+type Described = RestResponse<'describeGroupConfigs'>;
 type Changes = Readonly<Record<string, string | null>>;
 
 interface GroupProps {
   readonly group: string;
-  readonly queues: RestAnswer<'listQueues'>['queues'];
+  readonly queues: RestResponse<'listQueues'>['queues'];
 }
 
 interface Row {
@@ -92,7 +92,7 @@ function EditOption(props: GroupProps & Row): ReactNode {
     return `Changed ${name}.`;
   };
   const needs: Permission[] = [['alterConfigs', 'group', group]];
-  const form = { label: 'Edit', about: name, look: 'quiet', title: `Edit ${name}`, submit: 'Save' } as const;
+  const form = { label: 'Edit', about: name, variant: 'quiet', title: `Edit ${name}`, submit: 'Save' } as const;
   const isOwn = config.source === 'group';
   const field = (
     <Field

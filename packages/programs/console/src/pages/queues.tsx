@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { go, link, useAddress } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { journalTopicOf } from '../generated/dead-letter-name.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { count, counted, duration, sentence, unknown } from '../text/format.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
 import { Field, Select, type Values } from '../ui/fields.tsx';
@@ -20,7 +20,7 @@ type Counts = Queue | Queue['partitions'][number];
 
 type Queue = Queues['queues'][number];
 
-export type Queues = RestAnswer<'listQueues'>;
+export type Queues = RestResponse<'listQueues'>;
 
 const tabs = { jobs: 'Jobs', configs: 'Options' };
 
@@ -205,7 +205,7 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
 
 function DeleteQueue({ group }: { readonly group: string }): ReactNode {
   const run = async (): Promise<string> => {
-    const { keptTopics } = await send<RestAnswer<'deleteQueue'>>('DELETE', path`api/v1/queues/${group}`);
+    const { keptTopics } = await send<RestResponse<'deleteQueue'>>('DELETE', path`api/v1/queues/${group}`);
     go(link(['queues']));
     const kept = keptTopics.map(({ topic, reason }) => ` Topic ${topic} is kept, because ${reason}.`);
     return `Deleted queue ${group}.${kept.join('')}`;
@@ -214,7 +214,7 @@ function DeleteQueue({ group }: { readonly group: string }): ReactNode {
     <Action
       label="Delete queue"
       needs={[['delete', 'group', group]]}
-      look="danger"
+      variant="danger"
       title={`Delete queue ${group}`}
       submit="Delete"
       loss={`This deletes the queue's options and job states. It also deletes the topic named ${group}, its default dead-letter topic and, if it has steps, ${journalTopicOf(group)}, with all their jobs and schedules, unless another group or application uses them.`}
@@ -231,7 +231,7 @@ function Redrive({ queue: { group, topic, dead } }: { readonly queue: Queue }): 
       topic,
       ...(job === '' ? {} : ({ job } satisfies Partial<RestInput<'redrive'>>)),
     } satisfies RestInput<'redrive'>;
-    const { redriven } = await send<RestAnswer<'redrive'>>('POST', path`api/v1/queues/${group}/redrive`, { body });
+    const { redriven } = await send<RestResponse<'redrive'>>('POST', path`api/v1/queues/${group}/redrive`, { body });
     if (redriven === 0) throw new Error(job === '' ? 'The queue has no dead job.' : `Job ${job} is not dead.`);
     return `Gave ${counted(redriven, 'dead job')} back to ${group}.`;
   };
@@ -255,14 +255,14 @@ function Drain({ queue }: { readonly queue: Queue }): ReactNode {
   const { group, topic, ready, blocked, delayed } = queue;
   const run = async (values: Values): Promise<string> => {
     const body = { delayed: values('delayed') === 'cancel' } satisfies RestInput<'drainJobs'>;
-    const { drained } = await send<RestAnswer<'drainJobs'>>('POST', `${queueTarget(queue)}/drain`, { body });
+    const { drained } = await send<RestResponse<'drainJobs'>>('POST', `${queueTarget(queue)}/drain`, { body });
     return `Cancelled ${counted(drained, 'job')} of ${group}.`;
   };
   return (
     <Action
       label="Drain"
       needs={changesJobs(queue)}
-      look="danger"
+      variant="danger"
       title={`Drain queue ${group}`}
       loss={`This cancels all ready and blocked jobs in ${topic}, now ${count(ready + blocked)}. They cannot be redriven. Active and dead jobs stay.`}
       confirmWith={group}

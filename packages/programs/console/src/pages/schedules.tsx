@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { path, send, useApi } from '../api.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { base64Of, bytesOf, type Data } from '../text/bytes.ts';
 import { duration, second } from '../text/format.ts';
 import { zoned, zoneName } from '../time-zone.ts';
@@ -13,15 +13,15 @@ import { Card, NameLink, Page } from '../ui/page.tsx';
 import { Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
-type Schedule = RestAnswer<'listSchedules'>['schedules'][number];
+type Schedule = RestResponse<'listSchedules'>['schedules'][number];
 
 const headersExample = '{"ottla-priority": "high"}';
 const targetOf = (topic: string, name: string): string => path`api/v1/topics/${topic}/schedules/${name}`;
 
 export function SchedulesPage(): ReactNode {
-  const query = useApi<RestAnswer<'listSchedules'>>('api/v1/schedules', 10_000);
+  const query = useApi<RestResponse<'listSchedules'>>('api/v1/schedules', 10_000);
   const create = (
-    <Opener label="Create schedule" needs={[['write', 'topic']]} look="primary">
+    <Opener label="Create schedule" needs={[['write', 'topic']]} variant="primary">
       {(close) => <ScheduleForm others={query.data?.schedules ?? []} onClose={close} />}
     </Opener>
   );
@@ -77,14 +77,14 @@ function Actions({ schedule }: { readonly schedule: Schedule }): ReactNode {
   };
   return (
     <>
-      <Opener label="Edit" needs={[['write', 'topic', topic]]} about={`${name} of ${topic}`} look="quiet">
+      <Opener label="Edit" needs={[['write', 'topic', topic]]} about={`${name} of ${topic}`} variant="quiet">
         {(close) => <ScheduleForm existing={schedule} others={[]} onClose={close} />}
       </Opener>
       <Action
         label="Delete"
         needs={[['write', 'topic', topic]]}
         about={`${name} of ${topic}`}
-        look="quiet danger"
+        variant="quiet danger"
         title={`Delete schedule ${name}`}
         loss="It adds no further records, until a program sets it again. The records of its earlier runs stay."
         run={remove}
@@ -130,7 +130,7 @@ function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
       headers: headersIn(values('headers')) as RestInput<'putSchedule'>['headers'],
       skipIfUnfinished: values('overlap') === 'skip',
     };
-    const { nextRunMs } = await send<RestAnswer<'putSchedule'>>('PUT', targetOf(topic, name), {
+    const { nextRunMs } = await send<RestResponse<'putSchedule'>>('PUT', targetOf(topic, name), {
       body: { ...times, ...record },
     });
     return `Saved schedule ${name}. Its next run is at ${second(nextRunMs)} ${zoneName()}.`;

@@ -23,7 +23,7 @@ const useSchema = (subject: string, version: string | number | undefined): Readi
 export function SchemasPage(): ReactNode {
   const query = useApi<readonly string[]>('subjects', 10_000);
   const register = (
-    <Opener label="Register schema" needs={[['write', 'subject']]} look="primary">
+    <Opener label="Register schema" needs={[['write', 'subject']]} variant="primary">
       {(close) => <SchemaDialog onClose={close} />}
     </Opener>
   );
@@ -88,7 +88,7 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
       <Action
         label="Delete subject"
         needs={[['delete', 'subject', name]]}
-        look="danger"
+        variant="danger"
         title={`Delete subject ${name}`}
         submit="Delete"
         loss={loss}
@@ -109,7 +109,7 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
           hint="Backward: the new version reads old records. Forward: old versions read new records."
         />
       </Action>
-      <Opener label="New version" needs={[['write', 'subject', name]]} look="primary">
+      <Opener label="New version" needs={[['write', 'subject', name]]} variant="primary">
         {(close) => <SchemaDialog subject={name} latest={latest} onClose={close} />}
       </Opener>
     </>

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { send, useApi } from '../api.ts';
 import { onCluster } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, duration, second, sentence, unknown } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
 import { Action } from '../ui/dialog.tsx';
@@ -28,7 +28,7 @@ type Phase = keyof typeof roles;
 
 type SetAsideFile = Site['setAsideFiles'][number];
 
-type Site = RestAnswer<'describeStandby'>;
+type Site = RestResponse<'describeStandby'>;
 
 export function StandbyPage(): ReactNode {
   const query = useApi<Site>('api/v1/standby');
@@ -105,7 +105,7 @@ function Pair(site: Site): ReactNode {
       <Findings {...site} />
       <Card title="Sites">
         <Facts
-          look="lines"
+          variant="lines"
           of={{
             'This site': (
               <>

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { link } from '../address.ts';
 import { path, useApi } from '../api.ts';
 import { storageRefreshMs } from '../limits.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, duration, sentence, size, sumOf, time, unknown } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
 import { Card, Facts, Page } from '../ui/page.tsx';
@@ -15,7 +15,7 @@ type Sizes = Storage['topics' | 'partitions'][number];
 
 type Backup = Storage['backup'];
 
-type Storage = RestAnswer<'describeStorage'>;
+type Storage = RestResponse<'describeStorage'>;
 
 const sizeColumns = [
   ['On the leader', ({ localBytes }: Sizes) => size(localBytes), 'number'],

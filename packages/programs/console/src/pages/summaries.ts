@@ -1,14 +1,14 @@
 /** The sums over topics and groups that several pages show. */
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { count, duration, unknown } from '../text/format.ts';
 import type { Column } from '../ui/table.tsx';
 
 export type TopicUsage = Usage['topics'][number];
 
-export type Usage = RestAnswer<'describeUsage'>;
+export type Usage = RestResponse<'describeUsage'>;
 export type GroupLag = Lags['groups'][number];
 
-export type Lags = RestAnswer<'describeLags'>;
+export type Lags = RestResponse<'describeLags'>;
 type LagSums = Pick<GroupLag, 'lag' | 'lagMs' | 'uncommitted'> & { readonly unknownBecause?: string | undefined };
 
 /** A partition without a commit has no known lag, so the sum must not look like that of a group that has caught up. */

@@ -2,7 +2,7 @@
 
 import { type ReactNode, useEffect, useState } from 'react';
 import { path, send, useApi } from '../api.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
 import { FormDialog, type FormProps, Opener } from '../ui/dialog.tsx';
@@ -10,8 +10,8 @@ import type { Values } from '../ui/fields.tsx';
 import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
-type TopicUses = RestAnswer<'listTopicUses'>;
-type Affected = RestAnswer<'previewTopicOperation'>;
+type TopicUses = RestResponse<'listTopicUses'>;
+type Affected = RestResponse<'previewTopicOperation'>;
 
 export function Uses({ topic }: { readonly topic: string }): ReactNode {
   const query = useApi<TopicUses>(path`api/v1/topics/${topic}/uses`);

@@ -7,7 +7,7 @@ import { onCluster } from '../permissions.ts';
 import { ByKey } from '../records/by-key.tsx';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { count, counted, size, sumOf } from '../text/format.ts';
 import { Field, type Values } from '../ui/fields.tsx';
 import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
@@ -18,7 +18,7 @@ import { Consumers } from './consumers.tsx';
 import { Tiers } from './storage.tsx';
 import { TopicAction, Uses } from './topic-uses.tsx';
 
-type Topic = RestAnswer<'describeTopic'>;
+type Topic = RestResponse<'describeTopic'>;
 type Partition = Topic['partitions'][number];
 
 const tabs = {
@@ -31,7 +31,7 @@ const tabs = {
   configs: 'Configs',
 };
 
-/** An upper bound of the records, and their bytes; undefined while a leader does not answer. */
+/** An upper bound of the records, and their bytes; undefined while a leader does not respond. */
 function totalsOf({ partitions }: Topic): { readonly offsets: number; readonly bytes: number } | undefined {
   if (partitions.some(({ highWatermark }) => highWatermark < 0)) return undefined;
   const offsets = sumOf(partitions.map((one) => one.highWatermark - one.logStartOffset));
@@ -109,7 +109,7 @@ function DeleteTopic({ topic }: { readonly topic: Topic }): ReactNode {
       label="Delete topic"
       needs={[['delete', 'topic', name]]}
       orNeeds={onCluster('delete')}
-      look="danger"
+      variant="danger"
       title={`Delete topic ${name}`}
       submit="Delete"
       loss={loss}

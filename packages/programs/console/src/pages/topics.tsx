@@ -6,7 +6,7 @@ import { send, useApi } from '../api.ts';
 import { sortedRefreshMs } from '../limits.ts';
 import { onCluster } from '../permissions.ts';
 import { topicsPath } from '../request.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { refuseShortRetention } from '../text/configs.ts';
 import { count, size, unknown } from '../text/format.ts';
 import { propertiesOf } from '../text/properties.ts';
@@ -18,7 +18,7 @@ import { Badge, Loaded, SortFailure } from '../ui/states.tsx';
 import { type Column, Listing, numberColumn, Table } from '../ui/table.tsx';
 import { repeated, type TopicUsage, type Usage } from './summaries.ts';
 
-type Topic = RestAnswer<'listTopics'>['topics'][number];
+type Topic = RestResponse<'listTopics'>['topics'][number];
 
 const owners = { streams: 'Streams', connect: 'Connect' };
 
@@ -27,7 +27,7 @@ const usageColumns = ['state', 'records', 'size'];
 
 export function TopicsPage(): ReactNode {
   const withInternal = useAddress().query.has('internal');
-  const query = useApi<RestAnswer<'listTopics'>>(topicsPath(withInternal), 10_000);
+  const query = useApi<RestResponse<'listTopics'>>(topicsPath(withInternal), 10_000);
   const sortsByUsage = usageColumns.includes(useSorting('topics').name);
   const usage = useApi<Usage>(sortsByUsage ? 'api/v1/cluster/usage' : undefined, sortedRefreshMs);
   const columns = columnsOf(usage.data);
@@ -137,7 +137,7 @@ function CreateTopic(): ReactNode {
       label="Create topic"
       needs={[['create', 'topic']]}
       orNeeds={onCluster('create')}
-      look="primary"
+      variant="primary"
       title="Create a topic"
       submit="Create"
       run={create}

@@ -2,7 +2,7 @@
 
 import type { ReactNode } from 'react';
 import { path, send, useApi } from '../api.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, duration, time } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
@@ -12,8 +12,8 @@ import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
 export function TransactionsPage(): ReactNode {
-  const all = useApi<RestAnswer<'listTransactions'>>('api/v1/transactions');
-  const blocking = useApi<RestAnswer<'listBlockingTransactions'>>('api/v1/transactions/blocking');
+  const all = useApi<RestResponse<'listTransactions'>>('api/v1/transactions');
+  const blocking = useApi<RestResponse<'listBlockingTransactions'>>('api/v1/transactions/blocking');
   return (
     <Page title="Transactions">
       <Card title="Open transactions">
@@ -71,7 +71,7 @@ export function TransactionsPage(): ReactNode {
 
 function Abort({ id }: { readonly id: string }): ReactNode {
   const run = async (): Promise<string> => {
-    const { aborted } = await send<RestAnswer<'abortTransaction'>>('POST', path`api/v1/transactions/${id}/abort`);
+    const { aborted } = await send<RestResponse<'abortTransaction'>>('POST', path`api/v1/transactions/${id}/abort`);
     return aborted ? `Aborted the transaction of ${id}.` : `The transaction of ${id} had ended already.`;
   };
   const loss =
@@ -81,7 +81,7 @@ function Abort({ id }: { readonly id: string }): ReactNode {
       label="Abort"
       needs={[['write', 'transactionalId', id]]}
       about={id}
-      look="quiet danger"
+      variant="quiet danger"
       title={`Abort the transaction of ${id}`}
       loss={loss}
       run={run}

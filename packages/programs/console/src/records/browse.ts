@@ -4,17 +4,17 @@ import { useEffect, useState } from 'react';
 import { type Parameters, queryOf } from '../address.ts';
 import { path, send, statusOf } from '../api.ts';
 import { liveCharsMax, livePauseMs, liveRecordsMax, pageRows } from '../limits.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import type { ShownRecord } from './record.ts';
 
 /** Records that a filter could not judge, with one example. */
-export type Undecoded = NonNullable<RestAnswer<'browseRecords'>['undecoded']>;
+export type Undecoded = NonNullable<RestResponse<'browseRecords'>['undecoded']>;
 
 export function joined(one: Undecoded | undefined, other: Undecoded | undefined): Undecoded | undefined {
   return one && other ? { ...one, count: one.count + other.count } : (one ?? other);
 }
 
-export interface RecordPage extends Omit<RestAnswer<'browseRecords'>, 'undecoded'> {
+export interface RecordPage extends Omit<RestResponse<'browseRecords'>, 'undecoded'> {
   readonly undecoded?: Undecoded | undefined;
 }
 
@@ -74,7 +74,7 @@ export function useSearch(topic: string, parameters: Parameters, round: number):
 }
 
 export interface Live {
-  /** The newest first; undefined before the first answer. */
+  /** The newest first; undefined before the first response. */
   readonly records?: readonly ShownRecord[];
   /** Records that have arrived since the start, and were shown. */
   readonly shown: number;
@@ -86,7 +86,7 @@ export interface Live {
 }
 
 /**
- * Asks for the newest records behind the previous answer, and counts those that did not fit. So the work of the page and the node does
+ * Asks for the newest records behind the previous response, and counts those that did not fit. So the work of the page and the node does
  * not grow beyond a limit with the rate of the topic, and a broken connection leaves no uncounted gap.
  */
 export function useLive(topic: string, parameters: Parameters): Live {

@@ -15,7 +15,7 @@ import {
 } from '../generated/dead-letters.ts';
 import { exportCharsMax, resendCharsMax } from '../limits.ts';
 import { checkPermission } from '../permissions.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { bytesOf } from '../text/bytes.ts';
 import { count, counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
@@ -137,7 +137,7 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
         hollow += records.length - whole.length;
         for (const topic of new Set(whole.map(topicOf))) {
           if (partitionCounts.has(topic)) continue;
-          const { partitions } = await send<RestAnswer<'describeTopic'>>('GET', path`api/v1/topics/${topic}`, {
+          const { partitions } = await send<RestResponse<'describeTopic'>>('GET', path`api/v1/topics/${topic}`, {
             signal,
           });
           partitionCounts.set(topic, partitions.length);

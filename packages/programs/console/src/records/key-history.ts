@@ -6,7 +6,7 @@ import { ApiError, path, refusalOf, send, statusOf } from '../api.ts';
 import type { RestErrorBody } from '../generated/http-types.ts';
 import { livePauseMs, pageRows, refreshMs } from '../limits.ts';
 import { request } from '../request.ts';
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 import { base64Of, fromHex } from '../text/bytes.ts';
 import type { ShownRecord } from './record.ts';
 
@@ -23,7 +23,7 @@ export interface Lookup {
   readonly isLive: boolean;
 }
 
-export interface KeyPage extends RestAnswer<'readHistoryOfKey'> {
+export interface KeyPage extends RestResponse<'readHistoryOfKey'> {
   /** Of the key, also if it is on another page. */
   readonly last?: ShownRecord | undefined;
 }
@@ -73,9 +73,9 @@ async function readKeyPage(lookup: Lookup, signal: AbortSignal): Promise<KeyPage
   const isBackward = direction === 'backward';
   const range = at === undefined ? {} : isBackward ? { before: at + 1 } : { after: at === 0 ? undefined : at - 1 };
   const parameters = { ...formats, ...range, direction, limit: pageRows, skipDeleted: 'true' };
-  const page = await send<RestAnswer<'readHistoryOfKey'>>('GET', keyPath(lookup, '/records', parameters), { signal });
+  const page = await send<RestResponse<'readHistoryOfKey'>>('GET', keyPath(lookup, '/records', parameters), { signal });
   if (isBackward && at === undefined) return { ...page, last: page.records[0] };
-  const { record } = await send<RestAnswer<'readLastOfKey'>>('GET', keyPath(lookup, '', {}), { signal });
+  const { record } = await send<RestResponse<'readLastOfKey'>>('GET', keyPath(lookup, '', {}), { signal });
   return { ...page, last: record };
 }
 

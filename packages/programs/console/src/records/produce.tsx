@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { messageOf, path, send, useApi } from '../api.ts';
-import type { RestAnswer, RestInput } from '../rest-types.ts';
+import type { RestInput, RestResponse } from '../rest-types.ts';
 import { base64Of, type Data, fromHex } from '../text/bytes.ts';
 import { FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, numberIn, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
@@ -21,7 +21,7 @@ const formats = [
 
 export function Produce(props: ProduceProps): ReactNode {
   return (
-    <Opener label="Produce" needs={[['write', 'topic', props.topic]]} look="primary">
+    <Opener label="Produce" needs={[['write', 'topic', props.topic]]} variant="primary">
       {(close) => <ProduceDialog {...props} onClose={close} />}
     </Opener>
   );
@@ -43,7 +43,7 @@ function ProduceDialog({ topic, partitions, onClose }: ProduceProps & { readonly
       headers: given,
       partition: numberIn(values('partition')),
     } satisfies RestInput<'writeRecords'>;
-    const { partition, offset } = await send<Exclude<RestAnswer<'writeRecords'>, readonly unknown[]>>(
+    const { partition, offset } = await send<Exclude<RestResponse<'writeRecords'>, readonly unknown[]>>(
       'POST',
       path`api/v1/topics/${topic}/records`,
       { body },
@@ -126,7 +126,7 @@ async function encoded(text: string, format: string, subject: string): Promise<D
   } catch (error) {
     throw new Error(`The schema of ${subject} needs JSON: ${messageOf(error)}`, { cause: error });
   }
-  return send<RestAnswer<'encodeValue'>>('POST', path`api/v1/subjects/${subject}/encode`, {
+  return send<RestResponse<'encodeValue'>>('POST', path`api/v1/subjects/${subject}/encode`, {
     body: `{"value":${text}}`,
   });
 }

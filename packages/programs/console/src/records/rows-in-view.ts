@@ -1,4 +1,4 @@
-/** The rows of a long table that are near the window. Laying out all rows of the live view at each answer would block the page. */
+/** The rows of a long table that are near the window. Laying out all rows of the live view at each response would block the page. */
 import { type CSSProperties, type RefObject, useLayoutEffect, useState } from 'react';
 
 /** The height of a row until one is drawn. All rows have the same height, which is larger on a phone. */

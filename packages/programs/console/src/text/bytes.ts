@@ -1,13 +1,13 @@
 /** Keys and values as the REST API gives them, and their views. */
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 
 export interface Data {
-  readonly value: RestAnswer<'followRecords'>['value'];
-  readonly valueEncoding?: RestAnswer<'followRecords'>['valueEncoding'] | undefined;
+  readonly value: RestResponse<'followRecords'>['value'];
+  readonly valueEncoding?: RestResponse<'followRecords'>['valueEncoding'] | undefined;
 }
 
 /** By a schema, or else in a format. */
-export type Decoded = NonNullable<RestAnswer<'browseRecords'>['records'][number]['decodedValue']>;
+export type Decoded = NonNullable<RestResponse<'browseRecords'>['records'][number]['decodedValue']>;
 
 export const formatOf = ({ schema, format }: Decoded): string => format ?? `schema ${schema}`;
 

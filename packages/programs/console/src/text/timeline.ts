@@ -1,7 +1,7 @@
 /** The life of a job as steps: how long it waited, and how long each attempt ran. */
-import type { RestAnswer } from '../rest-types.ts';
+import type { RestResponse } from '../rest-types.ts';
 
-type Job = Pick<RestAnswer<'getJob'>, 'state' | 'attempts' | 'addedMs' | 'startedMs' | 'finishedMs' | 'failures'>;
+type Job = Pick<RestResponse<'getJob'>, 'state' | 'attempts' | 'addedMs' | 'startedMs' | 'finishedMs' | 'failures'>;
 
 export interface Step {
   readonly kind: 'wait' | 'run' | 'failure';

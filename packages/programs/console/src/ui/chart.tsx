@@ -7,7 +7,7 @@ import type { Tone } from './states.tsx';
 export interface Point {
   readonly timeMs: number;
   readonly value: number;
-  /** It is the present value, and its time only places it. */
+  /** It is the present value, and its time only positions it. */
   readonly isNow?: true;
 }
 

@@ -57,7 +57,7 @@ export function Preview({ data, decoded }: { readonly data: Data; readonly decod
   if (data.value === null) return <Badge>null</Badge>;
   if (data.value === '') return <Badge>empty</Badge>;
   const isHex = isBinary(data) && decoded?.json === undefined;
-  // Nothing in the bytes says that they are a number.
+  // Nothing in the bytes shows that they are a number.
   const isNumber = decoded?.json !== undefined && /\d$/.test(decoded.format ?? '');
   const start = withoutSchema(decoded?.json ?? data.value).slice(0, previewChars);
   return (

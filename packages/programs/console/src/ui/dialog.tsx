@@ -142,19 +142,19 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
 
 interface OpenerProps extends Guarded {
   readonly label: string;
-  readonly look?: 'primary' | 'danger' | 'quiet' | 'quiet danger';
+  readonly variant?: 'primary' | 'danger' | 'quiet' | 'quiet danger';
   /** For screen readers, if several buttons have this label. */
   readonly about?: string;
 }
 
 /** Without the permission, it only shows the reason. It is not `disabled`, so that a keyboard and a finger can still ask for that. */
 function GuardedButton(props: OpenerProps & { readonly onClick: (event: MouseEvent) => void }): ReactNode {
-  const { label, look, about, onClick } = props;
+  const { label, variant, about, onClick } = props;
   const refusal = useRefusal(props);
   return (
     <button
       type="button"
-      className={look}
+      className={variant}
       aria-label={about && `${label} ${about}`}
       aria-disabled={refusal === undefined ? undefined : true}
       title={refusal}

@@ -75,13 +75,13 @@ export function Card({ title, actions, children }: CardProps): ReactNode {
 interface FactsProps {
   readonly of: Readonly<Record<string, ReactNode>>;
   /** `lines`: each on a line of its own, instead of side by side. */
-  readonly look?: 'facts' | 'lines';
+  readonly variant?: 'facts' | 'lines';
 }
 
 /** Figures by their names. */
-export function Facts({ of, look = 'facts' }: FactsProps): ReactNode {
+export function Facts({ of, variant = 'facts' }: FactsProps): ReactNode {
   return (
-    <dl className={look}>
+    <dl className={variant}>
       {Object.entries(of).map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>

@@ -113,7 +113,7 @@ interface ListingProps<Row> {
   readonly rows: readonly Row[];
   /** The text that the filter searches. */
   readonly textOf: (row: Row) => string;
-  /** What an empty list says. */
+  /** The text of an empty list. */
   readonly hint: string;
   readonly tools?: ReactNode;
   /** The columns by which all rows can be sorted. The table in `children` must have `noun` as its label. */

@@ -8,7 +8,7 @@ export function toast(message: string): void {
 }
 
 export function Toast(): ReactNode {
-  // A repeated message is a new element too, so that screen readers say it again.
+  // A repeated message is a new element too, so that screen readers read it again.
   const [{ message, number }, setToast] = useState({ message: '', number: 0 });
   const setMessage = (next: string): void => setToast((last) => ({ message: next, number: last.number + 1 }));
   useEffect(() => {

@@ -15,7 +15,7 @@ export interface Unsent {
   bytes: number;
 }
 
-/** About the heap for an event beside its bytes, and for its place in one buffer. */
+/** About the heap for an event beside its bytes, and for its slot in one buffer. */
 const eventBytes = 160;
 const entryBytes = 16;
 

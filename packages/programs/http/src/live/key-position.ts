@@ -7,7 +7,7 @@
  *     catching up ── a page reaches the end, and the feed has offered nothing beyond it ──▶ live
  *      (index)    ◀── the reader's buffer has no room for an offered record ─────────────  (feed)
  *
- * Say the feed offers offset 120 while a page that ends at 100 is in flight. The reader skips the offer, because an earlier record may
+ * Suppose the feed offers offset 120 while a page that ends at 100 is in flight. The reader skips the offer, because an earlier record may
  * still be missing. The page then ends below 120, so the reader reads another page, which has 120, and only then goes live.
  *
  * There is no gap, because the feed offers every record from the moment at which the reader is added, and a page that is not full ends at

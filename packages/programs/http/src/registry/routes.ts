@@ -138,7 +138,7 @@ async function latestWithMetadata(c: Call): Promise<Response> {
   throw new RegistryError(RegistryCode.schemaNotFound, `Schema not found in subject '${subject}'.`);
 }
 
-/** With `verbose`, an invalid schema is an answer and no error. */
+/** With `verbose`, an invalid schema is a result and no error. */
 async function test(c: Call, version: number | undefined): Promise<Response> {
   const isVerbose = flag(c, 'verbose');
   const request = { ...schemaRequestIn(c), id: undefined, version: undefined };

@@ -8,7 +8,7 @@ const listUsers: Operation = {
   path: '/users',
   rights: ['describe cluster'],
   summary: 'Lists the users that have a password.',
-  answer: members({ users: list(members({ name: text(), mechanisms: list(text()) })) }),
+  response: members({ users: list(members({ name: text(), mechanisms: list(text()) })) }),
   run: async ({ c }) => ({ users: await c.var.clients.admin.users.list() }),
 };
 
@@ -59,7 +59,7 @@ const listAcls: Operation = {
   path: '/acls',
   rights: ['describe cluster'],
   summary: 'Lists the ACLs.',
-  answer: members({ acls: list(members(acl)) }),
+  response: members({ acls: list(members(acl)) }),
   run: async ({ c }) => ({ acls: await c.var.clients.admin.acls.list() }),
 };
 
@@ -90,7 +90,7 @@ const checkAccess: Operation = {
   rights: ['describe cluster'],
   summary: 'Says whether a user may do something, and which rule decides that.',
   query: { ...request, 'host?': host },
-  answer: members({
+  response: members({
     allowed: flag(),
     reason: choice(['acl', 'noMatch', 'noAcls', 'superUser', 'notEnforced']),
     'acl?': members(acl),

@@ -8,7 +8,7 @@ const describeBalancer: Operation = {
   rights: ['describe cluster'],
   summary:
     'Describes the moves, plan and obstacles of the balancer, as `balancer.status` of the admin SDK does. The configs `balancer.mode` and `balancer.paused` of the cluster control it.',
-  answer: sdkObject('BalancerStatus'),
+  response: sdkObject('BalancerStatus'),
   run: ({ c }) => c.var.clients.admin.balancer.status(),
 };
 
@@ -18,7 +18,7 @@ const adoptTopic: Operation = {
   path: '/topics/{topic}/adopt',
   rights: ['alter cluster'],
   summary: 'Lets the balancer move the partitions of a topic that were placed by hand.',
-  answer: members({ partitions: integer('Their number.') }),
+  response: members({ partitions: integer('Their number.') }),
   run: async ({ c, param }) => ({ partitions: await c.var.clients.admin.balancer.adopt(param('topic')) }),
 };
 

@@ -15,14 +15,14 @@ import {
 } from '../limits.ts';
 import { type DecodedRecord, decoded, format } from './decoding.ts';
 import { Gaps, missedShape } from './gaps.ts';
-import type { RestAnswer, RestInput } from './generated/rest-types.ts';
+import type { RestInput, RestResponse } from './generated/rest-types.ts';
 import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
-import { type Lane, recordAt, type StepOptions, step } from './partition-scan.ts';
+import { recordAt, type Scan, type StepOptions, step } from './partition-scan.ts';
 import { parseFilter } from './record-filter.ts';
 import { Search } from './record-search.ts';
 import { bytesOf, recordJson, recordMembers, type StoredRecord } from './record-shape.ts';
-import { type Beginning, begin, type Offsets, placesOf, startQuery } from './start-offsets.ts';
+import { type Beginning, begin, type Offsets, partitionsOf, startQuery } from './start-offsets.ts';
 import { internalRecords } from './topic-owners.ts';
 
 type Browsing = RestInput<'browseRecords'>;
@@ -50,7 +50,7 @@ export const browseRecords: Operation = {
     'limit?': integer('Default: 50.', 1, browseRecordsMax),
     'count?': flag('Also count the records that are left in this direction.'),
   },
-  answer: members({
+  response: members({
     records: list(members({ ...recordMembers, 'decodedKey?': decoded, 'decodedValue?': decoded })),
     from: text('The cursor at which this page begins. The other direction continues there.'),
     to: text('The cursor at which it ends.'),
@@ -75,11 +75,11 @@ export const browseRecords: Operation = {
     const gaps = new Gaps();
     const reader = clients.openReader('read_committed', gaps.add);
     try {
-      const places = await placesOf(reader, call.param('topic'), call.input);
+      const partitions = await partitionsOf(reader, call.param('topic'), call.input);
       const internal = [key, value].includes('auto') ? await internalRecords(call.c, call.param('topic')) : undefined;
       const search = new Search(call.c, matches, { key, value, internal });
       const fallback = call.input.direction === 'forward' ? 'earliest' : 'latest';
-      const beginning = await begin(reader, places, { ...call.input, fallback, gaps }, node);
+      const beginning = await begin(reader, partitions, { ...call.input, fallback, gaps }, node);
       return await pages.with(2, async () => jsonBytes(await browse(reader, beginning, call, search)));
     } finally {
       await clients.closeReader(reader);
@@ -94,8 +94,8 @@ interface Held {
   readonly record: StoredRecord | undefined;
 }
 
-/** A lane with the records that were read and are on no page yet, the next one last. */
-interface Queue extends Lane {
+/** A scan with the records that were read and are on no page yet, the next one last. */
+interface Queue extends Scan {
   held: Held[];
 }
 
@@ -104,27 +104,27 @@ async function browse(
   beginning: Beginning,
   call: Call<Browsing>,
   search: Search,
-): Promise<RestAnswer<'browseRecords'>> {
+): Promise<RestResponse<'browseRecords'>> {
   const { input } = call;
-  const { places, next, ends, cursors, gaps } = beginning;
+  const { partitions, next, ends, cursors, gaps } = beginning;
   const isBackward = input.direction !== 'forward';
-  const firsts = await reader.beginningOffsets(places, httpRecordsMsMax);
+  const firsts = await reader.beginningOffsets(partitions, httpRecordsMsMax);
   const until = input.until === undefined ? undefined : cursors.offsetsOf(input.until);
   const from: Offsets = new Map();
-  const share = Math.ceil((2 * (input.limit ?? 50)) / places.length);
-  const window = Math.min(stepRecords(input, places.length), isSearch(input) ? Infinity : share);
+  const share = Math.ceil((2 * (input.limit ?? 50)) / partitions.length);
+  const window = Math.min(stepRecords(input, partitions.length), isSearch(input) ? Infinity : share);
   let opposite = 0;
-  const queues = places.map((place, index): Queue => {
-    const [first, end] = [firsts[index]?.offset ?? 0, ends.get(place.partition) ?? 0];
+  const queues = partitions.map((topicPartition, index): Queue => {
+    const [first, end] = [firsts[index]?.offset ?? 0, ends.get(topicPartition.partition) ?? 0];
     const within = (offset: number): number => Math.min(Math.max(offset, first), end);
-    const position = within(next.get(place.partition) ?? 0);
-    const stop = within(until === undefined ? (isBackward ? first : end) : (until.get(place.partition) ?? 0));
-    from.set(place.partition, position);
-    // Records may have been deleted since `begin` has looked.
-    gaps.add({ ...place, offset: next.get(place.partition) ?? 0, continuesAt: position });
+    const position = within(next.get(topicPartition.partition) ?? 0);
+    const stop = within(until === undefined ? (isBackward ? first : end) : (until.get(topicPartition.partition) ?? 0));
+    from.set(topicPartition.partition, position);
+    // Records may have been deleted since `begin` ran.
+    gaps.add({ ...topicPartition, offset: next.get(topicPartition.partition) ?? 0, continuesAt: position });
     opposite += Math.max(0, isBackward ? end - position : position - first);
     const goal = isBackward ? Math.min(stop, position) : Math.max(stop, position);
-    return { place, position, goal, window, held: [] };
+    return { topicPartition, position, goal, window, held: [] };
   });
   const page = await decodedPage(search, await merge(reader, queues, call, search), queues);
   const to = ({ held, position }: Queue): number => {
@@ -133,11 +133,15 @@ async function browse(
   };
   const sum = (of: (queue: Queue) => number): number => queues.reduce((total, one) => total + Math.abs(of(one)), 0);
   const rest = queues.map((queue) => ({ ...queue, position: to(queue) }));
-  const stops: Offsets = new Map(rest.map(({ place, position }) => [place.partition, position]));
+  const stops: Offsets = new Map(rest.map(({ topicPartition, position }) => [topicPartition.partition, position]));
   const remaining = sum((queue) => queue.goal - to(queue));
   // A scan backward has ended at the start of the log, and not at `until`.
-  for (const { place, goal } of isBackward && remaining === 0 ? queues : [])
-    gaps.add({ ...place, offset: until === undefined ? goal : (until.get(place.partition) ?? 0), continuesAt: goal });
+  for (const { topicPartition, goal } of isBackward && remaining === 0 ? queues : [])
+    gaps.add({
+      ...topicPartition,
+      offset: until === undefined ? goal : (until.get(topicPartition.partition) ?? 0),
+      continuesAt: goal,
+    });
   const missed = gaps.take((gap) => isOnPage(gap, from, stops));
   // The next page reads the records behind the cursor again.
   const undecoded = search.undecoded
@@ -150,7 +154,7 @@ async function browse(
     records: page.map(({ record, ...rest }: DecodedRecord) => ({ ...recordJson(record, 'text'), ...rest })),
     from: cursors.textOf(from),
     to: cursors.textOf(stops),
-    scanned: sum((queue) => to(queue) - (from.get(queue.place.partition) ?? 0)),
+    scanned: sum((queue) => to(queue) - (from.get(queue.topicPartition.partition) ?? 0)),
     remaining,
     remainingRecords,
     undecoded: example && { count, ...example },
@@ -180,7 +184,9 @@ async function decodedPage(
   }
   for (const record of found.slice(page.length).reverse()) {
     const { partition, offset, timestamp } = record;
-    queues.find(({ place }) => place.partition === partition)?.held.push({ offset, timestamp, record });
+    queues
+      .find(({ topicPartition }) => topicPartition.partition === partition)
+      ?.held.push({ offset, timestamp, record });
   }
   return page;
 }
@@ -224,7 +230,7 @@ async function merge(
     if (isLate && queue?.held.at(-1)?.record === undefined) break;
     const next = queue?.held.pop();
     if (queue === undefined || next === undefined) break;
-    const record = next.record ?? (await recordAt(reader, queue.place, next.offset, options));
+    const record = next.record ?? (await recordAt(reader, queue.topicPartition, next.offset, options));
     if (record === undefined) continue;
     found.push(record);
     bytes += bytesOf(record);

@@ -18,14 +18,14 @@ const describeCluster: Operation = {
   path: '/cluster',
   rights: [],
   summary: 'Lists the brokers that are in service, with their gRPC addresses.',
-  answer: members({
+  response: members({
     clusterId: text(),
     'originClusterId?': text(
       'The id under which clients store their positions, if this cluster continues the data of another one.',
     ),
     'inDrill?': flag('Set if the cluster is a standby in a drill.'),
     controllerId: integer(),
-    version: text('Of the node that answers.'),
+    version: text('Of the node that responds.'),
     nodes: list(members({ id: integer(), host: text(), port: integer(), 'rack?': text() })),
   }),
   run: ({ c }) => c.var.clients.admin.describeCluster(),
@@ -37,7 +37,7 @@ const describeQuorum: Operation = {
   path: '/cluster/quorum',
   rights: ['describe cluster'],
   summary: 'Describes the metadata quorum and all registered brokers, as `describeQuorum` of the admin SDK does.',
-  answer: sdkObject('ClusterHealth'),
+  response: sdkObject('ClusterHealth'),
   run: ({ c }) => c.var.clients.admin.describeQuorum(),
 };
 
@@ -52,7 +52,7 @@ const describeNode: Operation = {
   path: '/nodes/{node}',
   rights: ['describe cluster'],
   summary: 'Describes a node. A broker in service examines itself for that, which syncs its disk a few times.',
-  answer: members({
+  response: members({
     id: integer(),
     'broker?': sdkObject('BrokerHealth', 'Its registration, as in `/cluster/quorum`.'),
     'member?': sdkObject('QuorumMember', 'Its place in the quorum, with its peer address, as in `/cluster/quorum`.'),
@@ -80,7 +80,7 @@ const listNodePartitions: Operation = {
   rights: ['describe topic'],
   isListing: true,
   summary: 'Lists the partitions that have a replica on a node.',
-  answer: members({
+  response: members({
     partitions: list(
       members({
         topic: text(),

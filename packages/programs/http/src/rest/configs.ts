@@ -31,7 +31,7 @@ function operationsOf(owner: Owner, path: string, type: ConfigResource['type']):
     path,
     rights: [`describeConfigs ${resource}`],
     summary: `Lists the effective configs of the ${name}.`,
-    answer: members({ configs: list(described) }),
+    response: members({ configs: list(described) }),
     run: async (call) => ({ configs: await call.c.var.clients.admin.describeConfigs(resourceOf(call)) }),
   };
   const alter: OperationWithId<`alter${Owner}Configs`> = {

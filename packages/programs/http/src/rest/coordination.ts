@@ -3,7 +3,7 @@
 import type { CandidateInfo, Key } from '@ottla/coordination';
 import { HttpError } from '@ottla/http-guards';
 import { coordinationListMax } from '../limits.ts';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { flag, integer, list, members, type Operation, type OperationWithId, text } from './operation.ts';
 import { bytesJson, encoding } from './record-shape.ts';
 import { bytesFrom } from './write-records.ts';
@@ -18,7 +18,7 @@ const keyFacts = {
 };
 const isComplete = flag('False if there are more.');
 const age = members({ ms: integer(), atLeast: flag('Whether it is a lower bound.') });
-const keyJson = (key: Key): RestAnswer<'getKey'> => ({ ...key, ...bytesJson('value', key.value) });
+const keyJson = (key: Key): RestResponse<'getKey'> => ({ ...key, ...bytesJson('value', key.value) });
 
 async function firstOf<Item>(all: AsyncIterable<Item>): Promise<{ items: Item[]; isComplete: boolean }> {
   const items: Item[] = [];
@@ -37,7 +37,7 @@ const listKeys: Operation = {
   isListing: true,
   summary: 'Lists keys in the order of their paths, without values.',
   query: { 'prefix?': text('Default: `/`.'), 'after?': text('Only paths after this one.') },
-  answer: members({ keys: list(members(keyFacts)), isComplete }),
+  response: members({ keys: list(members(keyFacts)), isComplete }),
   run: async ({ c, input: { prefix = '/', after = '' } }) => {
     const { items, ...rest } = await firstOf(c.var.clients.coordination.list(prefix, { after, keysOnly: true }));
     return { keys: items.map(({ value: _, ...facts }) => facts), ...rest };
@@ -51,7 +51,7 @@ const getKey: Operation = {
   rights: ['read key'],
   summary: 'Reads a key.',
   query: { path: text() },
-  answer: members({ ...keyFacts, ...value }),
+  response: members({ ...keyFacts, ...value }),
   run: async ({ c, input: { path } }) => {
     const key = await c.var.clients.coordination.get(path);
     if (key === undefined) throw new HttpError(404, `there is no key ${path}`);
@@ -74,7 +74,7 @@ const putKey: Operation = {
       0,
     ),
   }),
-  answer: members({ ...keyFacts, ...value }),
+  response: members({ ...keyFacts, ...value }),
   run: async ({ c, input }) => {
     const { coordination } = c.var.clients;
     const { path, modRevision } = input;
@@ -114,7 +114,7 @@ function candidateJson({
   token,
   leads,
   session,
-}: CandidateInfo): RestAnswer<'listLocks'>['locks'][number]['leader'] {
+}: CandidateInfo): RestResponse<'listLocks'>['locks'][number]['leader'] {
   return { ...bytesJson('value', bytes), token, leads, sessionId: session.id, owner: session.owner };
 }
 
@@ -127,7 +127,7 @@ function listContests(kind: 'locks' | 'elections'): Operation {
     isListing: true,
     summary: `Lists the ${kind} that have candidates, each with its ${kind === 'locks' ? 'holder' : 'leader'}.`,
     query: { 'prefix?': text('Of the names.') },
-    answer: members({
+    response: members({
       [kind]: list(members({ name: text(), leader: candidate, waitingCount: integer() })),
       isComplete,
     }),
@@ -143,7 +143,7 @@ function listContests(kind: 'locks' | 'elections'): Operation {
       return kind === 'locks' ? { locks: shown, ...rest } : { elections: shown, ...rest };
     },
   };
-  // The compiler cannot see that `kind` selects both the id and the answer.
+  // The compiler cannot see that `kind` selects both the id and the response.
   return operation as Operation;
 }
 

@@ -8,7 +8,7 @@ import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { decodingJobBytesMax } from '../limits.ts';
 import { converted, guessed, type PlainFormat, stored } from './formats/plain-formats.ts';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { partsOf } from './json-text.ts';
 import { choice, members, type Operation, type Shape, text } from './operation.ts';
 import { bufferOf, type StoredRecord } from './record-shape.ts';
@@ -23,7 +23,7 @@ export interface Formats extends Readonly<Record<Part, Format>> {
 }
 
 /** A guess has a problem too, if its bytes also look like those of a schema. */
-type Decoded = NonNullable<RestAnswer<'browseRecords'>['records'][number]['decodedValue']>;
+type Decoded = NonNullable<RestResponse<'browseRecords'>['records'][number]['decodedValue']>;
 
 export interface DecodedRecord {
   readonly record: StoredRecord;
@@ -143,7 +143,7 @@ export const encodeValue: Operation = {
   rights: ['read subject'],
   summary: 'Encodes JSON with the latest schema of a subject. The answer can be written as a record.',
   body: members({ value: { description: 'Any JSON. No number is rounded.' } }),
-  answer: members({ value: text(), valueEncoding: choice(['base64']) }),
+  response: members({ value: text(), valueEncoding: choice(['base64']) }),
   run: async ({ c, param, text: json }) => {
     const subject = param('subject');
     const result = await c.var.node.registry.encode(c.var.caller, subject, partsOf(json).get('value') ?? '');

@@ -32,7 +32,7 @@ export const followKey: Operation = {
     'skipDeleted?': flag('Continues if offsets after the position are deleted.'),
     'token?': text('In place of a login. The header `Ottla-Token` keeps it out of the logs of proxies.'),
   },
-  answer: members({ position: integer(), ...recordMembers }),
+  response: members({ position: integer(), ...recordMembers }),
   isStream: true,
   run: async (call) => {
     const { c } = call;
@@ -122,7 +122,7 @@ export const issueKeyToken: Operation = {
     'keyEncoding?': encoding,
     'expiresIn?': text('A duration with a unit. Default: `15m`.'),
   }),
-  answer: members({
+  response: members({
     token: text(),
     expiresAtMs: integer("Milliseconds since 1970. Never after the end of the caller's own login."),
   }),

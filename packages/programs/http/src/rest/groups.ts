@@ -4,7 +4,7 @@ import { choice, flag, integer, list, members, type Operation, partitionNumber, 
 import { timeOf } from './start-offsets.ts';
 
 const summary = { groupId: text(), state: text(), protocolType: text() };
-const place = { topic: text(), partition: partitionNumber };
+const topicPartition = { topic: text(), partition: partitionNumber };
 
 const listGroups: Operation = {
   id: 'listGroups',
@@ -13,7 +13,7 @@ const listGroups: Operation = {
   rights: ['describe group'],
   isListing: true,
   summary: 'Lists the groups.',
-  answer: members({ groups: list(members(summary)), 'incompleteBecause?': text('Why groups are missing.') }),
+  response: members({ groups: list(members(summary)), 'incompleteBecause?': text('Why groups are missing.') }),
   run: ({ c }) => c.var.clients.admin.listGroups(),
 };
 
@@ -24,7 +24,7 @@ const describeGroup: Operation = {
   rights: ['describe group'],
   rightsNote: 'Seeing offsets needs `describe` on their topic.',
   summary: 'Describes the members, offsets and lag of a group. Unknown numbers are -1.',
-  answer: members({
+  response: members({
     ...summary,
     protocol: text(),
     members: list(
@@ -33,12 +33,12 @@ const describeGroup: Operation = {
         'instanceId?': text(),
         clientId: text(),
         clientHost: text(),
-        partitions: list(members(place)),
+        partitions: list(members(topicPartition)),
       }),
     ),
     offsets: list(
       members({
-        ...place,
+        ...topicPartition,
         offset: integer('The next offset to read.'),
         metadata: text(),
         endOffset: integer(),
@@ -81,14 +81,16 @@ const resetOffsets: Operation = {
   body: {
     anyOf: [
       members({ to: target, 'topics?': topics, ...preview }),
-      members({ offsets: list(members({ ...place, offset: integer(undefined, 0) })), ...preview }),
+      members({ offsets: list(members({ ...topicPartition, offset: integer(undefined, 0) })), ...preview }),
     ],
   },
-  answer: members({
+  response: members({
     groupId: text(),
     groupExists: flag(),
     memberCount: integer(),
-    offsets: list(members({ ...place, offset: integer('Before the reset.'), newOffset: integer(), newLag: integer() })),
+    offsets: list(
+      members({ ...topicPartition, offset: integer('Before the reset.'), newOffset: integer(), newLag: integer() }),
+    ),
   }),
   run: ({ c, param, input }) => {
     const time = 'to' in input && typeof input.to === 'object' && 'time' in input.to ? input.to.time : undefined;

@@ -31,7 +31,7 @@ const getJobSteps: Operation = {
   rights: ['describe group', 'read topic'],
   rightsNote: "For both the queue's topic and its journal.",
   summary: 'Lists the steps of a job in a queue with steps. A step is listed once its first attempt has ended.',
-  answer: members({
+  response: members({
     steps: list(step),
     'version?': integer('The `version` of the worker that has begun the job.'),
     'waitsInSteps?': text('For a delayed job that waits in its steps: the words that follow "waits for".'),
@@ -68,7 +68,7 @@ const sendSignal: Operation = {
     'value?': { description: 'Any JSON, up to 900 KB.' },
     'id?': text('The job gets only the first signal with this id and name, so the request can be repeated.'),
   }),
-  answer: members({ signalled: flag('False if the job has finished, or if there is none.') }),
+  response: members({ signalled: flag('False if the job has finished, or if there is none.') }),
   run: async ({ c, param, input, text }) => {
     const { node, caller, clients } = c.var;
     const journal = journalTopicOf(param('queue'));

@@ -10,7 +10,7 @@ import {
   listedJobStates,
 } from '@ottla/admin';
 import { HttpError } from '@ottla/http-guards';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesJson, encoding, headerList, textOrNull } from './record-shape.ts';
 
@@ -76,7 +76,7 @@ const listJobs: Operation = {
     'limit?': integer('Default: 100.', 1, 1_000),
     'cursor?': text('That of the previous page.'),
   },
-  answer: members({ jobs: list(job), 'cursor?': text('For the next page, which may be empty. Absent at the end.') }),
+  response: members({ jobs: list(job), 'cursor?': text('For the next page, which may be empty. Absent at the end.') }),
   run: async (call) => {
     const { state, ...page } = call.input;
     const { jobs, cursor } = await jobsOf(call).list(state, page);
@@ -90,7 +90,7 @@ const getJob: Operation = {
   path: `${queuePath}/jobs/{job}`,
   rights: ['describe group', 'read topic'],
   summary: 'Describes the job with this partition and offset, such as `0-42`, or with this `customId`.',
-  answer: job,
+  response: job,
   run: async (call) => jobJson(await existingJob(jobsOf(call), call.param('queue'), call.param('job'))),
 };
 
@@ -103,7 +103,7 @@ const cancelJob: Operation = {
   query: {
     'active?': flag('Also an active job: its signal is aborted, and it ends as cancelled when its handler stops.'),
   },
-  answer: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
+  response: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
   run: async (call) => ({ cancelled: await jobsOf(call).cancel(call.param('job'), { active: call.input.active }) }),
 };
 
@@ -113,7 +113,7 @@ const promoteJob: Operation = {
   path: `${queuePath}/jobs/{job}/promote`,
   rights: ['read group', 'read topic'],
   summary: 'Ends the delay or back-off of a job.',
-  answer: members({ promoted: flag('False if the job is not delayed, or if there is none.') }),
+  response: members({ promoted: flag('False if the job is not delayed, or if there is none.') }),
   run: async (call) => ({ promoted: await jobsOf(call).promote(call.param('job')) }),
 };
 
@@ -127,7 +127,7 @@ const drainJobs: Operation = {
     'delayed?': flag('Also the delayed jobs.'),
     'state?': list(choice(drainableJobStates), 'Exactly these states, in place of `delayed`.'),
   }),
-  answer: members({ drained: integer() }),
+  response: members({ drained: integer() }),
   run: async (call) => ({ drained: await jobsOf(call).drain(call.input) }),
 };
 
@@ -151,7 +151,7 @@ function jobJson({
   failures,
   record,
   ...status
-}: JobDescription): RestAnswer<'getJob'> {
+}: JobDescription): RestResponse<'getJob'> {
   return {
     ...status,
     waitsForText: status.waitsFor && jobWaitReasons[status.waitsFor],

@@ -12,8 +12,9 @@ export function jsonText(body: Uint8Array): string {
 /** JSON in UTF-8. The member `encodes` exists only for the compiler. */
 export type JsonBytes<Value> = Uint8Array & { readonly encodes?: Value };
 
-/** The body of an answer. As bytes, it needs no heap while it waits for its client. */
-export const jsonBytes = <Value>(answer: Value): JsonBytes<Value> => Buffer.from(`${stringifyWithBigints(answer)}\n`);
+/** The body of a response. As bytes, it needs no heap while it waits for its client. */
+export const jsonBytes = <Value>(response: Value): JsonBytes<Value> =>
+  Buffer.from(`${stringifyWithBigints(response)}\n`);
 
 /** The texts of the members of an object by name, or of the items of an array by index. `json` must be valid. */
 export function partsOf(json: string): Map<string, string> {

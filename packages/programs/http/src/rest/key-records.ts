@@ -15,7 +15,7 @@ import {
 import { browseDecodedCharsMax, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
 import { decoded, decodeRecords, format } from './decoding.ts';
-import type { RestAnswer, RestInput } from './generated/rest-types.ts';
+import type { RestInput, RestResponse } from './generated/rest-types.ts';
 import { type JsonBytes, jsonBytes, partsOf } from './json-text.ts';
 import { keyInQuery, keyMembers } from './named-key.ts';
 import {
@@ -37,7 +37,7 @@ type Bytes = Uint8Array | null;
 
 type Reading = RestInput<'readLastOfKey'>;
 type Paging = RestInput<'readHistoryOfKey'>;
-type Page = RestAnswer<'readHistoryOfKey'>;
+type Page = RestResponse<'readHistoryOfKey'>;
 type ShownRecord = Page['records'][number];
 
 const readingQuery = {
@@ -77,7 +77,7 @@ const readLast: Operation = {
   rights: ['read topic'],
   summary: 'Reads the last record of a key. The topic needs the config `key.index.enable`.',
   query: readingQuery,
-  answer: members({
+  response: members({
     position: positionOrNull('Null if the key has no record.'),
     'record?': keyRecord,
     'lifeId?': lifeOfResponse,
@@ -107,7 +107,7 @@ const readHistory: Operation = {
     'limit?': integer('Default: 100.', 1, httpRecordsMax),
     'skipDeleted?': flag('Continue if offsets beyond `after` are deleted. Default: the status is 409.'),
   },
-  answer: members({
+  response: members({
     records: list(keyRecord),
     isAtEnd: flag('Whether the range has no further record.'),
     'lifeId?': lifeOfResponse,
@@ -188,7 +188,7 @@ const append: Operation = {
     },
     records: { ...list(members(contentMembers)), minItems: 1, maxItems: httpRecordsMax },
   }),
-  answer: members({
+  response: members({
     partition: partitionNumber,
     position: integer('Of the last record of the append.', 0),
     isRepeated: flag('Whether an earlier attempt had stored the records.'),

@@ -8,8 +8,8 @@ const describeLogin: Operation = {
   method: 'get',
   path: '/login',
   rights: [],
-  summary: 'Names the caller, and the node that answers.',
-  answer: members({
+  summary: 'Names the caller, and the node that responds.',
+  response: members({
     'user?': text('Absent without a login.'),
     'groups?': list(text('A group from the token, as ACLs name it after `Group:`.')),
     isSession: flag('Whether the login is that of a cookie.'),
@@ -49,7 +49,7 @@ const listOwnPermissions: Operation = {
     resourceType: choice(Object.keys(AclResourceType)),
     'resourceName?': text('The cluster is named `kafka-cluster`. Default: at least one resource of the type.'),
   },
-  answer: members({ operations: list(choice(operations)) }),
+  response: members({ operations: list(choice(operations)) }),
   run: async ({ c, input: { resourceType, resourceName } }) => {
     const permitted = await c.var.node.permits(c.var.caller, operations, resourceType, resourceName);
     return { operations: operations.filter((_, index) => permitted[index]) };

@@ -8,7 +8,7 @@ const listMirrors: Operation = {
   rights: ['describe cluster'],
   summary:
     'Describes the mirrors of other clusters with their lag and their problems, as `mirrors.list` of the admin SDK does.',
-  answer: members({ links: list(sdkObject('MirrorStatus')) }),
+  response: members({ links: list(sdkObject('MirrorStatus')) }),
   run: async ({ c }) => ({ links: await c.var.clients.admin.mirrors.list() }),
 };
 

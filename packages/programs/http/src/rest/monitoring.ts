@@ -3,7 +3,7 @@
 import type { Admin, GroupDescription, PartitionDescription, TopicDescription } from '@ottla/admin';
 import { groupsPerCallMax, lagGroupsMax, searchedGroupsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { choice, flag, integer, list, members, type Operation, type Shape, text } from './operation.ts';
 import { owner, ownersOf } from './topic-owners.ts';
 
@@ -18,7 +18,7 @@ const describeUsage: Operation = {
   variantRights: { 'of named topics': ['describe topic'] },
   summary: 'Sums up the partitions of each topic.',
   query: { 'topic?': list(text(), 'Only this topic; may be repeated. Default: all.') },
-  answer: members({
+  response: members({
     topics: list(
       members({
         name: text(),
@@ -41,7 +41,7 @@ const describeUsage: Operation = {
   },
 };
 
-function usageOf({ name, internal, partitions }: TopicDescription): RestAnswer<'describeUsage'>['topics'][number] {
+function usageOf({ name, internal, partitions }: TopicDescription): RestResponse<'describeUsage'>['topics'][number] {
   const sum = (of: (partition: PartitionDescription) => number | boolean): number =>
     sumOf(partitions.map((partition) => Number(of(partition))));
   return {
@@ -82,7 +82,7 @@ const describeLags: Operation = {
   variantRights: { 'of named groups': ['describe group'] },
   summary: 'Sums up the lag of each group.',
   query: { 'group?': { ...list(text(), 'Only this group; may be repeated. Default: all.'), maxItems: lagGroupsMax } },
-  answer: lags,
+  response: lags,
   run: async ({ c, input }) => {
     const { admin } = c.var.clients;
     const listed = input.group === undefined ? await admin.listGroups() : undefined;
@@ -101,7 +101,7 @@ const listConsumers: Operation = {
   rights: ['describe topic'],
   rightsNote: 'Groups that the user may not describe are omitted.',
   summary: 'Lists the consumer groups that have offsets or members in a topic, each with its lag in this topic.',
-  answer: lags,
+  response: lags,
   run: async ({ c, param }) => {
     const [{ admin }, topic] = [c.var.clients, param('topic')];
     await admin.describeTopics([topic], { sizes: false });
@@ -173,7 +173,7 @@ function lagOf({
   protocolType,
   members: { length: memberCount },
   offsets,
-}: GroupDescription): RestAnswer<'describeLags'>['groups'][number] {
+}: GroupDescription): RestResponse<'describeLags'>['groups'][number] {
   return {
     groupId,
     state,
@@ -207,7 +207,7 @@ const describeHistory: Operation = {
       2 ** 31 - 1,
     ),
   },
-  answer: members({
+  response: members({
     stepMs: integer('The time between two points.'),
     points: list(
       members({
@@ -235,8 +235,8 @@ const diagnose: Operation = {
   method: 'get',
   path: '/cluster/findings',
   rights: ['describe cluster'],
-  summary: 'Runs the checks of `ottla doctor`. Addresses and clocks are judged from the node that answers.',
-  answer: members({
+  summary: 'Runs the checks of `ottla doctor`. Addresses and clocks are judged from the node that responds.',
+  response: members({
     findings: list(
       members({
         level: choice(['ok', 'warning', 'problem']),

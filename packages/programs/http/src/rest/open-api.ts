@@ -30,14 +30,14 @@ export function openApiDocument(operations: readonly Operation[], prefix: string
   };
 }
 
-/** Later versions add members to answers, which a generated client must accept. */
+/** Later versions add members to responses, which a generated client must accept. */
 function extensible(shape: Shape): Shape {
   const open = (name: string, value: unknown): unknown =>
     name === 'additionalProperties' && value === false ? undefined : value;
   return JSON.parse(JSON.stringify(shape, open)) as Shape;
 }
 
-function entryOf({ id, path, summary, query = {}, body, answer, status, isStream }: Operation): object {
+function entryOf({ id, path, summary, query = {}, body, response, status, isStream }: Operation): object {
   const json = (schema: Shape): object => ({ 'application/json': { schema } });
   const inPath = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => ({
     name,
@@ -52,7 +52,7 @@ function entryOf({ id, path, summary, query = {}, body, answer, status, isStream
     description,
     schema,
   }));
-  const schema = answer && extensible(answer);
+  const schema = response && extensible(response);
   const content = schema && (isStream === true ? { 'text/event-stream': { schema } } : json(schema));
   return {
     operationId: id,
@@ -60,7 +60,7 @@ function entryOf({ id, path, summary, query = {}, body, answer, status, isStream
     parameters: [...inPath, ...inQuery],
     requestBody: body && { required: true, content: json(body) },
     responses: {
-      [answer === undefined ? 204 : (status ?? 200)]: { description: 'Success.', content },
+      [response === undefined ? 204 : (status ?? 200)]: { description: 'Success.', content },
       default: { description: 'Failure.', content: json({ $ref: '#/components/schemas/Failure' }) },
     },
   };

@@ -47,20 +47,20 @@ export interface OperationWithId<Id extends OperationId> {
   readonly query?: Readonly<Record<string, Shape>>;
   readonly body?: Shape;
   /** Undefined: the status is 204. */
-  readonly answer?: Shape;
+  readonly response?: Shape;
   /** Default: 200. */
   readonly status?: 201;
-  /** The answer is a stream of server-sent events, whose data has the shape `answer`. */
+  /** The response is a stream of server-sent events, whose data has the shape `response`. */
   readonly isStream?: boolean;
-  /** Resolves with the answer, or with its `jsonBytes`. */
+  /** Resolves with the response, or with its `jsonBytes`. */
   readonly run: (call: Call<RestInput<Id>>) => Promise<Result<RestTypes[Id]>>;
 }
 
 type Result<Types extends RestTypes[OperationId]> = Types extends { readonly isStream: true }
   ? Response
-  : Types['answer'] extends undefined
+  : Types['response'] extends undefined
     ? unknown
-    : Types['answer'] | JsonBytes<Types['answer']>;
+    : Types['response'] | JsonBytes<Types['response']>;
 
 const described = (shape: Shape, description?: string): Shape =>
   description === undefined ? shape : { ...shape, description };

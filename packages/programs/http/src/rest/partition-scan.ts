@@ -6,8 +6,8 @@ import { pollMs } from './read-records.ts';
 import { bytesOf, type StoredRecord, withOwnBytes } from './record-shape.ts';
 
 /** The scan of one partition. Its offsets are positions between records: 5 is before the record with the offset 5. */
-export interface Lane {
-  readonly place: TopicPartition;
+export interface Scan {
+  readonly topicPartition: TopicPartition;
   /** How far the log has been read. */
   position: number;
   /** Where the scan ends. */
@@ -27,8 +27,8 @@ export interface StepOptions {
   readonly deadlineMs: number;
 }
 
-interface Step<One extends Lane = Lane> {
-  readonly lane: One;
+interface Step<One extends Scan = Scan> {
+  readonly scan: One;
   readonly records: StoredRecord[];
   bytes: number;
   /** The step has all records from `start` to before `end`. */
@@ -36,22 +36,22 @@ interface Step<One extends Lane = Lane> {
   end: number;
 }
 
-/** Moves the position of at least one lane. Returns those lanes with the records that they have passed, in the order of the scan. */
-export async function step<One extends Lane>(
+/** Moves the position of at least one scan. Returns those scans with the records that they have passed, in the order of the scan. */
+export async function step<One extends Scan>(
   reader: Consumer,
-  lanes: readonly One[],
+  scans: readonly One[],
   options: StepOptions,
 ): Promise<Map<One, StoredRecord[]>> {
   const { isBackward, clock, deadlineMs } = options;
   const open = new Map<number, Step<One>>();
-  for (const lane of lanes) {
-    const { position, goal, window } = lane;
+  for (const scan of scans) {
+    const { position, goal, window } = scan;
     const [start, end] = isBackward ? [Math.max(goal, position - window), position] : [position, goal];
-    open.set(lane.place.partition, { lane, records: [], bytes: 0, start, end });
+    open.set(scan.topicPartition.partition, { scan, records: [], bytes: 0, start, end });
   }
   const finished: Step<One>[] = [];
-  reader.assign(lanes.map(({ place }) => place));
-  for (const { lane, start } of open.values()) reader.seek(lane.place, start);
+  reader.assign(scans.map(({ topicPartition }) => topicPartition));
+  for (const { scan, start } of open.values()) reader.seek(scan.topicPartition, start);
   while (open.size > 0) {
     if (clock.monotonicMs() > deadlineMs) {
       const reason = reader.unreachable()[0]?.reason ?? 'no answer';
@@ -63,21 +63,21 @@ export async function step<One extends Lane>(
     }
     const openBefore = open.size;
     for (const [partition, one] of open)
-      if ((reader.positionNow(one.lane.place) ?? -1) >= one.end && open.delete(partition)) finished.push(one);
+      if ((reader.positionNow(one.scan.topicPartition) ?? -1) >= one.end && open.delete(partition)) finished.push(one);
     let bytes = [...finished, ...open.values()].reduce((sum, one) => sum + one.bytes, 0);
     for (const [partition, one] of [...open].reverse()) {
       if (bytes <= options.allBytesMax || finished.length + open.size === 1) break;
       open.delete(partition);
       bytes -= one.bytes;
     }
-    if (open.size < openBefore) reader.assign([...open.values()].map(({ lane }) => lane.place));
+    if (open.size < openBefore) reader.assign([...open.values()].map(({ scan }) => scan.topicPartition));
   }
   return new Map(
-    finished.map(({ lane, records, start, end }) => {
-      const wasCut = start > lane.position - lane.window;
-      lane.window = wasCut ? Math.max(1, end - start) : lane.window * (records.length * 2 < options.recordsMax ? 2 : 1);
-      lane.position = isBackward ? start : end;
-      return [lane, isBackward ? records.reverse() : records];
+    finished.map(({ scan, records, start, end }) => {
+      const wasCut = start > scan.position - scan.window;
+      scan.window = wasCut ? Math.max(1, end - start) : scan.window * (records.length * 2 < options.recordsMax ? 2 : 1);
+      scan.position = isBackward ? start : end;
+      return [scan, isBackward ? records.reverse() : records];
     }),
   );
 }
@@ -85,12 +85,12 @@ export async function step<One extends Lane>(
 /** The record at an offset, unless it has been removed. */
 export async function recordAt(
   reader: Consumer,
-  place: TopicPartition,
+  topicPartition: TopicPartition,
   offset: number,
   options: StepOptions,
 ): Promise<StoredRecord | undefined> {
-  const lane = { place, position: offset, goal: offset + 1, window: 1 };
-  return (await step(reader, [lane], { ...options, isBackward: false })).get(lane)?.[0];
+  const scan = { topicPartition, position: offset, goal: offset + 1, window: 1 };
+  return (await step(reader, [scan], { ...options, isBackward: false })).get(scan)?.[0];
 }
 
 /** Keeps the records that are nearest to the position. */

@@ -2,7 +2,7 @@
 
 import type { ScheduleDescription } from '@ottla/admin';
 import { HttpError } from '@ottla/http-guards';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { bytesJson, encoding, textOrNull } from './record-shape.ts';
 import { bytesFrom } from './write-records.ts';
@@ -62,7 +62,7 @@ const listQueues: Operation = {
   rights: ['describe group', 'describe topic'],
   isListing: true,
   summary: 'Lists the queues: each share group with each of its topics.',
-  answer: queues,
+  response: queues,
   run: async ({ c }) => ({ queues: await c.var.clients.admin.queues.list() }),
 };
 
@@ -73,7 +73,7 @@ const describeQueues: Operation = {
   rights: ['describe group', 'describe topic'],
   isListing: true,
   summary: 'Describes the queues of the share group with this name. To pause them, set its config `share.paused`.',
-  answer: queues,
+  response: queues,
   run: async ({ c, param }) => ({ queues: await c.var.clients.admin.queues.describe(param('queue')) }),
 };
 
@@ -84,7 +84,7 @@ const deleteQueue: Operation = {
   rights: ['delete group'],
   summary:
     'Deletes a queue without workers, and the topics that belong to it alone. Those need the permission to delete them too.',
-  answer: members({
+  response: members({
     group: text(),
     unfinishedJobs: integer(),
     deletedTopics: list(text()),
@@ -106,7 +106,7 @@ const redrive: Operation = {
     topic: text(),
     'job?': text('Only this job: partition and offset, such as `0-42`, or its `customId`.'),
   }),
-  answer: members({ redriven: integer() }),
+  response: members({ redriven: integer() }),
   run: async ({ c, param, input }) => ({
     redriven: await c.var.clients.admin.queues.redrive(param('queue'), input.topic, input.job),
   }),
@@ -133,7 +133,7 @@ const listSchedules: Operation = {
   rights: ['read topic'],
   isListing: true,
   summary: 'Lists the schedules.',
-  answer: members({
+  response: members({
     schedules: list(
       members({
         ...{ topic: text(), name: text(), ...optionalParts, key: storedKey, value: storedValue, nextRunMs },
@@ -150,7 +150,7 @@ function scheduleJson({
   nextRun,
   lastRun,
   ...rest
-}: ScheduleDescription): RestAnswer<'listSchedules'>['schedules'][number] {
+}: ScheduleDescription): RestResponse<'listSchedules'>['schedules'][number] {
   const runs = { nextRunMs: nextRun.getTime(), lastRunMs: lastRun?.getTime() };
   return { ...rest, ...bytesJson('key', key ?? null), ...bytesJson('value', value ?? null), ...runs };
 }
@@ -162,7 +162,7 @@ const putSchedule: Operation = {
   rights: ['write topic'],
   summary: 'Creates or replaces a schedule, which writes this record at the planned times.',
   body: members(timesAndRecord),
-  answer: members({ nextRunMs }),
+  response: members({ nextRunMs }),
   run: async ({ c, param, input: { key = null, keyEncoding, value = null, valueEncoding, ...times } }) => {
     const nextRun = await c.var.clients.admin.schedules.put({
       ...{ topic: param('topic'), name: param('schedule'), ...times },

@@ -1,4 +1,4 @@
-/** Reads records: those that exist as one answer, or live as server-sent events. */
+/** Reads records: those that exist as one response, or live as server-sent events. */
 
 import { messageOf } from '@ottla/base';
 import { type Consumer, CorruptBatchError, type MissedOffsets, type TopicPartition } from '@ottla/consumer';
@@ -6,14 +6,14 @@ import { HttpError } from '@ottla/http-guards';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
 import { Gaps, missedShape } from './gaps.ts';
-import type { RestAnswer, RestInput } from './generated/rest-types.ts';
+import type { RestInput, RestResponse } from './generated/rest-types.ts';
 import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesOf, recordJson, shownRecord } from './record-shape.ts';
-import { type Beginning, begin, placesOf, startQuery } from './start-offsets.ts';
+import { type Beginning, begin, partitionsOf, startQuery } from './start-offsets.ts';
 
 type Reading = RestInput<'readRecords'>;
-type Page = RestAnswer<'readRecords'>;
+type Page = RestResponse<'readRecords'>;
 
 const query = {
   ...startQuery,
@@ -31,7 +31,7 @@ const readRecords: Operation = {
   rights: ['read topic'],
   summary: 'Reads the records that exist, by default from the earliest. Those of a partition are in order.',
   query: { ...query, 'limit?': integer('Default: 100.', 1, httpRecordsMax) },
-  answer: members({
+  response: members({
     records: list(shownRecord),
     cursor: text('Continues behind these records.'),
     isAtEnd: flag('Whether no further record existed when the request began.'),
@@ -42,8 +42,8 @@ const readRecords: Operation = {
     const gaps = new Gaps();
     const reader = clients.openReader(call.input.isolation ?? 'read_committed', gaps.add);
     try {
-      const places = await placesOf(reader, call.param('topic'), call.input);
-      const beginning = await begin(reader, places, { ...call.input, fallback: 'earliest', gaps }, node);
+      const partitions = await partitionsOf(reader, call.param('topic'), call.input);
+      const beginning = await begin(reader, partitions, { ...call.input, fallback: 'earliest', gaps }, node);
       return await pages.with(1, async () => {
         const page = await readPage(reader, beginning, call);
         // The consumer reads ahead. The next page reports a gap that the cursor has not passed.
@@ -58,7 +58,7 @@ const readRecords: Operation = {
 
 async function readPage(
   reader: Consumer,
-  { places, next, ends, cursors }: Beginning,
+  { partitions, next, ends, cursors }: Beginning,
   { c, input }: Call<Reading>,
 ): Promise<Page> {
   const { clock } = c.var.node.platform;
@@ -68,7 +68,8 @@ async function readPage(
   if (beyond !== undefined && input.cursor !== undefined)
     throw new HttpError(409, `the cursor is beyond the end of partition ${beyond}; begin without it`);
   const isBeforeEnd = (partition: number, offset = 0): boolean => offset < (ends.get(partition) ?? 0);
-  const unread = (): TopicPartition[] => places.filter(({ partition }) => isBeforeEnd(partition, next.get(partition)));
+  const unread = (): TopicPartition[] =>
+    partitions.filter(({ partition }) => isBeforeEnd(partition, next.get(partition)));
   const records: Page['records'][number][] = [];
   let bytes = 0;
   const isFull = (): boolean => records.length >= (input.limit ?? 100) || bytes >= httpReadBytesMax;
@@ -93,9 +94,9 @@ async function readPage(
       bytes += bytesOf(record);
       next.set(record.partition, record.offset + 1);
     }
-    for (const place of left) {
-      const position = reader.positionNow(place) ?? next.get(place.partition) ?? 0;
-      next.set(place.partition, Math.min(position, ends.get(place.partition) ?? 0));
+    for (const topicPartition of left) {
+      const position = reader.positionNow(topicPartition) ?? next.get(topicPartition.partition) ?? 0;
+      next.set(topicPartition.partition, Math.min(position, ends.get(topicPartition.partition) ?? 0));
     }
   }
   return page();
@@ -118,7 +119,7 @@ const followRecords: Operation = {
   summary:
     'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `missed` has offsets that were deleted before they could be read; one named `failure` ends the stream.',
   query,
-  answer: shownRecord,
+  response: shownRecord,
   isStream: true,
   run: async (call) => {
     const { c, param, input } = call;
@@ -128,9 +129,9 @@ const followRecords: Operation = {
     c.env.incoming.ended.addEventListener('abort', close);
     if (c.env.incoming.ended.aborted) close();
     const cursor = c.req.header('last-event-id') ?? input.cursor;
-    const places = await placesOf(reader, param('topic'), input);
+    const partitions = await partitionsOf(reader, param('topic'), input);
     const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest', gaps } as const;
-    const events = eventsOf(reader, await begin(reader, places, start, c.var.node), call);
+    const events = eventsOf(reader, await begin(reader, partitions, start, c.var.node), call);
     const body = new ReadableStream<Uint8Array>({
       pull: async (controller) => {
         const { value } = await events.next();
@@ -183,12 +184,12 @@ async function* eventsOf(
       yield taken();
       if (clock.monotonicMs() - checkedMs < eventsQuietMs) continue;
       checkedMs = clock.monotonicMs();
-      const places = await placesOf(reader, param('topic'), input);
-      reader.assign(places);
+      const partitions = await partitionsOf(reader, param('topic'), input);
+      reader.assign(partitions);
       // A new partition starts at offset 0, so that records which it has lost already are a gap.
-      for (const place of places.filter(({ partition }) => !next.has(partition))) {
-        next.set(place.partition, 0);
-        reader.seek(place, 0);
+      for (const topicPartition of partitions.filter(({ partition }) => !next.has(partition))) {
+        next.set(topicPartition.partition, 0);
+        reader.seek(topicPartition, 0);
       }
     }
   } catch (error) {

@@ -4,7 +4,7 @@ import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { countedBytesMax, countedOffsetsMax, httpRecordsMsMax } from '../limits.ts';
 import { type DecodedRecord, decodeRecords, type Formats } from './decoding.ts';
-import type { Lane } from './partition-scan.ts';
+import type { Scan } from './partition-scan.ts';
 import { pollMs } from './read-records.ts';
 import type { Filter } from './record-filter.ts';
 import { bytesOf, type StoredRecord } from './record-shape.ts';
@@ -54,19 +54,19 @@ export class Search {
   }
 
   /** The number of records between the positions and the goals that match, or undefined if there are too many to read. */
-  async count(reader: Consumer, lanes: readonly Omit<Lane, 'window'>[]): Promise<number | undefined> {
-    const ranges = lanes.map(({ place, position, goal }) => ({
-      place,
+  async count(reader: Consumer, scans: readonly Omit<Scan, 'window'>[]): Promise<number | undefined> {
+    const ranges = scans.map(({ topicPartition, position, goal }) => ({
+      topicPartition,
       start: Math.min(position, goal),
       end: Math.max(position, goal),
     }));
     if (ranges.reduce((sum, { start, end }) => sum + end - start, 0) > countedOffsetsMax) return undefined;
     const { clock } = this.#c.var.node.platform;
     const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
-    const ends = new Map(ranges.map(({ place, end }) => [place.partition, end]));
+    const ends = new Map(ranges.map(({ topicPartition, end }) => [topicPartition.partition, end]));
     let open = ranges.filter(({ start, end }) => start < end);
-    reader.assign(open.map(({ place }) => place));
-    for (const { place, start } of open) reader.seek(place, start);
+    reader.assign(open.map(({ topicPartition }) => topicPartition));
+    for (const { topicPartition, start } of open) reader.seek(topicPartition, start);
     let [total, bytes] = [0, 0];
     while (open.length > 0) {
       if (bytes > countedBytesMax || clock.monotonicMs() > deadlineMs) return undefined;
@@ -75,8 +75,8 @@ export class Search {
       );
       for (const record of records) bytes += bytesOf(record);
       total += (await this.among(records)).length;
-      open = open.filter(({ place, end }) => (reader.positionNow(place) ?? -1) < end);
-      reader.assign(open.map(({ place }) => place));
+      open = open.filter(({ topicPartition, end }) => (reader.positionNow(topicPartition) ?? -1) < end);
+      reader.assign(open.map(({ topicPartition }) => topicPartition));
     }
     return total;
   }

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { ConsumerRecord } from '@ottla/consumer';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { choice, integer, list, members, partitionNumber, type Shape, text } from './operation.ts';
 
 export type Encoding = 'text' | 'base64';
@@ -26,7 +26,7 @@ export const recordMembers: Readonly<Record<string, Shape>> = {
 export const shownRecord: Shape = members(recordMembers);
 
 /** With `text`, only bytes that are not UTF-8 become base64. */
-export function recordJson(record: StoredRecord, wanted: Encoding): RestAnswer<'followRecords'> {
+export function recordJson(record: StoredRecord, wanted: Encoding): RestResponse<'followRecords'> {
   const { topic, partition, offset, timestamp } = record;
   const headers = record.headers.map(({ key, value }) => ({ key, ...bytesJson('value', value, wanted) }));
   return {

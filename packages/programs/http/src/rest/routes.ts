@@ -64,7 +64,7 @@ export function restRoutes(timers: Timers): Hono<HttpEnv> {
   routes.get('/openapi.json', (c) => c.json(openApiDocument(restOperations, restPrefix, c.var.node)));
   for (const operation of restOperations) {
     const query = members(operation.query ?? {});
-    // A node answers all calls that wait for the metadata leader in one turn of its event loop. So only a few of one kind wait there.
+    // A node responds to all calls that wait for the metadata leader in one turn of its event loop. So only a few of one kind wait there.
     const turns = new RequestBudget(operation.method === 'get' ? sameReadsAtOnceMax : sameChangesAtOnceMax, timers);
     routes.on(operation.method, routeOf(operation.path), (c) => {
       const work = (): Promise<Response> => perform(c, operation, query);
@@ -95,10 +95,10 @@ async function perform(c: Context<HttpEnv>, operation: Operation, queryShape: Sh
   const query = checked(checkers.query, queryShape, Object.fromEntries(given), 'the query');
   const text = operation.body === undefined ? '' : jsonText(c.var.body);
   const input = operation.body === undefined ? query : checked(checkers.body, operation.body, parsed(text), 'the body');
-  const answer = await operation.run({ c, param: (name) => c.req.param(name) ?? '', input: input as never, text });
-  if (operation.isStream === true) return answer as Response;
-  if (operation.answer === undefined) return c.body(null, 204);
-  const body = ArrayBuffer.isView(answer) ? answer : jsonBytes(answer);
+  const response = await operation.run({ c, param: (name) => c.req.param(name) ?? '', input: input as never, text });
+  if (operation.isStream === true) return response as Response;
+  if (operation.response === undefined) return c.body(null, 204);
+  const body = ArrayBuffer.isView(response) ? response : jsonBytes(response);
   return c.body(body as Uint8Array<ArrayBuffer>, operation.status ?? 200, { 'content-type': 'application/json' });
 }
 
@@ -134,9 +134,9 @@ function checked(checker: Ajv, shape: Shape, value: unknown, what: string): unkn
 }
 
 function problemOf({ instancePath, keyword, params, message = '', parentSchema }: ErrorObject, what: string): string {
-  const place = instancePath === '' ? what : `${instancePath.slice(1, 200)} in ${what}`;
-  if (keyword === 'enum') return `${place} must be one of ${(params['allowedValues'] as string[]).join(', ')}`;
-  if (keyword !== 'additionalProperties') return `${place} ${message}`;
+  const location = instancePath === '' ? what : `${instancePath.slice(1, 200)} in ${what}`;
+  if (keyword === 'enum') return `${location} must be one of ${(params['allowedValues'] as string[]).join(', ')}`;
+  if (keyword !== 'additionalProperties') return `${location} ${message}`;
   const known = Object.keys((parentSchema?.['properties'] ?? {}) as object).join(', ') || 'none';
-  return `${place} has the unknown name "${String(params['additionalProperty']).slice(0, 100)}"; its names are: ${known}`;
+  return `${location} has the unknown name "${String(params['additionalProperty']).slice(0, 100)}"; its names are: ${known}`;
 }

@@ -1,7 +1,7 @@
 /** The two sites. Only a switch has a route: the other changes give up data or carry secrets, and are left to the command line and the admin SDK. */
 
 import { checkStandby, type StandbyStatus } from '@ottla/admin';
-import type { RestAnswer } from './generated/rest-types.ts';
+import type { RestResponse } from './generated/rest-types.ts';
 import { choice, flag, integer, list, members, type Operation, type Shape, text } from './operation.ts';
 
 const phases = [
@@ -60,7 +60,7 @@ const describeStandby: Operation = {
   path: '/standby',
   rights: ['describe cluster'],
   summary: 'Describes this site and its pair, as `ottla standby status` does.',
-  answer: site,
+  response: site,
   run: async ({ c }) => siteOf(await c.var.clients.admin.standby.status()),
 };
 
@@ -71,13 +71,13 @@ const switchSites: Operation = {
   rights: ['alter cluster'],
   summary:
     'Makes this standby the primary without losing a write, as `ottla standby switch` does. Responds when this site is open.',
-  answer: site,
+  response: site,
   run: async ({ c }) => siteOf(await c.var.clients.admin.standby.switchOver()),
 };
 
 export const standbyOperations: readonly Operation[] = [describeStandby, switchSites];
 
-function siteOf(status: StandbyStatus): RestAnswer<'describeStandby'> {
+function siteOf(status: StandbyStatus): RestResponse<'describeStandby'> {
   const { setAside, setAsideFiles, settings: _settings, tieredTopics: _tieredTopics, ...shown } = status;
   const ranges = new Map(setAside.map((range) => [`${range.nodeId} ${range.path}`, range]));
   return {

@@ -73,7 +73,7 @@ export class Cursors {
 }
 
 /** The partitions that a request reads. */
-export async function placesOf(reader: Consumer, topic: string, { partition }: Start): Promise<TopicPartition[]> {
+export async function partitionsOf(reader: Consumer, topic: string, { partition }: Start): Promise<TopicPartition[]> {
   const { length } = await reader.partitionsFor(topic);
   const numbers = partition === undefined ? Array.from({ length }, (_, index) => index) : [...new Set(partition)];
   const missing = numbers.find((number) => number >= length);
@@ -85,7 +85,7 @@ export async function placesOf(reader: Consumer, topic: string, { partition }: S
 }
 
 export interface Beginning {
-  readonly places: readonly TopicPartition[];
+  readonly partitions: readonly TopicPartition[];
   /** The first offsets to read. */
   readonly next: Offsets;
   readonly ends: Offsets;
@@ -96,24 +96,24 @@ export interface Beginning {
 /** Assigns the partitions, and sets their positions. If the request asks for offsets that are deleted, it adds them to `gaps`. */
 export async function begin(
   reader: Consumer,
-  places: readonly TopicPartition[],
+  partitions: readonly TopicPartition[],
   start: Start & { readonly fallback: 'earliest' | 'latest'; readonly gaps: Gaps },
   node: NodeAccess,
 ): Promise<Beginning> {
   if (start.offset !== undefined && start.time !== undefined) throw new HttpError(400, 'give offset or time, not both');
   const lookUp = async (at: 'earliest' | 'latest' | { timestamp: number }): Promise<(number | undefined)[]> =>
-    (await Promise.all(reader.lookUp(places, { at, timeoutMs: httpRecordsMsMax }))).map((found) => found?.offset);
-  // `placesOf` has checked the caller's right to see the topic.
-  const topic = places[0]?.topic ?? '';
+    (await Promise.all(reader.lookUp(partitions, { at, timeoutMs: httpRecordsMsMax }))).map((found) => found?.offset);
+  // `partitionsOf` has checked the caller's right to see the topic.
+  const topic = partitions[0]?.topic ?? '';
   const cursors = new Cursors(node, topic, await node.topicAccess(topic, [], false));
   const cursor = start.cursor === undefined ? undefined : cursors.offsetsOf(start.cursor);
   const offset = offsetOf(start.offset ?? start.fallback);
   const at = start.time === undefined || cursor !== undefined ? 'earliest' : { timestamp: timeOf(start.time, node) };
-  // The end is looked up first, so that no record is skipped that is written between the two answers.
+  // The end is looked up first, so that no record is skipped that is written between the two responses.
   const lasts = await lookUp('latest');
   const firsts = await lookUp(at);
-  const ranges = places.map((place, index) => ({
-    ...place,
+  const ranges = partitions.map((topicPartition, index) => ({
+    ...topicPartition,
     startOffset: firsts[index] ?? 0,
     endOffset: lasts[index] ?? 0,
   }));
@@ -123,20 +123,20 @@ export async function begin(
   const { gaps } = start;
   // `earliest`, `-10` and a time mean whatever is left.
   const namesOffsets = cursor !== undefined || /^\d/.test(start.offset ?? '');
-  reader.assign(places);
-  for (const [index, place] of places.entries()) {
+  reader.assign(partitions);
+  for (const [index, topicPartition] of partitions.entries()) {
     const end = lasts[index] ?? 0;
     const first = firsts[index] ?? end;
     const asked = at === 'earliest' ? Math.min(tails[index] ?? offset, end) : first;
     // A partition that the cursor does not know was added later.
-    const wanted = cursor === undefined ? asked : (cursor.get(place.partition) ?? 0);
+    const wanted = cursor === undefined ? asked : (cursor.get(topicPartition.partition) ?? 0);
     const from = Math.max(first, wanted);
-    if (namesOffsets) gaps.add({ ...place, offset: wanted, continuesAt: from });
-    reader.seek(place, from);
-    next.set(place.partition, from);
-    ends.set(place.partition, end);
+    if (namesOffsets) gaps.add({ ...topicPartition, offset: wanted, continuesAt: from });
+    reader.seek(topicPartition, from);
+    next.set(topicPartition.partition, from);
+    ends.set(topicPartition.partition, end);
   }
-  return { places, next, ends, cursors, gaps };
+  return { partitions, next, ends, cursors, gaps };
 }
 
 function startsOfLast(

@@ -24,7 +24,7 @@ const describeStorage: Operation = {
   rights: ['describe cluster'],
   summary: 'Describes the bucket, the backup, and how much of each topic is in each tier.',
   query: { 'topic?': text('Also list the partitions of this topic.') },
-  answer: members({
+  response: members({
     url: text('Empty if the node has no bucket.'),
     backup: members({
       enabled: flag(),

@@ -17,7 +17,7 @@ const listUses: Operation = {
   path: '/topics/{topic}/uses',
   rights: ['describe topic'],
   summary: 'Lists the queues, schedules, mirrors and applications that use a topic.',
-  answer: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
+  response: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
   run: async ({ c, param }) => {
     await mustExist(c.var.clients.admin, param('topic'));
     const { uses, incompleteBecause } = await c.var.clients.admin.uses.list([param('topic')]);
@@ -37,7 +37,7 @@ const previewOperation: Operation = {
     'configs?': configValues,
     'isForKeep?': flag("The configs follow from a queue's `keep`, so consumer groups count too."),
   }),
-  answer: members({
+  response: members({
     consequences: list(
       members({ use: members(use), message: text(), needsForce: flag('It destroys what this use owns.') }),
     ),

@@ -17,7 +17,7 @@ const listTopics: Operation = {
   isListing: true,
   summary: 'Lists the topics.',
   query: { 'internal?': flag('Include those of the cluster itself.') },
-  answer: members({ topics: list(members({ ...summary, internal: flag(), 'usedBy?': owner })) }),
+  response: members({ topics: list(members({ ...summary, internal: flag(), 'usedBy?': owner })) }),
   run: async ({ c, input }) => {
     const { admin } = c.var.clients;
     const topics = await admin.listTopics({ includeInternal: input.internal ?? false });
@@ -48,7 +48,7 @@ const createTopic: Operation = {
     'replicationFactor?': integer('Default: 3 with brokers on three or more hosts, otherwise 1.', 1, 2 ** 15 - 1),
     'configs?': configValues,
   }),
-  answer: members(summary),
+  response: members(summary),
   status: 201,
   run: async ({ c, input }) => {
     const configs = Object.entries(input.configs ?? {}).flatMap(([name, value]) =>
@@ -65,7 +65,7 @@ const describeTopic: Operation = {
   path: '/topics/{topic}',
   rights: ['describe topic'],
   summary: 'Describes the partitions of a topic. Unknown numbers are -1.',
-  answer: members({
+  response: members({
     name: text(),
     topicId: text(),
     'replicationSource?': text(

@@ -11,7 +11,7 @@ const listTransactions: Operation = {
   rights: ['describe transactionalId'],
   isListing: true,
   summary: 'Lists the transactional ids, each with its open or last transaction.',
-  answer: members({
+  response: members({
     transactions: list(
       members({ transactionalId: text(), state: text(), ...producer, timeoutMs: integer(), startTimeMs: integer() }),
     ),
@@ -27,7 +27,7 @@ const listBlockingTransactions: Operation = {
   rights: ['describe topic'],
   isListing: true,
   summary: 'Lists the oldest open transaction of each partition, at which `read_committed` consumers wait.',
-  answer: members({
+  response: members({
     transactions: list(
       members({
         topic: text(),
@@ -49,7 +49,7 @@ const abortTransaction: Operation = {
   path: '/transactions/{transactionalId}/abort',
   rights: ['write transactionalId'],
   summary: 'Aborts the open transaction of an id, as its timeout would.',
-  answer: members({ aborted: flag('False if none was open.') }),
+  response: members({ aborted: flag('False if none was open.') }),
   run: async ({ c, param }) => ({ aborted: await c.var.clients.admin.transactions.abort(param('transactionalId')) }),
 };
 

@@ -4,7 +4,7 @@ import { HttpError } from '@ottla/http-guards';
 import type { Producer, ProducerRecord } from '@ottla/producer';
 import { httpRecordsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
-import type { RestAnswer, RestInput } from './generated/rest-types.ts';
+import type { RestInput, RestResponse } from './generated/rest-types.ts';
 import { partsOf } from './json-text.ts';
 import { type Call, integer, list, members, type Operation, partitionNumber, type Shape, text } from './operation.ts';
 import { type Encoding, encoding, headerList, textOrNull } from './record-shape.ts';
@@ -12,11 +12,11 @@ import { type HeaderPair, traceOfRequest, withTrace } from './trace-headers.ts';
 
 type GivenRecord = Exclude<RestInput<'writeRecords'>, readonly unknown[]>;
 type GivenHeader = Extract<GivenRecord['headers'], readonly unknown[]>[number];
-type Place = Exclude<RestAnswer<'writeRecords'>, readonly unknown[]>;
+type Position = Exclude<RestResponse<'writeRecords'>, readonly unknown[]>;
 
 const data = { description: 'A string is stored without its quotes, null as null, and other JSON as it is written.' };
 
-/** The members of a record that say nothing about its place. */
+/** The members of a record other than its position. */
 export const contentMembers: Readonly<Record<string, Shape>> = {
   value: data,
   'valueEncoding?': encoding,
@@ -36,7 +36,7 @@ const givenRecord = members({
   'decodedValue?': { description: 'Ignored.' },
 });
 
-const place = members({ topic: text(), partition: partitionNumber, offset: integer(), timestamp: integer() });
+const position = members({ topic: text(), partition: partitionNumber, offset: integer(), timestamp: integer() });
 
 export const writeRecords: Operation = {
   id: 'writeRecords',
@@ -46,7 +46,7 @@ export const writeRecords: Operation = {
   summary:
     'Writes a record, or an array of records in order, and answers when all in-sync replicas have them. If a part of an array fails, `results` in the failure has the place or the error of each record.',
   body: { anyOf: [givenRecord, { ...list(givenRecord), minItems: 1, maxItems: httpRecordsMax }] },
-  answer: { anyOf: [place, list(place)] },
+  response: { anyOf: [position, list(position)] },
   run: async ({ c, param, input, text: json }) => {
     const topic = param('topic');
     const { clients, node } = c.var;
@@ -55,7 +55,7 @@ export const writeRecords: Operation = {
     const records = Array.isArray(input)
       ? input.map((given: GivenRecord, index) => recordOf(common, given, texts[index] ?? '', `${index}/`))
       : recordOf(common, input as GivenRecord, json, '');
-    const write = (producer: Producer): Promise<Place | Place[]> =>
+    const write = (producer: Producer): Promise<Position | Position[]> =>
       Array.isArray(records) ? writeAll(producer, records) : producer.send(records);
     // An invalid record fails its whole batch, and must not fail other requests.
     const { keySchemaValidation, valueSchemaValidation, cleanupPolicy } = await node.topicConfig(topic);
@@ -74,12 +74,12 @@ export function traceHeadersOf(c: Call<unknown>['c'], recordCount: number): read
   return headers;
 }
 
-async function writeAll(producer: Producer, records: readonly ProducerRecord<Buffer, Buffer>[]): Promise<Place[]> {
+async function writeAll(producer: Producer, records: readonly ProducerRecord<Buffer, Buffer>[]): Promise<Position[]> {
   const settled = await Promise.allSettled(records.map((record) => producer.send(record)));
   const results = settled.map((one) => (one.status === 'fulfilled' ? one.value : failureOf(one.reason)));
   const failures = results.filter((result) => result instanceof HttpError);
   const [first] = failures;
-  if (first === undefined) return results as Place[];
+  if (first === undefined) return results as Position[];
   const shown = results.map((one) => (one instanceof HttpError ? { error: one.message, code: one.code } : one));
   const message = `${failures.length} of ${results.length} records failed, first number ${results.indexOf(first)}: ${first.message}`;
   throw new HttpError(first.status, message, { code: first.code, more: { results: shown } });
@@ -91,7 +91,7 @@ function failureOf(error: unknown): HttpError {
   return refusal;
 }
 
-/** `json` is the text of the record, and `at` its place in the body. */
+/** `json` is the text of the record, and `at` its location in the body. */
 export function recordOf(
   { topic, trace }: { readonly topic: string; readonly trace: readonly HeaderPair[] },
   given: GivenRecord,

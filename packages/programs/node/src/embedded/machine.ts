@@ -16,7 +16,7 @@ export type ClusterClientPlatform = Pick<
 };
 
 /** The address of a machine. */
-export interface MachinePlace {
+export interface MachineAddress {
   readonly name: string;
   readonly host: string;
   readonly ports: NodePorts;
@@ -24,7 +24,7 @@ export interface MachinePlace {
 
 export interface MachinesOptions {
   /** One for each machine. */
-  readonly places: readonly MachinePlace[];
+  readonly addresses: readonly MachineAddress[];
   /** Whether the data is in memory. */
   readonly isInMemory: boolean;
   readonly logger: Logger;

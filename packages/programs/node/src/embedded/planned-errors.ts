@@ -51,32 +51,32 @@ export class PlannedErrors {
 
   #installProduce({ produce }: BrokerServices): void {
     const serve = produce.produce.bind(produce);
-    produce.produce = (caller, request, answer) => {
+    produce.produce = (caller, request, respond) => {
       const error = this.#take('Produce');
-      if (error === undefined) return serve(caller, request, answer);
-      answer(request.partitions.map(() => failedProduce(error)));
+      if (error === undefined) return serve(caller, request, respond);
+      respond(request.partitions.map(() => failedProduce(error)));
       return nothingToCancel;
     };
   }
 
   #installFetch({ fetch }: BrokerServices): void {
     const serve = fetch.fetch.bind(fetch);
-    fetch.fetch = (caller, request, answer) => {
+    fetch.fetch = (caller, request, respond) => {
       const error = this.#take('Fetch');
-      if (error === undefined) return serve(caller, request, answer);
+      if (error === undefined) return serve(caller, request, respond);
       const results = request.partitions.map(() => failedFetch(error));
-      answer({ isWithheld: false, results, bytes: 0, heldBytes: 0, bufferRefs: [] });
+      respond({ isWithheld: false, results, bytes: 0, heldBytes: 0, bufferRefs: [] });
       return { cancel: nothingToCancel, answerNow: () => undefined };
     };
   }
 
   #installGroups({ groups }: BrokerServices): void {
     const ask = groups.ask.bind(groups);
-    groups.ask = (caller, kind, request, answer) => {
+    groups.ask = (caller, kind, request, respond) => {
       const api = kind in groupApis ? groupApis[kind as keyof typeof groupApis] : undefined;
       const error = api === undefined ? undefined : this.#take(api);
-      if (error === undefined) return ask(caller, kind, request, answer);
-      answer({ ok: false, outcome: outcome(error) });
+      if (error === undefined) return ask(caller, kind, request, respond);
+      respond({ ok: false, outcome: outcome(error) });
       return nothingToCancel;
     };
     const find = groups.findCoordinator.bind(groups);

@@ -23,9 +23,9 @@ import { NodeProcess, nodeWithStop } from './node-process.ts';
 
 export function createRealMachines(options: MachinesOptions): Machines {
   const names = new Map(
-    options.places.flatMap(({ name, ports }) => Object.values(ports).map((port: number) => [port, name] as const)),
+    options.addresses.flatMap(({ name, ports }) => Object.values(ports).map((port: number) => [port, name] as const)),
   );
-  const peerPorts = new Set(options.places.map(({ ports }) => ports.peer));
+  const peerPorts = new Set(options.addresses.map(({ ports }) => ports.peer));
   const inMemory = createMemoryRpc({ timers: nodeTimers });
   const faults = new LinkFaults();
   const links = new RpcLinks({
@@ -41,7 +41,7 @@ export function createRealMachines(options: MachinesOptions): Machines {
     clientPlatform: clientPlatform(),
     isInMemory: options.isInMemory,
     servesKafkaClients: true,
-    all: options.places.map(({ name }) => {
+    all: options.addresses.map(({ name }) => {
       const around = (rpc: RpcNetwork): RpcNetwork =>
         options.isInMemory ? withPeersInMemory(rpc, inMemory, peerPorts) : rpc;
       return new RealMachine(name, { links, around }, options);

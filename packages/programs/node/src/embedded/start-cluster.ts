@@ -20,7 +20,7 @@ import { nodeSettings } from '../settings/node-settings.ts';
 import { withPlainSettings } from '../settings/plain-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
 import { type Cluster, startMembers } from './cluster.ts';
-import type { MachinePlace, Machines, MachinesOptions } from './machine.ts';
+import type { MachineAddress, Machines, MachinesOptions } from './machine.ts';
 import { PlannedErrors } from './planned-errors.ts';
 import { createRealMachines } from './real-machines.ts';
 
@@ -53,11 +53,11 @@ async function startReal(
     settingIn(options, nodeSettings.clusterId) ?? (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
   const { host = '127.0.0.1' } = options;
   return await withFreePorts({ host, count: size.nodes * listenersPerNode, randomness }, (ports, releasePorts) => {
-    const places = idsOf(size).map((id) => {
+    const addresses = idsOf(size).map((id) => {
       const free = portsOf(ports.slice((id - 1) * listenersPerNode));
       return { name: nameOf(id), host, ports: { ...free, ...chosenPorts(options, id) } };
     });
-    return startOn(createRealMachines, options, { size, clusterId, places, defaults, releasePorts });
+    return startOn(createRealMachines, options, { size, clusterId, addresses, defaults, releasePorts });
   });
 }
 
@@ -71,7 +71,7 @@ async function startVirtual(options: StartClusterOptions, size: ClusterSize): Pr
   if (options.httpPort !== undefined)
     throw new NodeError('invalidSettings', "httpPort needs real connections: use clock: 'real'");
   const { createVirtualMachines } = await import('./virtual-machines.ts');
-  const places = idsOf(size).map((id) => ({
+  const addresses = idsOf(size).map((id) => ({
     name: nameOf(id),
     host: nameOf(id),
     ports: { ...virtualPorts, ...chosenPorts(options, id) },
@@ -80,7 +80,7 @@ async function startVirtual(options: StartClusterOptions, size: ClusterSize): Pr
   return await startOn((machines) => createVirtualMachines(options.seed ?? 1, machines), options, {
     size,
     clusterId,
-    places,
+    addresses,
   });
 }
 
@@ -90,7 +90,7 @@ const listenersPerNode = 4;
 interface ClusterPlan {
   readonly size: ClusterSize;
   readonly clusterId: string;
-  readonly places: readonly MachinePlace[];
+  readonly addresses: readonly MachineAddress[];
   /** Settings that those of the options override. */
   readonly defaults?: readonly SettingSource[];
   readonly releasePorts?: () => Promise<void>;
@@ -101,13 +101,13 @@ async function startOn(
   options: StartClusterOptions,
   plan: ClusterPlan,
 ): Promise<Cluster> {
-  const { clusterId, places, releasePorts } = plan;
+  const { clusterId, addresses, releasePorts } = plan;
   const { logger = silentLogger, dataDir } = options;
-  const settings = places.map((_, index) =>
+  const settings = addresses.map((_, index) =>
     resolveNodeSettings([sourceOf(options, plan, index), ...(plan.defaults ?? [])]),
   );
   const errors = new PlannedErrors();
-  const machines = createMachines({ places, isInMemory: dataDir === undefined, logger, errors });
+  const machines = createMachines({ addresses, isInMemory: dataDir === undefined, logger, errors });
   const members = machines.all.flatMap((machine, index) => {
     const own = settings[index];
     return own === undefined ? [] : [{ machine, settings: own }];
@@ -129,16 +129,16 @@ function portsOf([kafka = 0, grpc = 0, peer = 0, http = 0]: readonly number[]): 
 
 function sourceOf(
   options: StartClusterOptions,
-  { size, clusterId, places }: ClusterPlan,
+  { size, clusterId, addresses }: ClusterPlan,
   index: number,
 ): SettingSource {
   const texts = new Map<string, string>();
   const id = index + 1;
-  const initialVoters = places
+  const initialVoters = addresses
     .slice(0, size.metadataNodes)
     .map(({ host, ports }, other) => `${other + 1}@${hostAndPort(host, ports.peer)}`);
   const roles = [...(id <= size.metadataNodes ? ['metadata'] : []), ...(id <= size.brokers ? ['broker'] : [])];
-  const { host, ports } = places[index] ?? { host: '', ports: portsOf([]) };
+  const { host, ports } = addresses[index] ?? { host: '', ports: portsOf([]) };
   for (const [name, value] of Object.entries(options.settings ?? {})) texts.set(name, formatSetting(value));
   if (options.dataDir !== undefined) texts.set(nodeSettings.dataDir.name, directoryOf(options.dataDir, id));
   texts.set(nodeSettings.nodeId.name, String(id));

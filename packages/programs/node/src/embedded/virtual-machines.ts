@@ -21,7 +21,7 @@ import { StartWatch } from '../node/start-watch.ts';
 import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { ClusterClock } from './cluster-clock.ts';
-import type { Machine, MachineNode, MachinePlace, Machines, MachinesOptions } from './machine.ts';
+import type { Machine, MachineAddress, MachineNode, Machines, MachinesOptions } from './machine.ts';
 import { killedInStart, nodeWithStop } from './node-process.ts';
 
 const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
@@ -44,14 +44,14 @@ export function createVirtualMachines(seed: number, options: MachinesOptions): M
     },
     isInMemory: true,
     servesKafkaClients: false,
-    all: options.places.map((place) => {
+    all: options.addresses.map((address) => {
       const machine = new VirtualMachine<AssembledNode>({
-        host: place.name,
+        host: address.name,
         time,
         network,
-        rpc: links.ofHost(place.name),
+        rpc: links.ofHost(address.name),
       });
-      return new SelfTimedMachine(machine, { ...options, place, clock, randomness: randomness.stream(place.name) });
+      return new SelfTimedMachine(machine, { ...options, address, clock, randomness: randomness.stream(address.name) });
     }),
     cut: ({ name: left }, { name: right }) => {
       network.cut(left, right);
@@ -86,7 +86,7 @@ function clockOf(time: VirtualTime): ClusterClock {
 }
 
 interface SelfTimedOptions extends Pick<MachinesOptions, 'logger' | 'errors'> {
-  readonly place: MachinePlace;
+  readonly address: MachineAddress;
   readonly clock: ClusterClock;
   readonly randomness: SeededRandomness;
 }
@@ -147,7 +147,7 @@ class SelfTimedMachine implements Machine {
   }
 
   #describe({ identity, kafka }: AssembledNode, failed: Promise<Error>): Parameters<typeof nodeWithStop>[0] {
-    const { host, ports } = this.#options.place;
+    const { host, ports } = this.#options.address;
     return {
       ports: { ...ports, kafka: kafka?.port ?? 0, http: 0 },
       host,

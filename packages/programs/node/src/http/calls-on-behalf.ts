@@ -138,7 +138,7 @@ export class CallsOnBehalf {
     for (const channel of [this.#own, ...this.#peers.values()]) channel.close();
   }
 
-  /** An examination names no node, because it finds out who answers at an address. */
+  /** An examination names no node, because it finds out who responds at an address. */
   #idAt({ host, port }: CallHead['address']): string | undefined {
     const brokers = [...this.#parts.metadata.image().brokers];
     const isThere = (endpoint: CallHead['address']): boolean => endpoint.host === host && endpoint.port === port;

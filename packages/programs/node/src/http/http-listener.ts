@@ -27,7 +27,7 @@ export interface HttpListenerSource {
 }
 
 interface Api {
-  answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void>;
+  handle(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void>;
 }
 
 /** An open HTTP listener. */
@@ -37,13 +37,13 @@ export interface HttpListener {
 }
 
 /** An HTTP response. */
-interface Answer {
+interface PlainResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string | Uint8Array;
 }
 
-type Route = () => Answer | Promise<Answer>;
+type Route = () => PlainResponse | Promise<PlainResponse>;
 type Routes = ReadonlyMap<string, Route>;
 
 function routesOf(source: HttpListenerSource): Routes {
@@ -60,14 +60,14 @@ function routesOf(source: HttpListenerSource): Routes {
 /** For a route whose work grows with the partitions. It runs once at a time, and the requests that have arrived meanwhile share the next run. */
 function shared(route: Route): Route {
   let running: Promise<unknown> = Promise.resolve();
-  let next: Promise<Answer> | undefined;
-  const run = async (): Promise<Answer> => {
+  let next: Promise<PlainResponse> | undefined;
+  const run = async (): Promise<PlainResponse> => {
     await running;
     await nextTurn();
     next = undefined;
-    const answer = (async () => route())();
-    running = answer.catch(() => undefined);
-    return answer;
+    const result = (async () => route())();
+    running = result.catch(() => undefined);
+    return result;
   };
   return () => (next ??= run());
 }
@@ -83,11 +83,11 @@ export async function openHttpListener(host: string, port: number, source: HttpL
   const routes = routesOf(source);
   const server = createServer({ ...limits, IncomingMessage: PortRequest }, (request, response) => {
     adaptIdleTimeout(server);
-    void answer(source, routes, request, response);
+    void handle(source, routes, request, response);
   });
   server.maxConnections = httpConnectionsMax;
   const live = new LiveConnections(server, {
-    answer: (request, response) => answer(source, routes, request, response),
+    handle: (request, response) => handle(source, routes, request, response),
     refuse: (request, response, reason) => send(request, response, unavailable(reason)),
   });
   const dropHandshakes = source.security.guard(server);
@@ -113,19 +113,19 @@ function adaptIdleTimeout(server: Server): void {
   });
 }
 
-async function answer(
+async function handle(
   source: HttpListenerSource,
   routes: Routes,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const answered = await answerTo(source, routes, request, response).catch((error: unknown) =>
+  const result = await dispatch(source, routes, request, response).catch((error: unknown) =>
     json(500, { error: messageOf(error) }),
   );
-  if (answered !== undefined && !response.headersSent) send(request, response, answered);
+  if (result !== undefined && !response.headersSent) send(request, response, result);
 }
 
-function send(request: IncomingMessage, response: ServerResponse, { status, type, body }: Answer): void {
+function send(request: IncomingMessage, response: ServerResponse, { status, type, body }: PlainResponse): void {
   // No route here uses a request body. A body is dropped, and the time limit closes a connection whose body never ends.
   request.resume();
   response.writeHead(status, {
@@ -137,13 +137,13 @@ function send(request: IncomingMessage, response: ServerResponse, { status, type
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 
-/** Undefined if the API has answered. */
-async function answerTo(
+/** Undefined if the API has responded. */
+async function dispatch(
   source: HttpListenerSource,
   routes: Routes,
   request: IncomingMessage,
   response: ServerResponse,
-): Promise<Answer | undefined> {
+): Promise<PlainResponse | undefined> {
   request.url = withSingleSlashes(request.url ?? '');
   const [path = ''] = request.url.split('?');
   const route = routes.get(path);
@@ -151,7 +151,7 @@ async function answerTo(
   if ('error' in security) return json(security.status, { error: security.error });
   if (route === undefined) {
     const api = source.api();
-    if ('answer' in api) return api.answer(request, response, security).then(() => undefined, unavailable);
+    if ('handle' in api) return api.handle(request, response, security).then(() => undefined, unavailable);
     const known = [...routes.keys()].join(', ');
     const error = `there is no such path; the paths are ${known}; the web console, the Schema Registry and the REST API are not served, because ${api.reason}`;
     return json(api.status, { error, error_code: api.status, message: error });
@@ -169,17 +169,17 @@ function withSingleSlashes(target: string): string {
 }
 
 /** With the members of the REST API and those of the Schema Registry. */
-function unavailable(reason: unknown): Answer {
+function unavailable(reason: unknown): PlainResponse {
   const error = messageOf(reason);
   return json(503, { error, code: 'UNAVAILABLE', error_code: 503, message: error });
 }
 
-async function readiness(asked: Reason): Promise<Answer> {
+async function readiness(asked: Reason): Promise<PlainResponse> {
   const reason = await asked;
   return reason === undefined ? json(200, { status: 'ready' }) : json(503, { status: 'not ready', reason });
 }
 
-function json(status: number, content: object): Answer {
+function json(status: number, content: object): PlainResponse {
   return { status, type: 'application/json; charset=utf-8', body: `${JSON.stringify(content)}\n` };
 }
 

@@ -1,4 +1,4 @@
-/** TLS on the HTTP port. Probes answer to everyone, also in plain text, because kubelets and load balancers have no certificates. */
+/** TLS on the HTTP port. Probes respond to everyone, also in plain text, because kubelets and load balancers have no certificates. */
 import type { IncomingMessage, Server } from 'node:http';
 import { type ConnectionSecurity, type Platform, settingValue, ThrottledLog, type TlsServer } from '@ottla/base';
 import type { NodeTls } from '../security/node-tls.ts';

@@ -42,14 +42,14 @@ export const httpUnsentShare = 0.5;
 export const httpProbeIntervalMs = 5_000;
 /** Milliseconds for which the HTTP process may be unresponsive, including at startup. Then it is killed, and the next request restarts it. */
 export const httpSilenceMsMax = 60_000;
-/** Bytes of an HTTP answer that the node takes from that process at once. It takes more when the client has read them. */
+/** Bytes of an HTTP response that the node takes from that process at once. It takes more when the client has read them. */
 export const httpPartBytesMax: number = 128 * 1024;
 /** Characters of the last output of that process, for the log. */
 export const httpProcessOutputCharsMax = 8_000;
 /** Milliseconds in which that process must close its clients when the node stops. Then it is killed. */
 export const httpCloseMsMax = 5_000;
-/** Milliseconds after that in which open requests get their answers. Then their connections are closed. */
-export const httpLastAnswersMsMax = 1_000;
+/** Milliseconds after that in which open requests get their responses. Then their connections are closed. */
+export const httpLastResponsesMsMax = 1_000;
 /** The weight, about in bytes, after which a batch between a node and that process ends. Each side handles one per turn. */
 export const linkBatchWeightMax: number = 1024 * 1024;
 /** Batches that one side sends before the other has handled them. Above: it waits. */

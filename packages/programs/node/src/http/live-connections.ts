@@ -51,7 +51,7 @@ export class LiveResponse extends ServerResponse {
 
 interface Responder {
   /** Resolves when the response has begun. */
-  answer(request: IncomingMessage, response: ServerResponse): Promise<void>;
+  handle(request: IncomingMessage, response: ServerResponse): Promise<void>;
   refuse(request: IncomingMessage, response: ServerResponse, reason: string): void;
 }
 
@@ -123,7 +123,7 @@ export class LiveConnections {
     let timer: NodeJS.Timeout | undefined;
     try {
       const late = new Promise((resolve) => (timer = setTimeout(resolve, liveStartMsMax)));
-      await Promise.race([this.#responder.answer(request, responseTo(request)), late]);
+      await Promise.race([this.#responder.handle(request, responseTo(request)), late]);
     } finally {
       clearTimeout(timer);
     }

@@ -12,7 +12,7 @@ interface Watched {
 export class ProcessWatchdog {
   readonly #timers: Timers;
   readonly #watched: Watched;
-  #unanswered = 0;
+  #missedPings = 0;
   #timer: Timer;
 
   constructor(timers: Timers, watched: Watched) {
@@ -23,7 +23,7 @@ export class ProcessWatchdog {
 
   /** The process has sent a message. */
   heard(): void {
-    this.#unanswered = 0;
+    this.#missedPings = 0;
   }
 
   stop(): void {
@@ -32,11 +32,11 @@ export class ProcessWatchdog {
 
   #arm(): Timer {
     return this.#timers.after(httpProbeIntervalMs, () => {
-      if (this.#unanswered * httpProbeIntervalMs >= httpSilenceMsMax) {
+      if (this.#missedPings * httpProbeIntervalMs >= httpSilenceMsMax) {
         this.#watched.onHung();
         return;
       }
-      this.#unanswered += 1;
+      this.#missedPings += 1;
       this.#watched.probe();
       this.#timer = this.#arm();
     });

@@ -31,7 +31,7 @@ type Ports = Pick<Platform, 'logger' | 'timers' | 'heapBytesMax'>;
 
 interface RoutesMemory {
   readonly heapBytes: number;
-  /** For answers that their clients have not read yet. */
+  /** For responses that their clients have not read yet. */
   readonly unsentBytes: number;
 }
 

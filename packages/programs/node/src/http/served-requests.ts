@@ -54,7 +54,7 @@ export class ServedRequests {
       else body.end();
     };
     const incoming: Incoming = { ended: ending.signal, iterator: () => this.#bodyOf(id), respondWith, ...head };
-    const response = await routes.answer(method, url, incoming);
+    const response = await routes.handle(method, url, incoming);
     served.reader = response.body?.getReader();
     served.isComplete = served.reader === undefined;
     if (ending.signal.aborted) cancel(served);
@@ -93,7 +93,7 @@ export class ServedRequests {
     cancel(served);
   }
 
-  /** Looks one piece ahead, so that a response of one piece gets its length. */
+  /** Reads one piece ahead, so that a response of one piece gets its length. */
   async #refill(served: Served, reader: Reader): Promise<void> {
     const { value = noBytes, done } = await (served.next ?? reader.read());
     if (served.ending.signal.aborted) return;

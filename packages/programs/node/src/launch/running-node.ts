@@ -42,7 +42,7 @@ export interface Node {
    */
   stop(): Promise<void>;
   /**
-   * Says that `stop` will follow, so that a new node in the same directory waits instead of failing. Call it if your shutdown has
+   * Announces that `stop` will follow, so that a new node in the same directory waits instead of failing. Call it if your shutdown has
    * slow steps before `stop`.
    */
   announceStop?(): void;

@@ -204,7 +204,7 @@ async function startMeasured(
     };
     directories.onLoss = (error) => {
       onFailure(error);
-      // An application may not look at the failure. Without a logger, it would then see only refused connections.
+      // An application may not check the failure. Without a logger, it would then see only refused connections.
       if ((choice.logger === silentLogger || choice.hasDefaultLogger === true) && !state.isStopping)
         process.emitWarning(`Ottla stops: ${error.message}`);
       state.node?.stop().catch(() => undefined);

@@ -21,7 +21,7 @@ import { keepAliveTimers } from '@ottla/platform-node';
 import { CallRelay } from '../http/call-relay.ts';
 import { CallsOnBehalf } from '../http/calls-on-behalf.ts';
 import { Exchange } from '../http/exchange.ts';
-import { httpCloseMsMax, httpLastAnswersMsMax, httpRequestsMax } from '../http/limits.ts';
+import { httpCloseMsMax, httpLastResponsesMsMax, httpRequestsMax } from '../http/limits.ts';
 import type {
   BodyPart,
   CallFunctions,
@@ -69,8 +69,8 @@ export class HttpApi implements MountPoint {
     this.#reportLive = declareLiveMetrics(platform.metrics);
   }
 
-  /** Rejects with a sentence for the client if the routes cannot answer now. */
-  async answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
+  /** Rejects with a sentence for the client if the routes cannot respond now. */
+  async handle(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
     this.#checkRoom();
     const [id, exchange] = [++this.#lastId, new Exchange(request, response, security)];
     this.#exchanges.set(id, exchange);
@@ -83,7 +83,7 @@ export class HttpApi implements MountPoint {
   }
 
   /** The setting `http.api` does not apply, because it protects a port that has no login. */
-  async answerMounted(request: AdmittedRequest): Promise<Response> {
+  async handleMounted(request: AdmittedRequest): Promise<Response> {
     const { MountedExchange } = await import('../http/mount/mounted-exchange.ts');
     this.#checkRoom();
     const client = mountedClientOf(this.#settings);
@@ -99,7 +99,7 @@ export class HttpApi implements MountPoint {
     this.#log.warn(`admit ${reason}`, 'console.admit.failed', { reason });
   }
 
-  /** A supervisor has the connection, and calls this and the next three methods in place of `answer`. */
+  /** A supervisor has the connection, and calls this and the next three methods instead of `handle`. */
   openRequest(id: number, request: OpenRequest): void {
     this.#exchanges.set(id, request);
   }
@@ -133,7 +133,7 @@ export class HttpApi implements MountPoint {
     let isClosed = false;
     const closed = (): void => {
       isClosed = true;
-      deadlineMs = performance.now() + httpLastAnswersMsMax;
+      deadlineMs = performance.now() + httpLastResponsesMsMax;
     };
     routes.link.ask('close').then(closed, closed);
     const isDone = (): boolean => isClosed && this.#exchanges.size === 0;

@@ -32,7 +32,7 @@ export function watchKeptDirectories(
   };
 }
 
-/** For `ottla standby status`. A directory that cannot be listed may have such paths, so it is returned in their place. */
+/** For `ottla standby status`. A directory that cannot be listed may have such paths, so it is returned instead. */
 export async function keptPaths(files: FileSystem, directory: string): Promise<readonly string[]> {
   try {
     const { stores, brokers, olderCopies } = await listKept(files, directory);

@@ -1,4 +1,4 @@
-/** What `ottla doctor` and the metrics say about metadata that differs, and about stores and directories that are set aside. */
+/** What `ottla doctor` and the metrics report about metadata that differs, and about stores and directories that are set aside. */
 import type { Platform } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
 import { atMost, type MetadataComparison } from '@ottla/metadata-service';

@@ -46,13 +46,13 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
   const isDamaged = cause instanceof MetadataLogError && (cause.code === 'damaged' || cause.code === 'missing');
   if (!isDamaged || made.peers === undefined || watch.isGivenUp) throw error;
   await made.service.stop();
-  const place = await watch.waitFor(
+  const entryId = await watch.waitFor(
     () =>
       'its metadata store is damaged; it copies the metadata as soon as a node of metadata.nodes runs and has a leader',
-    placeAsLearner(platform, context),
+    entryIdAsLearner(platform, context),
   );
-  if (place === undefined) throw error;
-  await amendIdentity(platform.files, context.directory, { joinedAt: place });
+  if (entryId === undefined) throw error;
+  await amendIdentity(platform.files, context.directory, { joinedAt: entryId });
   // The rest of the message is the advice for a voter.
   const [reason = ''] = cause.message.split(/\.? Nothing was changed/);
   return await replaceStore(platform, context, { reason, isDamaged });
@@ -62,7 +62,7 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
  * A committed entry at which this node has no vote; undefined if it may have one. Only the others know that: a standby may have got a
  * vote. A node that is set up as a voter does not wait for them, because they may need it for a majority.
  */
-async function placeAsLearner({ rpc, timers }: Platform, { made, watch }: RepairContext): Promise<Place | undefined> {
+async function entryIdAsLearner({ rpc, timers }: Platform, { made, watch }: RepairContext): Promise<Place | undefined> {
   const own = made.facts();
   const { nodeId, clusterId, hints, joinsAs } = own;
   const joinsByItself = joinsAs === 'broker' || joinsAs === 'standby';

@@ -6,12 +6,12 @@ import { listenerSettings } from './listener-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 
 /** A listener for clients. */
-export interface ClientListener extends ListenerPlace {
+export interface ClientListener extends ListenerEndpoint {
   readonly securityProtocol: SecurityProtocol;
 }
 
 /** The name and the addresses of a listener. */
-export interface ListenerPlace {
+export interface ListenerEndpoint {
   /** Undefined for the only listener of a node without the setting. */
   readonly name: NamedListener | undefined;
   readonly host: string;
@@ -24,7 +24,7 @@ export interface ListenerPlace {
 export type ClientListeners = Readonly<Record<ClientProtocol, readonly [ClientListener, ...ClientListener[]]>>;
 
 /** The listeners of a node that names none. */
-export type UnnamedListeners = Readonly<Record<ClientProtocol, ListenerPlace>>;
+export type UnnamedListeners = Readonly<Record<ClientProtocol, ListenerEndpoint>>;
 
 /** Returns the listeners, and one sentence for each mistake. */
 export function clientListeners(
@@ -34,7 +34,7 @@ export function clientListeners(
   const problems: string[] = [];
   const wanted = settingValue(resolved, listenerSettings.interBrokerListenerName).toUpperCase();
   const { listeners: kafkaSetting, advertisedListeners, grpcListeners, grpcAdvertisedListeners } = listenerSettings;
-  const read = (setting: typeof kafkaSetting, advertised: typeof kafkaSetting, only: ListenerPlace) =>
+  const read = (setting: typeof kafkaSetting, advertised: typeof kafkaSetting, only: ListenerEndpoint) =>
     protocolListeners(
       { names: [setting.name, advertised.name], wanted, only },
       { listeners: settingValue(resolved, setting), advertised: settingValue(resolved, advertised) },
@@ -77,13 +77,14 @@ export function securityProtocolOf(name: string, map: readonly string[]): Securi
 }
 
 function withProtocols(
-  [first, ...rest]: readonly [ListenerPlace, ...ListenerPlace[]],
+  [first, ...rest]: readonly [ListenerEndpoint, ...ListenerEndpoint[]],
   map: readonly string[],
   otherwise: (isNamed: boolean) => SecurityProtocol,
 ): readonly [ClientListener, ...ClientListener[]] {
-  const secured = (place: ListenerPlace): ClientListener => ({
-    ...place,
-    securityProtocol: (place.name && securityProtocolOf(place.name.name, map)) ?? otherwise(place.name !== undefined),
+  const secured = (endpoint: ListenerEndpoint): ClientListener => ({
+    ...endpoint,
+    securityProtocol:
+      (endpoint.name && securityProtocolOf(endpoint.name.name, map)) ?? otherwise(endpoint.name !== undefined),
   });
   return [secured(first), ...rest.map(secured)];
 }
@@ -128,7 +129,7 @@ export function isWildcard(host: string): boolean {
 /** Kafka's name of a listener without the setting. */
 const defaultName = 'PLAINTEXT';
 
-interface Place {
+interface ParsedListener {
   readonly name: string;
   readonly host: string;
   readonly port: number;
@@ -140,24 +141,24 @@ function protocolListeners(
     readonly names: readonly [string, string];
     /** The name of the inter-broker listener in capitals, or empty. */
     readonly wanted: string;
-    readonly only: ListenerPlace;
+    readonly only: ListenerEndpoint;
   },
   items: { readonly listeners: readonly string[]; readonly advertised: readonly string[] },
   problems: string[],
-): readonly [ListenerPlace, ...ListenerPlace[]] {
+): readonly [ListenerEndpoint, ...ListenerEndpoint[]] {
   const { names, wanted, only } = context;
-  const places = parsed(names[0], items.listeners, problems);
+  const endpoints = parsed(names[0], items.listeners, problems);
   const advertised = parsed(names[1], items.advertised, problems);
   for (const { name, host } of advertised) {
-    if (!(places.length === 0 ? name === defaultName : places.some((place) => place.name === name)))
+    if (!(endpoints.length === 0 ? name === defaultName : endpoints.some((endpoint) => endpoint.name === name)))
       problems.push(`${names[1]} has ${name}, which is not in ${names[0]}.`);
     if (host === '' || isWildcard(host))
       problems.push(`${names[1]} has no host for ${name} that clients can connect to: write the name of this machine.`);
   }
   const addresses = new Map(advertised.map(({ name, host, port }) => [name, { host, port }]));
-  const interBroker = places.some(({ name }) => name === wanted) ? wanted : places[0]?.name;
-  const [first, ...rest] = places.map(
-    ({ name, host, port }): ListenerPlace => ({
+  const interBroker = endpoints.some(({ name }) => name === wanted) ? wanted : endpoints[0]?.name;
+  const [first, ...rest] = endpoints.map(
+    ({ name, host, port }): ListenerEndpoint => ({
       name: { name, isInterBroker: name === interBroker },
       host: host === '' ? only.host : host,
       port,
@@ -170,8 +171,8 @@ function protocolListeners(
 }
 
 /** Parses items as `EXTERNAL://host:9192`. As in Kafka, names are in capitals, and an IPv6 address needs no brackets. */
-function parsed(setting: string, items: readonly string[], problems: string[]): readonly Place[] {
-  const places: Place[] = [];
+function parsed(setting: string, items: readonly string[], problems: string[]): readonly ParsedListener[] {
+  const endpoints: ParsedListener[] = [];
   for (const item of items) {
     const [, text = '', host = '', digits = ''] =
       /^([\w.-]+):\/\/(\[[\da-f:.%]+\]|[\w.%-]*|[\da-f]*:[\da-f]*:[\da-f:.]*):(\d{1,5})$/i.exec(item) ?? [];
@@ -179,10 +180,10 @@ function parsed(setting: string, items: readonly string[], problems: string[]): 
     const port = Number(digits);
     if (name === '' || name.length > 100 || port < 1 || port > 65_535)
       problems.push(`${setting} has "${item}"; each item is <name>://<host>:<port>, as EXTERNAL://broker-1:9192.`);
-    else if (places.some((place) => place.name === name)) problems.push(`${setting} names ${name} twice.`);
-    else places.push({ name, host: host.replace(/^\[|\]$/g, ''), port });
+    else if (endpoints.some((endpoint) => endpoint.name === name)) problems.push(`${setting} names ${name} twice.`);
+    else endpoints.push({ name, host: host.replace(/^\[|\]$/g, ''), port });
   }
-  if (places.length > listenersPerProtocolMax)
-    problems.push(`${setting} has ${places.length} listeners, at most ${listenersPerProtocolMax} can be.`);
-  return places;
+  if (endpoints.length > listenersPerProtocolMax)
+    problems.push(`${setting} has ${endpoints.length} listeners, at most ${listenersPerProtocolMax} can be.`);
+  return endpoints;
 }

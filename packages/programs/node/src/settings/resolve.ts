@@ -16,7 +16,7 @@ import { NodeError } from '../node-error.ts';
 import {
   type ClientListeners,
   clientListeners,
-  type ListenerPlace,
+  type ListenerEndpoint,
   type UnnamedListeners,
 } from './client-listeners.ts';
 import { clusterProblems } from './cluster-problems.ts';
@@ -79,7 +79,7 @@ export function resolveNodeSettings(
 function unnamedListeners(resolved: ResolvedSettings): UnnamedListeners {
   const host = settingValue(resolved, nodeSettings.host);
   const { advertisedHost, advertisedPort } = brokerSettings(resolved);
-  const listener = (port: number, advertisedPortOf: number | undefined): ListenerPlace => ({
+  const listener = (port: number, advertisedPortOf: number | undefined): ListenerEndpoint => ({
     name: undefined,
     host,
     port,

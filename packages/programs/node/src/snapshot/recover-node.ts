@@ -90,11 +90,11 @@ async function recovered(files: FileSystem, recovery: Recovery): Promise<Recover
   const { nodeId, clusterId } = identity;
   const path = `${directory}/metadata`;
   await finishInterrupted(files, directory);
-  const { image, ...place } = await readStoredMetadata({ stores, path, crc32c, clusterId, nodeId });
-  const further = await lockFurtherBrokers(files, recovery, place.members);
+  const { image, ...stored } = await readStoredMetadata({ stores, path, crc32c, clusterId, nodeId });
+  const further = await lockFurtherBrokers(files, recovery, stored.members);
   const host = [nodeId, ...further.keys()];
   const brokers = further.size === 0 ? {} : { brokers: host };
-  const found = { nodeId, clusterId, ...brokers, ...place, ...partitionsOf(image, host) };
+  const found = { nodeId, clusterId, ...brokers, ...stored, ...partitionsOf(image, host) };
   if (!execute) return { ...found, oldMetadata: undefined };
   const bootstrapId = randomId(createNodeRandomness());
   const log = {
@@ -103,7 +103,7 @@ async function recovered(files: FileSystem, recovery: Recovery): Promise<Recover
     clusterId,
     bootstrapId,
     host,
-    position: place.position,
+    position: stored.position,
     saved: { image },
     nowMs: Date.now(),
   };

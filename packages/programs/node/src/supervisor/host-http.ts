@@ -27,7 +27,7 @@ export class HostHttp implements HttpListenerSource {
   readonly #host: HostView;
   readonly #apiOffBecause: string | undefined;
   readonly #exchanges = new Map<number, Exchange>();
-  /** The unanswered questions, by broker and subject. */
+  /** The pending requests, by broker and subject. */
   readonly #questions = new Map<string, Promise<unknown>>();
   #lastId = 0;
 
@@ -64,7 +64,7 @@ export class HostHttp implements HttpListenerSource {
     return this.#apiOffBecause === undefined ? this : { status: 404, reason: this.#apiOffBecause };
   }
 
-  async answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
+  async handle(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
     if (this.#exchanges.size >= httpRequestsMax) throw new Error(`${httpRequestsMax} requests are open; try again`);
     this.#lastId += 1;
     const id = this.#lastId;

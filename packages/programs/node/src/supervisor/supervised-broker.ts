@@ -92,7 +92,7 @@ function functionsOf(
   };
   return {
     ...resizeSteps((): AssembledNode => started(status.node), settings),
-    servesApi: () => 'answer' in status.api(),
+    servesApi: () => 'handle' in status.api(),
     readiness: (kind) => status[kind](),
     scrape: () => status.scrape(),
     openRequest: (id, client) => status.httpApi?.openRequest(id, { client, read: () => link.ask('readRequest', id) }),

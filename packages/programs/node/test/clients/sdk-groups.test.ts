@@ -44,7 +44,7 @@ class Shares {
   readonly #waiting: (() => void)[] = [];
 
   readonly changed = (): void => {
-    for (const look of this.#waiting) look();
+    for (const check of this.#waiting) check();
   };
 
   async until(isReached: () => boolean): Promise<void> {
@@ -97,7 +97,7 @@ test('a member that was suspended longer than its session timeout returns no rec
   const lost: number[] = [];
   const paused = newMember({ platform: process.platform, sessionTimeoutMs: 1000 });
   const ofPaused = new Received();
-  paused.subscribe([topic], { lost: (places) => void lost.push(places.length) });
+  paused.subscribe([topic], { lost: (partitions) => void lost.push(partitions.length) });
   const reading = [read(paused, ofPaused)];
   await ofPaused.until(await rig.produce('a'));
   await paused.commit();

@@ -1,5 +1,5 @@
 // KafkaJS with OpenTelemetry's instrumentation, which patches the module loader and so needs a process of its own. It sends a question,
-// waits for the answer, and prints its spans.
+// waits for the response, and prints its spans.
 const { KafkaJsInstrumentation } = require('@opentelemetry/instrumentation-kafkajs');
 const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require('@opentelemetry/sdk-trace-node');
 

@@ -86,11 +86,11 @@ test('a trace of instrumented KafkaJS continues in a consumer, and returns to Ka
   const program = fileURLToPath(new URL('traced-kafkajs.cjs', import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [program, node.kafkaBootstrap]);
 
-  const [question, answer] = JSON.parse(stdout);
+  const [question, response] = JSON.parse(stdout);
   const { traceId, spanId } = named('send answers')[0]!.spanContext();
   expect(question).toMatchObject({ name: 'send questions', traceId, system: 'kafka' });
   expect(pathsTo('send answers')).toEqual([`${question.spanId} > process questions > send answers`]);
-  expect(answer).toMatchObject({ name: 'process answers', traceId, parentId: spanId });
+  expect(response).toMatchObject({ name: 'process answers', traceId, parentId: spanId });
 });
 
 test('the records of a request get its context, and keep their own headers', async () => {

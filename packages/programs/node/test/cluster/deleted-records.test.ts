@@ -9,7 +9,7 @@ import { logService } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
-const place = { topic: 'orders', partition: 0 };
+const topicPartition = { topic: 'orders', partition: 0 };
 const settings = { 'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': 500 };
 
 let cluster: Cluster;
@@ -18,9 +18,11 @@ beforeEach(async () => {
   cluster = await startCluster({ brokers: 3, clock: 'virtual', seed: 1, settings });
   const options = { bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform };
   admin = new Admin(options);
-  await settle(admin.createTopics([{ name: place.topic, partitions: 1, replicationFactor: 3 }]));
+  await settle(admin.createTopics([{ name: topicPartition.topic, partitions: 1, replicationFactor: 3 }]));
   const producer = new Producer(options);
-  await settle(Promise.all(Array.from({ length: 20 }, (_, index) => producer.send({ ...place, value: `${index}` }))));
+  await settle(
+    Promise.all(Array.from({ length: 20 }, (_, index) => producer.send({ ...topicPartition, value: `${index}` }))),
+  );
   await settle(producer.close());
 });
 afterEach(async () => {
@@ -36,7 +38,7 @@ interface Described {
 }
 
 async function described(): Promise<Described> {
-  const [topic] = await settle(admin.describeTopics([place.topic], { sizes: false }));
+  const [topic] = await settle(admin.describeTopics([topicPartition.topic], { sizes: false }));
   return topic?.partitions[0] ?? { leaderId: -1, inSyncReplicaIds: [] };
 }
 
@@ -49,7 +51,7 @@ async function until(condition: (partition: Described) => boolean): Promise<Desc
 }
 
 async function firstOffset(): Promise<number | undefined> {
-  return (await settle(admin.listOffsets([place], 'earliest')))[0]?.offset;
+  return (await settle(admin.listOffsets([topicPartition], 'earliest')))[0]?.offset;
 }
 
 /** DeleteRecords as other gRPC clients send it: once, with their own timeout. */
@@ -57,14 +59,14 @@ async function deleteBefore(beforeOffset: number, timeoutMs: number): Promise<re
   const { leaderId } = await described();
   const [host = '', port] = cluster.grpcBootstrap.split(',')[leaderId - 1]?.split(':') ?? [];
   const channel = cluster.clientPlatform.rpc.channel({ host, port: Number(port), messageBytesMax: 1e6 });
-  const request = { partitions: [{ ...place, beforeOffset }], timeoutMs };
+  const request = { partitions: [{ ...topicPartition, beforeOffset }], timeoutMs };
   const { partitions } = await settle(channel.unary(logService.deleteRecords, request));
   channel.close();
   return [partitions[0]?.error?.code ?? ErrorCode.NONE, partitions[0]?.logStartOffset ?? -1];
 }
 
 test('each new leader begins where the earlier one ended the deletion', async () => {
-  await settle(admin.deleteRecords(place, 12));
+  await settle(admin.deleteRecords(topicPartition, 12));
   const { leaderId } = await described();
   await cluster.kill(leaderId - 1);
 
@@ -88,7 +90,7 @@ test('the request times out while an in-sync replica still has the records, and 
   cluster.pause(follower);
 
   expect(await deleteBefore(12, 200)).toEqual([ErrorCode.REQUEST_TIMED_OUT, 0]);
-  const [deletion] = admin.deleteRecordsEach([{ ...place, beforeOffset: 12 }], 500);
+  const [deletion] = admin.deleteRecordsEach([{ ...topicPartition, beforeOffset: 12 }], 500);
   await expect(settle(deletion ?? Promise.resolve(-1))).rejects.toThrow(/delete records of orders-0/);
   expect(await deleteBefore(12, 20_000)).toEqual([ErrorCode.NONE, 12]);
   expect((await described()).inSyncReplicaIds).not.toContain(follower + 1);

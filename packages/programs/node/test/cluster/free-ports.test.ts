@@ -26,7 +26,7 @@ it('the clusters of one process never get the same ports', async () => {
   expect(new Set(rounds.flatMap(({ ports }) => ports)).size).toBe(2_000);
 });
 
-it('another process does not get the ports of a killed node, even if it looks for ports at the same place', async () => {
+it('another process does not get the ports of a killed node, even if it searches for ports at the same address', async () => {
   const cluster = await startCluster({ brokers: 1 });
   const own = Object.values(cluster.nodes[0]?.ports ?? {}).map(Number);
   await cluster.kill(0);

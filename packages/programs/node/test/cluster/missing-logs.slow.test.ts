@@ -11,7 +11,7 @@ import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
 import { startCluster } from '../../src/index.ts';
 
-const place = { topic: 'orders', partition: 0 };
+const topicPartition = { topic: 'orders', partition: 0 };
 const settings = { 'broker.session.timeout.ms': 1500, 'broker.heartbeat.interval.ms': 300 };
 
 /** The directories of all partitions of a node. */
@@ -46,12 +46,12 @@ test.each([
     const bootstrapServers = cluster.grpcBootstrap;
     const admin = new Admin({ bootstrapServers });
     const inSync = async (): Promise<readonly number[]> =>
-      (await admin.describeTopics([place.topic], { sizes: false }))[0]?.partitions[0]?.inSyncReplicaIds ?? [];
+      (await admin.describeTopics([topicPartition.topic], { sizes: false }))[0]?.partitions[0]?.inSyncReplicaIds ?? [];
     const configs = { 'min.insync.replicas': '2' };
-    await admin.createTopics([{ name: place.topic, partitions: 1, replicationFactor: 3, configs }]);
+    await admin.createTopics([{ name: topicPartition.topic, partitions: 1, replicationFactor: 3, configs }]);
     const producer = new Producer({ bootstrapServers });
     const values = ['a', 'b', 'c'];
-    for (const value of values) await producer.send({ ...place, value });
+    for (const value of values) await producer.send({ ...topicPartition, value });
     await producer.close();
 
     await cluster.kill(1);
@@ -64,7 +64,7 @@ test.each([
     while ((await inSync()).length < 3) await new Promise((resolve) => setTimeout(resolve, 50));
 
     const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest', valueDeserializer: serdes.string });
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
     const read: (string | null)[] = [];
     for (let polls = 0; polls < 5 && read.length < values.length; polls += 1)
       for (const { value } of await consumer.poll(1000)) read.push(value);

@@ -10,7 +10,7 @@ import { afterEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
 const topic = 'orders';
-const place = { topic, partition: 0 };
+const topicPartition = { topic, partition: 0 };
 const nodeIds = [1, 2, 3];
 const settings = { 'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': 500 };
 
@@ -77,19 +77,19 @@ class Story {
   /** Makes a replica the leader, and reads its whole log. */
   async logOf(replica: number): Promise<readonly (readonly [number, string])[]> {
     const replicaIds = [replica, ...nodeIds.filter((id) => id !== replica)];
-    await this.settle(this.admin.reassignPartitions([{ ...place, replicaIds }]));
+    await this.settle(this.admin.reassignPartitions([{ ...topicPartition, replicaIds }]));
     while ((await this.leader()).index !== replica - 1) {
-      await this.settle(this.admin.electLeaders('preferred', [place]));
+      await this.settle(this.admin.electLeaders('preferred', [topicPartition]));
       await this.cluster.clock.advance(100);
     }
-    const [end] = await this.settle(this.admin.listOffsets([place], 'latest'));
+    const [end] = await this.settle(this.admin.listOffsets([topicPartition], 'latest'));
     const consumer = new Consumer({
       bootstrapServers: this.cluster.grpcBootstrap,
       platform: this.cluster.clientPlatform,
       autoOffsetReset: 'earliest',
       valueDeserializer: serdes.string,
     });
-    consumer.assign([place]);
+    consumer.assign([topicPartition]);
     const read: (readonly [number, string])[] = [];
     while (read.length < (end?.offset ?? 0))
       for (const { offset, value } of await this.settle(consumer.poll(10_000))) read.push([offset, value ?? '']);
@@ -179,9 +179,9 @@ test('FAULT-56: the end of a leader epoch is not below what was read in it, on a
   const channel = cluster.clientPlatform.rpc.channel({ host, port: Number(port), messageBytesMax: 1e6 });
 
   for (const [leaderEpoch, readEnd] of ends) {
-    const partitions = [{ ...place, currentLeaderEpoch: -1, leaderEpoch }];
-    const answer = await story.settle(channel.unary(logService.offsetForLeaderEpoch, { partitions }));
-    expect(answer.partitions[0]?.endOffset).toBeGreaterThanOrEqual(readEnd);
+    const partitions = [{ ...topicPartition, currentLeaderEpoch: -1, leaderEpoch }];
+    const response = await story.settle(channel.unary(logService.offsetForLeaderEpoch, { partitions }));
+    expect(response.partitions[0]?.endOffset).toBeGreaterThanOrEqual(readEnd);
   }
   channel.close();
   await story.end();

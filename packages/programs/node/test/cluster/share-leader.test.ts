@@ -7,7 +7,7 @@ import { nodeByteNetwork } from '@ottla/platform-node';
 import { expect, test } from 'vitest';
 import { startCluster } from '../../src/index.ts';
 
-test('a waiting fetch is answered with the next leader when its partition gets one (FAULT-208)', async () => {
+test('a waiting fetch returns the next leader when its partition gets one (FAULT-208)', async () => {
   await using cluster = await startCluster({ brokers: 3, settings: { 'offsets.topic.num.partitions': '1' } });
   const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
   await admin.createTopics([{ name: 'jobs', partitions: 1, replicationFactor: 3 }]);

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
 const topic = 'swapped';
-const places = [0, 1, 2].map((partition) => ({ topic, partition }));
+const partitions = [0, 1, 2].map((partition) => ({ topic, partition }));
 
 let cluster: Cluster;
 
@@ -22,7 +22,9 @@ beforeAll(async () => {
   await admin.createTopics([topic, 'written'].map((name) => ({ name, partitions: 3, replicationFactor: 3 })));
   await admin.close();
   const producer = new Producer({ bootstrapServers, valueSerializer: serdes.string });
-  await Promise.all(places.map((place) => producer.send({ ...place, value: `of ${place.partition}` })));
+  await Promise.all(
+    partitions.map((topicPartition) => producer.send({ ...topicPartition, value: `of ${topicPartition.partition}` })),
+  );
   await producer.close();
 });
 afterAll(() => cluster.stop());
@@ -63,11 +65,11 @@ test.each([false, true])('a producer writes to all partitions (old nodes: %s)', 
   const producer = new Producer({ ...swapped(isOld), valueSerializer: serdes.string, deliveryTimeoutMs: 20_000 });
 
   const stored = await Promise.all(
-    places.map(({ partition }) => producer.send({ topic: 'written', partition, value: 'a' })),
+    partitions.map(({ partition }) => producer.send({ topic: 'written', partition, value: 'a' })),
   );
   await producer.close();
 
-  expect(stored).toMatchObject(places.map(({ partition }) => ({ partition, offset: expect.any(Number) })));
+  expect(stored).toMatchObject(partitions.map(({ partition }) => ({ partition, offset: expect.any(Number) })));
 });
 
 test('an admin client reads the settings of the node that it names, and examines each node', async () => {

@@ -8,7 +8,7 @@ import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
-const place = { topic: 'orders', partition: 0 };
+const topicPartition = { topic: 'orders', partition: 0 };
 
 const optionsOf = ({ grpcBootstrap, clientPlatform }: Cluster) => ({
   bootstrapServers: grpcBootstrap,
@@ -17,7 +17,7 @@ const optionsOf = ({ grpcBootstrap, clientPlatform }: Cluster) => ({
 
 async function produce(cluster: Cluster, values: readonly string[]): Promise<void> {
   const producer = new Producer({ ...optionsOf(cluster), valueSerializer: serdes.string });
-  await producer.sendMany(values.map((value) => ({ ...place, value })));
+  await producer.sendMany(values.map((value) => ({ ...topicPartition, value })));
   await producer.close();
 }
 
@@ -29,7 +29,7 @@ async function consume(cluster: Cluster, count: number): Promise<readonly string
     autoOffsetReset: 'earliest',
     valueDeserializer: serdes.string,
   });
-  member.subscribe([place.topic]);
+  member.subscribe([topicPartition.topic]);
   const records: string[] = [];
   while (records.length < count)
     for (const { offset, value } of await member.poll(1000)) records.push(`${offset} ${value}`);
@@ -43,8 +43,8 @@ test('FAULT-47, FAULT-134: a group continues at the first record that differs fr
   const settle = <Result>(work: Promise<Result>): Promise<Result> => cluster.clock.settle(work);
   const admin = new Admin(optionsOf(cluster));
   const configs = { 'min.insync.replicas': '1' };
-  await settle(admin.createTopics([{ name: place.topic, partitions: 1, replicationFactor: 2, configs }]));
-  const partition = async () => (await settle(admin.describeTopics([place.topic])))[0]?.partitions[0];
+  await settle(admin.createTopics([{ name: topicPartition.topic, partitions: 1, replicationFactor: 2, configs }]));
+  const partition = async () => (await settle(admin.describeTopics([topicPartition.topic])))[0]?.partitions[0];
   const { leaderId = -1, replicaIds = [] } = (await partition()) ?? {};
   const follower = replicaIds.find((id) => id !== leaderId) ?? -1;
 
@@ -54,7 +54,7 @@ test('FAULT-47, FAULT-134: a group continues at the first record that differs fr
   const before = await settle(consume(cluster, 3));
   await settle(cluster.nodes[leaderId - 1]?.stop() ?? Promise.reject(new Error('there is no leader')));
   await settle(cluster.restart(follower - 1));
-  await settle(admin.electLeaders('unclean', [place]));
+  await settle(admin.electLeaders('unclean', [topicPartition]));
   const elected = (await partition())?.leaderId;
   await settle(admin.close());
   await settle(produce(cluster, ['new b', 'new c', 'new d']));

@@ -13,7 +13,7 @@ import { expect, test } from 'vitest';
 import { withFreePorts } from '../../src/cluster/free-ports.ts';
 import { type Node, startCluster, startNode } from '../../src/index.ts';
 
-const place = { topic: 'orders', partition: 0 };
+const topicPartition = { topic: 'orders', partition: 0 };
 const host = '127.0.0.1';
 const ids = [1, 2, 3];
 
@@ -42,18 +42,18 @@ interface Described {
 }
 
 async function describe(admin: Admin): Promise<Described> {
-  return (await admin.describeTopics([place.topic]))[0]?.partitions[0] ?? {};
+  return (await admin.describeTopics([topicPartition.topic]))[0]?.partitions[0] ?? {};
 }
 
 async function createTopic(admin: Admin): Promise<void> {
   const configs = { 'min.insync.replicas': '2' };
-  await admin.createTopics([{ name: place.topic, partitions: 1, replicationFactor: 3, configs }]);
+  await admin.createTopics([{ name: topicPartition.topic, partitions: 1, replicationFactor: 3, configs }]);
 }
 
 /** Makes the first of these nodes the leader. */
 async function lead(admin: Admin, replicaIds: readonly number[]): Promise<void> {
-  await admin.reassignPartitions([{ ...place, replicaIds }]);
-  while ((await describe(admin)).leaderId !== replicaIds[0]) await admin.electLeaders('preferred', [place]);
+  await admin.reassignPartitions([{ ...topicPartition, replicaIds }]);
+  while ((await describe(admin)).leaderId !== replicaIds[0]) await admin.electLeaders('preferred', [topicPartition]);
 }
 
 test('writes continue on a replica with space when the volume of the leader is nearly full', async () => {
@@ -64,8 +64,8 @@ test('writes continue on a replica with space when the volume of the leader is n
   await lead(admin, [1, 2, 3]);
 
   const producer = new Producer({ bootstrapServers });
-  const { offset } = await producer.send({ ...place, value: 'a' });
-  await producer.send({ ...place, value: 'b' });
+  const { offset } = await producer.send({ ...topicPartition, value: 'a' });
+  await producer.send({ ...topicPartition, value: 'b' });
   const { leaderId, inSyncReplicaIds } = await describe(admin);
 
   expect(offset).toBe(0);
@@ -91,15 +91,15 @@ test('a replica whose log cannot be opened does not remain the leader', async ()
   await createTopic(admin);
   await lead(admin, [1, 2, 3]);
   const producer = new Producer({ bootstrapServers: cluster.grpcBootstrap });
-  await producer.send({ ...place, value: 'a' });
+  await producer.send({ ...topicPartition, value: 'a' });
 
   const directory = await replicaDirectory(dataDir, 1);
   await cluster.kill(0);
   await rm(directory, { recursive: true });
   await writeFile(directory, 'no directory');
   await cluster.restart(0);
-  await admin.electLeaders('preferred', [place]).catch(() => undefined);
-  const { offset } = await producer.send({ ...place, value: 'b' });
+  await admin.electLeaders('preferred', [topicPartition]).catch(() => undefined);
+  const { offset } = await producer.send({ ...topicPartition, value: 'b' });
 
   expect(offset).toBe(1);
   expect([2, 3]).toContain((await describe(admin)).leaderId);
@@ -127,7 +127,7 @@ test('FAULT-50: a damaged batch of the leader is read from another replica, and 
   await lead(admin, [1, 2, 3]);
   const values = Array.from({ length: 20 }, (_, index) => `value ${index}`);
   const producer = new Producer({ bootstrapServers });
-  for (const value of values) await producer.send({ ...place, value });
+  for (const value of values) await producer.send({ ...topicPartition, value });
 
   // After a restart, the records are no longer in memory.
   const directory = await replicaDirectory(dataDir, 1);
@@ -143,10 +143,10 @@ test('FAULT-50: a damaged batch of the leader is read from another replica, and 
     autoOffsetReset: 'earliest',
     valueDeserializer: serdes.string,
   });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   const read: (string | null)[] = [];
   while (read.length < values.length) for (const { value } of await consumer.poll(1000)) read.push(value);
-  const { offset } = await producer.send({ ...place, value: 'next' });
+  const { offset } = await producer.send({ ...topicPartition, value: 'next' });
 
   expect(read).toEqual(values);
   expect(offset).toBe(values.length);
@@ -171,10 +171,10 @@ test('the doctor shows the damage of the only replica after a restart, until the
   const cluster = await startCluster({ brokers: 1, dataDir });
   const bootstrapServers = cluster.grpcBootstrap;
   const admin = new Admin({ bootstrapServers });
-  await admin.createTopics([{ name: place.topic, partitions: 1 }]);
+  await admin.createTopics([{ name: topicPartition.topic, partitions: 1 }]);
   const producer = new Producer({ bootstrapServers });
   // The middle of the file is in the first batch.
-  for (const value of ['a'.repeat(1000), 'b']) await producer.send({ ...place, value });
+  for (const value of ['a'.repeat(1000), 'b']) await producer.send({ ...topicPartition, value });
   await producer.close();
   const directory = await replicaDirectory(dataDir, 1);
   const segment = join(directory, '00000000000000000000.log');
@@ -182,7 +182,7 @@ test('the doctor shows the damage of the only replica after a restart, until the
   await damage(segment);
   await cluster.restart(0);
   const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
-  consumer.assign([place]);
+  consumer.assign([topicPartition]);
   await expect(consumer.poll(30_000)).rejects.toMatchObject({ name: 'CorruptBatchError' });
   await consumer.close();
 

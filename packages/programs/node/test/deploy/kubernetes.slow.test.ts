@@ -160,8 +160,8 @@ async function start(pods: readonly Pod[], files: readonly SettingSource[] = [])
   // The overlay `single` also lists the pods that it would have after growing.
   const names = [...new Set([...pods.map(({ name }) => name), 'ottla-1', 'ottla-2'])];
   const free = await freePorts(local, names.length * portsPerPod, createNodeRandomness());
-  const places = new Map(names.map((name, index) => [name, free.slice(index * portsPerPod)]));
-  const settings = pods.map((pod) => settingsOf(pod, (text) => relocated(text, pod.name, places), files));
+  const portsByPod = new Map(names.map((name, index) => [name, free.slice(index * portsPerPod)]));
+  const settings = pods.map((pod) => settingsOf(pod, (text) => relocated(text, pod.name, portsByPod), files));
   return await Promise.all(settings.map((one) => startNodeWith(one, { memory: true, logger: silentLogger })));
 }
 
@@ -217,8 +217,8 @@ function reachedThrough(services: readonly Manifest[], pods: readonly Pod[], nod
 }
 
 /** Replaces the addresses of pods by free ports on this machine. */
-function relocated(text: string, own: string, places: ReadonlyMap<string, readonly number[]>): string {
-  const portAt = (pod: string, port: string): string => `${places.get(pod)?.[podPorts.indexOf(Number(port))]}`;
+function relocated(text: string, own: string, portsByPod: ReadonlyMap<string, readonly number[]>): string {
+  const portAt = (pod: string, port: string): string => `${portsByPod.get(pod)?.[podPorts.indexOf(Number(port))]}`;
   return text
     .replace(
       /([\w-]+)\.ottla-nodes(?:\.[\w.]+)?:(\d+)/g,

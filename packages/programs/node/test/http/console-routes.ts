@@ -273,7 +273,7 @@ export function describeConsoleRoutes(): void {
       expect(await ok('POST', '/topics/counted/adopt')).toEqual({ partitions: 0 });
     });
 
-    it('says that the cluster has no bucket', async () => {
+    it('reports that the cluster has no bucket', async () => {
       expect(await ok('GET', '/cluster/storage')).toMatchObject({ url: '', backup: { enabled: false }, topics: [] });
     });
 

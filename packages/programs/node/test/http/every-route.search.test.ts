@@ -89,7 +89,7 @@ const probes = Object.entries(httpRules)
 async function furnish(): Promise<void> {
   await admin.createTopics([{ name: 't', partitions: 1, configs: { 'retention.ms': '123456789' } }]);
   await admin.createTopics([{ name: 'keyed', partitions: 1, configs: { 'key.index.enable': 'true' } }]);
-  const answers = [
+  const responses = [
     await send('admin', 'POST', '/api/v1/topics/keyed/records', { key: 'k', value: 'secret' }),
     await send('admin', 'POST', '/api/v1/topics/t/records', { value: 'secret' }),
     await send('admin', 'POST', '/api/v1/groups/g/reset', { offsets: [{ topic: 't', partition: 0, offset: 1 }] }),
@@ -97,7 +97,7 @@ async function furnish(): Promise<void> {
     await send('admin', 'PUT', '/mode/s', { mode: 'READWRITE' }),
     await send('admin', 'POST', '/subjects/s/versions', schema),
   ];
-  expect(answers.filter((answer) => !answer.startsWith('200'))).toEqual([]);
+  expect(responses.filter((response) => !response.startsWith('200'))).toEqual([]);
   await Promise.all([coordination.put('/k', 'secret'), session.lock('l'), session.campaign('e')]);
   await admin.queues.create('q', 't');
   await using runs = new StepQueue('runs', { bootstrapServers: node.grpcBootstrap, ...node.security!.clientOptions });
@@ -105,7 +105,7 @@ async function furnish(): Promise<void> {
   await admin.schedules.put({ topic: 't', name: 'n', everyMs: 86_400_000, value: 'secret' });
   await admin.users.create('carol', 'password of carol');
   await (await producer.beginTransaction()).send({ topic: 't', value: 'open' });
-  guid = JSON.parse(answers.at(-1)!.slice(4)).guid;
+  guid = JSON.parse(responses.at(-1)!.slice(4)).guid;
 }
 
 /** Every durable change moves one of these positions. */

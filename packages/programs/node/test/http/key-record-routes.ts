@@ -55,14 +55,14 @@ export function describeKeyRecordRoutes(): void {
     it('stores one of three appends on three nodes, and recognises its repetition', async () => {
       const bodies = ['0', '1', '2'].map((id) => ({ ...appendOf('raced', id, id), id }));
 
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         bodies.map((body, index) => send('POST', `/api/v1${records}`, { body, port: portOf(index) })),
       );
 
-      const winner = answers.findIndex(({ status }) => status === 200);
-      const { position } = answers[winner]!.body;
+      const winner = responses.findIndex(({ status }) => status === 200);
+      const { position } = responses[winner]!.body;
       const conflict = { status: 409, body: { code: 'CONFLICT', position } };
-      expect(answers.filter((_, index) => index !== winner)).toMatchObject([conflict, conflict]);
+      expect(responses.filter((_, index) => index !== winner)).toMatchObject([conflict, conflict]);
       await ok(
         'POST',
         records,
@@ -124,7 +124,7 @@ export function describeKeyRecordRoutes(): void {
       expect(await valuesIn('key=aborted&isolation=read_uncommitted')).toEqual(['v']);
     });
 
-    it('says that a key is in two partitions, and that records are deleted', async () => {
+    it('reports that a key is in two partitions, and that records are deleted', async () => {
       await ok('POST', records, { ...appendOf('split', 'x'), partition: 0 });
       const position = Number(
         (await ok('POST', records, { ...appendOf('split', 'a', 'b', 'c'), partition: 1 }))['position'],

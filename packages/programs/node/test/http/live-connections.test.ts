@@ -10,7 +10,7 @@ it('closes the connection of a live reader only if nothing was written between t
   await once(server, 'listening');
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const live = new LiveConnections(server, {
-    answer: async (_, response) => response.flushHeaders(),
+    handle: async (_, response) => response.flushHeaders(),
     refuse: () => undefined,
   });
   onTestFinished(() => {

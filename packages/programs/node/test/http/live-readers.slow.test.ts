@@ -215,7 +215,7 @@ describe('the stream of a key', () => {
     expect(await (await open(topic, { partition: `${1 - partition}` })).take(2)).toEqual(['b', 'live']);
   });
 
-  it('says that history is deleted', async () => {
+  it('reports that history is deleted', async () => {
     await create('short', 2);
     await Promise.all([write('short', 'a'), write('short', 'x', 0, 'gone'), write('short', 'b'), write('short', 'c')]);
     await admin.deleteRecords({ topic: 'short', partition: 0 }, 3);

@@ -57,8 +57,8 @@ export async function stopLoadedNode(): Promise<void> {
 
 export async function measureLoad(name: string, load: Load): Promise<Measurement> {
   await spent();
-  const answers = await sendAll(name, load);
-  return { ...(await spent()), unexpected: answers.find((answer) => !answer.startsWith(`${load.status ?? 20}`)) };
+  const responses = await sendAll(name, load);
+  return { ...(await spent()), unexpected: responses.find((response) => !response.startsWith(`${load.status ?? 20}`)) };
 }
 
 /** The status and the beginning of the body. A stream of events is left after its first megabyte. */
@@ -82,9 +82,9 @@ function send(method: string, path: string, body?: string): Promise<string> {
 }
 
 async function prepare(method: string, path: string, body: unknown): Promise<string> {
-  const answer = await send(method, path, typeof body === 'string' ? body : JSON.stringify(body));
-  assert.match(answer, /^20/, `${path}: ${answer}`);
-  return answer;
+  const response = await send(method, path, typeof body === 'string' ? body : JSON.stringify(body));
+  assert.match(response, /^20/, `${path}: ${response}`);
+  return response;
 }
 
 async function inGroups(count: number, make: (index: number) => Promise<unknown>): Promise<void> {

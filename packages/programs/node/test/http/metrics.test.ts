@@ -77,7 +77,7 @@ test('a closed connection is no longer counted', async () => {
   channel.close();
 
   let left = open;
-  for (let look = 0; look < 1000 && left !== 0; look += 1)
+  for (let check = 0; check < 1000 && left !== 0; check += 1)
     left = (await scrape()).get('ottla_door_connections{door="grpc"}');
 
   expect([open, left]).toEqual([1, 0]);

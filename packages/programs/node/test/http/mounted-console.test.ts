@@ -105,17 +105,17 @@ describe.each([
   ['consoleHandler', inServer],
   ['consoleFetchHandler', asFetch],
 ])('%s', (_name, mount) => {
-  test("no route answers without the application's login", async () => {
+  test("no route responds without the application's login", async () => {
     const [send, routes] = [await mount(() => false), await allRoutes()];
-    const answers = new Set<string>();
+    const responses = new Set<string>();
 
     for (const [method, target] of routes) {
       const response = await send(target, { method, headers: { accept: 'text/html' } });
-      answers.add(`${response.status} ${await response.text()}`);
+      responses.add(`${response.status} ${await response.text()}`);
     }
 
     expect(routes.length).toBeGreaterThan(100);
-    expect([...answers]).toEqual([expect.stringMatching(/^403 .*log in to the application/)]);
+    expect([...responses]).toEqual([expect.stringMatching(/^403 .*log in to the application/)]);
   });
 
   test('only the result true admits a request', async () => {

@@ -7,8 +7,8 @@ import { startNode } from '../../src/index.ts';
 import { describeConsoleRoutes } from './console-routes.ts';
 import { describeKeyRecordRoutes } from './key-record-routes.ts';
 import {
-  type Answer,
   cluster,
+  type HttpResult,
   type Json,
   ok,
   paths,
@@ -267,7 +267,7 @@ describe('records over HTTP', () => {
     expect(responses.map(({ status }) => status).filter((status) => status !== 200)).toEqual([429]);
   });
 
-  it('says which records of an array were stored', async () => {
+  it('reports which records of an array were stored', async () => {
     await ok('POST', '/topics', { name: 'partly' });
 
     const { status, body } = await send('POST', '/api/v1/topics/partly/records', {
@@ -277,7 +277,7 @@ describe('records over HTTP', () => {
     expect([status, body['results']]).toMatchObject([413, [{ offset: 0 }, { code: 'MESSAGE_TOO_LARGE' }]]);
   });
 
-  it('says which record of an array is invalid', async () => {
+  it('reports which record of an array is invalid', async () => {
     await ok('POST', '/topics', { name: 'strict', configs: { 'value.schema.validation': 'id' } });
 
     const { body } = await send('POST', '/api/v1/topics/strict/records', { body: [{ value: null }, { value: 'x' }] });
@@ -297,9 +297,9 @@ describe('records over HTTP', () => {
     await ok('POST', `/topics/${name}/records`, { key: 'k', value: null });
     const bodies = Array.from({ length: 12 }, (_, n) => (n % 3 === 1 ? { value: 'x' } : { key: 'k', value: null }));
 
-    const answers = await Promise.all(bodies.map((body) => send('POST', `/api/v1/topics/${name}/records`, { body })));
+    const responses = await Promise.all(bodies.map((body) => send('POST', `/api/v1/topics/${name}/records`, { body })));
 
-    expect(answers.map(({ status }) => status)).toEqual(bodies.map(({ value }) => (value === null ? 200 : 400)));
+    expect(responses.map(({ status }) => status)).toEqual(bodies.map(({ value }) => (value === null ? 200 : 400)));
     expect(await read(name)).toHaveLength(9);
   });
 
@@ -452,7 +452,7 @@ describe('administration over HTTP', () => {
     ]);
   });
 
-  it('answers the reads that need no input as their declarations say', async () => {
+  it('serves the reads that need no input as their declarations say', async () => {
     await ok('POST', '/topics', { name: 'declared' });
 
     for (const { method, path } of plainOperations('declared')) if (method === 'GET') await ok(method, path);
@@ -487,9 +487,9 @@ describe('the guards of the HTTP port', () => {
       ),
     );
     for (const [method, path] of [...all, ['OPTIONS', '/api/v1/topics'], ['GET', '/subjects']] as const) {
-      const answer = await send(method, path, { headers });
+      const response = await send(method, path, { headers });
 
-      expect([method, path, answer.status, answer.headers['access-control-allow-origin']]).toEqual([
+      expect([method, path, response.status, response.headers['access-control-allow-origin']]).toEqual([
         method,
         path,
         403,
@@ -505,12 +505,12 @@ describe('the guards of the HTTP port', () => {
     'text/plain; application/json',
     '',
   ])('refuses a body of the type "%s", which any page can send', async (type) => {
-    const answer = await send('POST', '/api/v1/topics/exact/records', {
+    const response = await send('POST', '/api/v1/topics/exact/records', {
       body: { value: 1 },
       headers: { 'content-type': type },
     });
 
-    expect([answer.status, answer.body['error']]).toEqual([415, expect.stringContaining('--json')]);
+    expect([response.status, response.body['error']]).toEqual([415, expect.stringContaining('--json')]);
   });
 
   it('serves its own pages, and forbids frames and scripts', async () => {
@@ -533,17 +533,17 @@ describe('the guards of the HTTP port', () => {
   });
 
   it('is off beyond loopback, unless it is switched on', async () => {
-    const answerOf = async (settings: Record<string, string>): Promise<Answer> => {
+    const responseOf = async (settings: Record<string, string>): Promise<HttpResult> => {
       const node = await startNode({ memory: true, host: '0.0.0.0', settings });
       return send('GET', '/api/v1/topics', { port: node.ports.http, headers: { host: 'api.example' } }).finally(() =>
         node.stop(),
       );
     };
 
-    expect(await answerOf({})).toMatchObject({
+    expect(await responseOf({})).toMatchObject({
       status: 404,
       body: { error: expect.stringMatching(/web console.*http\.api=on/) },
     });
-    expect(await answerOf({ 'http.api': 'on', 'http.allowed.hosts': 'API.example' })).toMatchObject({ status: 200 });
+    expect(await responseOf({ 'http.api': 'on', 'http.allowed.hosts': 'API.example' })).toMatchObject({ status: 200 });
   });
 });

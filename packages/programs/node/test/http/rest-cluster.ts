@@ -1,11 +1,11 @@
-/** One cluster for the tests of the REST API, and requests whose answers are checked against its OpenAPI document. */
+/** One cluster for the tests of the REST API, and requests whose responses are checked against its OpenAPI document. */
 import { request as httpRequest } from 'node:http';
 import { Ajv } from 'ajv';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
 export type Json = Record<string, unknown>;
-export interface Answer {
+export interface HttpResult {
   readonly status: number;
   readonly headers: Readonly<Record<string, unknown>>;
   readonly body: Json;
@@ -41,7 +41,11 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 /** Unlike `fetch`, it sends any header. */
-export function send(method: string, path: string, { body, headers, port = portOf(0) }: Sending = {}): Promise<Answer> {
+export function send(
+  method: string,
+  path: string,
+  { body, headers, port = portOf(0) }: Sending = {},
+): Promise<HttpResult> {
   const bytes = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body);
   const type = bytes === undefined ? {} : { 'content-type': 'application/json' };
   return new Promise((resolve, reject) => {
@@ -58,19 +62,19 @@ export function send(method: string, path: string, { body, headers, port = portO
 
 /** Expects the success that the OpenAPI document describes. */
 export async function ok(method: string, path: string, body?: unknown, port = portOf(0)): Promise<Json> {
-  const answer = await send(method, `/api/v1${path}`, { body, port });
+  const response = await send(method, `/api/v1${path}`, { body, port });
   const [, entries] = Object.entries(paths).find(([one]) =>
     RegExp(`^${one.replace(/\{\w+\}/g, '[^/]+')}(\\?|$)`).test(path),
   )!;
   const { operationId, responses } = entries[method.toLowerCase()]!;
-  expect(responses[answer.status], JSON.stringify(answer.body)).toBeDefined();
-  const schema = responses[answer.status]?.content?.['application/json']?.schema ?? {};
-  expect(ajv.validate(schema, answer.body), ajv.errorsText()).toBe(true);
+  expect(responses[response.status], JSON.stringify(response.body)).toBeDefined();
+  const schema = responses[response.status]?.content?.['application/json']?.schema ?? {};
+  expect(ajv.validate(schema, response.body), ajv.errorsText()).toBe(true);
   used.add(operationId);
-  return answer.body;
+  return response.body;
 }
 
-/** The operations that need nothing but a topic or a node in their path, and that answer with one response. */
+/** The operations that need nothing but a topic or a node in their path, and that return one response. */
 export function plainOperations(topic: string): { id: string; method: string; path: string }[] {
   return Object.entries(paths).flatMap(([pattern, entries]) =>
     Object.entries(entries).flatMap(([method, { operationId: id, parameters, requestBody, responses }]) => {
@@ -83,8 +87,8 @@ export function plainOperations(topic: string): { id: string; method: string; pa
 }
 
 export async function refusal(method: string, path: string, body?: unknown): Promise<string> {
-  const answer = await send(method, `/api/v1${path}`, { body });
-  return `${answer.status} ${String(answer.body['code'])} ${String(answer.body['error'])}`;
+  const response = await send(method, `/api/v1${path}`, { body });
+  return `${response.status} ${String(response.body['code'])} ${String(response.body['error'])}`;
 }
 
 export const valuesOf = (records: readonly Json[]): unknown[] => records.map((record) => record['value']);

@@ -28,8 +28,8 @@ function send(path: string, body?: unknown): Promise<Response> {
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   return fetch(`http://127.0.0.1:${node.ports.http}${path}`, body === undefined ? {} : post);
 }
-const json = async <Answer = unknown>(path: string, body?: unknown): Promise<Answer> =>
-  (await send(path, body)).json() as Answer;
+const json = async <Body = unknown>(path: string, body?: unknown): Promise<Body> =>
+  (await send(path, body)).json() as Body;
 
 it('is started by the first request that needs it', async () => {
   for (const path of ['/livez', '/readyz', '/readyz/replicas', '/metrics']) await (await send(path)).text();
@@ -103,7 +103,7 @@ it('decodes every record of a topic whose JSON is too large for one page', async
   expect(seen).toEqual([9, 8, 7, 6, 5, 4, 3, 2, 1, 0].map((offset) => [offset, true]));
 });
 
-it('answers requests that share a connection in order, also behind a body that nobody reads', async () => {
+it('serves requests that share a connection in order, also behind a body that nobody reads', async () => {
   const head = (line: string, more = ''): string => `${line} HTTP/1.1\r\nhost: localhost\r\n${more}\r\n`;
   const socket = connect(node.ports.http, '127.0.0.1');
 

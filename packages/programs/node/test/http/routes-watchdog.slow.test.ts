@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { httpProbeIntervalMs, httpSilenceMsMax } from '../../src/http/limits.ts';
 import { startRoutes } from '../../src/http/routes-process.ts';
 
-it.runIf(process.platform !== 'win32')('a process that answers stays, and one that hangs is ended', async () => {
+it.runIf(process.platform !== 'win32')('a process that responds stays, and one that hangs is ended', async () => {
   const time = new VirtualTime();
   let processId = Number.NaN;
   const logger: Logger = { ...silentLogger, info: (_, fields) => void (processId = Number(fields?.['processId'])) };

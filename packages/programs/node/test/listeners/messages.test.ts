@@ -165,7 +165,7 @@ describe('publishing', () => {
     for (let id = 0; id < 50; id += 1) {
       stream.write({ records: [record(id, 'streamed', { value: bytes(String(id)) })], acks: Acks.all });
     }
-    for (let answer = 0; answer < 50; answer += 1) await next();
+    for (let count = 0; count < 50; count += 1) await next();
     stream.end();
 
     const messages = await readAll('streamed');
@@ -233,9 +233,9 @@ describe('a subscription', () => {
     stream.write({ topic: 'chunked', partitions: [], start, maxInFlight: 10, stopAtEnd: true, readCommitted: false });
     stream.end();
 
-    const answers = await all();
+    const responses = await all();
 
-    expect(Math.max(...answers.map(({ messages }) => messages.length))).toBe(10);
-    expect(answers.flatMap(({ messages }) => messages)).toHaveLength(25);
+    expect(Math.max(...responses.map(({ messages }) => messages.length))).toBe(10);
+    expect(responses.flatMap(({ messages }) => messages)).toHaveLength(25);
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Two nodes with listeners for clients inside and outside of their network. The inside addresses cannot be resolved here,
- * so a client from outside works only if all answers have the outside addresses.
+ * so a client from outside works only if all responses have the outside addresses.
  */
 import { silentLogger } from '@ottla/base';
 import { createNodeRandomness, nodeClock, nodeTimers } from '@ottla/platform-node';

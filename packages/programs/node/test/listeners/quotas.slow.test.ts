@@ -73,12 +73,12 @@ it('a producer over its quota gets responses, and its stream is not read for som
 
   stream.write(produceOf(1, 250_000));
   await next();
-  const answeredMs = performance.now();
+  const respondedMs = performance.now();
   stream.write(produceOf(2, 10));
   await next();
 
   // 250 kB at 100 kB/s take 2.5 s. The window grants at most 2 s of it.
-  expect(performance.now() - answeredMs).toBeGreaterThan(400);
+  expect(performance.now() - respondedMs).toBeGreaterThan(400);
   stream.end();
 });
 

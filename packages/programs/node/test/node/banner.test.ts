@@ -37,7 +37,7 @@ test('a new single-node cluster with a given id prints a warning, others do not'
   expect(singleNodeWarnings(settingsOf({ 'node.id': '1', 'metadata.nodes': '1@h:9094' }), true)).toEqual([]);
 });
 
-test('the banner says why the console is off, and what turns it on', () => {
+test('the banner explains why the console is off, and what turns it on', () => {
   expect(banner(node, settingsOf({ host: '0.0.0.0' }))).toMatch(/web console +off, because .*set http\.api=on/);
   expect(banner(node, settingsOf({ host: '0.0.0.0', 'http.api': 'on' }))).toMatch(/web console +http:/);
 });

@@ -53,7 +53,7 @@ const duplicateAt = (port: number | undefined) => ({
   message: expect.stringContaining(`another process already runs as node 2 at 127.0.0.1:${port}`) as string,
 });
 
-test('a copy does not displace its running broker; if it starts in its place, doctor says so, and the original can return', async () => {
+test('a copy does not displace its running broker; if it starts in its place, doctor reports it, and the original can return', async () => {
   await start('voter');
   const first = await start('original');
   await write(first);

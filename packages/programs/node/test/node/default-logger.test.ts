@@ -35,7 +35,7 @@ it('an embedded node prints errors, losses and failed work once, and no other ev
 });
 
 it.each(['mirror.stalled', 'replica.stalled', 'clock.expiry_paused', 'log.waits_for_space', 'queue.ids.evicted'])(
-  'an embedded node prints %s, which says that work has stopped or data is dropped',
+  'an embedded node prints %s, which reports that work has stopped or data is dropped',
   (event) => {
     const lines = printedLines();
 

@@ -239,7 +239,7 @@ test('steps are refused at level 14, and accepted after the upgrade', async () =
   expect(await queue.counts()).toMatchObject({ hasSteps: true });
 });
 
-test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {
+test('below level 12 a failed job explains why it has no stack trace, and an active one cannot be cancelled', async () => {
   const dataDir = join(root, 'level-11-jobs');
   await restoreOld(dataDir, 11);
   await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });

@@ -61,14 +61,14 @@ describe('an initial voter', () => {
     const [, , , http = 0] = peers;
     const { started, stop } = waiting(1, initialVoters(1, 2), http);
     // The HTTP listener opens first. Polls it until it responds and the start waits for this reason.
-    let answer: Awaited<ReturnType<typeof readyz>> | undefined;
-    while (answer?.reason?.includes('waiting for') !== true) answer = await readyz(http).catch(() => undefined);
+    let response: Awaited<ReturnType<typeof readyz>> | undefined;
+    while (response?.reason?.includes('waiting for') !== true) response = await readyz(http).catch(() => undefined);
     const live = await fetch(`http://127.0.0.1:${http}/livez`);
     const before = performance.now();
     stop();
     const error = await started;
 
-    expect(answer).toMatchObject({ status: 503, reason: expect.stringContaining(`waiting for ${initialVoters(2)}`) });
+    expect(response).toMatchObject({ status: 503, reason: expect.stringContaining(`waiting for ${initialVoters(2)}`) });
     expect(live.status).toBe(200);
     expect(error).toMatchObject({ code: 'stopped' });
     expect(performance.now() - before, 'the milliseconds of the stop').toBeLessThan(10_000);

@@ -26,10 +26,10 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-const placeOf = (id: number): string => `127.0.0.1:${peers[id]}`;
+const peerAddressOf = (id: number): string => `127.0.0.1:${peers[id]}`;
 
 /** Node 1 bootstraps the cluster, and node 2 joins it. `nodes` is the setting of node 2. */
-async function start(id: number, nodes = `1@${placeOf(1)}`): Promise<Node> {
+async function start(id: number, nodes = `1@${peerAddressOf(1)}`): Promise<Node> {
   const texts = new Map<string, string>([
     ['node.id', `${id}`],
     ['cluster.id', 'the-cluster'],
@@ -49,8 +49,8 @@ async function start(id: number, nodes = `1@${placeOf(1)}`): Promise<Node> {
 async function change(node: Node, add: readonly number[], remove: readonly number[]): Promise<string> {
   const channel = channelTo(node);
   try {
-    const places = add.map((id) => ({ id, address: placeOf(id) }));
-    await channel.unary(quorumService.changeMembers, { add: places, remove });
+    const newMembers = add.map((id) => ({ id, address: peerAddressOf(id) }));
+    await channel.unary(quorumService.changeMembers, { add: newMembers, remove });
     return 'done';
   } catch (error) {
     return (error as Error).message;
@@ -84,7 +84,7 @@ it('a new member reports how to add it, a removed one reports its removal, and s
   await second.stop();
   const again = await start(2).catch((error: unknown) => error);
 
-  expect(waiting).toContain(`ottla cluster members add 2@${placeOf(2)}`);
+  expect(waiting).toContain(`ottla cluster members add 2@${peerAddressOf(2)}`);
   expect(whileMember).toBe('ready');
   expect(removed).toMatch(/^node 2 was removed from cluster the-cluster \(its members are 1\): stop it/);
   expect(again).toMatchObject({ code: 'removed', message: expect.stringContaining('empty data directory') as string });
@@ -104,7 +104,7 @@ it('a single-node cluster with the same id is not added, and the error has a rem
   opened.push(closed);
 
   expect(await change(first, [2], [])).toMatch(
-    new RegExp(`node 2 at ${placeOf(2)} belongs to another cluster with the same id.*--join ${placeOf(1)}`),
+    new RegExp(`node 2 at ${peerAddressOf(2)} belongs to another cluster with the same id.*--join ${peerAddressOf(1)}`),
   );
   expect(await change(closed, [2], [])).toMatch(/Node 1 was started without metadata.nodes.*--metadata-nodes 1@/);
 });
@@ -114,7 +114,7 @@ it('a single-node cluster does not start with the addresses of other nodes, as i
   await alone.stop();
   opened.pop();
 
-  await expect(start(1, `2@${placeOf(2)}`)).rejects.toMatchObject({
+  await expect(start(1, `2@${peerAddressOf(2)}`)).rejects.toMatchObject({
     code: 'invalidSettings',
     message: expect.stringMatching(/whose only member is node 1.*names others.*--metadata-nodes 1@/) as string,
   });
@@ -152,7 +152,7 @@ it('FAULT-27: a member that was added later is refused with an empty disk', asyn
 it('a new member without a response from any member reports which nodes it queries, and starts when one responds', async () => {
   const starting = start(2);
 
-  expect(await untilReason(2, `nothing listens at ${placeOf(1)}`)).toContain('must confirm that node 2 is new');
+  expect(await untilReason(2, `nothing listens at ${peerAddressOf(1)}`)).toContain('must confirm that node 2 is new');
   const first = await start(1);
   await untilReason(2, 'no member');
   expect(await change(first, [2], [])).toBe('done');
@@ -160,7 +160,7 @@ it('a new member without a response from any member reports which nodes it queri
 });
 
 it('after the settings of a single node were extended, a second voter is not told to correct them, and its advice works', async () => {
-  const both = `1@${placeOf(1)},2@${placeOf(2)}`;
+  const both = `1@${peerAddressOf(1)},2@${peerAddressOf(2)}`;
   await (await start(1)).stop();
   opened.pop();
   const first = await start(1, both);

@@ -31,7 +31,7 @@ function changeTimes(directory: string): string[] {
 }
 
 describe.skipIf(process.platform === 'win32')('a running node', { timeout: 20_000 }, () => {
-  it('fails after a write to its deleted directory, says why, and leaves nothing that blocks the next start', async () => {
+  it('fails after a write to its deleted directory, explains why, and leaves nothing that blocks the next start', async () => {
     const { node, add, stop, dataDir } = await runningNode();
 
     remove(dataDir);
@@ -47,7 +47,7 @@ describe.skipIf(process.platform === 'win32')('a running node', { timeout: 20_00
     expect(next.hasCreatedCluster).toBe(true);
   });
 
-  it('without a logger says why in a warning of the process', async () => {
+  it('without a logger explains why in a warning of the process', async () => {
     const { add, dataDir } = await runningNode();
 
     remove(dataDir);

@@ -119,7 +119,7 @@ describe('after its application was killed, a node', () => {
 });
 
 describe('a start in the directory of a node that is stopping', () => {
-  it('waits until the last job has finished, and says why', async () => {
+  it('waits until the last job has finished, and explains why', async () => {
     const dataDir = await temporaryDirectory();
     const first = await startNode({ dataDir });
     const emails = await (await first.connect()).queue('emails', { keepResults: '1h' });

@@ -86,9 +86,9 @@ describe('subjects', () => {
   it('concurrent registrations get one version for each schema', async () => {
     const schemas = [0, 1, 2, 0, 1, 2].map((number) => record('Many', { ...b, name: `b${number}` }));
 
-    const answers = await Promise.all(schemas.map((schema) => register('many', schema)));
+    const responses = await Promise.all(schemas.map((schema) => register('many', schema)));
 
-    expect(answers.slice(3)).toEqual(answers.slice(0, 3));
+    expect(responses.slice(3)).toEqual(responses.slice(0, 3));
     expect(await get('/subjects/many/versions')).toEqual([1, 2, 3]);
   });
 
@@ -229,13 +229,13 @@ describe('unusual schemas', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/other`;
 
-    const answers = [
+    const responses = [
       await register('remote', jsonSchema({ $ref: address })),
       await register('remote', protobuf(`import "${address}"; message A {}`)),
     ];
     server.close();
 
-    expect(answers).toMatchObject([{ error_code: 42201 }, { error_code: 42201 }]);
+    expect(responses).toMatchObject([{ error_code: 42201 }, { error_code: 42201 }]);
     expect(connections).toBe(0);
   });
 });

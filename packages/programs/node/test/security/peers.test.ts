@@ -45,8 +45,8 @@ function channelWith(file: string | undefined, isPlain = false, port = cluster.n
   const certificate = file === undefined ? undefined : { name: file, bytes: readFileSync(join(directory, file)) };
   const material = materialOf({ certificate, authorities: { name: 'ca', bytes: Buffer.from(ca) } });
   const tls = isPlain ? undefined : createTlsClient({ load: () => material, trustOption: 'ca' });
-  const place = { host: '127.0.0.1', port, messageBytesMax: 65_536 };
-  channels.push(createGrpcNetwork({ clock: nodeClock, timers: nodeTimers }).channel({ ...place, tls }));
+  const peer = { host: '127.0.0.1', port, messageBytesMax: 65_536 };
+  channels.push(createGrpcNetwork({ clock: nodeClock, timers: nodeTimers }).channel({ ...peer, tls }));
   return channels.at(-1)!;
 }
 
@@ -120,7 +120,7 @@ test.each<[string, RpcMethod<unknown, unknown>, object]>([
   await expect(channelWith('node-7.pem').unary(method, request)).rejects.toThrow(/node-7.* was used for node 2/);
 });
 
-test('a server does not answer for another node than that of its certificate', async () => {
+test('a server does not respond for another node than that of its certificate', async () => {
   const names = new NodeNames('node-{node.id}.ottla.internal');
   const channel = boundToCertificate(channelWith('node-7.pem'), names, () => [names.of(2)]);
 

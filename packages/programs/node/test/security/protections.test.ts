@@ -116,8 +116,8 @@ async function findingsOf(admin: Admin): Promise<string[]> {
 
 function virtualNodes() {
   const ports = { kafka: 9092, grpc: 9093, peer: 9094, http: 9095 };
-  const places = [1, 2, 3, 4].map((id) => ({ name: `node-${id}`, host: `node-${id}`, ports }));
-  const options = { places, isInMemory: true, logger: silentLogger, errors: new PlannedErrors() };
+  const addresses = [1, 2, 3, 4].map((id) => ({ name: `node-${id}`, host: `node-${id}`, ports }));
+  const options = { addresses, isInMemory: true, logger: silentLogger, errors: new PlannedErrors() };
   const { all, clock, clientPlatform } = createVirtualMachines(1, options);
   onTestFinished(async () => {
     await Promise.all(all.map((machine) => machine.kill()));

@@ -249,7 +249,7 @@ async function startProxy(): Promise<{ url: string; tunnels: string[] }> {
   return { url, tunnels };
 }
 
-test('if the provider is unreachable, the log says how to use HTTPS_PROXY', async () => {
+test('if the provider is unreachable, the log explains how to use HTTPS_PROXY', async () => {
   const provider = await providerWith({ 'sasl.oauthbearer.expected.issuer': (await startProxy()).url });
 
   await expect(provider.start()).rejects.toMatchObject({ status: 503 });

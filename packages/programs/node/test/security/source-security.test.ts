@@ -59,7 +59,7 @@ test.each<[string, SourceConfig]>([
   ['client certificate', anonymous],
   ['unknown CA', { ...mutual, 'ssl.truststore.certificates': other.pem, 'ssl.endpoint.identification.algorithm': '' }],
   ['not for the host other', { ...mutual, 'ssl.server.name': 'other' }],
-])('a failed connection says "%s"', async (message, config) => {
+])('a failed connection reports "%s"', async (message, config) => {
   await expect(brokersOf(config)).rejects.toThrow(message);
 });
 

@@ -43,7 +43,7 @@ async function createTopic({ grpcBootstrap }: Node, tls: TlsOptions | boolean, n
 /** ApiVersions, version 0. */
 const kafkaRequest = Buffer.from('0000000a00120000000000070000', 'hex');
 
-/** Resolves with the serial number of the node's certificate if the Kafka port answers. */
+/** Resolves with the serial number of the node's certificate if the Kafka port responds. */
 function askKafka({ ports }: Node, options: ConnectionOptions): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: '127.0.0.1', port: ports.kafka, ...options }, () => socket.write(kafkaRequest));

@@ -26,7 +26,7 @@ function drain(replicas: number[][], spareMebibytes = 100, moving = 0): ReturnTy
   });
 }
 
-test('a drain gives each replica to the emptiest broker, at the same place in the list', () => {
+test('a drain gives each replica to the emptiest broker, at the same index in the list', () => {
   const { moves } = drain([[1], [7, 3, 8], [3, 7], [3]]);
 
   expect(moves.map(({ replicas }) => replicas)).toEqual([[7, 2, 8], [1, 7], [2]]);

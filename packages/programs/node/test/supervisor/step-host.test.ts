@@ -44,7 +44,7 @@ test('brokers are added after the start of the first one, and the host waits for
   expect(isResized(state)).toBe(true);
 });
 
-test('a host serves without brokers that the cluster refuses, says so once, and adds them later', () => {
+test('a host serves without brokers that the cluster refuses, reports it once, and adds them later', () => {
   const { state, round } = hostOf(2, []);
 
   expect(round({ failing: 'checkAddition' })).toBe('checkAddition 1, reportMissing, completeStart');

@@ -11,8 +11,8 @@ export const awayMs = 1500;
 
 const fates = ['dies', 'dies', 'stays away', 'stays away', 'joins', 'fills up', 'is cordoned'] as const;
 const repeatMs = 200;
-/** A node that was killed never answers. */
-const answerWithinMs = 5000;
+/** A node that was killed never responds. */
+const responseWithinMs = 5000;
 
 export class Fates {
   readonly stranded: StrandedPartitions = new StrandedPartitions();
@@ -31,7 +31,7 @@ export class Fates {
     const { chance, swarm, pause, history, cluster } = this.#options;
     history.leadersChange = true;
     for (const member of cluster.members) this.#joined.add(member);
-    this.#pending.push(this.#placeByHand());
+    this.#pending.push(this.#assignByHand());
     if (swarm.faults.length === 0) return this.#grow();
     history.disturbed = true;
     const count = chance.between(3, 5);
@@ -136,7 +136,7 @@ export class Fates {
   }
 
   /** A topic that is as uneven as it can be. */
-  #placeByHand(): Promise<void> {
+  #assignByHand(): Promise<void> {
     const replicas = [1, 2, 3] as BrokerId[];
     const assignments = [0, 1, 2].map((partition) => ({ partition: partition as PartitionIndex, replicas }));
     const configs = new Map([['min.insync.replicas', String(minInsyncReplicas)]]);
@@ -157,7 +157,7 @@ export async function submitted(
 ): Promise<void> {
   for (;;) {
     const { node } = chance.pick(cluster.all).machine;
-    const result = node && (await Promise.race([node.metadata.submit(command), pause(answerWithinMs)]));
+    const result = node && (await Promise.race([node.metadata.submit(command), pause(responseWithinMs)]));
     if (result?.kind === 'committed') return;
     await pause(repeatMs);
   }

@@ -23,7 +23,7 @@ export class NoHarm implements ClusterInvariant {
   readonly #nowMs: () => number;
   #image = emptyImage;
   #position = -1;
-  /** A node that is starting can already lead the metadata, but shows no image. So a change may be as old as the last look without one. */
+  /** A node that is starting can already lead the metadata, but shows no image. So a change may be as old as the last inspection without one. */
   #allSeenMs = 0;
   readonly #awaySinceMs = new Map<BrokerId, number>();
   /** The last return of each broker. Its absences add up if it fails again soon. */
@@ -50,7 +50,7 @@ export class NoHarm implements ClusterInvariant {
       }
   }
 
-  look(view: ClusterView): void {
+  inspect(view: ClusterView): void {
     const nowMs = this.#nowMs();
     const earliestMs = this.#allSeenMs;
     if (view.members.every(({ machine }) => machine.isDown || machine.node !== undefined)) this.#allSeenMs = nowMs;

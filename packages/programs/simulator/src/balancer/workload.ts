@@ -13,7 +13,7 @@ import type { MembershipOptions } from '../cluster/membership.ts';
 import type { Step } from '../cluster/steps.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import type { PartitionKey } from '../history/operations.ts';
-import { clusterRecoverWithinMs, clusterSampleEveryMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs, clusterSampleEveryMs, recoveryCheckMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { awayMs, brokerConfig, Fates, newestMetadata, submitted } from './fates.ts';
 import { NoHarm } from './no-harm.ts';
@@ -99,9 +99,9 @@ export class BalancerWorkload implements ClusterExtension {
     return this.#fates.run();
   }
 
-  look(view: ClusterView): void {
-    this.#noHarm?.look(view);
-    if (this.#options !== undefined) this.#fates?.stranded.look(this.#options);
+  inspect(view: ClusterView): void {
+    this.#noHarm?.inspect(view);
+    if (this.#options !== undefined) this.#fates?.stranded.inspect(this.#options);
   }
 
   stepped(member: Member, step: Step): void {
@@ -116,13 +116,13 @@ export class BalancerWorkload implements ClusterExtension {
     const { members } = options.cluster;
     // The run samples the nodes only while its clients work.
     const sample = (): void => {
-      this.look(view);
+      this.inspect(view);
       timer = control.time.timers.after(clusterSampleEveryMs, sample);
     };
     let timer = control.time.timers.after(0, sample);
     const reach = async (invariant: string, problemOf: () => string | undefined): Promise<void> => {
       const isReached = (): boolean => problemOf() === undefined;
-      if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, isReached)))
+      if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, isReached)))
         control.report({ invariant, message: `${problemOf()}; the balancer says: ${statusOf(members)?.summary}` });
     };
     await reach('fully-replicated', () => incomplete(members));

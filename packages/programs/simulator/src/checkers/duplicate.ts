@@ -1,5 +1,5 @@
 /** A value of an idempotent producer is at only one offset, even if it was sent several times. */
-import { placesOf } from './known-records.ts';
+import { locatedRecordsOf } from './known-records.ts';
 import type { HistoryChecker, Violation } from './violation.ts';
 
 export const duplicate: HistoryChecker = {
@@ -7,13 +7,13 @@ export const duplicate: HistoryChecker = {
   rule: 'a value of an idempotent producer lies at one offset',
   check: (history) => {
     const once = new Set(history.sends.filter((send) => send.idempotent).flatMap((send) => send.values));
-    const places = new Map<string, string>();
+    const locations = new Map<string, string>();
     const violations: Violation[] = [];
-    for (const [key, { offset, value, source }] of placesOf(history)) {
+    for (const [key, { offset, value, source }] of locatedRecordsOf(history)) {
       if (!once.has(value)) continue;
       const at = `${key}@${offset}`;
-      const before = places.get(value);
-      if (before === undefined) places.set(value, at);
+      const before = locations.get(value);
+      if (before === undefined) locations.set(value, at);
       else if (before !== at)
         violations.push({ invariant: 'duplicate', message: `${value} lies at ${before} and at ${at} (${source})` });
     }

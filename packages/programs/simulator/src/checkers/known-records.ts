@@ -3,14 +3,14 @@ import type { History } from '../history/history.ts';
 import type { PartitionKey, SendOperation } from '../history/operations.ts';
 
 /** A value at an offset, and the client that reported it. */
-export interface Placed {
+export interface LocatedRecord {
   readonly offset: number;
   readonly value: string;
   readonly source: string;
 }
 
 /** All values of this partition with a known offset: polled records and acknowledged sends. */
-export function* placesOf(history: History): Generator<readonly [key: PartitionKey, placed: Placed]> {
+export function* locatedRecordsOf(history: History): Generator<readonly [key: PartitionKey, located: LocatedRecord]> {
   for (const poll of history.polls) {
     const source = `${poll.consumer} polled it`;
     for (const { offset, value } of poll.records) yield [poll.key, { offset, value, source }];

@@ -1,4 +1,4 @@
-/** How a cluster is set up: as the chart or an overlay does it, or with each setting given in a place of its own. */
+/** How a cluster is set up: as the chart or an overlay does it, or with each setting given in a different file or variable. */
 import type { SeededRandomness } from '@ottla/testing';
 
 interface Preset {

@@ -25,7 +25,7 @@ export interface ClusterExtension {
   /** Changes the machines during the faults, in place of `changeMembership`. */
   operate?(options: MembershipOptions, nowMs: () => number): Promise<void>;
   /** Called with each check of the invariants. */
-  look?(view: ClusterView): void;
+  inspect?(view: ClusterView): void;
   /** Called after each event, so it must be cheap. */
   step?(view: ClusterView): void;
   /** Called while a node takes one of the steps in `stepKinds`. */

@@ -19,8 +19,8 @@ import type { ClusterSwarm } from './swarm.ts';
 
 const hostCount = foundersCount + 1;
 const pauseMsMax = 600;
-/** A node that was killed never answers. */
-const answerWithinMs = 1000;
+/** A node that was killed never responds. */
+const responseWithinMs = 1000;
 
 export class HostsWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map();
@@ -65,16 +65,16 @@ export class HostsWorkload implements ClusterExtension {
     const lossMs = nowMs() + chance.between(swarm.safetyMs / 2, swarm.safetyMs - pauseMsMax);
     while (nowMs() < lossMs) {
       if (chance.chance(0.2)) disturbHost(options);
-      else await Promise.race([move(options), pause(answerWithinMs)]);
+      else await Promise.race([move(options), pause(responseWithinMs)]);
       await pause(chance.between(1, pauseMsMax));
     }
     this.#stranded.lose(await loseHost(options, this.#stranded));
     await emptyLostHost(options);
   }
 
-  look(view: ClusterView): void {
-    this.#separateHosts.look(view);
-    if (this.#options !== undefined) this.#stranded.look(this.#options);
+  inspect(view: ClusterView): void {
+    this.#separateHosts.inspect(view);
+    if (this.#options !== undefined) this.#stranded.inspect(this.#options);
   }
 
   healed(): void {}

@@ -1,7 +1,7 @@
 /** The liveness check for hung disks. It runs after all other faults, because these may leave no broker that could take over. */
 import type { BrokerId } from '@ottla/base';
 import { isActive } from '@ottla/metadata-core';
-import { clusterRecoverWithinMs, hungDiskReplacedWithinMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs, hungDiskReplacedWithinMs, recoveryCheckMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import type { Cluster, Member } from './cluster.ts';
 import type { ClusterView } from './invariants/cluster-invariant.ts';
@@ -12,7 +12,7 @@ export async function checkHungDisk(control: RunControl, view: ClusterView, clus
   const brokers = members.filter((member) => cluster.brokers.includes(member));
   const { keys, states, history, report } = view;
   const must = async (withinMs: number, what: string, condition: () => boolean): Promise<void> => {
-    if (!(await control.until(withinMs, recoveryLookMs, condition)))
+    if (!(await control.until(withinMs, recoveryCheckMs, condition)))
       report({ invariant: 'hung-disk', message: `not true after ${withinMs} ms: ${what}` });
   };
   const areReady = (): boolean => brokers.every(({ machine }) => machine.node?.broker.ready === true);

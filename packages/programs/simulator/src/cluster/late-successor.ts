@@ -22,8 +22,8 @@ export interface SuccessionOptions {
 
 /** The successor learns everything this much later than it happens. */
 const behindMs = 500;
-const looksMax = 200;
-const lookMs = 20;
+const checksMax = 200;
+const checkMs = 20;
 
 /** Does nothing if the partition has fewer than three in-sync replicas. */
 export async function changeToLateSuccessor(
@@ -52,10 +52,10 @@ export async function changeToLateSuccessor(
   await pause(2 * behindMs);
   const epoch = registrationOf(successor, third)?.epoch;
   crashes.kill(third, 5);
-  for (let look = 0; look < looksMax; look += 1) {
+  for (let check = 0; check < checksMax; check += 1) {
     const registered = registrationOf(successor, third);
     if (registered?.epoch !== epoch && isActive(registered)) break;
-    await pause(lookMs);
+    await pause(checkMs);
   }
   void successor.machine.node?.metadata.submit({
     kind: 'electLeaders',

@@ -1,5 +1,5 @@
 /**
- * The operator who adds a node to the running cluster, and removes another one, while faults occur. A request without an answer is
+ * The operator who adds a node to the running cluster, and removes another one, while faults occur. A request without a response is
  * repeated, as the commands of the runbook do.
  */
 import { type BrokerId, ErrorCode, type ProtocolOutcome } from '@ottla/base';
@@ -23,8 +23,8 @@ export interface MembershipOptions {
 type Metadata = NonNullable<Member['machine']['node']>['metadata'];
 
 const repeatMs = 300;
-/** A node that was killed never answers. */
-const answerWithinMs = 10_000;
+/** A node that was killed never responds. */
+const responseWithinMs = 10_000;
 /** The longest time between the two changes. */
 const betweenMsMax = 2000;
 
@@ -85,7 +85,7 @@ async function removeNode(options: MembershipOptions, leaver: Member): Promise<v
 
 const done: ReadonlySet<number> = new Set([
   ErrorCode.NONE,
-  // An earlier request without an answer was successful.
+  // An earlier request without a response was successful.
   ErrorCode.VOTER_NOT_FOUND,
   ErrorCode.BROKER_ID_NOT_REGISTERED,
 ]);
@@ -100,7 +100,7 @@ async function untilDone(
   for (;;) {
     const metadata = anyMetadata(options);
     if (metadata !== undefined) {
-      const outcome = await Promise.race([request(metadata), pause(answerWithinMs)]);
+      const outcome = await Promise.race([request(metadata), pause(responseWithinMs)]);
       note(`${what}: ${outcome?.code ?? 'no answer'} ${outcome?.message ?? ''}`);
       if (outcome !== undefined && done.has(outcome.code)) return;
     }
@@ -119,7 +119,7 @@ export async function moveReplicas(
   for (;;) {
     const metadata = anyMetadata(options);
     const isCurrent =
-      metadata !== undefined && (await Promise.race([metadata.caughtUp(), pause(answerWithinMs)])) === true;
+      metadata !== undefined && (await Promise.race([metadata.caughtUp(), pause(responseWithinMs)])) === true;
     if (isCurrent) {
       const image = metadata.image();
       if (!hasReplicas(image, brokerId)) return;

@@ -6,7 +6,7 @@ import type { ClusterView } from './invariants/cluster-invariant.ts';
 export class PartitionChanges {
   readonly #last = new Map<PartitionKey, PartitionState>();
 
-  look({ keys, states, history }: ClusterView): void {
+  inspect({ keys, states, history }: ClusterView): void {
     for (const key of keys()) {
       const state = states.of(key);
       const before = this.#last.get(key);

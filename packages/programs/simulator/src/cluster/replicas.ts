@@ -27,7 +27,7 @@ export function stateOn({ machine }: Member, key: PartitionKey): PartitionState 
 export class NewestStates {
   readonly #members: readonly Member[];
   readonly #states = new Map<PartitionKey, PartitionState>();
-  /** The topics of each node at the last look. Only new ones are read. */
+  /** The topics of each node at the last inspection. Only new ones are read. */
   readonly #seen = new Map<Member, MetadataImage['topics']>();
 
   constructor(members: readonly Member[]) {

@@ -17,7 +17,7 @@ import {
   clusterSampleEveryMs,
   drainMs,
   finalReadWithinMs,
-  recoveryLookMs,
+  recoveryCheckMs,
   startWithinMs,
 } from '../limits.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
@@ -176,7 +176,7 @@ class ClusterSimulation {
       await checkHungDisk(control, this.#view, this.#cluster);
     this.#extension?.healed(this.#context);
     const before = this.#clients.acknowledged();
-    if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => this.#isServed(before))))
+    if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => this.#isServed(before))))
       this.#violate('liveness', `not every client is served ${clusterRecoverWithinMs} ms after the last fault`);
     this.#phase = 'draining';
     await control.pass(drainMs);
@@ -204,7 +204,7 @@ class ClusterSimulation {
     // After a power loss, a leader has an earlier high watermark until its followers have reported.
     const keys = (): readonly PartitionKey[] => [...this.#view.keys(), ...(this.#extension?.keys ?? [])];
     const isSettled = (): boolean => unsettled(members, keys()) === undefined;
-    if (!(await this.#control.until(clusterRecoverWithinMs, recoveryLookMs, isSettled)))
+    if (!(await this.#control.until(clusterRecoverWithinMs, recoveryCheckMs, isSettled)))
       this.#violate('full-isr', `after ${clusterRecoverWithinMs} ms: ${unsettled(members, keys())}`);
     this.#history.finalReads += 1;
     const { finalReads } = this.#history;
@@ -216,9 +216,9 @@ class ClusterSimulation {
 
   #sample(): void {
     this.#control.time.timers.after(clusterSampleEveryMs, () => {
-      for (const invariant of this.#invariants) invariant.look(this.#view);
-      this.#changes.look(this.#view);
-      this.#extension?.look?.(this.#view);
+      for (const invariant of this.#invariants) invariant.inspect(this.#view);
+      this.#changes.inspect(this.#view);
+      this.#extension?.inspect?.(this.#view);
       this.#samples += 1;
       if (this.#samples % logStartEverySamples === 0) for (const key of this.#view.keys()) this.#logStartOf(key);
       if (this.#phase !== 'over') this.#sample();

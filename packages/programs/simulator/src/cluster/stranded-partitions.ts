@@ -32,7 +32,7 @@ export class StrandedPartitions {
     this.#lost = [...this.#lost, ...brokers];
   }
 
-  look({ cluster, note }: MembershipOptions): void {
+  inspect({ cluster, note }: MembershipOptions): void {
     for (const { machine } of cluster.all)
       for (const { topicId, partition, highWatermark } of machine.node?.logs.logs.values() ?? [])
         if (highWatermark > 0) this.#used.add(`${topicId}/${partition}`);

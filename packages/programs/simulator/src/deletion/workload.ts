@@ -7,7 +7,7 @@ import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
 import { changeMembership, type MembershipOptions } from '../cluster/membership.ts';
 import { logOn } from '../cluster/replicas.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs, recoveryCheckMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { livingStore } from '../tiers/bucket.ts';
 import { Catalog } from '../workload/catalog.ts';
@@ -141,7 +141,7 @@ export class DeletionWorkload implements ClusterExtension {
     const hasFiles = ({ key }: Ledger): boolean =>
       view.members.some((member) => (logOn(member, key)?.sizeBytes ?? 0) > 0);
     const kept = (): Ledger | undefined => aging.find((ledger) => ledger.present.size > 0 || hasFiles(ledger));
-    if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => kept() === undefined)))
+    if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => kept() === undefined)))
       view.report({
         invariant: 'expired-records-stay',
         message: `${kept()?.key} has records long after their retention`,

@@ -6,7 +6,7 @@ import type { Cluster, Member } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
 import { logOn, stateOn } from '../cluster/replicas.ts';
 import type { PartitionKey } from '../history/operations.ts';
-import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs, recoveryCheckMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { checkHeld } from './held-records.ts';
 import { epochsOf, ReplicaFiles } from './replica-files.ts';
@@ -184,7 +184,7 @@ export class Outage {
 /** Waits until all replicas are in sync and equal. With all brokers running, that must not take the wait of a comparison. */
 export async function untilSettled({ control, cluster, key }: OutageOptions): Promise<void> {
   const problem = (): string | undefined => unsettled(cluster.brokers, [key]);
-  if (!(await control.until(waitMs / 2, recoveryLookMs, () => problem() === undefined))) throw new Error(problem());
+  if (!(await control.until(waitMs / 2, recoveryCheckMs, () => problem() === undefined))) throw new Error(problem());
 }
 
 function isInService({ id, machine }: Member): boolean {

@@ -70,7 +70,7 @@ async function move(site: GrownSite, victim: Member): Promise<void> {
   site.members[site.members.indexOf(victim)] = target;
 }
 
-/** The machine is lost, and another one takes its place under a new id. */
+/** The machine is lost, and another one replaces it under a new id. */
 async function replace(site: GrownSite, victim: Member): Promise<void> {
   const { chance, way } = site.options;
   const lost = site.idOf(victim);

@@ -120,13 +120,13 @@ export class KeysWorkload implements ClusterExtension {
     // This workload has no faults of its own.
   }
 
-  look(): void {
+  inspect(): void {
     if (this.#tamper !== undefined) for (const { indexed } of this.#replicas()) this.#tamper(indexed.index);
   }
 
   async readAll(context: Context): Promise<void> {
     const { finalReads, tally } = context.history;
-    this.look();
+    this.inspect();
     await Promise.all([...this.topics.keys()].map((topic) => this.#checkTopic(context, topic, topic)));
     for (const { indexed } of this.#replicas()) {
       const { log } = indexed.partition;

@@ -3,7 +3,7 @@ import type { RpcNetwork } from '@ottla/base';
 import { introductionService } from '@ottla/rpc';
 import type { MetadataPlant } from '../metadata/plant.ts';
 import { changedFollower } from '../metadata/plants.ts';
-import { answeringCalls } from '../plants/answer-calls.ts';
+import { interceptCalls } from '../plants/intercept-calls.ts';
 
 const withOldTerms: NonNullable<MetadataPlant['log']> = (log) =>
   changedFollower(log, () => ({ pendingGeneration: () => 0 }));
@@ -25,5 +25,5 @@ export const restorePlants: readonly MetadataPlant[] = [
 
 /** The node gets no checksums from its peers, as if they ran a version that has none. It then accepts its own metadata. */
 function withoutChecksums(rpc: RpcNetwork): RpcNetwork {
-  return answeringCalls(rpc, introductionService.compareMetadata, undefined);
+  return interceptCalls(rpc, introductionService.compareMetadata, undefined);
 }

@@ -86,10 +86,10 @@ async function read(
   if (request.kind === 'get') {
     const key = viewOf(keyAt(image, request.path));
     if (!request.stale) seen.set(request.path, key);
-    call.answered({ kind: 'get', revision, key });
+    call.responded({ kind: 'get', revision, key });
   } else {
     const { keys } = listKeys(image, { prefix: request.prefix, after: undefined, limit: 1_000 });
-    call.answered({ kind: 'list', revision, keys: keys.map((key) => ({ ...someView(key), path: key.path })) });
+    call.responded({ kind: 'list', revision, keys: keys.map((key) => ({ ...someView(key), path: key.path })) });
   }
   if (!request.stale) context.served(name);
 }
@@ -114,7 +114,7 @@ async function transact(
     return;
   }
   for (const { path, key } of results) seen.set(path, viewOf(key));
-  call.answered({ kind: 'transact', held, revision, before: results.map(({ previous }) => viewOf(previous)) });
+  call.responded({ kind: 'transact', held, revision, before: results.map(({ previous }) => viewOf(previous)) });
   context.served(name);
 }
 

@@ -15,7 +15,7 @@ export async function watcher(_name: string, context: ClientContext, chance: See
     if (node === undefined) continue;
     const watch = node.access.watch(
       { prefixes: [keysPrefix], elections: [] },
-      reported.place as Revision,
+      reported.position as Revision,
       () => undefined,
     );
     const life = { isOver: false };
@@ -23,7 +23,7 @@ export async function watcher(_name: string, context: ClientContext, chance: See
       life.isOver = true;
     });
     const isGone = (): boolean => life.isOver || context.isOver();
-    for (let look = chance.between(1, 40); look > 0 && watch !== undefined && !isGone(); look -= 1) {
+    for (let pollsLeft = chance.between(1, 40); pollsLeft > 0 && watch !== undefined && !isGone(); pollsLeft -= 1) {
       for (let batch = watch.take(); batch !== undefined; batch = watch.take()) reported.took(batch);
       await context.pause(chance.below(context.swarm.thinkMs * 2) + 1);
     }

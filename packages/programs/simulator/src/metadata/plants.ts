@@ -6,11 +6,11 @@ import type { FileSystem } from '@ottla/base';
 import type { Watch } from '@ottla/metadata-core';
 import type { CommittedEntry, LogFollower, LogSnapshot, ReplicatedLog } from '@ottla/metadata-service';
 import { foundingService, MeetVerdict } from '@ottla/rpc';
-import { answeringCalls } from '../plants/answer-calls.ts';
+import { interceptCalls } from '../plants/intercept-calls.ts';
 import { unsyncedMetadata } from '../plants/store-plants.ts';
 import { changedFiles } from '../plants/wrap-files.ts';
 import type { ClientAccess, MetadataPlant } from './plant.ts';
-import { answersFromSpeculation, speculates } from './speculation-plant.ts';
+import { respondsFromSpeculation, speculates } from './speculation-plant.ts';
 import { lateSnapshots } from './trim-plant.ts';
 
 export const metadataPlants: readonly MetadataPlant[] = [
@@ -55,7 +55,7 @@ export const metadataPlants: readonly MetadataPlant[] = [
       const { propose, proposed } = speculates(log);
       return proposed(changedLog(log, { propose }));
     },
-    access: (access, log) => changedAccess(access, { submit: answersFromSpeculation(access, log) }),
+    access: (access, log) => changedAccess(access, { submit: respondsFromSpeculation(access, log) }),
     swarm: { faults: ['isolate', 'power-loss', 'transfer'], faultEveryMs: 300 },
   },
   {
@@ -117,7 +117,7 @@ export const metadataPlants: readonly MetadataPlant[] = [
     name: 'wiped-node-votes',
     mistake: 'an initial voter whose store is empty starts as if it were new, without asking the others (FAULT-27)',
     files: forgettingFirstStart,
-    rpc: (rpc) => answeringCalls(rpc, foundingService.meet, { verdict: MeetVerdict.remembered, reason: '' }),
+    rpc: (rpc) => interceptCalls(rpc, foundingService.meet, { verdict: MeetVerdict.remembered, reason: '' }),
     trustsEmptyDisks: true,
     swarm: { initialVoters: 3, faults: ['wipe'], faultEveryMs: 300 },
   },

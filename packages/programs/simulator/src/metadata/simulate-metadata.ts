@@ -12,7 +12,7 @@ import { checkLinearizability } from '../checkers/linearizability/check-lineariz
 import { checkRevisions } from '../checkers/linearizability/check-revisions.ts';
 import { Recorder } from '../checkers/linearizability/recorder.ts';
 import type { Violation } from '../checkers/violation.ts';
-import { metadataCallsMin, metadataRecoverWithinMs, metadataStartWithinMs, recoveryLookMs } from '../limits.ts';
+import { metadataCallsMin, metadataRecoverWithinMs, metadataStartWithinMs, recoveryCheckMs } from '../limits.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
 import type { Timeline } from '../trace/timeline.ts';
 import type { ClientContext } from './client-context.ts';
@@ -40,7 +40,7 @@ export interface MetadataSimulationResult {
   readonly violations: readonly Violation[];
   readonly virtualMs: number;
   readonly calls: number;
-  readonly answered: number;
+  readonly responded: number;
   readonly nodes: number;
   readonly lives: number;
   readonly replacedVoters: number;
@@ -140,7 +140,7 @@ class MetadataSimulation {
       violations,
       virtualMs: time.elapsedMs,
       calls: history.length,
-      answered: this.#recorder.answered,
+      responded: this.#recorder.responded,
       nodes: this.#cluster.all.length,
       lives: this.#lives,
       replacedVoters: this.#standbys.replacements,
@@ -163,8 +163,8 @@ class MetadataSimulation {
     const isServed = await this.#until(() => this.#names.every((name) => this.#served.has(name)));
     if (!isServed)
       this.#report('liveness', `not served again: ${this.#names.filter((name) => !this.#served.has(name)).join(', ')}`);
-    if (!(await this.#until(() => this.#recorder.answered >= metadataCallsMin)))
-      this.#report('traffic', `only ${this.#recorder.answered} calls had a response`);
+    if (!(await this.#until(() => this.#recorder.responded >= metadataCallsMin)))
+      this.#report('traffic', `only ${this.#recorder.responded} calls had a response`);
     this.#isOver = true;
     await control.within(metadataRecoverWithinMs, 'clients end', Promise.all(this.#clients));
     await this.#settle();
@@ -241,6 +241,6 @@ class MetadataSimulation {
   }
 
   #until(goal: () => boolean): Promise<boolean> {
-    return this.#control.until(metadataRecoverWithinMs, recoveryLookMs, goal);
+    return this.#control.until(metadataRecoverWithinMs, recoveryCheckMs, goal);
   }
 }

@@ -1,4 +1,4 @@
-/** The planted bug in which a node answers from the state after its commands in flight, as if they were committed. */
+/** The planted bug in which a node responds from the state after its commands in flight, as if they were committed. */
 import { decodeRecords, type MetadataImage, type PlanContext, plan, replayAll } from '@ottla/metadata-core';
 import type { ReplicatedLog } from '@ottla/metadata-service';
 import type { ClientAccess } from './plant.ts';
@@ -26,7 +26,7 @@ export function speculates(log: ReplicatedLog): {
   };
 }
 
-export function answersFromSpeculation(access: ClientAccess, log: ReplicatedLog): ClientAccess['submit'] {
+export function respondsFromSpeculation(access: ClientAccess, log: ReplicatedLog): ClientAccess['submit'] {
   return (command, options) => {
     const open = underWay.get(log) ?? [];
     if (command.kind !== 'transact' || open.length === 0) return access.submit(command, options);

@@ -16,7 +16,7 @@ import { NewestStates } from '../cluster/replicas.ts';
 import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
 import { type ClusterSwarm, drawClusterSwarm } from '../cluster/swarm.ts';
 import { History, partitionKey } from '../history/history.ts';
-import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import { clusterRecoverWithinMs, recoveryCheckMs } from '../limits.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
 import { appendRecords, readContents } from './batches.ts';
 import { Site, tieredConfigs } from './site.ts';
@@ -249,7 +249,7 @@ class MirrorSimulation {
     await this.#until('full-isr', () => unsettled(this.#target.cluster.members, this.#keys));
     const checks = this.#partitions.flatMap((one) =>
       this.#target.replicas(one.topic, one.index).map(async (replica) => {
-        while (!(await this.#check(one, replica))) await this.#control.pause(recoveryLookMs);
+        while (!(await this.#check(one, replica))) await this.#control.pause(recoveryCheckMs);
         const copiedEnd = Math.min(this.#copiedEnd(one), replica.highWatermark);
         if (copiedEnd > one.endOffset)
           this.#violate(
@@ -302,7 +302,7 @@ class MirrorSimulation {
   }
 
   async #until(invariant: string, problem: () => string | undefined): Promise<void> {
-    if (await this.#control.until(clusterRecoverWithinMs, recoveryLookMs, () => problem() === undefined)) return;
+    if (await this.#control.until(clusterRecoverWithinMs, recoveryCheckMs, () => problem() === undefined)) return;
     this.#violate(invariant, `after ${clusterRecoverWithinMs} ms: ${problem()}`);
     throw new Error('the clusters do not recover');
   }

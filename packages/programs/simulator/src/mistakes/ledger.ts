@@ -44,9 +44,9 @@ export class Ledger {
   }
 }
 
-export function lostFrom(place: string, lost: readonly RecordId[]): Violation | undefined {
+export function lostFrom(location: string, lost: readonly RecordId[]): Violation | undefined {
   if (lost.length === 0) return undefined;
-  const message = `${lost.length} acknowledged records are missing in ${place}: ${lost.slice(0, 5).join(' ')}`;
+  const message = `${lost.length} acknowledged records are missing in ${location}: ${lost.slice(0, 5).join(' ')}`;
   return { invariant: 'INV-COPY-1', message };
 }
 

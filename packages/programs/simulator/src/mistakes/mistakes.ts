@@ -226,12 +226,12 @@ async function mustStop(
   const { control } = site.options;
   const refusal = { reason: '' };
   void start?.then((result) => (refusal.reason = result.kind === 'refused' ? messageOf(result.error) : ''));
-  const says = (): string => refusal.reason || (machine.gaveUp?.message ?? '');
-  await control.until(noticeWithinMs, 100, () => says() !== '');
-  if (says().includes('another process already runs')) return;
+  const reasonText = (): string => refusal.reason || (machine.gaveUp?.message ?? '');
+  await control.until(noticeWithinMs, 100, () => reasonText() !== '');
+  if (reasonText().includes('another process already runs')) return;
   control.report({
     invariant: 'INV-COPY-2',
-    message: `${host} does not stop as a duplicate: ${says() || 'it goes on'}`,
+    message: `${host} does not stop as a duplicate: ${reasonText() || 'it goes on'}`,
   });
 }
 

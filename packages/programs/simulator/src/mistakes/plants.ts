@@ -28,7 +28,7 @@ export const mistakePlants: readonly (Plant & { readonly story: Story })[] = [
     mistake: 'a copy of a broker gets its place while the original runs',
     story: { layout: 'brokers', minInsyncReplicas: 2, mistakes: ['clone'] },
     metadataPlanner: ignoringMarks,
-    // All processes of another node look the same. The first node must still recognise itself, or no cluster starts.
+    // All processes of another node appear the same. The first node must still recognise itself, or no cluster starts.
     rpc: withUnary((channel) => async (method, request, options) => {
       const response = await channel.unary(method, request, options);
       const { nodeId } = response as { readonly nodeId?: number };

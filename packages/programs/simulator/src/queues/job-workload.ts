@@ -9,7 +9,7 @@ import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
-import { recoveryLookMs } from '../limits.ts';
+import { recoveryCheckMs } from '../limits.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { JobAdder, JobOperator, JobRunner, type JobSetting, jobsTopic, workOn } from './job-clients.ts';
@@ -186,7 +186,7 @@ async function persist<Result>(context: Context, call: () => Promise<Result>): P
       return await call();
     } catch (error) {
       context.timeline.note('jobs', `trouble: ${messageOf(error)}`);
-      await pause(context, recoveryLookMs);
+      await pause(context, recoveryCheckMs);
     }
   }
 }

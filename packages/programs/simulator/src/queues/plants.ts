@@ -30,12 +30,12 @@ function withConfig(name: string, value: string): Pick<Plant, 'rpc'> {
   };
 }
 
-function withVerdict(said: WorkVerdict, verdict: WorkVerdict): Pick<Plant, 'rpc'> {
+function withVerdict(original: WorkVerdict, verdict: WorkVerdict): Pick<Plant, 'rpc'> {
   return {
     rpc: (rpc) =>
       rewritingRequests(rpc, queuesService.work, (request) => ({
         ...request,
-        outcomes: request.outcomes.map((one) => (one.verdict === said ? { ...one, verdict } : one)),
+        outcomes: request.outcomes.map((one) => (one.verdict === original ? { ...one, verdict } : one)),
       })),
   };
 }

@@ -1,7 +1,7 @@
 /** What the workloads of queues share. */
 
 import { Queue, type QueueOptions } from '@ottla/queue';
-import { recoveryLookMs } from '../limits.ts';
+import { recoveryCheckMs } from '../limits.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { clientLogger } from '../world/client-logger.ts';
 
@@ -36,7 +36,7 @@ export function pause({ timers }: Context, ms: number): Promise<void> {
 /** Closes the queue when all its jobs have ended. */
 export async function drain(queue: Pick<Queue, 'describe' | 'close'>, context: Context): Promise<void> {
   for (let isDone = false; !isDone; ) {
-    await pause(context, recoveryLookMs);
+    await pause(context, recoveryCheckMs);
     const described = await queue.describe().catch(() => undefined);
     isDone =
       described?.partitions.every(

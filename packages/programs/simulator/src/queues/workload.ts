@@ -5,7 +5,7 @@ import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
-import { recoveryLookMs } from '../limits.ts';
+import { recoveryCheckMs } from '../limits.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
@@ -105,8 +105,8 @@ export class QueueWorkload implements ClusterExtension {
     // A schedule that has stopped keeps the cluster from recovering.
     const sinceMs = context.clock.wallMs();
     while (!history.hasRunSince(sinceMs) && (await runs.schedules().catch(() => undefined))?.length !== 0)
-      await pause(context, recoveryLookMs);
-    while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryLookMs);
+      await pause(context, recoveryCheckMs);
+    while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryCheckMs);
     await drain(runs, context);
     const { tally } = context.history;
     if (this.#reads > 1) return;

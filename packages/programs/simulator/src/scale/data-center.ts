@@ -17,7 +17,7 @@ export interface Layout {
   readonly brokersPerHost: number;
 }
 
-export interface PlacedBroker {
+export interface BrokerLocation {
   readonly id: number;
   readonly hostId: number;
   readonly rack: number;
@@ -34,7 +34,7 @@ const nameOf = (id: number): string => `n${id}`;
 export class DataCenter {
   readonly links: RpcLinks;
   /** In the order of their ids, which begin at 1. */
-  readonly brokers: readonly PlacedBroker[];
+  readonly brokers: readonly BrokerLocation[];
   readonly bootstrapServers: string;
   readonly #network: VirtualNetwork;
 
@@ -77,7 +77,7 @@ export class DataCenter {
     return this.metadata.image();
   }
 
-  async start(brokers: readonly PlacedBroker[]): Promise<void> {
+  async start(brokers: readonly BrokerLocation[]): Promise<void> {
     const starts = brokers.map(async ({ id, machine }) => {
       const result = await machine.start();
       if (result.kind === 'refused') throw new Error(`broker ${id} did not start: ${messageOf(result.error)}`);
@@ -86,7 +86,7 @@ export class DataCenter {
   }
 
   /** Clients still reach these brokers, but other brokers do not. */
-  isolate(lost: readonly PlacedBroker[]): void {
+  isolate(lost: readonly BrokerLocation[]): void {
     this.#stall(
       lost,
       this.brokers.map(({ id }) => nameOf(id)),
@@ -94,18 +94,18 @@ export class DataCenter {
   }
 
   /** After `isolate`. No connection is refused, so only timeouts reveal the loss. */
-  cutPower(lost: readonly PlacedBroker[]): void {
+  cutPower(lost: readonly BrokerLocation[]): void {
     this.#stall(lost, [clientsHost]);
     for (const { machine } of lost) machine.powerLoss();
   }
 
-  restorePower(lost: readonly PlacedBroker[]): Promise<void> {
+  restorePower(lost: readonly BrokerLocation[]): Promise<void> {
     this.#network.heal();
     this.links.heal();
     return this.start(lost);
   }
 
-  #stall(brokers: readonly PlacedBroker[], others: readonly string[]): void {
+  #stall(brokers: readonly BrokerLocation[], others: readonly string[]): void {
     for (const { id } of brokers)
       for (const other of others) {
         this.#network.faults.stall(nameOf(id), other);
@@ -116,7 +116,7 @@ export class DataCenter {
 }
 
 function settingsOf(
-  { id, hostId, rack }: Omit<PlacedBroker, 'machine'>,
+  { id, hostId, rack }: Omit<BrokerLocation, 'machine'>,
   voters: readonly number[],
 ): Map<string, string> {
   return new Map([

@@ -7,7 +7,7 @@ import type { Violation } from '../checkers/violation.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
 import type { Timeline } from '../trace/timeline.ts';
 import type { Plant } from '../world/plant.ts';
-import { DataCenter, type Layout, type PlacedBroker } from './data-center.ts';
+import { type BrokerLocation, DataCenter, type Layout } from './data-center.ts';
 import { checkPlacement } from './placement.ts';
 import { minInsyncReplicas, type Topics, Traffic } from './traffic.ts';
 
@@ -94,7 +94,7 @@ class ScaleRun {
   }
 
   /** The rack is isolated just before its power fails, so that its leaders have records which they must not acknowledge. */
-  async #loseRack(lost: readonly PlacedBroker[]): Promise<void> {
+  async #loseRack(lost: readonly BrokerLocation[]): Promise<void> {
     const writeToAll = (): Promise<unknown> =>
       Promise.all(this.#traffic.written.map((partition) => this.#traffic.write(partition)));
     const lostIds = new Set(lost.map(({ id }) => id));
@@ -110,7 +110,7 @@ class ScaleRun {
   }
 
   /** As the runbook says: stop the host, start it, and wait until its replicas are in sync. */
-  async #restart(host: readonly PlacedBroker[]): Promise<void> {
+  async #restart(host: readonly BrokerLocation[]): Promise<void> {
     await this.#await('the stop of a host', Promise.all(host.map(({ machine }) => machine.stop())));
     const unwritable = this.#partitions.filter(
       ({ leader, isr }) => leader < 0 || host.some(({ id }) => id === leader) || isr.length < minInsyncReplicas,

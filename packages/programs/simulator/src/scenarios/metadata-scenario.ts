@@ -11,14 +11,14 @@ export const metadataScenario: Scenario = {
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = name === undefined ? undefined : findMetadataPlant(name);
     const { timeline, hash, violations, ...figures } = await simulateMetadata({ seed, plant, stopAtFirst, keepAll });
-    const { virtualMs, calls, answered, nodes, lives, faults } = figures;
+    const { virtualMs, calls, responded, nodes, lives, faults } = figures;
     return {
       seed,
       hash,
       violations,
       figures,
       summary:
-        `${(virtualMs / 1000).toFixed(1)} virtual s, ${calls} calls, ${answered} answered, ` +
+        `${(virtualMs / 1000).toFixed(1)} virtual s, ${calls} calls, ${responded} answered, ` +
         `${nodes} nodes, ${lives} starts, ${faults.length} kinds of faults`,
       lines: (count) => timeline.last(count),
     };
@@ -36,7 +36,7 @@ export const votersScenario: Scenario = {
       keepAll,
       hasStandbys: true,
     });
-    const summary = `${figures.nodes} nodes, ${figures.replacedVoters} voters replaced, ${figures.answered} calls answered`;
+    const summary = `${figures.nodes} nodes, ${figures.replacedVoters} voters replaced, ${figures.responded} calls answered`;
     return { seed, hash, violations, figures, summary, lines: (count) => timeline.last(count) };
   },
 };

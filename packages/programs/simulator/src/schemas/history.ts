@@ -1,4 +1,4 @@
-/** What the clients of the schema registry were told, and the rules that later answers must keep. */
+/** What the clients of the schema registry were told, and the rules that later responses must keep. */
 import type { RegisteredSchema } from '@ottla/broker';
 import type { Violation } from '../checkers/violation.ts';
 
@@ -7,8 +7,8 @@ export interface Registration extends Pick<RegisteredSchema, 'id' | 'subject' | 
   state: 'live' | 'deleted' | 'removed' | 'unknown';
 }
 
-/** The answers of one node about a registration; undefined means "not found". */
-export interface Answers {
+/** The responses of one node about a registration; undefined means "not found". */
+export interface Responses {
   readonly byId: RegisteredSchema | undefined;
   readonly byVersion: RegisteredSchema | undefined;
 }
@@ -32,7 +32,7 @@ export class SchemaHistory {
   }
 
   /** Every node knows each acknowledged change, at once and for ever. */
-  answered(host: string, { id, subject, version, text, state }: Registration, { byId, byVersion }: Answers): void {
+  responded(host: string, { id, subject, version, text, state }: Registration, { byId, byVersion }: Responses): void {
     const what = `"${text}" (id ${id}, version ${version} of ${subject}) on ${host}`;
     for (const found of [byId, byVersion])
       if (found !== undefined && found.text !== text) this.#violate('schema-id-meaning', `${what} is "${found.text}"`);

@@ -5,7 +5,7 @@ import { RegistryCode } from '@ottla/metadata-core';
 import type { AssembledNode } from '@ottla/node';
 import type { Member } from '../cluster/cluster.ts';
 import { schemaCheckMs, schemaRequestMsMax } from '../limits.ts';
-import { type Answers, follows, type Registration } from './history.ts';
+import { follows, type Registration, type Responses } from './history.ts';
 import type { SchemaPlant } from './plants.ts';
 
 export class Registries {
@@ -18,7 +18,7 @@ export class Registries {
     this.#plant = plant;
   }
 
-  /** Rejects if the node is down or gives no answer in time. */
+  /** Rejects if the node is down or gives no response in time. */
   call<Result>({ machine, host }: Member, request: (service: SchemasService) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const { node } = machine;
@@ -30,7 +30,7 @@ export class Registries {
     });
   }
 
-  answers(member: Member, { id, subject, version }: Registration): Promise<Answers> {
+  responses(member: Member, { id, subject, version }: Registration): Promise<Responses> {
     return this.call(member, async (service) => ({
       byId: await service.schema(nodeCaller, id).catch(notFound),
       byVersion: await service

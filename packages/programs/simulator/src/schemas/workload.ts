@@ -4,7 +4,7 @@ import type { Violation } from '../checkers/violation.ts';
 import type { Member } from '../cluster/cluster.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { recoveryLookMs } from '../limits.ts';
+import { recoveryCheckMs } from '../limits.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
@@ -66,14 +66,14 @@ export class SchemaWorkload implements ClusterExtension {
     const { history, registries, members } = this.#shared;
     const read = async (member: Member): Promise<void> => {
       const check = async (one: Registration): Promise<void> =>
-        history.answered(member.host, one, await registries.answers(member, one));
+        history.responded(member.host, one, await registries.responses(member, one));
       try {
         await Promise.all(history.registrations.map(check));
         history.chainRead(
           (await registries.call(member, (service) => service.view(nodeCaller))).history(chain, 'with'),
         );
       } catch {
-        await new Promise<void>((resolve) => timers.after(recoveryLookMs, resolve));
+        await new Promise<void>((resolve) => timers.after(recoveryCheckMs, resolve));
         await read(member);
       }
     };
@@ -109,7 +109,7 @@ class SchemaClient extends BaseActor {
     const old = this.#own.length > 0 && this.random.chance(0.3) ? this.random.pick(this.#own) : undefined;
     const changed = old === undefined ? await this.#register(member) : await this.#delete(member, old);
     const check = async (other: Member): Promise<void> =>
-      history.answered(other.host, changed, await registries.answers(other, changed));
+      history.responded(other.host, changed, await registries.responses(other, changed));
     await Promise.allSettled(members().map(check));
   }
 

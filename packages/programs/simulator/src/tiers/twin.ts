@@ -1,12 +1,12 @@
-/** An untiered log with the committed batches of a tiered partition, and the questions that both must answer alike. */
+/** An untiered log with the committed batches of a tiered partition, and the queries for which both must return the same result. */
 import { ErrorCode, type LeaderEpoch, type Offset, releaseAll } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nodeCaller, topicNamed } from '@ottla/broker';
 import type { PartitionLog } from '@ottla/log';
 import { batchCrc, batchEndOffset, forEachBatch } from '@ottla/record-batch';
 import type { SeededRandomness } from '@ottla/testing';
 
-/** The answer of the tiered partition, and that of its twin. */
-export interface Answers {
+/** The response of the tiered partition, and that of its twin. */
+export interface Responses {
   readonly own: string;
   readonly expected: string;
   readonly isFromBucket?: boolean;
@@ -25,7 +25,7 @@ export class Twin {
   readonly log: PartitionLog;
   /** The size of each batch, by its end. */
   readonly #sizes = new Map<number, number>();
-  readonly #place: {
+  readonly #topicPartition: {
     readonly topic: ReturnType<typeof topicNamed>;
     readonly partition: number;
     readonly currentLeaderEpoch: number;
@@ -37,7 +37,7 @@ export class Twin {
 
   constructor(log: PartitionLog, topic: string) {
     this.log = log;
-    this.#place = { topic: topicNamed(topic), partition: log.partition, currentLeaderEpoch: -1 };
+    this.#topicPartition = { topic: topicNamed(topic), partition: log.partition, currentLeaderEpoch: -1 };
   }
 
   /** Copies what the replica knows to be committed. */
@@ -61,7 +61,9 @@ export class Twin {
     const { offset } = this.#start;
     const beforeOffset = offset + chance.below(1 + Math.floor(Math.max(0, this.log.endOffset - offset) / 2));
     this.#requestedStart = Math.max(this.#requestedStart, beforeOffset);
-    const [result] = await leader.services.offsets.deleteRecords(nodeCaller, [{ ...this.#place, beforeOffset }]);
+    const [result] = await leader.services.offsets.deleteRecords(nodeCaller, [
+      { ...this.#topicPartition, beforeOffset },
+    ]);
     if (result?.error === ErrorCode.NONE) this.#noteStart(beforeOffset, leader);
     return result?.error === ErrorCode.NONE;
   }
@@ -75,10 +77,10 @@ export class Twin {
   }
 
   /**
-   * Asks a random question, or `atEnd` the one for the largest timestamp. Resolves with undefined if the broker has no answer now, or if
+   * Asks a random question, or `atEnd` the one for the largest timestamp. Resolves with undefined if the broker has no response now, or if
    * the start has moved meanwhile.
    */
-  async ask(leader: Leader, chance: SeededRandomness, atEnd = false): Promise<Answers | undefined> {
+  async ask(leader: Leader, chance: SeededRandomness, atEnd = false): Promise<Responses | undefined> {
     const { log } = this;
     const known = this.#start;
     const start = await this.#startOn(leader);
@@ -92,11 +94,11 @@ export class Twin {
     const offset = (start + chance.below(stableEnd - start)) as Offset;
     const isFromBucket = offset < leader.log.startOffset;
     const record = await log.recordFrom(offset, stableEnd);
-    let answers: Answers | undefined;
+    let responses: Responses | undefined;
     if (atEnd)
-      answers = await this.#lookUp(leader, { kind: 'maxTimestamp' }, await log.offsetOfMaxTimestamp(log.endOffset));
+      responses = await this.#lookUp(leader, { kind: 'maxTimestamp' }, await log.offsetOfMaxTimestamp(log.endOffset));
     else if (record === undefined || chance.chance(0.6))
-      answers = await this.#fetch(leader.services, offset, stableEnd, chance.pick([1, 300, 1e6]));
+      responses = await this.#fetch(leader.services, offset, stableEnd, chance.pick([1, 300, 1e6]));
     // A deposed leader may not know that the record is committed.
     else if (record.offset < leader.log.highWatermark) {
       const { timestampMs } = record;
@@ -105,10 +107,10 @@ export class Twin {
         [{ kind: 'timestamp', timestampMs }, await log.offsetForTime(timestampMs, stableEnd)],
         [{ kind: 'earliest' }, { offset: start, timestampMs: -1, leaderEpoch: log.epochOfOffset(start as Offset) }],
       ] as const);
-      answers = await this.#lookUp(leader, at, expected);
+      responses = await this.#lookUp(leader, at, expected);
     }
     const hasMoved = (await this.#startOn(leader)) !== start || log.startOffset !== start;
-    return answers === undefined || hasMoved ? undefined : { ...answers, isFromBucket };
+    return responses === undefined || hasMoved ? undefined : { ...responses, isFromBucket };
   }
 
   /** The leader epochs of all offsets of a log that ends where the twin does. Without deletions also the producers. */
@@ -129,7 +131,7 @@ export class Twin {
   }
 
   async #startOn({ services }: Leader): Promise<number | undefined> {
-    const asked = [{ ...this.#place, at: { kind: 'earliest' } } as const];
+    const asked = [{ ...this.#topicPartition, at: { kind: 'earliest' } } as const];
     const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', asked);
     return found?.error === ErrorCode.NONE ? found.offset : undefined;
   }
@@ -138,8 +140,10 @@ export class Twin {
     { services }: Leader,
     at: Question,
     expected: Readonly<Record<'offset' | 'timestampMs' | 'leaderEpoch', number>> | undefined,
-  ): Promise<Answers | undefined> {
-    const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', [{ ...this.#place, at }]);
+  ): Promise<Responses | undefined> {
+    const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', [
+      { ...this.#topicPartition, at },
+    ]);
     if (found?.error !== ErrorCode.NONE) return undefined;
     // ListOffsets responds with -1 if there is no such record.
     const text = (one: typeof expected): string =>
@@ -153,8 +157,8 @@ export class Twin {
     fetchOffset: Offset,
     stableEnd: Offset,
     bytesMax: number,
-  ): Promise<Answers | undefined> {
-    const partitions = [{ ...this.#place, fetchOffset, bytesMax, lastFetchedEpoch: -1 }];
+  ): Promise<Responses | undefined> {
+    const partitions = [{ ...this.#topicPartition, fetchOffset, bytesMax, lastFetchedEpoch: -1 }];
     const request = { maxWaitMs: 500, minBytes: 1, bytesMax, isolation: 'readCommitted', partitions } as const;
     const result = await new Promise<FetchResult | undefined>((resolve) => {
       services.fetch.fetch(nodeCaller, request, ({ results, heldBytes }) => {

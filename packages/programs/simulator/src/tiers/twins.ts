@@ -8,7 +8,7 @@ import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { copiesTopic, keysOf, ledgerTopic } from '../transactions/topics.ts';
 import type { Context } from '../workload/surroundings.ts';
-import { type Answers, type Leader, Twin } from './twin.ts';
+import { type Leader, type Responses, Twin } from './twin.ts';
 
 /** The topic of the clients without transactions. It alone has DeleteRecords and `retention.bytes`. */
 export const agingTopic = 'topic-1';
@@ -17,7 +17,7 @@ export const tieredKeys: readonly PartitionKey[] = [...keysOf(ledgerTopic), ...k
 
 /** For each partition and final read. */
 const finalQuestions = 6;
-/** A question that is repeated this often without faults must have an answer. Until then, unused downloads may fill the small cache. */
+/** A question that is repeated this often without faults must have a response. Until then, unused downloads may fill the small cache. */
 const attemptsMax = 20;
 
 export interface TwinsOptions {
@@ -31,7 +31,7 @@ export class Twins {
   readonly #options: TwinsOptions;
   readonly #twins = new Map<PartitionKey, Twin>();
   #questions = 0;
-  #answersFromBucket = 0;
+  #responsesFromBucket = 0;
 
   constructor(options: TwinsOptions) {
     this.#options = options;
@@ -61,26 +61,30 @@ export class Twins {
       history.tally.add('deleted records');
   }
 
-  /** One random question; the same one for the same name. Resolves with undefined if it got no answer. */
-  async compare(key: PartitionKey, name = `twin-${this.#questions + 1}`, atEnd = false): Promise<Answers | undefined> {
+  /** One random question; the same one for the same name. Resolves with undefined if it got no response. */
+  async compare(
+    key: PartitionKey,
+    name = `twin-${this.#questions + 1}`,
+    atEnd = false,
+  ): Promise<Responses | undefined> {
     const { context, violate } = this.#options;
     const leader = this.#leaderOf(key);
     this.#questions += 1;
     const chance = context.randomness.stream(name);
-    const answers = leader && (await this.#twins.get(key)?.ask(leader, chance, atEnd));
-    if (answers === undefined) return undefined;
+    const responses = leader && (await this.#twins.get(key)?.ask(leader, chance, atEnd));
+    if (responses === undefined) return undefined;
     context.history.tally.add('twin answer');
-    if (answers.isFromBucket === true) context.history.tally.add('twin answer from the bucket');
-    this.#answersFromBucket += Number(answers.isFromBucket === true);
-    if (answers.own !== answers.expected)
-      violate('twin', `${key} answers ${answers.own}, and its twin ${answers.expected}`);
-    return answers;
+    if (responses.isFromBucket === true) context.history.tally.add('twin answer from the bucket');
+    this.#responsesFromBucket += Number(responses.isFromBucket === true);
+    if (responses.own !== responses.expected)
+      violate('twin', `${key} answers ${responses.own}, and its twin ${responses.expected}`);
+    return responses;
   }
 
-  /** After the faults and the clients: each question has an answer, and each replica has the history of its twin. */
+  /** After the faults and the clients: each question has a response, and each replica has the history of its twin. */
   async compareAll(): Promise<void> {
     const { violate, retentionBytes } = this.#options;
-    await Promise.all([...this.#twins.keys()].map((key) => this.#askUntilAnswered(key)));
+    await Promise.all([...this.#twins.keys()].map((key) => this.#askUntilResponse(key)));
     for (const [key, twin] of this.#twins) {
       const reason = twin.whyStartTooHigh(key === agingKey ? retentionBytes : Infinity);
       if (reason !== undefined) violate('early-deletion', `${key} ${reason}`);
@@ -89,16 +93,16 @@ export class Twins {
   }
 
   get hasReadBucket(): boolean {
-    return this.#answersFromBucket > 0;
+    return this.#responsesFromBucket > 0;
   }
 
-  async #askUntilAnswered(key: PartitionKey): Promise<void> {
+  async #askUntilResponse(key: PartitionKey): Promise<void> {
     const { context, violate } = this.#options;
-    for (let [answered, failed] = [0, 0]; answered < finalQuestions; ) {
-      await new Promise<void>((resolve) => void context.timers.after(answered === 0 || failed > 0 ? 100 : 0, resolve));
-      const name = `final-${context.history.finalReads}-${key}-${answered}`;
-      const hasAnswer = (await this.compare(key, name, answered === 0)) !== undefined;
-      [answered, failed] = hasAnswer ? [answered + 1, 0] : [answered, failed + 1];
+    for (let [responded, failed] = [0, 0]; responded < finalQuestions; ) {
+      await new Promise<void>((resolve) => void context.timers.after(responded === 0 || failed > 0 ? 100 : 0, resolve));
+      const name = `final-${context.history.finalReads}-${key}-${responded}`;
+      const hasResponse = (await this.compare(key, name, responded === 0)) !== undefined;
+      [responded, failed] = hasResponse ? [responded + 1, 0] : [responded, failed + 1];
       if (failed < attemptsMax) continue;
       violate(
         'twin',

@@ -46,24 +46,24 @@ export class Courier {
   }
 
   /** Repeats a call until it has a final response, or for a number of attempts. Undefined unless it has succeeded. */
-  async insist<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
-    const answer = await this.finalResponse(route, call);
-    return answer?.errorCode === ErrorCode.NONE ? answer : undefined;
+  async insist<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
+    const result = await this.finalResponse(route, call);
+    return result?.errorCode === ErrorCode.NONE ? result : undefined;
   }
 
   /** Like `insist`, and also returns a refusal. */
-  async finalResponse<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+  async finalResponse<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
     const actor = this.#actor;
     for (let attempt = 1; attempt <= transactionAttemptsMax && !actor.isOver(); attempt += 1) {
-      const answer = await this.#disturbed(route, call);
-      if (answer !== undefined && !passing.has(answer.errorCode)) return answer;
+      const result = await this.#disturbed(route, call);
+      if (result !== undefined && !passing.has(result.errorCode)) return result;
       await actor.pause(actor.random.between(1, 40 * attempt));
     }
     return undefined;
   }
 
   /** One undisturbed attempt. Undefined if there is no response. */
-  once<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+  once<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
     return this.#deliver(route, call, (host) => {
       const connection = this.#connections.get(host) ?? this.#connection(host);
       this.#connections.set(host, connection);
@@ -75,13 +75,13 @@ export class Courier {
     for (const connection of this.#connections.values()) connection.close();
   }
 
-  async #disturbed<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+  async #disturbed<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
     const { random, context } = this.#actor;
     if (this.#mischief === 'none' || random.chance(0.7)) return this.once(route, call);
     if (this.#mischief === 'prompt') {
       context.history.tally.add('doubled call');
-      const [answer] = await Promise.all([this.once(route, call), this.#copy(route, call, random.between(0, 50))]);
-      return answer;
+      const [result] = await Promise.all([this.once(route, call), this.#copy(route, call, random.between(0, 50))]);
+      return result;
     }
     void this.#copy(route, call, random.between(0, random.pick([50, 1000, lateCallMsMax])));
     const isDoubled = random.chance(0.7);
@@ -102,25 +102,25 @@ export class Courier {
     connection?.close();
   }
 
-  async #deliver<Answer extends Reply>(
+  async #deliver<Result extends Reply>(
     route: Route,
-    call: Call<Answer>,
+    call: Call<Result>,
     connect: (host: string) => KafkaClient,
-  ): Promise<Answer | undefined> {
+  ): Promise<Result | undefined> {
     const name = route.join(' ');
-    let answer: Answer | undefined;
+    let result: Result | undefined;
     try {
       const host = this.#hosts.get(name) ?? (await this.#find(route));
       this.#hosts.set(name, host);
-      answer = await connect(host).call(call);
-      if (answer.errorCode === ErrorCode.NONE) return answer;
-      this.#actor.note(`call ${call.key} for ${name} at ${host}: ${describeError(answer.errorCode as ErrorCode).name}`);
+      result = await connect(host).call(call);
+      if (result.errorCode === ErrorCode.NONE) return result;
+      this.#actor.note(`call ${call.key} for ${name} at ${host}: ${describeError(result.errorCode as ErrorCode).name}`);
     } catch (error) {
       this.#actor.note(`call ${call.key} for ${name}: ${messageOf(error)}`);
     }
     this.failures += 1;
     this.#hosts.delete(name);
-    return answer;
+    return result;
   }
 
   async #find([kind, key]: Route): Promise<string> {

@@ -2,7 +2,7 @@
 import type { PartitionKey, PolledRecord } from '../history/operations.ts';
 
 export interface TransactionOperation {
-  /** Its place among all transactions, from 1. It is also the offset that the transaction commits. */
+  /** Its position among all transactions, from 1. It is also the offset that the transaction commits. */
   readonly number: number;
   /** The records that the producer has sent. Each value is unique. */
   readonly writes: { readonly key: PartitionKey; readonly value: string }[];
@@ -12,7 +12,7 @@ export interface TransactionOperation {
   commitAskedAt?: number;
   /** The moment at which the commit was acknowledged. */
   committedAt?: number;
-  /** The coordinator has answered the commit with INVALID_TXN_STATE, which clients report as an abort. */
+  /** The coordinator has responded to the commit with INVALID_TXN_STATE, which clients report as an abort. */
   isRefused?: boolean;
 }
 
@@ -52,7 +52,7 @@ export class TransactionHistory {
   readonly sequentialReaders: Set<string> = new Set();
   readonly offsetReads: OffsetRead[] = [];
   readonly finalStates: FinalState[] = [];
-  /** By the place, for example a partition and its last stable offset. */
+  /** By location, for example a partition and its last stable offset. */
   readonly blockages: Map<string, Blockage> = new Map();
   /** The end of all faults. */
   healedMs: number = Number.POSITIVE_INFINITY;
@@ -63,7 +63,7 @@ export class TransactionHistory {
     return transaction;
   }
 
-  blocked(place: string, nowMs: number): void {
-    this.blockages.set(place, { sinceMs: this.blockages.get(place)?.sinceMs ?? nowMs, untilMs: nowMs });
+  blocked(location: string, nowMs: number): void {
+    this.blockages.set(location, { sinceMs: this.blockages.get(location)?.sinceMs ?? nowMs, untilMs: nowMs });
   }
 }

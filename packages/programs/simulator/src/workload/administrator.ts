@@ -37,10 +37,10 @@ export class Administrator extends BaseActor {
     if (read === undefined) return;
     const offset = this.random.between(read.logStart, Math.floor((read.logStart + read.highWatermark) / 2));
     const { topics } = await this.client.call(deleteRecordsCall(topicOf(key), indexOf(key), offset));
-    const answer = topics[0]?.partitions[0];
-    if (answer?.errorCode === ErrorCode.NONE)
-      history.recordDeletions.push({ key, logStart: answer.lowWatermark, polls: history.polls.length });
-    this.#say('records deleted', `${key} before ${offset}: low ${answer?.lowWatermark}`, answer?.errorCode);
+    const result = topics[0]?.partitions[0];
+    if (result?.errorCode === ErrorCode.NONE)
+      history.recordDeletions.push({ key, logStart: result.lowWatermark, polls: history.polls.length });
+    this.#note('records deleted', `${key} before ${offset}: low ${result?.lowWatermark}`, result?.errorCode);
   }
 
   async #configure(): Promise<void> {
@@ -50,7 +50,7 @@ export class Administrator extends BaseActor {
     const topic = this.random.pick(topics);
     const value = this.random.pick(values);
     const { responses } = await this.client.call(setConfigCall(topic, name, value));
-    this.#say('config set', `${topic}: ${name}=${value}`, responses[0]?.errorCode);
+    this.#note('config set', `${topic}: ${name}=${value}`, responses[0]?.errorCode);
   }
 
   async #create(): Promise<void> {
@@ -61,7 +61,7 @@ export class Administrator extends BaseActor {
       createTopicCall(topic, partitions, replicationConfigs(brokers), brokers.replicationFactor),
     );
     const code = topics[0]?.errorCode;
-    this.#say('topic created', topic, code);
+    this.#note('topic created', topic, code);
     if (code === ErrorCode.NONE) this.#use(topic, partitions);
   }
 
@@ -69,7 +69,7 @@ export class Administrator extends BaseActor {
     const topic = this.#newName('auto');
     const { topics } = await this.client.call(metadataCall([topic], true));
     const code = topics[0]?.errorCode;
-    this.#say('topic created automatically', topic, code);
+    this.#note('topic created automatically', topic, code);
     if (code === ErrorCode.NONE) this.#use(topic, topics[0]?.partitions.length ?? 0);
   }
 
@@ -81,7 +81,7 @@ export class Administrator extends BaseActor {
     this.context.history.deletedTopics.add(topic);
     this.note(`deletes ${topic}`);
     const { responses } = await this.client.call(deleteTopicCall(topic));
-    this.#say('topic deleted', topic, responses[0]?.errorCode);
+    this.#note('topic deleted', topic, responses[0]?.errorCode);
   }
 
   #use(topic: string, partitions: number): void {
@@ -95,7 +95,7 @@ export class Administrator extends BaseActor {
     return `${kind}-${this.name}-${this.#serial}`;
   }
 
-  #say(what: string, where: string, code: number | undefined): void {
+  #note(what: string, where: string, code: number | undefined): void {
     if (code === ErrorCode.NONE) this.context.history.tally.add(what);
     this.note(`${what} ${where}: ${code === undefined ? 'no answer' : describeError(code as ErrorCode).name}`);
   }

@@ -21,7 +21,7 @@ export class ClusterClient {
   readonly #brokers: readonly KafkaClient[];
   readonly #leaders = new Map<PartitionKey, KafkaClient>();
   #coordinator: KafkaClient | undefined;
-  /** The index of the broker for requests that each broker can answer. */
+  /** The index of the broker for requests that each broker can serve. */
   #turn = 0;
 
   constructor({ hosts, ...options }: ClusterClientOptions) {
@@ -38,13 +38,13 @@ export class ClusterClient {
     });
   }
 
-  /** Sends a request that any broker can answer. */
-  call<Answer>(call: Call<Answer>): Promise<Answer> {
+  /** Sends a request that any broker can serve. */
+  call<Result>(call: Call<Result>): Promise<Result> {
     return this.#any.call(call);
   }
 
   /** Sends a request to the coordinator of the group. Before it is known, any broker gets the request. */
-  callCoordinator<Answer>(call: Call<Answer>): Promise<Answer> {
+  callCoordinator<Result>(call: Call<Result>): Promise<Result> {
     return (this.#coordinator ?? this.#any).call(call);
   }
 

@@ -47,18 +47,18 @@ export interface Membership {
   readonly generation: number;
 }
 
-interface Codec<Request, Answer> {
+interface Codec<Request, Result> {
   readonly encode: (writer: Writer, request: Request, version: number) => void;
-  readonly decode: (body: Reader, version: number) => Answer;
+  readonly decode: (body: Reader, version: number) => Result;
 }
 
 /** A request in one version. */
-export function call<Request, Answer>(
+export function call<Request, Result>(
   key: number,
   version: number,
-  { encode, decode }: Codec<Request, Answer>,
+  { encode, decode }: Codec<Request, Result>,
   request: Request,
-): Call<Answer> {
+): Call<Result> {
   return {
     key,
     version,
@@ -77,7 +77,7 @@ export function findCoordinatorCall(): Call<FindCoordinatorResponse> {
 
 /** Joins, for the first time or again. The subscription contains the partitions that a cooperative member still has. */
 export function joinCall(memberId: string, owned: readonly number[]): Call<JoinGroupResponse> {
-  const subscription = { topics: [groupTopic], ownedPartitions: placesOf(owned) };
+  const subscription = { topics: [groupTopic], ownedPartitions: topicPartitionsOf(owned) };
   const metadata = bytesOf(1, (writer) => encodeConsumerProtocolSubscription(writer, subscription, 1));
   const codec = { encode: encodeJoinGroupRequest, decode: decodeJoinGroupResponse };
   return call(ApiKey.JoinGroup, 6, codec, {
@@ -98,7 +98,7 @@ export function syncCall(
   const assignments = [...lists].map(([id, partitions]) => ({
     memberId: id,
     assignment: bytesOf(1, (writer) =>
-      encodeConsumerProtocolAssignment(writer, { assignedPartitions: placesOf(partitions) }, 1),
+      encodeConsumerProtocolAssignment(writer, { assignedPartitions: topicPartitionsOf(partitions) }, 1),
     ),
   }));
   const codec = { encode: encodeSyncGroupRequest, decode: decodeSyncGroupResponse };
@@ -160,7 +160,7 @@ export function committedCall(partitionIndexes: readonly number[]): Call<OffsetF
   return call(ApiKey.OffsetFetch, 7, codec, { groupId, topics: [{ name: groupTopic, partitionIndexes }] });
 }
 
-function placesOf(partitions: readonly number[]) {
+function topicPartitionsOf(partitions: readonly number[]) {
   return partitions.length === 0 ? [] : [{ topic: groupTopic, partitions }];
 }
 

@@ -97,29 +97,29 @@ export class GroupConsumer extends BaseActor {
     if (topics.length === 0) return;
     this.#isSubscribed = true;
     this.#consumer.subscribe(topics, {
-      assigned: (places) => this.#assigned(places),
-      revoked: (places) => this.#dropped(places),
-      lost: (places) => this.#dropped(places),
+      assigned: (partitions) => this.#assigned(partitions),
+      revoked: (partitions) => this.#dropped(partitions),
+      lost: (partitions) => this.#dropped(partitions),
     });
   }
 
   /** Records the offsets at which this member continues. */
-  async #assigned(places: readonly TopicPartition[]): Promise<void> {
+  async #assigned(partitions: readonly TopicPartition[]): Promise<void> {
     this.#assignment += 1;
-    await this.#readOffsets(places);
+    await this.#readOffsets(partitions);
   }
 
-  async #readOffsets(places: readonly TopicPartition[]): Promise<void> {
+  async #readOffsets(partitions: readonly TopicPartition[]): Promise<void> {
     const { history } = this.context;
-    if (places.length === 0) return;
+    if (partitions.length === 0) return;
     const startedAt = history.moment();
-    const found = await this.#consumer.committed(places).catch((error: unknown) => {
+    const found = await this.#consumer.committed(partitions).catch((error: unknown) => {
       this.note(`offsets: ${messageOf(error)}`);
       return undefined;
     });
     if (found === undefined || this.isKilled) return;
     const endedAt = history.moment();
-    for (const [index, { topic, partition }] of places.entries()) {
+    for (const [index, { topic, partition }] of partitions.entries()) {
       const key = partitionKey(topic, partition);
       const offset = found[index]?.offset ?? 0;
       history.offsets.push({ kind: 'read', member: this.name, key, offset, startedAt, endedAt });
@@ -127,9 +127,9 @@ export class GroupConsumer extends BaseActor {
     }
   }
 
-  #dropped(places: readonly TopicPartition[]): void {
+  #dropped(partitions: readonly TopicPartition[]): void {
     this.#assignment += 1;
-    for (const { topic, partition } of places) this.#read.delete(partitionKey(topic, partition));
+    for (const { topic, partition } of partitions) this.#read.delete(partitionKey(topic, partition));
   }
 
   async #commit(): Promise<void> {

@@ -152,8 +152,8 @@ export class IdempotentProducer extends BaseActor {
     try {
       const input = { topic: topicOf(key), partition: indexOf(key), acks: -1, records } as const;
       const { responses } = await leader.call(produceCall(input));
-      const answer = responses[0]?.partitionResponses[0];
-      return { batch, code: answer?.errorCode as ErrorCode | undefined, baseOffset: answer?.baseOffset ?? -1 };
+      const result = responses[0]?.partitionResponses[0];
+      return { batch, code: result?.errorCode as ErrorCode | undefined, baseOffset: result?.baseOffset ?? -1 };
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error;
       return { batch, code: undefined, baseOffset: -1 };

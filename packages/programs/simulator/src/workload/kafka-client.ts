@@ -4,7 +4,7 @@
  */
 import { type ByteConnection, type ByteNetwork, type ConnectionHandler, messageOf, type Timers } from '@ottla/base';
 import { FrameSplitter, openResponse, type Reader, startRequest, type Writer } from '@ottla/kafka-protocol';
-import { answerWithinMs, connectWithinMs } from '../limits.ts';
+import { connectWithinMs, responseWithinMs } from '../limits.ts';
 
 /** A call without a response. */
 export class CallFailed extends Error {
@@ -18,17 +18,17 @@ export class CallFailed extends Error {
 }
 
 /** A request with its API key and version. */
-export interface Call<Answer> {
+export interface Call<Result> {
   readonly key: number;
   readonly version: number;
   readonly write: (writer: Writer) => void;
-  readonly read: (body: Reader) => Answer;
+  readonly read: (body: Reader) => Result;
 }
 
 interface Pending {
   readonly key: number;
   readonly version: number;
-  answer(body: Reader): void;
+  receive(body: Reader): void;
   fail(error: CallFailed): void;
 }
 
@@ -64,19 +64,19 @@ export class KafkaClient {
   }
 
   /** Sends immediately, in the order of the calls, and resolves with the response. */
-  async call<Answer>(call: Call<Answer>): Promise<Answer> {
+  async call<Result>(call: Call<Result>): Promise<Result> {
     await this.connect();
     const connection = this.#open;
     if (connection === undefined) throw new CallFailed('the connection is closed', false);
     return new Promise((resolve, reject) => {
       const correlationId = this.#send(connection, call);
-      const timer = this.#options.timers.after(answerWithinMs, () => {
-        this.#drop(new CallFailed(`no answer in ${answerWithinMs} ms`, true));
+      const timer = this.#options.timers.after(responseWithinMs, () => {
+        this.#drop(new CallFailed(`no answer in ${responseWithinMs} ms`, true));
       });
       this.#pending.set(correlationId, {
         key: call.key,
         version: call.version,
-        answer: (body) => {
+        receive: (body) => {
           timer.cancel();
           resolve(call.read(body));
         },
@@ -159,7 +159,7 @@ export class KafkaClient {
       return;
     }
     this.#pending.delete(correlationId);
-    pending.answer(openResponse(frame, pending.key, pending.version).body);
+    pending.receive(openResponse(frame, pending.key, pending.version).body);
   }
 
   #drop(error: CallFailed): void {

@@ -50,9 +50,9 @@ export class PlainProducer extends BaseActor {
     }
     try {
       const { responses } = await leader.call(produceCall(input));
-      const answer = responses[0]?.partitionResponses[0];
-      if (this.isKilled || answer === undefined) return true;
-      return this.#take(operation, answer.errorCode as ErrorCode, answer.baseOffset);
+      const result = responses[0]?.partitionResponses[0];
+      if (this.isKilled || result === undefined) return true;
+      return this.#take(operation, result.errorCode as ErrorCode, result.baseOffset);
     } catch (error) {
       if (error instanceof CallFailed) return false;
       throw error;

@@ -152,16 +152,16 @@ export class Reader {
     const leader = this.#options.client.leaderOf(key);
     if (leader === undefined) return;
     const { topics } = await leader.call(firstOffsetCall(topicOf(key), indexOf(key)));
-    const answer = topics[0]?.partitions[0];
-    if (answer?.errorCode !== ErrorCode.NONE) return;
-    if (answer.offset > position) {
-      this.#positions.set(key, answer.offset);
+    const result = topics[0]?.partitions[0];
+    if (result?.errorCode !== ErrorCode.NONE) return;
+    if (result.offset > position) {
+      this.#positions.set(key, result.offset);
       return;
     }
     this.#options.context.history.refusals.push({
       producer: this.#options.name,
       key,
-      error: `OFFSET_OUT_OF_RANGE, and the first offset is ${answer.offset}`,
+      error: `OFFSET_OUT_OF_RANGE, and the first offset is ${result.offset}`,
       value: `offset ${position}`,
     });
     this.drop(key);

@@ -42,12 +42,12 @@ export class ReplicaAdministrator extends BaseActor {
     this.context.history.leadersChange = true;
     const { responses } = await this.client.call(reassignCall(topicOf(key), indexOf(key), replicas));
     const code = responses[0]?.partitions[0]?.errorCode;
-    this.#say(replicas === null ? 'cancelled' : 'reassigned', `${key} ${replicas?.join(' ') ?? ''}`, code);
+    this.#note(replicas === null ? 'cancelled' : 'reassigned', `${key} ${replicas?.join(' ') ?? ''}`, code);
   }
 
   async #elect(key: PartitionKey): Promise<void> {
     const { replicaElectionResults } = await this.client.call(electPreferredCall(topicOf(key), indexOf(key)));
-    this.#say('preferred leader elected', key, replicaElectionResults[0]?.partitionResult[0]?.errorCode);
+    this.#note('preferred leader elected', key, replicaElectionResults[0]?.partitionResult[0]?.errorCode);
   }
 
   /** Moves the partition to at least as many brokers as acknowledgements need. */
@@ -64,7 +64,7 @@ export class ReplicaAdministrator extends BaseActor {
     return this.context.brokers.isLeaving?.(id) !== true;
   }
 
-  #say(what: string, where: string, code: number | undefined): void {
+  #note(what: string, where: string, code: number | undefined): void {
     if (code === ErrorCode.NONE) this.context.history.tally.add(what);
     this.note(`${what} ${where}: ${code === undefined ? 'no answer' : describeError(code as ErrorCode).name}`);
   }

@@ -78,9 +78,9 @@ export class SdkConsumer extends BaseActor {
     if (keys.length === 0) return;
     this.#assignment += 1;
     this.#isAssigned = true;
-    this.#consumer.assign(keys.map(placeOf));
+    this.#consumer.assign(keys.map(topicPartitionOf));
     // A partition that remains assigned keeps its position, so seek to the beginning.
-    this.#consumer.seekToBeginning(keys.map(placeOf));
+    this.#consumer.seekToBeginning(keys.map(topicPartitionOf));
     this.#positions.clear();
     for (const key of keys) this.#positions.set(key, undefined);
     this.note(`assigned ${keys.join(' ')}`);
@@ -115,6 +115,6 @@ export class SdkConsumer extends BaseActor {
   }
 }
 
-function placeOf(key: PartitionKey): TopicPartition {
+function topicPartitionOf(key: PartitionKey): TopicPartition {
   return { topic: topicOf(key), partition: indexOf(key) };
 }

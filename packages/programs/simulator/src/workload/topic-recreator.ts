@@ -59,7 +59,7 @@ export class TopicRecreator extends BaseActor {
     );
     const [created] = topics;
     let topicId = created?.errorCode === ErrorCode.NONE ? created.topicId : undefined;
-    // An earlier request without an answer may have created it.
+    // An earlier request without a response may have created it.
     if (created?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
       topicId = topicIdsOf(await this.client.call(metadataCall([this.#topic], false))).get(this.#topic);
     if (topicId === undefined || this.#earlier.has(topicId)) return;
@@ -79,12 +79,12 @@ export class TopicRecreator extends BaseActor {
     sent.push(value);
     const batch = { values: [value], paddingBytes: 10, codec: CodecId.none, timestampMs: clock.wallMs() };
     const { responses } = await leader.call(produceToIdCall(topicId, buildBatch(batch, tools)));
-    const answer = responses[0]?.partitionResponses[0];
-    if (answer?.errorCode !== ErrorCode.NONE) {
-      this.#refused(answer?.errorCode);
+    const result = responses[0]?.partitionResponses[0];
+    if (result?.errorCode !== ErrorCode.NONE) {
+      this.#refused(result?.errorCode);
       return;
     }
-    acknowledged.set(answer.baseOffset, value);
+    acknowledged.set(result.baseOffset, value);
     this.#done += 1;
   }
 
@@ -97,15 +97,15 @@ export class TopicRecreator extends BaseActor {
     const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 100_000, isolationLevel: 0, sessionId: 0, sessionEpoch: -1 };
     const request = { replicaId: -1, ...limits, topics: [{ topicId, partitions }] };
     const { responses } = await leader.call(fetchCall(request, fetchVersion));
-    const answer = responses[0]?.partitions[0];
-    if (answer?.errorCode !== ErrorCode.NONE) {
-      this.#refused(answer?.errorCode);
+    const result = responses[0]?.partitions[0];
+    if (result?.errorCode !== ErrorCode.NONE) {
+      this.#refused(result?.errorCode);
       return;
     }
-    const records = openBatches(answer.records ?? new Uint8Array(0), this.context.tools);
+    const records = openBatches(result.records ?? new Uint8Array(0), this.context.tools);
     found.push(...records.filter(({ offset }) => offset >= fetchOffset));
     const end = (found.at(-1)?.offset ?? -1) + 1;
-    this.#isRead = end >= answer.highWatermark && [...acknowledged.keys()].every((offset) => offset < end);
+    this.#isRead = end >= result.highWatermark && [...acknowledged.keys()].every((offset) => offset < end);
     if (this.#isRead) this.#done += 1;
   }
 

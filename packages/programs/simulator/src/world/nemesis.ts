@@ -111,7 +111,7 @@ export class Nemesis {
 
   async #crash(isPowerLoss: boolean): Promise<void> {
     const { machine, sampler, history, supervisor, pause } = this.#options;
-    if (machine.node !== undefined) sampler.look(machine.node);
+    if (machine.node !== undefined) sampler.inspect(machine.node);
     history.disturbed = true;
     if (isPowerLoss && this.#random.chance(0.4)) await this.#delaySyncs();
     if (isPowerLoss) machine.powerLoss();
@@ -143,7 +143,7 @@ export class Nemesis {
 
   async #restartCleanly(): Promise<void> {
     const { machine, sampler, supervisor } = this.#options;
-    if (machine.node !== undefined) sampler.look(machine.node);
+    if (machine.node !== undefined) sampler.inspect(machine.node);
     await machine.stop();
     await supervisor.up();
   }

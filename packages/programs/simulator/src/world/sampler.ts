@@ -35,8 +35,8 @@ export class Sampler {
   }
 
   /** Checks all logs. */
-  look(node: AssembledNode): void {
-    for (const log of node.logs.logs.values()) this.#lookAt(log);
+  inspect(node: AssembledNode): void {
+    for (const log of node.logs.logs.values()) this.#inspectLog(log);
     this.#metadata = markOf(node);
   }
 
@@ -53,7 +53,7 @@ export class Sampler {
       this.#violate('metadata-restart', `the image at ${restored} differs after the restart`);
   }
 
-  #lookAt(log: PartitionLog): void {
+  #inspectLog(log: PartitionLog): void {
     const { topicId, partition, startOffset, durableEndOffset, writtenEndOffset, endOffset } = log;
     const key = `${topicId}/${partition}`;
     const isOrdered =

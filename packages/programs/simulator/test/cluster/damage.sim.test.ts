@@ -257,19 +257,19 @@ test.each([1, 3])('scrubbing has a cold segment of node %i copied again, althoug
 });
 
 test.each([1, 2, 3])(
-  'if all replicas are damaged in different places, scrubbing deletes nothing (seed %i)',
+  'if all replicas are damaged in different locations, scrubbing deletes nothing (seed %i)',
   async (seed) => {
     const story = await withRecords([1, 2, 3], seed, scrubbing);
     const { cluster, topicId } = story;
-    const places = createSeededRandomness(seed);
-    const first = places.below(3);
+    const randomness = createSeededRandomness(seed);
+    const first = randomness.below(3);
     const whole = await Promise.all(
       story.segments.map((name) => cluster.settle(cluster.machine(1).disk.readFile(story.path(name)))),
     );
 
     for (const id of [1, 2, 3]) {
-      const place = (first + id) % 3;
-      cluster.machine(id).disk.flipBit(story.path(story.segments[place >> 1]!), place === 1 ? 9000 : 3000);
+      const spot = (first + id) % 3;
+      cluster.machine(id).disk.flipBit(story.path(story.segments[spot >> 1]!), spot === 1 ? 9000 : 3000);
     }
     await cluster.control.pass(30_000);
     await cluster.stop(2);

@@ -1,4 +1,4 @@
-/** Disks that do not answer, with the default timeouts of a node. */
+/** Disks that do not respond, with the default timeouts of a node. */
 import { expect, test } from 'vitest';
 import { startScripted } from './scripted-cluster.ts';
 

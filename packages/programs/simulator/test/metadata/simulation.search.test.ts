@@ -11,7 +11,7 @@ it('is the same for the same seed, and finds no violation', async () => {
   const [one, other] = [await simulateMetadata({ seed: 2 }), await simulateMetadata({ seed: 2 })];
 
   expect(one.violations).toEqual([]);
-  expect(one.answered).toBeGreaterThan(100);
+  expect(one.responded).toBeGreaterThan(100);
   expect(other.hash).toBe(one.hash);
 }, 120_000);
 

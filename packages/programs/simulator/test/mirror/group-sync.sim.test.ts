@@ -17,7 +17,7 @@ const faultsMs = 12_000;
 const offsetsTopic = '__consumer_offsets';
 const position = { topic: 't', topicId: noTopicId, partition: 0 };
 
-type Answer<Reply> = (result: { ok: true; reply: Reply } | { ok: false }) => void;
+type Respond<Reply> = (result: { ok: true; reply: Reply } | { ok: false }) => void;
 
 class Run {
   readonly control: RunControl;
@@ -84,19 +84,19 @@ class Run {
   async commit(site: Site, groupId: string, offset: number): Promise<void> {
     const offsets = [{ ...position, offset, leaderEpoch: -1, metadata: '' }];
     const request = { groupId, memberId: '', instanceId: null, generation: -1, retentionMs: -1, offsets };
-    const codes = await this.#ask(site, (groups, answer) => groups.ask(nodeCaller, 'commitOffsets', request, answer));
+    const codes = await this.#ask(site, (groups, respond) => groups.ask(nodeCaller, 'commitOffsets', request, respond));
     expect(codes).toEqual([ErrorCode.NONE]);
   }
 
   /** An attempt without a response may have removed the group only from the memory of a coordinator that then fails. */
   async delete(groupId: string): Promise<void> {
     while ((await this.offsetOf(this.source, groupId)) !== -1)
-      await this.#ask(this.source, (groups, answer) => groups.delete(nodeCaller, groupId, answer));
+      await this.#ask(this.source, (groups, respond) => groups.delete(nodeCaller, groupId, respond));
   }
 
   async offsetOf(site: Site, groupId: string): Promise<number> {
-    const [fetched] = await this.#ask<readonly { offset: number }[]>(site, (groups, answer) =>
-      groups.ask(nodeCaller, 'fetchOffsets', { groupId, partitions: [position] }, answer),
+    const [fetched] = await this.#ask<readonly { offset: number }[]>(site, (groups, respond) =>
+      groups.ask(nodeCaller, 'fetchOffsets', { groupId, partitions: [position] }, respond),
     );
     return fetched!.offset;
   }
@@ -126,7 +126,7 @@ class Run {
     }
   }
 
-  #ask<Reply>(site: Site, ask: (groups: BrokerServices['groups'], answer: Answer<Reply>) => unknown): Promise<Reply> {
+  #ask<Reply>(site: Site, ask: (groups: BrokerServices['groups'], respond: Respond<Reply>) => unknown): Promise<Reply> {
     return this.repeat(async () => {
       const groups = servicesOf(site, site.leader(offsetsTopic)?.state.leader)?.groups;
       if (groups === undefined) return undefined;

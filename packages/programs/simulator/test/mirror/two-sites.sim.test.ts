@@ -201,19 +201,19 @@ test('M2, M8: records and markers keep their offsets across an election on the s
 
 test('a mirror refuses records, deletions and markers of clients', async () => {
   await mirror();
-  const place = { topic: topicNamed('t'), partition: 0 };
+  const topicPartition = { topic: topicNamed('t'), partition: 0 };
   const request = {
     acks: 'all',
     timeoutMs: 1000,
     transactionalId: undefined,
-    partitions: [{ ...place, batches: batchAt(0) }],
+    partitions: [{ ...topicPartition, batches: batchAt(0) }],
   } as const;
   const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, commit: false, hasNextEpoch: false };
 
   const [produced] = await new Promise<readonly ProduceResult[]>(
     (resolve) => void services().produce.produce(nodeCaller, request, resolve),
   );
-  const [deleted] = await services().offsets.deleteRecords(nodeCaller, [{ ...place, beforeOffset: 0 }]);
+  const [deleted] = await services().offsets.deleteRecords(nodeCaller, [{ ...topicPartition, beforeOffset: 0 }]);
   const [marked] = await services().transactionAdmin.writeMarkers(nodeCaller, {
     ...marker,
     partitions: [{ topic: 't', partition: 0, leaderEpoch: -1 }],

@@ -403,8 +403,8 @@ story('a client stays with one of two sites that have both been unpaired, and wa
   // Each silent node makes the client try its next address, and at last those of the other site.
   for (const host of [...cluster.hosts, ...cluster.hosts]) {
     const resume = cluster.stall([['client', host]]);
-    const answer = await admin.describeCluster().catch(() => admin.describeCluster());
-    expect(answer.clusterId).toBe(clusterId);
+    const result = await admin.describeCluster().catch(() => admin.describeCluster());
+    expect(result.clusterId).toBe(clusterId);
     resume();
     await control.pause(2000);
   }

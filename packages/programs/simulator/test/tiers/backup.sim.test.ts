@@ -251,7 +251,7 @@ test('a lost object of a tiered topic spoils the backup, and a restore can give 
   });
 });
 
-test('a copy whose point is deleted meanwhile says so, and skips nothing', async () => {
+test('a copy whose point is deleted meanwhile reports it, and skips nothing', async () => {
   const world = await TieredCluster.started(rarely);
   await world.create('t', {});
   await world.write('t', 5);

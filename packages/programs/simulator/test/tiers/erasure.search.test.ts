@@ -51,37 +51,37 @@ async function put(world: TieredCluster, topic: string, key: string, value: stri
   await world.write(topic, 0);
 }
 
-/** The kinds of places that have the text. */
-async function placesOf(world: TieredCluster, text: string): Promise<string[]> {
-  const places = new Set<string>();
-  for (const bytes of world.store.objects.values()) if (Buffer.from(bytes).includes(text)) places.add('bucket');
+/** The kinds of locations that have the text. */
+async function locationsOf(world: TieredCluster, text: string): Promise<string[]> {
+  const locations = new Set<string>();
+  for (const bytes of world.store.objects.values()) if (Buffer.from(bytes).includes(text)) locations.add('bucket');
   const search = async (files: FileSystem, directory: string): Promise<void> => {
     for (const { name, kind } of await files.list(directory)) {
       const path = `${directory}/${name}`;
       if (kind === 'directory') await search(files, path);
       else if (Buffer.from(await files.readFile(path)).includes(text))
-        places.add(name.startsWith('journal') ? 'journal' : 'log');
+        locations.add(name.startsWith('journal') ? 'journal' : 'log');
     }
   };
   for (const { machine } of world.cluster.members) await world.settle(search(machine.disk, '/data'));
-  return [...places].sort();
+  return [...locations].sort();
 }
 
 test('a value leaves the logs and then the bucket after its tombstone, and the key after the next compaction', async () => {
   const world = await withSecret();
   await judgedPoint(world);
-  expect(await placesOf(world, 'secret-value')).toEqual(['bucket', 'log']);
+  expect(await locationsOf(world, 'secret-value')).toEqual(['bucket', 'log']);
 
   await put(world, 't', 'secret-key', null);
   await world.pass(logMs);
-  expect(await placesOf(world, 'secret-value')).toEqual(['bucket']);
+  expect(await locationsOf(world, 'secret-value')).toEqual(['bucket']);
   await world.pass(bucketMs);
-  expect(await placesOf(world, 'secret-value')).toEqual([]);
+  expect(await locationsOf(world, 'secret-value')).toEqual([]);
 
-  expect(await placesOf(world, 'secret-key')).toEqual(['bucket', 'log']);
+  expect(await locationsOf(world, 'secret-key')).toEqual(['bucket', 'log']);
   await put(world, 't', 'unused', null);
   await world.pass(logMs + bucketMs);
-  expect(await placesOf(world, 'secret')).toEqual([]);
+  expect(await locationsOf(world, 'secret')).toEqual([]);
   expect((await new AbandonedBucket(world.store.objects).restore()).values['t']).toEqual(['stays', '']);
 });
 
@@ -99,7 +99,7 @@ test('a kept point has the value until it is released, and an idle topic is not 
   await world.settle(storageOf(world).releasePoint(nodeCaller, 'audit'));
   await world.pass(sweepMs + checksMs);
 
-  expect(await placesOf(world, 'secret-value')).toEqual([]);
+  expect(await locationsOf(world, 'secret-value')).toEqual([]);
 });
 
 test('expired records, deleted records and deleted topics leave no bytes, also if they were tiered', async () => {
@@ -109,15 +109,15 @@ test('expired records, deleted records and deleted topics leave no bytes, also i
   for (const [name, configs] of Object.entries(topics)) await world.create(name, configs);
   for (const name of Object.keys(topics)) await put(world, name, 'key', `secret-${name}`);
   await judgedPoint(world);
-  for (const name of Object.keys(topics)) expect(await placesOf(world, `secret-${name}`)).toEqual(['bucket', 'log']);
+  for (const name of Object.keys(topics)) expect(await locationsOf(world, `secret-${name}`)).toEqual(['bucket', 'log']);
 
   await world.deleteBefore('emptied', 1);
   await world.settle(world.node.metadata.submit({ kind: 'deleteTopics', topics: [{ name: 't', topicId: undefined }] }));
   await world.pass(4000 + deleteDelayMs + checksMs);
-  expect(await placesOf(world, 'secret')).toEqual(['bucket']);
+  expect(await locationsOf(world, 'secret')).toEqual(['bucket']);
   await world.pass(pointsMs);
 
-  expect(await placesOf(world, 'secret')).toEqual([]);
+  expect(await locationsOf(world, 'secret')).toEqual([]);
 });
 
 test.each([{}, { 'remote.storage.enable': 'true' }])(
@@ -133,7 +133,7 @@ test.each([{}, { 'remote.storage.enable': 'true' }])(
     await world.write('mixed', 1);
     await world.deleteBefore('mixed', 1);
     const point = String(await judgedPoint(world));
-    expect(await placesOf(world, 'private')).toEqual(['bucket', 'log']);
+    expect(await locationsOf(world, 'private')).toEqual(['bucket', 'log']);
 
     const request = {
       topic: 'mixed',
@@ -150,7 +150,7 @@ test.each([{}, { 'remote.storage.enable': 'true' }])(
     await world.settle(storageOf(world).restoreTopic(nodeCaller, request));
     await world.pass(deleteDelayMs + checksMs + pointsMs);
 
-    expect(await placesOf(world, 'private')).toEqual([]);
+    expect(await locationsOf(world, 'private')).toEqual([]);
     const { values } = await new AbandonedBucket(world.store.objects).restore();
     expect(values['mixed']?.map((value) => value[0])).toEqual(['1', '2', '3']);
   },
@@ -162,10 +162,10 @@ test('a value leaves the journal of an idle node', async () => {
     'backup.enable': 'false',
     'remote.sweep.interval.ms': '3600000',
   });
-  expect(await placesOf(world, 'secret-value')).toContain('journal');
+  expect(await locationsOf(world, 'secret-value')).toContain('journal');
 
   await put(world, 't', 'secret-key', null);
   await world.pass(journalMs);
 
-  expect(await placesOf(world, 'secret-value')).toEqual([]);
+  expect(await locationsOf(world, 'secret-value')).toEqual([]);
 });

@@ -119,7 +119,7 @@ test.each(['manifests', 'pages'])(
   },
 );
 
-test('points go on after the loss of the last segment, which no node has, and say what they lack', async () => {
+test('points go on after the loss of the last segment, which no node has, and report what they lack', async () => {
   const { world } = await backedUp(tiered);
   await world.write('t', 2);
   await world.untilRemote('t');

@@ -136,7 +136,7 @@ test('FAULT-408: a download that is slower than the wait of a fetch is not begun
   expect(reads).toBeLessThanOrEqual(3);
 });
 
-test('FAULT-410: lookups by time answer like an untiered twin when the log is empty', async () => {
+test('FAULT-410: lookups by time respond like an untiered twin when the log is empty', async () => {
   const world = await TieredCluster.started();
   const times = [50, 10, 90, 30, 90, 70].map((ms) => world.control.time.clock.wallMs() - 1000 + ms);
   for (const [topic, configs] of [

@@ -277,7 +277,7 @@ test.each([
   },
 );
 
-test('a job that was moved after the point returns to its place', async () => {
+test('a job that was moved after the point returns to its position', async () => {
   const world = await World.started({ 'auto.create.topics.enable': 'false' });
   const queue = new Queue<string>('jobs', { ...world.client(), partitions: 1 });
   const ran: string[] = [];
@@ -358,7 +358,7 @@ test('a refused restore deletes nothing, and one with a lost object stays closed
   expect(await world.content('u')).toEqual(before);
 });
 
-/** The topic `t` has 60 records and a group in the point, and 5 later ones. No node looks for damage. */
+/** The topic `t` has 60 records and a group in the point, and 5 later ones. No node checks for damage. */
 async function withPoint(settings: Record<string, string> = {}): Promise<{ world: World; point: number }> {
   const world = await World.started({
     'remote.sweep.interval.ms': '3600000',
@@ -515,7 +515,7 @@ test('doctor warns before deletions displace a point, a name protects it, and th
   expect(await world.readAll('t0')).toEqual([0]);
 });
 
-test('a restore says that retention will delete its records', async () => {
+test('a restore reports that retention will delete its records', async () => {
   const { world } = await withPoint();
   await world.pass(2000);
 

@@ -3,43 +3,43 @@
 /** The body of an operation, or its query if it has no body. */
 export type RestInput<Id extends keyof RestTypes> = RestTypes[Id]['input'];
 
-/** The JSON that an operation answers with. For a stream, it is the data of one event. */
-export type RestAnswer<Id extends keyof RestTypes> = RestTypes[Id]['answer'];
+/** The JSON that an operation returns. For a stream, it is the data of one event. */
+export type RestResponse<Id extends keyof RestTypes> = RestTypes[Id]['response'];
 
 /**
  * The writer of an optional member may set it to undefined, because JSON leaves that value out. Its reader never sees it. The defaults
- * are for the server, which reads inputs and writes answers. A client swaps them.
+ * are for the server, which reads inputs and writes responses. A client swaps them.
  */
-export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
+export interface RestTypes<UnsetInput = never, UnsetResponse = undefined> {
   readonly abortTransaction: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       /** False if none was open. */
       readonly aborted: boolean;
     };
   };
   readonly adoptTopic: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       /** Their number. */
       readonly partitions: number;
     };
   };
   readonly alterClusterConfigs: {
     readonly input: Readonly<Record<string, string | number | boolean | null>>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly alterGroupConfigs: {
     readonly input: Readonly<Record<string, string | number | boolean | null>>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly alterNodeConfigs: {
     readonly input: Readonly<Record<string, string | number | boolean | null>>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly alterTopicConfigs: {
     readonly input: Readonly<Record<string, string | number | boolean | null>>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly appendToKey: {
     readonly input: {
@@ -72,7 +72,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly timestamp?: number | UnsetInput;
       }>;
     };
-    readonly answer: {
+    readonly response: {
       /** The number of a partition. */
       readonly partition: number;
       /** Of the last record of the append. */
@@ -82,7 +82,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The life of the topic. Store it beside a position. */
       readonly lifeId: string;
       /** The request had no `lifeId`, and a restore has used its position a second time. */
-      readonly mayBeStale?: boolean | UnsetAnswer;
+      readonly mayBeStale?: boolean | UnsetResponse;
     };
   };
   readonly browseRecords: {
@@ -110,7 +110,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Also count the records that are left in this direction. */
       readonly count?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly records: ReadonlyArray<{
         readonly topic: string;
         /** The number of a partition. */
@@ -120,36 +120,36 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly timestamp: number;
         readonly key: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly headers: ReadonlyArray<{
           readonly key: string;
           readonly value: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         }>;
         readonly decodedKey?: {
           /** The id or GUID that the bytes name. Empty with `format`. */
           readonly schema: string;
           /** Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`. */
-          readonly format?: string | UnsetAnswer;
+          readonly format?: string | UnsetResponse;
           /** As text, so that no number is rounded. */
-          readonly json?: string | UnsetAnswer;
+          readonly json?: string | UnsetResponse;
           /** Why there is no JSON, or only that of a guess. */
-          readonly problem?: string | UnsetAnswer;
-        } | UnsetAnswer;
+          readonly problem?: string | UnsetResponse;
+        } | UnsetResponse;
         readonly decodedValue?: {
           /** The id or GUID that the bytes name. Empty with `format`. */
           readonly schema: string;
           /** Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`. */
-          readonly format?: string | UnsetAnswer;
+          readonly format?: string | UnsetResponse;
           /** As text, so that no number is rounded. */
-          readonly json?: string | UnsetAnswer;
+          readonly json?: string | UnsetResponse;
           /** Why there is no JSON, or only that of a guess. */
-          readonly problem?: string | UnsetAnswer;
-        } | UnsetAnswer;
+          readonly problem?: string | UnsetResponse;
+        } | UnsetResponse;
       }>;
       /** The cursor at which this page begins. The other direction continues there. */
       readonly from: string;
@@ -160,7 +160,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Offsets that are left in this direction. */
       readonly remaining: number;
       /** With `count`: the records among them that match. Absent if they are too many to read. */
-      readonly remainingRecords?: number | UnsetAnswer;
+      readonly remainingRecords?: number | UnsetResponse;
       readonly undecoded?: {
         /** Records that the filter has passed over, and whose schema did not decode them. They may match. */
         readonly count: number;
@@ -169,7 +169,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** Of one such record. */
         readonly offset: number;
         readonly problem: string;
-      } | UnsetAnswer;
+      } | UnsetResponse;
       /** Offsets in the other direction. */
       readonly opposite: number;
       /** The offsets that were deleted before they could be read, as by retention. */
@@ -181,7 +181,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly offset: number;
         /** The offset after the last deleted one. */
         readonly continuesAt: number;
-      }> | UnsetAnswer;
+      }> | UnsetResponse;
     };
   };
   readonly cancelJob: {
@@ -189,7 +189,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Also an active job: its signal is aborted, and it ends as cancelled when its handler stops. */
       readonly active?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       /** False if the job is in another state, or if there is none. */
       readonly cancelled: boolean;
     };
@@ -198,7 +198,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
     readonly input: {
       readonly password: string;
     };
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly checkAccess: {
     readonly input: {
@@ -213,7 +213,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The IP address of the client, or `*`. */
       readonly host?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly allowed: boolean;
       readonly reason: 'acl' | 'noMatch' | 'noAcls' | 'superUser' | 'notEnforced';
       readonly acl?: {
@@ -229,7 +229,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly pattern: 'literal' | 'prefixed';
         /** The IP address of the client, or `*`. */
         readonly host: string;
-      } | UnsetAnswer;
+      } | UnsetResponse;
     };
   };
   readonly createAcl: {
@@ -247,7 +247,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The IP address of the client, or `*`. */
       readonly host?: string | UnsetInput;
     };
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly createTopic: {
     readonly input: {
@@ -259,7 +259,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Values by name, with units such as `7d` and `1GB`. Null is the default. */
       readonly configs?: Readonly<Record<string, string | number | boolean | null>> | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly name: string;
       readonly topicId: string;
       readonly partitions: number;
@@ -271,7 +271,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly name: string;
       readonly password: string;
     };
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly deleteAcl: {
     readonly input: {
@@ -288,21 +288,21 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The IP address of the client, or `*`. */
       readonly host: string;
     };
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly deleteGroup: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly deleteKey: {
     readonly input: {
       readonly path: string;
     };
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly deleteQueue: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly group: string;
       readonly unfinishedJobs: number;
       readonly deletedTopics: ReadonlyArray<string>;
@@ -314,46 +314,46 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly deleteSchedule: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly deleteTopic: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly deleteUser: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly describeBalancer: {
     readonly input: Record<string, never>;
-    readonly answer: BalancerStatus;
+    readonly response: BalancerStatus;
   };
   readonly describeCluster: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly clusterId: string;
       /** The id under which clients store their positions, if this cluster continues the data of another one. */
-      readonly originClusterId?: string | UnsetAnswer;
+      readonly originClusterId?: string | UnsetResponse;
       /** Set if the cluster is a standby in a drill. */
-      readonly inDrill?: boolean | UnsetAnswer;
+      readonly inDrill?: boolean | UnsetResponse;
       readonly controllerId: number;
-      /** Of the node that answers. */
+      /** Of the node that responds. */
       readonly version: string;
       readonly nodes: ReadonlyArray<{
         readonly id: number;
         readonly host: string;
         readonly port: number;
-        readonly rack?: string | UnsetAnswer;
+        readonly rack?: string | UnsetResponse;
       }>;
     };
   };
   readonly describeClusterConfigs: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly configs: ReadonlyArray<{
         readonly name: string;
         /** Absent for secrets. */
-        readonly value?: string | UnsetAnswer;
+        readonly value?: string | UnsetResponse;
         /** Where the value is set. */
         readonly source: string;
         readonly readOnly: boolean;
@@ -364,14 +364,14 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly describeGroup: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly groupId: string;
       readonly state: string;
       readonly protocolType: string;
       readonly protocol: string;
       readonly members: ReadonlyArray<{
         readonly memberId: string;
-        readonly instanceId?: string | UnsetAnswer;
+        readonly instanceId?: string | UnsetResponse;
         readonly clientId: string;
         readonly clientHost: string;
         readonly partitions: ReadonlyArray<{
@@ -391,17 +391,17 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly lag: number;
         /** The age of the first record that is not consumed. */
         readonly lagMs: number;
-        readonly unknownBecause?: string | UnsetAnswer;
+        readonly unknownBecause?: string | UnsetResponse;
       }>;
     };
   };
   readonly describeGroupConfigs: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly configs: ReadonlyArray<{
         readonly name: string;
         /** Absent for secrets. */
-        readonly value?: string | UnsetAnswer;
+        readonly value?: string | UnsetResponse;
         /** Where the value is set. */
         readonly source: string;
         readonly readOnly: boolean;
@@ -419,7 +419,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Only the writes that this broker has led, and the groups that it has coordinated. */
       readonly node?: number | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       /** The time between two points. */
       readonly stepMs: number;
       /** The oldest first. */
@@ -433,8 +433,8 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** Jobs that failed permanently. */
           readonly failedPerSecond: number;
           /** Ready, delayed and blocked jobs. Absent after ten minutes without a worker or a request for the queue. */
-          readonly waiting?: number | UnsetAnswer;
-        } | UnsetAnswer;
+          readonly waiting?: number | UnsetResponse;
+        } | UnsetResponse;
       }>;
       /** In the last step. */
       readonly busiestTopics: ReadonlyArray<{
@@ -442,7 +442,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly recordsPerSecond: number;
       }>;
       /** Why points may be too low. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly describeLags: {
@@ -450,7 +450,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Only this group; may be repeated. Default: all. */
       readonly group?: ReadonlyArray<string> | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly groups: ReadonlyArray<{
         readonly groupId: string;
         readonly state: string;
@@ -464,18 +464,18 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** Assigned partitions without a committed offset. The sums leave them out. */
         readonly uncommitted: number;
         /** Why the sums leave other partitions out. */
-        readonly unknownBecause?: string | UnsetAnswer;
+        readonly unknownBecause?: string | UnsetResponse;
       }>;
       /** Why groups are missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly describeLogin: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       /** Absent without a login. */
-      readonly user?: string | UnsetAnswer;
-      readonly groups?: ReadonlyArray<string> | UnsetAnswer;
+      readonly user?: string | UnsetResponse;
+      readonly groups?: ReadonlyArray<string> | UnsetResponse;
       /** Whether the login is that of a cookie. */
       readonly isSession: boolean;
       readonly nodeId: number;
@@ -484,27 +484,27 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly describeNode: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly id: number;
       /** Its registration, as in `/cluster/quorum`. */
-      readonly broker?: BrokerHealth | UnsetAnswer;
+      readonly broker?: BrokerHealth | UnsetResponse;
       /** Its place in the quorum, with its peer address, as in `/cluster/quorum`. */
-      readonly member?: QuorumMember | UnsetAnswer;
+      readonly member?: QuorumMember | UnsetResponse;
       readonly isMetadataLeader: boolean;
       /** Of its gRPC listener. */
-      readonly address?: string | UnsetAnswer;
+      readonly address?: string | UnsetResponse;
       /** Version, disk and Kafka address, as from `examineNodes` of the admin SDK. */
-      readonly examination?: NodeExamination | UnsetAnswer;
-      readonly unreachableBecause?: string | UnsetAnswer;
+      readonly examination?: NodeExamination | UnsetResponse;
+      readonly unreachableBecause?: string | UnsetResponse;
     };
   };
   readonly describeNodeConfigs: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly configs: ReadonlyArray<{
         readonly name: string;
         /** Absent for secrets. */
-        readonly value?: string | UnsetAnswer;
+        readonly value?: string | UnsetResponse;
         /** Where the value is set. */
         readonly source: string;
         readonly readOnly: boolean;
@@ -515,19 +515,19 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly describeQueues: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly queues: ReadonlyArray<{
         readonly group: string;
         readonly topic: string;
         readonly workers: number;
         readonly paused: boolean;
-        readonly deadLetterTopic?: string | UnsetAnswer;
+        readonly deadLetterTopic?: string | UnsetResponse;
         /** A job waits for the earlier ones with its key. */
-        readonly ordersByKey?: boolean | UnsetAnswer;
+        readonly ordersByKey?: boolean | UnsetResponse;
         /** True for a queue whose jobs have steps. */
-        readonly hasSteps?: boolean | UnsetAnswer;
+        readonly hasSteps?: boolean | UnsetResponse;
         /** The topic for dead letters deletes them, by a retention that is not its own. */
-        readonly deadLettersExpire?: boolean | UnsetAnswer;
+        readonly deadLettersExpire?: boolean | UnsetResponse;
         /** Waiting for a worker. Jobs that the leader has not read yet count as ready. */
         readonly ready: number;
         /** Held by workers. */
@@ -543,7 +543,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** Failed for good. They can be redriven. */
         readonly dead: number;
         /** Accepted, and their outcome is still kept. Absent if the queue keeps no results. */
-        readonly completed?: number | UnsetAnswer;
+        readonly completed?: number | UnsetResponse;
         /** Removed from the topic while they were unfinished. */
         readonly lost: number;
         /** The time for which the first ready job has waited. */
@@ -551,9 +551,9 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** A node has no memory for more unfinished jobs, so newer ones are not delivered. */
         readonly full: boolean;
         /** Jobs of further keys wait, because too many keys are in a window of their rate limit. */
-        readonly tooManyKeys?: boolean | UnsetAnswer;
+        readonly tooManyKeys?: boolean | UnsetResponse;
         /** The retention of the topic may delete unfinished jobs before their turn. */
-        readonly expiring?: boolean | UnsetAnswer;
+        readonly expiring?: boolean | UnsetResponse;
         readonly partitions: ReadonlyArray<{
           /** The number of a partition. */
           readonly partition: number;
@@ -574,7 +574,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** Failed for good. They can be redriven. */
           readonly dead: number;
           /** Accepted, and their outcome is still kept. Absent if the queue keeps no results. */
-          readonly completed?: number | UnsetAnswer;
+          readonly completed?: number | UnsetResponse;
           /** Removed from the topic while they were unfinished. */
           readonly lost: number;
           /** The time for which the first ready job has waited. */
@@ -582,13 +582,13 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** A node has no memory for more unfinished jobs, so newer ones are not delivered. */
           readonly full: boolean;
           /** Jobs of further keys wait, because too many keys are in a window of their rate limit. */
-          readonly tooManyKeys?: boolean | UnsetAnswer;
+          readonly tooManyKeys?: boolean | UnsetResponse;
           /** The retention of the topic may delete unfinished jobs before their turn. */
-          readonly expiring?: boolean | UnsetAnswer;
+          readonly expiring?: boolean | UnsetResponse;
           /** The time since the last lost job was counted; 0 if there is none. */
           readonly lostAgoMs: number;
           /** How close the ids that `deduplicateFor` keeps are to their limit. */
-          readonly takenIdsPercent?: number | UnsetAnswer;
+          readonly takenIdsPercent?: number | UnsetResponse;
           readonly pinned?: {
             /** The first unfinished job. It is delayed, and keeps expired records on disk. */
             readonly jobId: string;
@@ -597,21 +597,21 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
             /** The offset after them. */
             readonly endOffset: number;
             /** Why the job cannot be moved now, and what to do about it. */
-            readonly obstacle?: string | UnsetAnswer;
-          } | UnsetAnswer;
+            readonly obstacle?: string | UnsetResponse;
+          } | UnsetResponse;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
-          readonly error?: string | UnsetAnswer;
+          readonly error?: string | UnsetResponse;
         }>;
       }>;
     };
   };
   readonly describeQuorum: {
     readonly input: Record<string, never>;
-    readonly answer: ClusterHealth;
+    readonly response: ClusterHealth;
   };
   readonly describeStandby: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly clusterId: string;
       /** `primary` and `drill` are open to clients, and `following` is a standby at rest. */
       readonly phase: 'unpaired' | 'primary' | 'closing' | 'replaced' | 'returning' | 'following' | 'promoting' | 'drillStarting' | 'drill' | 'drillEnding';
@@ -622,11 +622,11 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The gRPC addresses of the other site. */
       readonly otherAddresses: string;
       /** Missing if the other site does not respond. */
-      readonly otherPhase?: 'unpaired' | 'primary' | 'closing' | 'replaced' | 'returning' | 'following' | 'promoting' | 'drillStarting' | 'drill' | 'drillEnding' | UnsetAnswer;
+      readonly otherPhase?: 'unpaired' | 'primary' | 'closing' | 'replaced' | 'returning' | 'following' | 'promoting' | 'drillStarting' | 'drill' | 'drillEnding' | UnsetResponse;
       /** The age of the standby's newest point. A disaster loses later writes. */
-      readonly pointAgeMs?: number | UnsetAnswer;
+      readonly pointAgeMs?: number | UnsetResponse;
       /** The time of this site's point. On a primary, that is the point of its promotion. */
-      readonly pointTakenAtMs?: number | UnsetAnswer;
+      readonly pointTakenAtMs?: number | UnsetResponse;
       /** The topics, or `(metadata)`, that do not fit this site's point. */
       readonly incomplete: ReadonlyArray<string>;
       /** The offsets that are missing for the next point. */
@@ -638,7 +638,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly findings: ReadonlyArray<{
         readonly level: 'ok' | 'warning' | 'problem';
         readonly found: string;
-        readonly remedy?: string | UnsetAnswer;
+        readonly remedy?: string | UnsetResponse;
       }>;
       /** The records that this site has set aside in this era. */
       readonly setAsideRecords: number;
@@ -647,11 +647,11 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly nodeId: number;
         readonly path: string;
         /** It and the numbers are missing for metadata, and for the files of earlier eras. */
-        readonly topic?: string | UnsetAnswer;
-        readonly partition?: number | UnsetAnswer;
-        readonly startOffset?: number | UnsetAnswer;
-        readonly endOffset?: number | UnsetAnswer;
-        readonly records?: number | UnsetAnswer;
+        readonly topic?: string | UnsetResponse;
+        readonly partition?: number | UnsetResponse;
+        readonly startOffset?: number | UnsetResponse;
+        readonly endOffset?: number | UnsetResponse;
+        readonly records?: number | UnsetResponse;
       }>;
       /** What else the brokers keep until you delete it, such as `metadata.before-recovery`. */
       readonly keptPaths: ReadonlyArray<{
@@ -667,38 +667,38 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Also list the partitions of this topic. */
       readonly topic?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       /** Empty if the node has no bucket. */
       readonly url: string;
       readonly backup: {
         readonly enabled: boolean;
         readonly intervalMs: number;
         /** Of the newest complete point. */
-        readonly ageMs?: number | UnsetAnswer;
+        readonly ageMs?: number | UnsetResponse;
         /** Why the last attempt at a point has failed, or what it waits for. */
-        readonly problem?: string | UnsetAnswer;
+        readonly problem?: string | UnsetResponse;
         /** The records that new points lack too, because their objects are lost. */
-        readonly damage?: string | UnsetAnswer;
+        readonly damage?: string | UnsetResponse;
         /** After this time a node reads the whole backup again. */
-        readonly proofIntervalMs?: number | UnsetAnswer;
+        readonly proofIntervalMs?: number | UnsetResponse;
         /** Why no node proves the points. */
-        readonly whyNoProofs?: string | UnsetAnswer;
+        readonly whyNoProofs?: string | UnsetResponse;
         /** The complete points, the newest first. */
         readonly points: ReadonlyArray<{
           readonly id: number;
           readonly timeMs: number;
           /** It is kept until it is released. */
-          readonly name?: string | UnsetAnswer;
+          readonly name?: string | UnsetResponse;
           /** When a node last found it whole. */
-          readonly provedAtMs?: number | UnsetAnswer;
+          readonly provedAtMs?: number | UnsetResponse;
           /** One of its objects that is missing or damaged. */
-          readonly damage?: string | UnsetAnswer;
+          readonly damage?: string | UnsetResponse;
         }>;
       };
       readonly nodes: ReadonlyArray<{
         readonly id: number;
         /** Why it cannot use the bucket. */
-        readonly problem?: string | UnsetAnswer;
+        readonly problem?: string | UnsetResponse;
       }>;
       /** Partitions whose leader does not answer are missing. */
       readonly topics: ReadonlyArray<{
@@ -713,7 +713,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** An estimate of what is not uploaded. */
         readonly pendingBytes: number;
         /** Why the last upload or download has failed. */
-        readonly problem?: string | UnsetAnswer;
+        readonly problem?: string | UnsetResponse;
       }>;
       readonly partitions: ReadonlyArray<{
         readonly partition: number;
@@ -730,17 +730,17 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** An estimate of what is not uploaded. */
         readonly pendingBytes: number;
         /** Why the last upload or download has failed. */
-        readonly problem?: string | UnsetAnswer;
+        readonly problem?: string | UnsetResponse;
       }>;
     };
   };
   readonly describeTopic: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly name: string;
       readonly topicId: string;
       /** `default` if the topic gets more replicas when the cluster grows, otherwise `chosen`. Missing if unknown. */
-      readonly replicationSource?: string | UnsetAnswer;
+      readonly replicationSource?: string | UnsetResponse;
       readonly life: {
         /** A restore or a new creation uses offsets again, and begins another life. */
         readonly id: string;
@@ -752,7 +752,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           readonly replacedAt?: {
             /** The ends of that life when a restore replaced it. */
             readonly endOffsets: ReadonlyArray<number>;
-          } | UnsetAnswer;
+          } | UnsetResponse;
         }>;
       };
       readonly internal: boolean;
@@ -766,21 +766,21 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly replicaIds: ReadonlyArray<number>;
         readonly inSyncReplicaIds: ReadonlyArray<number>;
         readonly eligibleLeaderReplicaIds: ReadonlyArray<number>;
-        readonly awaitedReplicaIds?: ReadonlyArray<number> | UnsetAnswer;
+        readonly awaitedReplicaIds?: ReadonlyArray<number> | UnsetResponse;
         readonly logStartOffset: number;
         readonly highWatermark: number;
         readonly sizeBytes: number;
-        readonly unknownBecause?: string | UnsetAnswer;
+        readonly unknownBecause?: string | UnsetResponse;
       }>;
     };
   };
   readonly describeTopicConfigs: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly configs: ReadonlyArray<{
         readonly name: string;
         /** Absent for secrets. */
-        readonly value?: string | UnsetAnswer;
+        readonly value?: string | UnsetResponse;
         /** Where the value is set. */
         readonly source: string;
         readonly readOnly: boolean;
@@ -794,12 +794,12 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Only this topic; may be repeated. Default: all. */
       readonly topic?: ReadonlyArray<string> | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly topics: ReadonlyArray<{
         readonly name: string;
         readonly internal: boolean;
         /** A stream application or Connect keeps its state in this topic, as far as names and configs show that. */
-        readonly usedBy?: 'streams' | 'connect' | UnsetAnswer;
+        readonly usedBy?: 'streams' | 'connect' | UnsetResponse;
         readonly partitions: number;
         /** It grows with each record and each marker of a transaction. */
         readonly endOffsets: number;
@@ -816,13 +816,13 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly diagnose: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly findings: ReadonlyArray<{
         readonly level: 'ok' | 'warning' | 'problem';
         readonly check: string;
-        readonly node?: number | UnsetAnswer;
+        readonly node?: number | UnsetResponse;
         readonly found: string;
-        readonly remedy?: string | UnsetAnswer;
+        readonly remedy?: string | UnsetResponse;
       }>;
     };
   };
@@ -833,7 +833,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Exactly these states, in place of `delayed`. */
       readonly state?: ReadonlyArray<'ready' | 'delayed' | 'blocked' | 'dead' | 'completed'> | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly drained: number;
     };
   };
@@ -842,14 +842,14 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Any JSON. No number is rounded. */
       readonly value: unknown;
     };
-    readonly answer: {
+    readonly response: {
       readonly value: string;
       readonly valueEncoding: 'base64';
     };
   };
   readonly endSession: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly followKey: {
     readonly input: {
@@ -870,7 +870,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** In place of a login. The header `Ottla-Token` keeps it out of the logs of proxies. */
       readonly token?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly position: number;
       readonly topic: string;
       /** The number of a partition. */
@@ -880,15 +880,15 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly timestamp: number;
       readonly key: string | null;
       /** How the string holds the bytes. Absent: text, in UTF-8. */
-      readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+      readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
       readonly value: string | null;
       /** How the string holds the bytes. Absent: text, in UTF-8. */
-      readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+      readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
       readonly headers: ReadonlyArray<{
         readonly key: string;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
       }>;
     };
     readonly isStream: true;
@@ -908,7 +908,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Default: read_committed. */
       readonly isolation?: 'read_committed' | 'read_uncommitted' | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly topic: string;
       /** The number of a partition. */
       readonly partition: number;
@@ -917,91 +917,91 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly timestamp: number;
       readonly key: string | null;
       /** How the string holds the bytes. Absent: text, in UTF-8. */
-      readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+      readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
       readonly value: string | null;
       /** How the string holds the bytes. Absent: text, in UTF-8. */
-      readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+      readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
       readonly headers: ReadonlyArray<{
         readonly key: string;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
       }>;
     };
     readonly isStream: true;
   };
   readonly getJob: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       /** Partition and offset, such as `0-42`. */
       readonly id: string;
-      readonly customId?: string | UnsetAnswer;
-      readonly name?: string | UnsetAnswer;
+      readonly customId?: string | UnsetResponse;
+      readonly name?: string | UnsetResponse;
       readonly priority: string;
       readonly state: 'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'finished';
       /** Why the job is not delivered now. */
-      readonly waitsFor?: 'worker' | 'time' | 'backoff' | 'key' | 'customId' | 'keyConcurrency' | 'keyRate' | 'keyWindows' | 'rate' | 'resume' | 'locks' | 'deadLetters' | 'memory' | 'read' | 'transaction' | 'cancellation' | UnsetAnswer;
+      readonly waitsFor?: 'worker' | 'time' | 'backoff' | 'key' | 'customId' | 'keyConcurrency' | 'keyRate' | 'keyWindows' | 'rate' | 'resume' | 'locks' | 'deadLetters' | 'memory' | 'read' | 'transaction' | 'cancellation' | UnsetResponse;
       /** The same for people: the words that follow "waits for". */
-      readonly waitsForText?: string | UnsetAnswer;
+      readonly waitsForText?: string | UnsetResponse;
       /** The end of that wait, of the lock of an active job, or of the time in which a dead one can be redriven. Milliseconds since 1970. */
-      readonly untilMs?: number | UnsetAnswer;
+      readonly untilMs?: number | UnsetResponse;
       /** So far, with an active one. */
       readonly attempts: number;
       readonly attemptsMax: number;
       /** Of the last failed attempt. For a completed job: why its result is missing. */
-      readonly error?: string | UnsetAnswer;
+      readonly error?: string | UnsetResponse;
       /** The stack trace of the last failed attempt, with its causes. At most 4,096 characters. */
-      readonly stack?: string | UnsetAnswer;
+      readonly stack?: string | UnsetResponse;
       /** The last ten failed attempts, the oldest first. */
       readonly failures?: ReadonlyArray<{
         readonly attempt: number;
         /** When the worker got the job for this attempt. Milliseconds since 1970. */
-        readonly startedMs?: number | UnsetAnswer;
+        readonly startedMs?: number | UnsetResponse;
         /** When the attempt failed. Milliseconds since 1970. */
         readonly atMs: number;
-        readonly worker?: string | UnsetAnswer;
+        readonly worker?: string | UnsetResponse;
         /** At most 200 characters. */
         readonly error: string;
-      }> | UnsetAnswer;
+      }> | UnsetResponse;
       /** Why `stack` and `failures` are missing, although an attempt has failed. */
-      readonly failuresOmitted?: string | UnsetAnswer;
+      readonly failuresOmitted?: string | UnsetResponse;
       /** Any JSON: the last progress of an unfinished job. */
-      readonly progress?: unknown | UnsetAnswer;
+      readonly progress?: unknown | UnsetResponse;
       /** Any JSON: the last checkpoint of an unfinished or dead job. */
-      readonly checkpoint?: unknown | UnsetAnswer;
+      readonly checkpoint?: unknown | UnsetResponse;
       /** How often an unfinished job has stalled, in a queue with `maxStalls`. */
-      readonly stalls?: number | UnsetAnswer;
+      readonly stalls?: number | UnsetResponse;
       /** Any JSON: what the handler has returned, if the queue keeps results. */
-      readonly result?: unknown | UnsetAnswer;
+      readonly result?: unknown | UnsetResponse;
       /** The job that runs in place of a duplicate. */
-      readonly duplicateOf?: string | UnsetAnswer;
+      readonly duplicateOf?: string | UnsetResponse;
       /** Milliseconds since 1970. */
-      readonly addedMs?: number | UnsetAnswer;
+      readonly addedMs?: number | UnsetResponse;
       /** When a worker got the job for its running or last attempt. Milliseconds since 1970. */
-      readonly startedMs?: number | UnsetAnswer;
+      readonly startedMs?: number | UnsetResponse;
       /** When the job finished or became dead. Milliseconds since 1970. */
-      readonly finishedMs?: number | UnsetAnswer;
+      readonly finishedMs?: number | UnsetResponse;
       readonly record?: {
         readonly key: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         /** Of the whole value. A listing has at most its first 1,024 bytes. */
         readonly valueBytes: number;
         readonly headers: ReadonlyArray<{
           readonly key: string;
           readonly value: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         }>;
-      } | UnsetAnswer;
+      } | UnsetResponse;
     };
   };
   readonly getJobSteps: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly steps: ReadonlyArray<{
         readonly name: string;
         readonly kind: 'step' | 'sleep' | 'waitFor' | 'children';
@@ -1010,39 +1010,39 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** Milliseconds since 1970. */
         readonly startedMs: number;
         /** Milliseconds since 1970. */
-        readonly finishedMs?: number | UnsetAnswer;
+        readonly finishedMs?: number | UnsetResponse;
         /** The end of the sleep, the timeout or the backoff. Milliseconds since 1970. */
-        readonly untilMs?: number | UnsetAnswer;
+        readonly untilMs?: number | UnsetResponse;
         /** The attempts that have ended. */
-        readonly attempts?: number | UnsetAnswer;
+        readonly attempts?: number | UnsetResponse;
         /** Any JSON: the result of a step, or the name and value of the signal that ended a wait. */
-        readonly result?: unknown | UnsetAnswer;
+        readonly result?: unknown | UnsetResponse;
         /** The result is too large for this response. `getJob` of the SDK returns it. */
-        readonly resultOmitted?: boolean | UnsetAnswer;
+        readonly resultOmitted?: boolean | UnsetResponse;
         /** Of the last failed attempt. */
-        readonly error?: string | UnsetAnswer;
+        readonly error?: string | UnsetResponse;
         /** The stack trace of that error. */
-        readonly stack?: string | UnsetAnswer;
+        readonly stack?: string | UnsetResponse;
         /** The signals that end this wait. */
-        readonly signals?: ReadonlyArray<string> | UnsetAnswer;
+        readonly signals?: ReadonlyArray<string> | UnsetResponse;
         readonly children?: {
           readonly queue: string;
           readonly ids: ReadonlyArray<string>;
           /** How many are known to have ended. */
           readonly ended: number;
-        } | UnsetAnswer;
+        } | UnsetResponse;
       }>;
       /** The `version` of the worker that has begun the job. */
-      readonly version?: number | UnsetAnswer;
+      readonly version?: number | UnsetResponse;
       /** For a delayed job that waits in its steps: the words that follow "waits for". */
-      readonly waitsInSteps?: string | UnsetAnswer;
+      readonly waitsInSteps?: string | UnsetResponse;
     };
   };
   readonly getKey: {
     readonly input: {
       readonly path: string;
     };
-    readonly answer: {
+    readonly response: {
       readonly path: string;
       readonly createRevision: number;
       /** The revision of the last write. */
@@ -1052,7 +1052,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly sessionId: number;
       readonly value: string;
       /** How the string holds the bytes. Absent: text, in UTF-8. */
-      readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+      readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
     };
   };
   readonly growTopic: {
@@ -1060,7 +1060,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The new total. */
       readonly partitions: number;
     };
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly issueKeyToken: {
     readonly input: {
@@ -1072,7 +1072,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** A duration with a unit. Default: `15m`. */
       readonly expiresIn?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly token: string;
       /** Milliseconds since 1970. Never after the end of the caller's own login. */
       readonly expiresAtMs: number;
@@ -1080,7 +1080,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly listAcls: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly acls: ReadonlyArray<{
         /** `User:alice`, `Group:ops`, or `User:*` for all users. */
         readonly principal: string;
@@ -1099,7 +1099,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly listBlockingTransactions: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly transactions: ReadonlyArray<{
         readonly topic: string;
         /** The number of a partition. */
@@ -1108,15 +1108,15 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly producerId: number;
         readonly producerEpoch: number;
         readonly blockingMs: number;
-        readonly transactionalId?: string | UnsetAnswer;
+        readonly transactionalId?: string | UnsetResponse;
       }>;
       /** Why transactions are missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly listConsumers: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly groups: ReadonlyArray<{
         readonly groupId: string;
         readonly state: string;
@@ -1130,10 +1130,10 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** Assigned partitions without a committed offset. The sums leave them out. */
         readonly uncommitted: number;
         /** Why the sums leave other partitions out. */
-        readonly unknownBecause?: string | UnsetAnswer;
+        readonly unknownBecause?: string | UnsetResponse;
       }>;
       /** Why groups are missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly listElections: {
@@ -1141,20 +1141,20 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Of the names. */
       readonly prefix?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly elections: ReadonlyArray<{
         readonly name: string;
         readonly leader: {
           readonly value: string;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
           /** The fencing token; 0 while the candidate waits. */
           readonly token: number;
           readonly leads?: {
             readonly ms: number;
             /** Whether it is a lower bound. */
             readonly atLeast: boolean;
-          } | UnsetAnswer;
+          } | UnsetResponse;
           readonly sessionId: number;
           /** Of the session. */
           readonly owner: string;
@@ -1167,14 +1167,14 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly listGroups: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly groups: ReadonlyArray<{
         readonly groupId: string;
         readonly state: string;
         readonly protocolType: string;
       }>;
       /** Why groups are missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly listJobs: {
@@ -1190,75 +1190,75 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** That of the previous page. */
       readonly cursor?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly jobs: ReadonlyArray<{
         /** Partition and offset, such as `0-42`. */
         readonly id: string;
-        readonly customId?: string | UnsetAnswer;
-        readonly name?: string | UnsetAnswer;
+        readonly customId?: string | UnsetResponse;
+        readonly name?: string | UnsetResponse;
         readonly priority: string;
         readonly state: 'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'finished';
         /** Why the job is not delivered now. */
-        readonly waitsFor?: 'worker' | 'time' | 'backoff' | 'key' | 'customId' | 'keyConcurrency' | 'keyRate' | 'keyWindows' | 'rate' | 'resume' | 'locks' | 'deadLetters' | 'memory' | 'read' | 'transaction' | 'cancellation' | UnsetAnswer;
+        readonly waitsFor?: 'worker' | 'time' | 'backoff' | 'key' | 'customId' | 'keyConcurrency' | 'keyRate' | 'keyWindows' | 'rate' | 'resume' | 'locks' | 'deadLetters' | 'memory' | 'read' | 'transaction' | 'cancellation' | UnsetResponse;
         /** The same for people: the words that follow "waits for". */
-        readonly waitsForText?: string | UnsetAnswer;
+        readonly waitsForText?: string | UnsetResponse;
         /** The end of that wait, of the lock of an active job, or of the time in which a dead one can be redriven. Milliseconds since 1970. */
-        readonly untilMs?: number | UnsetAnswer;
+        readonly untilMs?: number | UnsetResponse;
         /** So far, with an active one. */
         readonly attempts: number;
         readonly attemptsMax: number;
         /** Of the last failed attempt. For a completed job: why its result is missing. */
-        readonly error?: string | UnsetAnswer;
+        readonly error?: string | UnsetResponse;
         /** The stack trace of the last failed attempt, with its causes. At most 4,096 characters. */
-        readonly stack?: string | UnsetAnswer;
+        readonly stack?: string | UnsetResponse;
         /** The last ten failed attempts, the oldest first. */
         readonly failures?: ReadonlyArray<{
           readonly attempt: number;
           /** When the worker got the job for this attempt. Milliseconds since 1970. */
-          readonly startedMs?: number | UnsetAnswer;
+          readonly startedMs?: number | UnsetResponse;
           /** When the attempt failed. Milliseconds since 1970. */
           readonly atMs: number;
-          readonly worker?: string | UnsetAnswer;
+          readonly worker?: string | UnsetResponse;
           /** At most 200 characters. */
           readonly error: string;
-        }> | UnsetAnswer;
+        }> | UnsetResponse;
         /** Why `stack` and `failures` are missing, although an attempt has failed. */
-        readonly failuresOmitted?: string | UnsetAnswer;
+        readonly failuresOmitted?: string | UnsetResponse;
         /** Any JSON: the last progress of an unfinished job. */
-        readonly progress?: unknown | UnsetAnswer;
+        readonly progress?: unknown | UnsetResponse;
         /** Any JSON: the last checkpoint of an unfinished or dead job. */
-        readonly checkpoint?: unknown | UnsetAnswer;
+        readonly checkpoint?: unknown | UnsetResponse;
         /** How often an unfinished job has stalled, in a queue with `maxStalls`. */
-        readonly stalls?: number | UnsetAnswer;
+        readonly stalls?: number | UnsetResponse;
         /** Any JSON: what the handler has returned, if the queue keeps results. */
-        readonly result?: unknown | UnsetAnswer;
+        readonly result?: unknown | UnsetResponse;
         /** The job that runs in place of a duplicate. */
-        readonly duplicateOf?: string | UnsetAnswer;
+        readonly duplicateOf?: string | UnsetResponse;
         /** Milliseconds since 1970. */
-        readonly addedMs?: number | UnsetAnswer;
+        readonly addedMs?: number | UnsetResponse;
         /** When a worker got the job for its running or last attempt. Milliseconds since 1970. */
-        readonly startedMs?: number | UnsetAnswer;
+        readonly startedMs?: number | UnsetResponse;
         /** When the job finished or became dead. Milliseconds since 1970. */
-        readonly finishedMs?: number | UnsetAnswer;
+        readonly finishedMs?: number | UnsetResponse;
         readonly record?: {
           readonly key: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
           readonly value: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
           /** Of the whole value. A listing has at most its first 1,024 bytes. */
           readonly valueBytes: number;
           readonly headers: ReadonlyArray<{
             readonly key: string;
             readonly value: string | null;
             /** How the string holds the bytes. Absent: text, in UTF-8. */
-            readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+            readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
           }>;
-        } | UnsetAnswer;
+        } | UnsetResponse;
       }>;
       /** For the next page, which may be empty. Absent at the end. */
-      readonly cursor?: string | UnsetAnswer;
+      readonly cursor?: string | UnsetResponse;
     };
   };
   readonly listKeys: {
@@ -1268,7 +1268,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Only paths after this one. */
       readonly after?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly keys: ReadonlyArray<{
         readonly path: string;
         readonly createRevision: number;
@@ -1287,20 +1287,20 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Of the names. */
       readonly prefix?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly locks: ReadonlyArray<{
         readonly name: string;
         readonly leader: {
           readonly value: string;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
           /** The fencing token; 0 while the candidate waits. */
           readonly token: number;
           readonly leads?: {
             readonly ms: number;
             /** Whether it is a lower bound. */
             readonly atLeast: boolean;
-          } | UnsetAnswer;
+          } | UnsetResponse;
           readonly sessionId: number;
           /** Of the session. */
           readonly owner: string;
@@ -1313,13 +1313,13 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly listMirrors: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly links: ReadonlyArray<MirrorStatus>;
     };
   };
   readonly listNodePartitions: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly partitions: ReadonlyArray<{
         readonly topic: string;
         /** The number of a partition. */
@@ -1337,25 +1337,25 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The cluster is named `kafka-cluster`. Default: at least one resource of the type. */
       readonly resourceName?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly operations: ReadonlyArray<'read' | 'write' | 'create' | 'delete' | 'alter' | 'describe' | 'describeConfigs' | 'alterConfigs'>;
     };
   };
   readonly listQueues: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly queues: ReadonlyArray<{
         readonly group: string;
         readonly topic: string;
         readonly workers: number;
         readonly paused: boolean;
-        readonly deadLetterTopic?: string | UnsetAnswer;
+        readonly deadLetterTopic?: string | UnsetResponse;
         /** A job waits for the earlier ones with its key. */
-        readonly ordersByKey?: boolean | UnsetAnswer;
+        readonly ordersByKey?: boolean | UnsetResponse;
         /** True for a queue whose jobs have steps. */
-        readonly hasSteps?: boolean | UnsetAnswer;
+        readonly hasSteps?: boolean | UnsetResponse;
         /** The topic for dead letters deletes them, by a retention that is not its own. */
-        readonly deadLettersExpire?: boolean | UnsetAnswer;
+        readonly deadLettersExpire?: boolean | UnsetResponse;
         /** Waiting for a worker. Jobs that the leader has not read yet count as ready. */
         readonly ready: number;
         /** Held by workers. */
@@ -1371,7 +1371,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** Failed for good. They can be redriven. */
         readonly dead: number;
         /** Accepted, and their outcome is still kept. Absent if the queue keeps no results. */
-        readonly completed?: number | UnsetAnswer;
+        readonly completed?: number | UnsetResponse;
         /** Removed from the topic while they were unfinished. */
         readonly lost: number;
         /** The time for which the first ready job has waited. */
@@ -1379,9 +1379,9 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         /** A node has no memory for more unfinished jobs, so newer ones are not delivered. */
         readonly full: boolean;
         /** Jobs of further keys wait, because too many keys are in a window of their rate limit. */
-        readonly tooManyKeys?: boolean | UnsetAnswer;
+        readonly tooManyKeys?: boolean | UnsetResponse;
         /** The retention of the topic may delete unfinished jobs before their turn. */
-        readonly expiring?: boolean | UnsetAnswer;
+        readonly expiring?: boolean | UnsetResponse;
         readonly partitions: ReadonlyArray<{
           /** The number of a partition. */
           readonly partition: number;
@@ -1402,7 +1402,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** Failed for good. They can be redriven. */
           readonly dead: number;
           /** Accepted, and their outcome is still kept. Absent if the queue keeps no results. */
-          readonly completed?: number | UnsetAnswer;
+          readonly completed?: number | UnsetResponse;
           /** Removed from the topic while they were unfinished. */
           readonly lost: number;
           /** The time for which the first ready job has waited. */
@@ -1410,13 +1410,13 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** A node has no memory for more unfinished jobs, so newer ones are not delivered. */
           readonly full: boolean;
           /** Jobs of further keys wait, because too many keys are in a window of their rate limit. */
-          readonly tooManyKeys?: boolean | UnsetAnswer;
+          readonly tooManyKeys?: boolean | UnsetResponse;
           /** The retention of the topic may delete unfinished jobs before their turn. */
-          readonly expiring?: boolean | UnsetAnswer;
+          readonly expiring?: boolean | UnsetResponse;
           /** The time since the last lost job was counted; 0 if there is none. */
           readonly lostAgoMs: number;
           /** How close the ids that `deduplicateFor` keeps are to their limit. */
-          readonly takenIdsPercent?: number | UnsetAnswer;
+          readonly takenIdsPercent?: number | UnsetResponse;
           readonly pinned?: {
             /** The first unfinished job. It is delayed, and keeps expired records on disk. */
             readonly jobId: string;
@@ -1425,45 +1425,45 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
             /** The offset after them. */
             readonly endOffset: number;
             /** Why the job cannot be moved now, and what to do about it. */
-            readonly obstacle?: string | UnsetAnswer;
-          } | UnsetAnswer;
+            readonly obstacle?: string | UnsetResponse;
+          } | UnsetResponse;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
-          readonly error?: string | UnsetAnswer;
+          readonly error?: string | UnsetResponse;
         }>;
       }>;
     };
   };
   readonly listSchedules: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly schedules: ReadonlyArray<{
         readonly topic: string;
         readonly name: string;
         /** Five fields, or six that begin with the seconds. Either this or `everyMs`. */
-        readonly cron?: string | UnsetAnswer;
+        readonly cron?: string | UnsetResponse;
         /** For `cron`, such as `Europe/Berlin`. Default: UTC. */
-        readonly timeZone?: string | UnsetAnswer;
-        readonly everyMs?: number | UnsetAnswer;
+        readonly timeZone?: string | UnsetResponse;
+        readonly everyMs?: number | UnsetResponse;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         /** Further headers of each record. */
-        readonly headers?: Readonly<Record<string, string>> | UnsetAnswer;
+        readonly headers?: Readonly<Record<string, string>> | UnsetResponse;
         /** A queue drops a run while an earlier one is unfinished. */
-        readonly skipIfUnfinished?: boolean | UnsetAnswer;
+        readonly skipIfUnfinished?: boolean | UnsetResponse;
         readonly key: string | null;
         readonly value: string | null;
         /** Milliseconds since 1970. */
         readonly nextRunMs: number;
         /** The planned time of the last run. */
-        readonly lastRunMs?: number | UnsetAnswer;
+        readonly lastRunMs?: number | UnsetResponse;
       }>;
     };
   };
   readonly listTopicUses: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly uses: ReadonlyArray<{
         readonly topic: string;
         readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector' | 'outbox';
@@ -1474,7 +1474,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly title: string;
       }>;
       /** Why some may be missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly listTopics: {
@@ -1482,7 +1482,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Include those of the cluster itself. */
       readonly internal?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly topics: ReadonlyArray<{
         readonly name: string;
         readonly topicId: string;
@@ -1490,13 +1490,13 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly replicationFactor: number;
         readonly internal: boolean;
         /** A stream application or Connect keeps its state in this topic, as far as names and configs show that. */
-        readonly usedBy?: 'streams' | 'connect' | UnsetAnswer;
+        readonly usedBy?: 'streams' | 'connect' | UnsetResponse;
       }>;
     };
   };
   readonly listTransactions: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly transactions: ReadonlyArray<{
         readonly transactionalId: string;
         readonly state: string;
@@ -1506,12 +1506,12 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly startTimeMs: number;
       }>;
       /** Why transactions are missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly listUsers: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly users: ReadonlyArray<{
         readonly name: string;
         readonly mechanisms: ReadonlyArray<string>;
@@ -1520,11 +1520,11 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
   };
   readonly logIn: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly logOut: {
     readonly input: Record<string, never>;
-    readonly answer: undefined;
+    readonly response: undefined;
   };
   readonly previewTopicOperation: {
     readonly input: {
@@ -1534,7 +1534,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The configs follow from a queue's `keep`, so consumer groups count too. */
       readonly isForKeep?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly consequences: ReadonlyArray<{
         readonly use: {
           readonly topic: string;
@@ -1548,14 +1548,14 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly needsForce: boolean;
       }>;
       /** Why the `ottla` commands would need `--force`. */
-      readonly refusedBecause?: string | UnsetAnswer;
+      readonly refusedBecause?: string | UnsetResponse;
       /** Why some may be missing. */
-      readonly incompleteBecause?: string | UnsetAnswer;
+      readonly incompleteBecause?: string | UnsetResponse;
     };
   };
   readonly promoteJob: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       /** False if the job is not delayed, or if there is none. */
       readonly promoted: boolean;
     };
@@ -1569,7 +1569,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Write only if the key still has this revision; 0: if it does not exist. Otherwise: 409. */
       readonly modRevision?: number | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly path: string;
       readonly createRevision: number;
       /** The revision of the last write. */
@@ -1579,7 +1579,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly sessionId: number;
       readonly value: string;
       /** How the string holds the bytes. Absent: text, in UTF-8. */
-      readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+      readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
     };
   };
   readonly putSchedule: {
@@ -1600,7 +1600,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** A queue drops a run while an earlier one is unfinished. */
       readonly skipIfUnfinished?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       /** Milliseconds since 1970. */
       readonly nextRunMs: number;
     };
@@ -1634,7 +1634,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Continue if offsets beyond `after` are deleted. Default: the status is 409. */
       readonly skipDeleted?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly records: ReadonlyArray<{
         readonly topic: string;
         /** The number of a partition. */
@@ -1644,15 +1644,15 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly timestamp: number;
         readonly key: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly headers: ReadonlyArray<{
           readonly key: string;
           readonly value: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         }>;
         /** The same as `offset`. */
         readonly position: number;
@@ -1660,31 +1660,31 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** The id or GUID that the bytes name. Empty with `format`. */
           readonly schema: string;
           /** Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`. */
-          readonly format?: string | UnsetAnswer;
+          readonly format?: string | UnsetResponse;
           /** As text, so that no number is rounded. */
-          readonly json?: string | UnsetAnswer;
+          readonly json?: string | UnsetResponse;
           /** Why there is no JSON, or only that of a guess. */
-          readonly problem?: string | UnsetAnswer;
-        } | UnsetAnswer;
+          readonly problem?: string | UnsetResponse;
+        } | UnsetResponse;
         readonly decodedValue?: {
           /** The id or GUID that the bytes name. Empty with `format`. */
           readonly schema: string;
           /** Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`. */
-          readonly format?: string | UnsetAnswer;
+          readonly format?: string | UnsetResponse;
           /** As text, so that no number is rounded. */
-          readonly json?: string | UnsetAnswer;
+          readonly json?: string | UnsetResponse;
           /** Why there is no JSON, or only that of a guess. */
-          readonly problem?: string | UnsetAnswer;
-        } | UnsetAnswer;
+          readonly problem?: string | UnsetResponse;
+        } | UnsetResponse;
       }>;
       /** Whether the range has no further record. */
       readonly isAtEnd: boolean;
       /** The life of the topic. Store it beside a position. */
-      readonly lifeId?: string | UnsetAnswer;
+      readonly lifeId?: string | UnsetResponse;
       /** The request had no `lifeId`, and a restore has used its position a second time. */
-      readonly mayBeStale?: boolean | UnsetAnswer;
+      readonly mayBeStale?: boolean | UnsetResponse;
       /** Older offsets are deleted, so the key may have had more records. */
-      readonly mayBeCut?: boolean | UnsetAnswer;
+      readonly mayBeCut?: boolean | UnsetResponse;
     };
   };
   readonly readLastOfKey: {
@@ -1704,7 +1704,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** How to decode it. Default: by the schema that the bytes name. `auto` also reads the stores of stream applications, and guesses numbers and MessagePack. */
       readonly valueFormat?: 'schema' | 'auto' | 'none' | 'int' | 'uint' | 'float' | 'msgpack' | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       /** Null if the key has no record. */
       readonly position: number | null;
       readonly record?: {
@@ -1716,15 +1716,15 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly timestamp: number;
         readonly key: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly headers: ReadonlyArray<{
           readonly key: string;
           readonly value: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         }>;
         /** The same as `offset`. */
         readonly position: number;
@@ -1732,25 +1732,25 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
           /** The id or GUID that the bytes name. Empty with `format`. */
           readonly schema: string;
           /** Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`. */
-          readonly format?: string | UnsetAnswer;
+          readonly format?: string | UnsetResponse;
           /** As text, so that no number is rounded. */
-          readonly json?: string | UnsetAnswer;
+          readonly json?: string | UnsetResponse;
           /** Why there is no JSON, or only that of a guess. */
-          readonly problem?: string | UnsetAnswer;
-        } | UnsetAnswer;
+          readonly problem?: string | UnsetResponse;
+        } | UnsetResponse;
         readonly decodedValue?: {
           /** The id or GUID that the bytes name. Empty with `format`. */
           readonly schema: string;
           /** Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`. */
-          readonly format?: string | UnsetAnswer;
+          readonly format?: string | UnsetResponse;
           /** As text, so that no number is rounded. */
-          readonly json?: string | UnsetAnswer;
+          readonly json?: string | UnsetResponse;
           /** Why there is no JSON, or only that of a guess. */
-          readonly problem?: string | UnsetAnswer;
-        } | UnsetAnswer;
-      } | UnsetAnswer;
+          readonly problem?: string | UnsetResponse;
+        } | UnsetResponse;
+      } | UnsetResponse;
       /** The life of the topic. Store it beside a position. */
-      readonly lifeId?: string | UnsetAnswer;
+      readonly lifeId?: string | UnsetResponse;
     };
   };
   readonly readRecords: {
@@ -1770,7 +1770,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Default: 100. */
       readonly limit?: number | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly records: ReadonlyArray<{
         readonly topic: string;
         /** The number of a partition. */
@@ -1780,15 +1780,15 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly timestamp: number;
         readonly key: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly keyEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly keyEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly value: string | null;
         /** How the string holds the bytes. Absent: text, in UTF-8. */
-        readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+        readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         readonly headers: ReadonlyArray<{
           readonly key: string;
           readonly value: string | null;
           /** How the string holds the bytes. Absent: text, in UTF-8. */
-          readonly valueEncoding?: 'text' | 'base64' | UnsetAnswer;
+          readonly valueEncoding?: 'text' | 'base64' | UnsetResponse;
         }>;
       }>;
       /** Continues behind these records. */
@@ -1804,7 +1804,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly offset: number;
         /** The offset after the last deleted one. */
         readonly continuesAt: number;
-      }> | UnsetAnswer;
+      }> | UnsetResponse;
     };
   };
   readonly redrive: {
@@ -1813,7 +1813,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Only this job: partition and offset, such as `0-42`, or its `customId`. */
       readonly job?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly redriven: number;
     };
   };
@@ -1848,7 +1848,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Only answer what would change. */
       readonly preview?: boolean | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       readonly groupId: string;
       readonly groupExists: boolean;
       readonly memberCount: number;
@@ -1871,14 +1871,14 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The job gets only the first signal with this id and name, so the request can be repeated. */
       readonly id?: string | UnsetInput;
     };
-    readonly answer: {
+    readonly response: {
       /** False if the job has finished, or if there is none. */
       readonly signalled: boolean;
     };
   };
   readonly switchSites: {
     readonly input: Record<string, never>;
-    readonly answer: {
+    readonly response: {
       readonly clusterId: string;
       /** `primary` and `drill` are open to clients, and `following` is a standby at rest. */
       readonly phase: 'unpaired' | 'primary' | 'closing' | 'replaced' | 'returning' | 'following' | 'promoting' | 'drillStarting' | 'drill' | 'drillEnding';
@@ -1889,11 +1889,11 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** The gRPC addresses of the other site. */
       readonly otherAddresses: string;
       /** Missing if the other site does not respond. */
-      readonly otherPhase?: 'unpaired' | 'primary' | 'closing' | 'replaced' | 'returning' | 'following' | 'promoting' | 'drillStarting' | 'drill' | 'drillEnding' | UnsetAnswer;
+      readonly otherPhase?: 'unpaired' | 'primary' | 'closing' | 'replaced' | 'returning' | 'following' | 'promoting' | 'drillStarting' | 'drill' | 'drillEnding' | UnsetResponse;
       /** The age of the standby's newest point. A disaster loses later writes. */
-      readonly pointAgeMs?: number | UnsetAnswer;
+      readonly pointAgeMs?: number | UnsetResponse;
       /** The time of this site's point. On a primary, that is the point of its promotion. */
-      readonly pointTakenAtMs?: number | UnsetAnswer;
+      readonly pointTakenAtMs?: number | UnsetResponse;
       /** The topics, or `(metadata)`, that do not fit this site's point. */
       readonly incomplete: ReadonlyArray<string>;
       /** The offsets that are missing for the next point. */
@@ -1905,7 +1905,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       readonly findings: ReadonlyArray<{
         readonly level: 'ok' | 'warning' | 'problem';
         readonly found: string;
-        readonly remedy?: string | UnsetAnswer;
+        readonly remedy?: string | UnsetResponse;
       }>;
       /** The records that this site has set aside in this era. */
       readonly setAsideRecords: number;
@@ -1914,11 +1914,11 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
         readonly nodeId: number;
         readonly path: string;
         /** It and the numbers are missing for metadata, and for the files of earlier eras. */
-        readonly topic?: string | UnsetAnswer;
-        readonly partition?: number | UnsetAnswer;
-        readonly startOffset?: number | UnsetAnswer;
-        readonly endOffset?: number | UnsetAnswer;
-        readonly records?: number | UnsetAnswer;
+        readonly topic?: string | UnsetResponse;
+        readonly partition?: number | UnsetResponse;
+        readonly startOffset?: number | UnsetResponse;
+        readonly endOffset?: number | UnsetResponse;
+        readonly records?: number | UnsetResponse;
       }>;
       /** What else the brokers keep until you delete it, such as `metadata.before-recovery`. */
       readonly keptPaths: ReadonlyArray<{
@@ -1989,7 +1989,7 @@ export interface RestTypes<UnsetInput = never, UnsetAnswer = undefined> {
       /** Ignored. */
       readonly decodedValue?: unknown | UnsetInput;
     }>;
-    readonly answer: {
+    readonly response: {
       readonly topic: string;
       /** The number of a partition. */
       readonly partition: number;

@@ -3,18 +3,18 @@ import { messageOf } from '@ottla/base';
 import type { AdmittedRequest, Mount } from './mount-point.ts';
 
 /** `admitted` runs only after the login. It can refuse the request with a response. */
-export async function answerIfAdmitted<AppRequest>(
+export async function handleIfAdmitted<AppRequest>(
   { admit, point }: Mount<AppRequest>,
   request: AppRequest,
   admitted: () => AdmittedRequest | Response,
 ): Promise<Response> {
   // Not 401, for which the console would show the node's login form.
   try {
-    const answer: unknown = await admit(request);
+    const verdict: unknown = await admit(request);
     // For a user object or a cookie, the other message would send a user who is logged in to the login.
-    if (answer && answer !== true)
-      throw new TypeError(`admit must return true or false, and has returned a value of type ${typeof answer}`);
-    if (answer !== true)
+    if (verdict && verdict !== true)
+      throw new TypeError(`admit must return true or false, and has returned a value of type ${typeof verdict}`);
+    if (verdict !== true)
       return refusal(403, 'FORBIDDEN', 'log in to the application as a user who may use the console');
   } catch (error) {
     point.admitFailed(error);
@@ -22,7 +22,7 @@ export async function answerIfAdmitted<AppRequest>(
   }
   try {
     const result = admitted();
-    return 'linkPrefix' in result ? await point.answerMounted(result) : result;
+    return 'linkPrefix' in result ? await point.handleMounted(result) : result;
   } catch (error) {
     return refusal(503, 'UNAVAILABLE', messageOf(error));
   }

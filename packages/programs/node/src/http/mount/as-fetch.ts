@@ -1,12 +1,12 @@
 /** The mounted console for a `Request`. */
-import { answerIfAdmitted, below, bodyIsGone, linkPrefixOf, outside } from './admission.ts';
+import { below, bodyIsGone, handleIfAdmitted, linkPrefixOf, outside } from './admission.ts';
 import type { Mount } from './mount-point.ts';
 
 export function serveAsFetch<AppRequest extends Request>(
   mount: Mount<AppRequest>,
   request: AppRequest,
 ): Promise<Response> {
-  return answerIfAdmitted(mount, request, () => {
+  return handleIfAdmitted(mount, request, () => {
     const { pathname, search, host } = new URL(request.url);
     const url = below(mount.path ?? '', pathname + search);
     if (url === undefined) return outside(mount.path ?? '', pathname);

@@ -1,7 +1,7 @@
 /** The mounted console for a request of Node's HTTP server, which the middleware of Express may have seen before. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { answerIfAdmitted, below, bodyIsGone, linkPrefixOf, outside, refusal } from './admission.ts';
+import { below, bodyIsGone, handleIfAdmitted, linkPrefixOf, outside, refusal } from './admission.ts';
 import type { AdmittedRequest, Mount } from './mount-point.ts';
 
 /** Express removes the path of `app.use` from `url`. Its parsers set `body`, and those of NestJS can keep `rawBody`. */
@@ -26,13 +26,13 @@ export async function serveInServer<AppRequest>(
   const gone = new AbortController();
   response.once('close', () => gone.abort());
   if (response.destroyed) return;
-  const answer = await answerIfAdmitted(mount, request, () => {
+  const result = await handleIfAdmitted(mount, request, () => {
     if (url === undefined) return outside(mount.path ?? '', target);
     const content = contentOf(request);
     if ('status' in content) return content;
     return { method, url, ...content, linkPrefix: linkPrefixOf(target), signal: gone.signal };
   });
-  await write(answer, response);
+  await write(result, response);
 }
 
 function contentOf(request: AppMessage): Pick<AdmittedRequest, 'headers' | 'body'> | Response {
@@ -64,7 +64,7 @@ function bytesOfParsed(body: unknown): Buffer | Response {
 }
 
 async function write({ status, headers, body }: Response, response: ServerResponse): Promise<void> {
-  // `admit` may have answered itself, for example with a redirect to the login page.
+  // `admit` may have responded itself, for example with a redirect to the login page.
   if (response.headersSent) return body?.cancel();
   response.statusCode = status;
   for (const [name, value] of headers) {

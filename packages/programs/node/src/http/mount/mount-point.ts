@@ -4,8 +4,8 @@
 export const mountPointKey: unique symbol = Symbol.for('ottla.mountPoint');
 
 export interface MountPoint {
-  /** Rejects with a sentence for the client if the routes cannot answer now. */
-  answerMounted(request: AdmittedRequest): Promise<Response>;
+  /** Rejects with a sentence for the client if the routes cannot respond now. */
+  handleMounted(request: AdmittedRequest): Promise<Response>;
   admitFailed(error: unknown): void;
 }
 

@@ -170,7 +170,7 @@ function parseIdentity(text: string): NodeIdentity | undefined {
     ...(protections !== undefined && { protections: protections.map(String) }),
   };
   if (joinedAt === undefined) return identity;
-  return isPlace(joinedAt) ? { ...identity, joinedAt } : undefined;
+  return isEntryId(joinedAt) ? { ...identity, joinedAt } : undefined;
 }
 
 /** Versions before 0.8.0 ignore these fields. */
@@ -183,7 +183,7 @@ function learnedIn({ bootstrapId, createdAtMs, peers, wantsVote }: Record<string
   };
 }
 
-function isPlace(value: unknown): value is Place {
+function isEntryId(value: unknown): value is Place {
   const { index, term } = (value ?? {}) as Record<string, unknown>;
   return Number.isSafeInteger(index) && Number.isSafeInteger(term);
 }

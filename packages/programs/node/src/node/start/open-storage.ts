@@ -2,7 +2,7 @@
  * The third phase of a start: check the clock, recover the logs, and read their mark. The clock comes first, because retention would
  * otherwise delete records by a wrong time.
  *
- * The *mark* is a rising number in the file `logs/mark`, which the broker also reports to the cluster. Say a broker is started from
+ * The *mark* is a rising number in the file `logs/mark`, which the broker also reports to the cluster. Suppose a broker is started from
  * yesterday's disk snapshot. Its mark is lower than the one that the cluster knows, so it counts as a broker that has lost records, and the
  * other replicas keep theirs.
  */

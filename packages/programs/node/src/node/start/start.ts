@@ -74,7 +74,7 @@ export class Start {
   }
 
   /**
-   * Ends a node that must take no more writes, during its start or later. A program that embeds the node may not look at its failure,
+   * Ends a node that must take no more writes, during its start or later. A program that embeds the node may not check its failure,
    * so a started node stops itself.
    */
   readonly halt = (error: NodeError): void => {

@@ -45,7 +45,7 @@ function realTime(calls: readonly KeyCall[]): readonly string[] {
   for (const call of evaluated) {
     for (; (ended[next]?.at ?? Number.POSITIVE_INFINITY) < call.calledAt; next += 1)
       if ((ended[next]?.revision ?? 0) > (highest?.revision ?? -1)) highest = ended[next];
-    const revision = call.returned?.answer.revision;
+    const revision = call.returned?.result.revision;
     if (revision === undefined || highest === undefined) continue;
     if (revision < highest.revision || (revision === highest.revision && hasWritten(call)))
       problems.push(`${wordsOf(call)} began after the end of ${wordsOf(highest.call)}, which is later by its revision`);
@@ -53,8 +53,8 @@ function realTime(calls: readonly KeyCall[]): readonly string[] {
   return problems;
 }
 
-function endedOf(call: KeyCall, { at, answer }: NonNullable<KeyCall['returned']>): Ended {
-  return { at, call, revision: answer.revision };
+function endedOf(call: KeyCall, { at, result }: NonNullable<KeyCall['returned']>): Ended {
+  return { at, call, revision: result.revision };
 }
 
 /** A write of one key: its value, or undefined after a deletion. */
@@ -95,9 +95,9 @@ class Shown {
   #note(call: KeyCall, revision: number | undefined): void {
     if (!mayWrite(call.request)) return;
     const { operations, otherwise } = call.request;
-    const answer = call.returned?.answer;
-    const isKnown = answer?.kind === 'transact' && revision !== undefined;
-    const chosen = isKnown ? (answer.held ? operations : otherwise) : [];
+    const result = call.returned?.result;
+    const isKnown = result?.kind === 'transact' && revision !== undefined;
+    const chosen = isKnown ? (result.held ? operations : otherwise) : [];
     for (const operation of chosen) this.#noteChange(operation, revision ?? 0);
     if (isKnown) return;
     for (const operation of [...operations, ...otherwise]) {
@@ -149,24 +149,24 @@ class Shown {
 /** The keys in a response. For a list, only existing keys: the search checks whether others are missing. */
 function observationsOf(call: KeyCall): readonly Observation[] {
   const { request, returned } = call;
-  const answer = returned?.answer;
-  if (answer === undefined) return [];
-  if (answer.kind === 'list') return answer.keys.map((view) => ({ path: view.path, view, upTo: answer.revision }));
-  if (answer.kind === 'get')
-    return request.kind === 'get' ? [{ path: request.path, view: answer.key, upTo: answer.revision }] : [];
+  const result = returned?.result;
+  if (result === undefined) return [];
+  if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view, upTo: result.revision }));
+  if (result.kind === 'get')
+    return request.kind === 'get' ? [{ path: request.path, view: result.key, upTo: result.revision }] : [];
   if (request.kind !== 'transact') return [];
-  const chosen = answer.held ? request.operations : request.otherwise;
-  const upTo = hasWritten(call) ? answer.revision - 1 : answer.revision;
-  return chosen.map(({ path }, at) => ({ path, view: answer.before[at] ?? null, upTo }));
+  const chosen = result.held ? request.operations : request.otherwise;
+  const upTo = hasWritten(call) ? result.revision - 1 : result.revision;
+  return chosen.map(({ path }, at) => ({ path, view: result.before[at] ?? null, upTo }));
 }
 
 /** Whether the call changed something and so has its own revision. Deleting a missing key changes nothing. */
 function hasWritten({ request, returned }: KeyCall): boolean {
   if (request.kind !== 'transact') return false;
-  const answer = returned?.answer;
-  if (answer?.kind !== 'transact') return true;
-  const chosen = answer.held ? request.operations : request.otherwise;
-  return chosen.some(({ kind }, at) => kind === 'put' || (kind === 'delete' && (answer.before[at] ?? null) !== null));
+  const result = returned?.result;
+  if (result?.kind !== 'transact') return true;
+  const chosen = result.held ? request.operations : request.otherwise;
+  return chosen.some(({ kind }, at) => kind === 'put' || (kind === 'delete' && (result.before[at] ?? null) !== null));
 }
 
 function lastUpTo(changes: readonly Change[], revision: number): Change | undefined {

@@ -44,7 +44,7 @@ export type ReadCall =
 
 export type KeyRequest = TransactCall | ReadCall;
 
-export interface TransactAnswer {
+export interface TransactResult {
   readonly kind: 'transact';
   readonly held: boolean;
   /** The revision of the write; without a write, the revision of the state that was read. */
@@ -53,8 +53,8 @@ export interface TransactAnswer {
   readonly before: readonly (KeyView | null)[];
 }
 
-export type KeyAnswer =
-  | TransactAnswer
+export type KeyResult =
+  | TransactResult
   | { readonly kind: 'get'; readonly revision: number; readonly key: KeyView | null }
   | {
       readonly kind: 'list';
@@ -72,7 +72,7 @@ export interface KeyCall {
   readonly calledAt: number;
   readonly request: KeyRequest;
   /** Undefined: the outcome is unknown. */
-  readonly returned: { readonly at: number; readonly answer: KeyAnswer } | undefined;
+  readonly returned: { readonly at: number; readonly result: KeyResult } | undefined;
 }
 
 /** Whether a request can change keys. */
@@ -91,6 +91,6 @@ export function pathsOf(request: KeyRequest): readonly string[] {
 
 /** A call as text. */
 export function describeCall({ client, calledAt, request, returned }: KeyCall): string {
-  const answer = returned === undefined ? 'no answer' : `${returned.at}: ${JSON.stringify(returned.answer)}`;
-  return `${client} at ${calledAt}: ${JSON.stringify(request)}; ${answer}`;
+  const result = returned === undefined ? 'no answer' : `${returned.at}: ${JSON.stringify(returned.result)}`;
+  return `${client} at ${calledAt}: ${JSON.stringify(request)}; ${result}`;
 }

@@ -2,9 +2,9 @@
 import type {
   CallCondition,
   CallOperation,
-  KeyAnswer,
   KeyCall,
   KeyRequest,
+  KeyResult,
   KeyView,
   TransactCall,
 } from './key-call.ts';
@@ -38,30 +38,30 @@ export class KeyModel {
     if (call === undefined) return undefined;
     const { request, returned } = call;
     if (request.kind !== 'transact')
-      return returned === undefined || this.#reads(state, request, returned.answer) ? state : undefined;
+      return returned === undefined || this.#reads(state, request, returned.result) ? state : undefined;
     const held = request.conditions.every((condition) => this.#holds(state.get(condition.path), condition));
     const chosen = held ? request.operations : request.otherwise;
-    if (returned !== undefined && !this.#fits(state, { held, chosen }, returned.answer)) return undefined;
+    if (returned !== undefined && !this.#fits(state, { held, chosen }, returned.result)) return undefined;
     return carriedOut(state, chosen, number);
   }
 
-  #reads(state: ModelState, request: Exclude<KeyRequest, TransactCall>, answer: KeyAnswer): boolean {
-    if (request.kind === 'get') return answer.kind === 'get' && this.#isSeen(state.get(request.path), answer.key);
-    if (answer.kind !== 'list') return false;
+  #reads(state: ModelState, request: Exclude<KeyRequest, TransactCall>, result: KeyResult): boolean {
+    if (request.kind === 'get') return result.kind === 'get' && this.#isSeen(state.get(request.path), result.key);
+    if (result.kind !== 'list') return false;
     const present = [...state.keys()].filter((path) => path.startsWith(request.prefix));
     return (
-      present.length === answer.keys.length &&
-      answer.keys.every((view) => view.path.startsWith(request.prefix) && this.#isSeen(state.get(view.path), view))
+      present.length === result.keys.length &&
+      result.keys.every((view) => view.path.startsWith(request.prefix) && this.#isSeen(state.get(view.path), view))
     );
   }
 
   #fits(
     state: ModelState,
     { held, chosen }: { readonly held: boolean; readonly chosen: readonly CallOperation[] },
-    answer: KeyAnswer,
+    result: KeyResult,
   ): boolean {
-    if (answer.kind !== 'transact' || answer.held !== held || answer.before.length !== chosen.length) return false;
-    return chosen.every(({ path }, at) => this.#isSeen(state.get(path), answer.before[at] ?? null));
+    if (result.kind !== 'transact' || result.held !== held || result.before.length !== chosen.length) return false;
+    return chosen.every(({ path }, at) => this.#isSeen(state.get(path), result.before[at] ?? null));
   }
 
   /** Whether `view` in a response matches this key. */

@@ -5,9 +5,9 @@
  * @example
  * const recorder = new Recorder({ now: () => performance.now(), write: (line) => file.write(line) });
  * const call = recorder.call('client-1', { kind: 'get', path: '/a', stale: false });
- * call.answered({ kind: 'get', revision: 7, key: null }); // or call.refused(), or call.unknown()
+ * call.responded({ kind: 'get', revision: 7, key: null }); // or call.refused(), or call.unknown()
  */
-import type { KeyAnswer, KeyCall, KeyRequest } from './key-call.ts';
+import type { KeyCall, KeyRequest, KeyResult } from './key-call.ts';
 
 export interface RecorderOptions {
   /** The time of one observer that sees all clients. */
@@ -18,7 +18,7 @@ export interface RecorderOptions {
 
 /** A call in flight. Only the first call of a method counts. */
 export interface OpenCall {
-  answered(answer: KeyAnswer): void;
+  responded(result: KeyResult): void;
   /** The call had no effect and never will. */
   refused(): void;
   /** The call may have taken effect, or may still do so. */
@@ -29,15 +29,15 @@ export class Recorder {
   readonly #options: RecorderOptions;
   readonly #calls: KeyCall[] = [];
   readonly #open = new Set<OpenCall>();
-  #answered = 0;
+  #responded = 0;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
   }
 
   /** The number of calls with a response. */
-  get answered(): number {
-    return this.#answered;
+  get responded(): number {
+    return this.#responded;
   }
 
   call(client: string, request: KeyRequest): OpenCall {
@@ -46,7 +46,7 @@ export class Recorder {
       if (this.#open.delete(open) && isKept) this.#keep({ client, calledAt, request, returned });
     };
     const open: OpenCall = {
-      answered: (answer) => end({ at: this.#options.now(), answer }, true),
+      responded: (result) => end({ at: this.#options.now(), result }, true),
       refused: () => end(undefined, false),
       unknown: () => end(undefined, true),
     };
@@ -62,7 +62,7 @@ export class Recorder {
 
   #keep(call: KeyCall): void {
     this.#calls.push(call);
-    if (call.returned !== undefined) this.#answered += 1;
+    if (call.returned !== undefined) this.#responded += 1;
     this.#options.write?.(`${JSON.stringify(call)}\n`);
   }
 }

@@ -6,8 +6,8 @@ export function revisionsSeen(calls: readonly KeyCall[]): ReadonlyMap<number, nu
   const writers = writersOf(calls);
   const seen = new Map<number, number>();
   for (const [number, call] of calls.entries()) {
-    const answer = call.returned?.answer;
-    if (answer?.kind === 'transact' && mayWrite(call.request)) seen.set(number, answer.revision);
+    const result = call.returned?.result;
+    if (result?.kind === 'transact' && mayWrite(call.request)) seen.set(number, result.revision);
   }
   for (const { view } of calls.flatMap(viewsIn)) {
     const writer = writers.get(view.value);
@@ -28,15 +28,15 @@ export function writersOf(calls: readonly KeyCall[]): ReadonlyMap<string, number
 
 /** All keys in a response, with their paths. */
 export function viewsIn({ request, returned }: KeyCall): readonly { readonly path: string; readonly view: KeyView }[] {
-  const answer = returned?.answer;
-  if (answer === undefined) return [];
-  if (answer.kind === 'list') return answer.keys.map((view) => ({ path: view.path, view }));
-  if (answer.kind === 'get')
-    return request.kind === 'get' && answer.key !== null ? [{ path: request.path, view: answer.key }] : [];
+  const result = returned?.result;
+  if (result === undefined) return [];
+  if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view }));
+  if (result.kind === 'get')
+    return request.kind === 'get' && result.key !== null ? [{ path: request.path, view: result.key }] : [];
   if (request.kind !== 'transact') return [];
-  const chosen = answer.held ? request.operations : request.otherwise;
+  const chosen = result.held ? request.operations : request.otherwise;
   return chosen.flatMap(({ path }, at) => {
-    const view = answer.before[at];
+    const view = result.before[at];
     return view === undefined || view === null ? [] : [{ path, view }];
   });
 }

@@ -39,8 +39,8 @@ interface Frame {
 
 export class Search {
   readonly #options: SearchOptions;
-  readonly #answered: readonly number[];
-  readonly #unanswered: readonly number[];
+  readonly #completed: readonly number[];
+  readonly #pending: readonly number[];
   readonly #isDone = new Set<number>();
   readonly #seen = new Set<string>();
   readonly #frames: Frame[] = [];
@@ -52,14 +52,14 @@ export class Search {
   constructor(options: SearchOptions) {
     const { calls, numbers } = options;
     this.#options = options;
-    this.#answered = numbers.filter((number) => calls[number]?.returned !== undefined);
-    this.#unanswered = numbers.filter((number) => calls[number]?.returned === undefined);
+    this.#completed = numbers.filter((number) => calls[number]?.returned !== undefined);
+    this.#pending = numbers.filter((number) => calls[number]?.returned === undefined);
   }
 
   run(): SearchResult {
     this.#enter(new Map(), []);
     for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
-      if (this.#firstOpen >= this.#answered.length) return { kind: 'linearizable' };
+      if (this.#firstOpen >= this.#completed.length) return { kind: 'linearizable' };
       const number = frame.candidates[frame.next];
       frame.next += 1;
       if (number === undefined) this.#leave(frame);
@@ -100,26 +100,26 @@ export class Search {
 
   #mark(number: number): void {
     this.#isDone.add(number);
-    while (this.#firstOpen < this.#answered.length && this.#isDone.has(this.#answered[this.#firstOpen] ?? -1))
+    while (this.#firstOpen < this.#completed.length && this.#isDone.has(this.#completed[this.#firstOpen] ?? -1))
       this.#firstOpen += 1;
   }
 
   #unmark(numbers: readonly number[]): void {
     for (const number of numbers) this.#isDone.delete(number);
-    this.#firstOpen = this.#answered.findIndex((number) => !this.#isDone.has(number));
-    if (this.#firstOpen < 0) this.#firstOpen = this.#answered.length;
+    this.#firstOpen = this.#completed.findIndex((number) => !this.#isDone.has(number));
+    if (this.#firstOpen < 0) this.#firstOpen = this.#completed.length;
   }
 
   /** A call with a response that can come next, matches, and changes nothing. */
   #idle(state: ModelState): number | undefined {
-    return this.#nextAnswered().find((number) => this.#options.model.after(state, number) === state);
+    return this.#nextCompleted().find((number) => this.#options.model.after(state, number) === state);
   }
 
   #candidates(): readonly number[] {
     const { calls, hint } = this.#options;
-    const next = this.#nextAnswered();
+    const next = this.#nextCompleted();
     const endsAt = Math.min(...next.map((number) => calls[number]?.returned?.at ?? Number.POSITIVE_INFINITY));
-    const open = this.#unanswered.filter(
+    const open = this.#pending.filter(
       (number) => !this.#isDone.has(number) && (calls[number]?.calledAt ?? 0) <= endsAt,
     );
     // Of the writes that nobody has seen, the latest most likely explains a response. Old writes that are tried first change other keys,
@@ -128,12 +128,12 @@ export class Search {
   }
 
   /** The calls with a response that began before the end of every uncompleted one. */
-  #nextAnswered(): number[] {
+  #nextCompleted(): number[] {
     const { calls } = this.#options;
     const next: number[] = [];
     let endsAt = Number.POSITIVE_INFINITY;
-    for (let at = this.#firstOpen; at < this.#answered.length; at += 1) {
-      const number = this.#answered[at] ?? -1;
+    for (let at = this.#firstOpen; at < this.#completed.length; at += 1) {
+      const number = this.#completed[at] ?? -1;
       const call = calls[number];
       if (call === undefined || call.calledAt > endsAt) break;
       if (this.#isDone.has(number)) continue;
@@ -147,7 +147,7 @@ export class Search {
   #keyOf(state: ModelState): string {
     const beyond: number[] = [];
     for (const number of this.#isDone) {
-      const isBefore = number < (this.#answered[this.#firstOpen] ?? Number.POSITIVE_INFINITY);
+      const isBefore = number < (this.#completed[this.#firstOpen] ?? Number.POSITIVE_INFINITY);
       if (!isBefore || this.#options.calls[number]?.returned === undefined) beyond.push(number);
     }
     beyond.sort((one, other) => one - other);
@@ -158,6 +158,6 @@ export class Search {
   #noteProgress(): void {
     if (this.#firstOpen <= this.#furthest) return;
     this.#furthest = this.#firstOpen;
-    this.#stuck = this.#answered[this.#firstOpen] ?? -1;
+    this.#stuck = this.#completed[this.#firstOpen] ?? -1;
   }
 }

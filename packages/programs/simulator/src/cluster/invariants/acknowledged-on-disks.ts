@@ -23,10 +23,10 @@ export class AcknowledgedOnDisks implements ClusterInvariant {
   /** The number of sends that were seen. */
   #seen = 0;
   #open: Open[] = [];
-  /** The machines that were down at the last look. */
+  /** The machines that were down at the last inspection. */
   #down: ReadonlyMap<Member, number> = new Map();
 
-  look(view: ClusterView): void {
+  inspect(view: ClusterView): void {
     const { sends } = view.history;
     const down = this.#down;
     for (const send of sends.slice(this.#seen))

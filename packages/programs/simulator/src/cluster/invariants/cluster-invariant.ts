@@ -17,5 +17,5 @@ export interface ClusterView {
 /** A rule that holds at any time, also during faults. */
 export interface ClusterInvariant {
   /** Compares the current state of the nodes with the rule, and with earlier states. */
-  look(view: ClusterView): void;
+  inspect(view: ClusterView): void;
 }

@@ -11,7 +11,7 @@ export class CommittedOnIsr implements ClusterInvariant {
   /** In the order of the members. */
   #logs: readonly KnownLogs[] = [];
 
-  look({ members, states, keys, report }: ClusterView): void {
+  inspect({ members, states, keys, report }: ClusterView): void {
     if (this.#logs.length === 0) this.#logs = members.map((member) => new KnownLogs(member));
     for (const key of keys()) {
       const state = states.of(key);

@@ -5,7 +5,7 @@ import type { ClusterInvariant, ClusterView } from './cluster-invariant.ts';
 export class SeparateHosts implements ClusterInvariant {
   readonly #checked = new WeakSet<MetadataImage['topics']>();
 
-  look(view: ClusterView): void {
+  inspect(view: ClusterView): void {
     for (const { machine } of view.members) {
       const topics = machine.node?.metadata.image().topics;
       if (topics === undefined || this.#checked.has(topics)) continue;

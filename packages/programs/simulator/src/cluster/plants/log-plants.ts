@@ -4,7 +4,7 @@ import { type EpochHistory, replicationRules } from '@ottla/replication';
 import { skipFileSync, skipJournalSync } from '../../plants/file-plants.ts';
 import { type ClusterPlant, changed, longOutages, quickChanges } from './cluster-plant.ts';
 
-/** Leaders whose last answer to a follower was that it must truncate its log. */
+/** Leaders whose last response to a follower was that it must truncate its log. */
 const told = new WeakSet<EpochHistory>();
 
 /** As in Kafka before KIP-101: a follower first truncates to its own high watermark, also if its log agrees. */

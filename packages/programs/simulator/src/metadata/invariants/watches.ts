@@ -67,7 +67,7 @@ export class WatchRevisions {
   readonly #known: RevisionsKnown;
   readonly #report: Report;
   /** The watch has received all changes up to this revision. */
-  place = 0;
+  position = 0;
   /** The keys of an incomplete restart of the watch. */
   #restart: KeyState[] = [];
 
@@ -78,7 +78,7 @@ export class WatchRevisions {
 
   /** The stream broke. An incomplete restart begins again. */
   broken(): void {
-    if (this.#restart.length > 0) this.place = 0;
+    if (this.#restart.length > 0) this.position = 0;
     this.#restart = [];
   }
 
@@ -88,26 +88,27 @@ export class WatchRevisions {
       if (!batch.more) this.#restarted(batch.revision);
       return;
     }
-    const expected = this.#known.between(this.place, batch.revision);
+    const expected = this.#known.between(this.position, batch.revision);
     const words = [...grouped(batch.keys)].map(wordsOf).join('; ');
-    if (batch.revision < this.place)
-      this.#report('watches', `a watch goes back from ${this.place} to ${batch.revision}`);
+    if (batch.revision < this.position)
+      this.#report('watches', `a watch goes back from ${this.position} to ${batch.revision}`);
     if (words !== expected)
       this.#report(
         'watches',
-        `from ${this.place} to ${batch.revision} a watch gets [${words}] instead of [${expected}]`,
+        `from ${this.position} to ${batch.revision} a watch gets [${words}] instead of [${expected}]`,
       );
-    this.place = batch.revision;
+    this.position = batch.revision;
   }
 
   #restarted(revision: number): void {
     const words = stateOf(this.#restart);
     this.#restart = [];
     const expected = this.#known.at(revision);
-    if (revision < this.place) this.#report('watches', `a watch restarts at ${revision}, but was at ${this.place}`);
+    if (revision < this.position)
+      this.#report('watches', `a watch restarts at ${revision}, but was at ${this.position}`);
     if (words !== expected)
       this.#report('watches', `a watch that restarts at ${revision} gets [${words}] instead of [${expected}]`);
-    this.place = revision;
+    this.position = revision;
   }
 }
 

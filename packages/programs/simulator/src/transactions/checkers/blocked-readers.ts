@@ -3,8 +3,8 @@ import type { TransactionHistory } from '../history.ts';
 
 /** Without faults, the last stable offset moves on within the transaction timeout and a margin. */
 export function* blockedReaders({ blockages, healedMs }: TransactionHistory): Generator<string> {
-  for (const [place, { sinceMs, untilMs }] of blockages) {
+  for (const [location, { sinceMs, untilMs }] of blockages) {
     const blockedMs = Math.round(untilMs - Math.max(sinceMs, healedMs));
-    if (blockedMs > blockedMsMax) yield `a transaction has blocked ${place} for ${blockedMs} ms without faults`;
+    if (blockedMs > blockedMsMax) yield `a transaction has blocked ${location} for ${blockedMs} ms without faults`;
   }
 }

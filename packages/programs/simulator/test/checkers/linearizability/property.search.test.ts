@@ -51,12 +51,12 @@ function changed(history: readonly KeyCall[], chance: SeededRandomness): readonl
 
 function changedCall(call: KeyCall, history: readonly KeyCall[], chance: SeededRandomness): KeyCall {
   if (call.returned === undefined) return call;
-  const { answer, at } = call.returned;
-  const seen = history.flatMap(({ returned }) => (returned?.answer.kind === 'get' ? [returned.answer.key] : []));
+  const { result, at } = call.returned;
+  const seen = history.flatMap(({ returned }) => (returned?.result.kind === 'get' ? [returned.result.key] : []));
   const other = chance.pick([null, ...seen]);
-  if (answer.kind === 'get') return { ...call, returned: { at, answer: { ...answer, key: other } } };
-  if (answer.kind !== 'transact' || answer.before.length === 0) return call;
-  return { ...call, returned: { at, answer: { ...answer, before: [other] } } };
+  if (result.kind === 'get') return { ...call, returned: { at, result: { ...result, key: other } } };
+  if (result.kind !== 'transact' || result.before.length === 0) return call;
+  return { ...call, returned: { at, result: { ...result, before: [other] } } };
 }
 
 /** Tests every order, with a separate model of one key that has only values and versions. */
@@ -84,14 +84,14 @@ function plainly(
 ): { readonly key: readonly [string, number] | null } | undefined {
   const isKey = (view: KeyView | null | undefined): boolean =>
     view === null || view === undefined ? key === null : key?.[0] === view.value && key[1] === view.version;
-  const answer = returned?.answer;
-  if (request.kind === 'get') return answer?.kind === 'get' && isKey(answer.key) ? { key } : undefined;
+  const result = returned?.result;
+  if (request.kind === 'get') return result?.kind === 'get' && isKey(result.key) ? { key } : undefined;
   if (request.kind !== 'transact') return undefined;
   const [condition] = request.conditions;
   const held = condition === undefined || (condition.of === 'version' && condition.number === (key?.[1] ?? 0));
-  if (answer?.kind === 'transact' && answer.held !== held) return undefined;
+  if (result?.kind === 'transact' && result.held !== held) return undefined;
   if (!held) return { key };
-  if (answer?.kind === 'transact' && !isKey(answer.before[0])) return undefined;
+  if (result?.kind === 'transact' && !isKey(result.before[0])) return undefined;
   const [operation] = request.operations;
   if (operation?.kind === 'put') return { key: [operation.value, (key?.[1] ?? 0) + 1] };
   return { key: null };
@@ -102,13 +102,13 @@ function plain(history: readonly KeyCall[]): readonly KeyCall[] {
   const flat = <View extends KeyView | null>(view: View): View =>
     view === null ? view : { ...view, modRevision: 0, createRevision: 0 };
   return history.map((call): KeyCall => {
-    const answer = call.returned?.answer;
-    if (call.returned === undefined || answer === undefined || answer.kind === 'list') return call;
-    if (answer.kind === 'get')
-      return { ...call, returned: { ...call.returned, answer: { ...answer, revision: 0, key: flat(answer.key) } } };
+    const result = call.returned?.result;
+    if (call.returned === undefined || result === undefined || result.kind === 'list') return call;
+    if (result.kind === 'get')
+      return { ...call, returned: { ...call.returned, result: { ...result, revision: 0, key: flat(result.key) } } };
     return {
       ...call,
-      returned: { ...call.returned, answer: { ...answer, revision: 0, before: answer.before.map(flat) } },
+      returned: { ...call.returned, result: { ...result, revision: 0, before: result.before.map(flat) } },
     };
   });
 }

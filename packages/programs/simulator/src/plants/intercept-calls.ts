@@ -2,15 +2,15 @@
 import type { RpcChannel, RpcMethod, RpcNetwork } from '@ottla/base';
 
 /** The node gets this response to each unary call of the method, which is never sent. */
-export function answeringCalls<Request, Response>(
+export function interceptCalls<Request, Response>(
   rpc: RpcNetwork,
   { path }: RpcMethod<Request, Response>,
   response: Response | undefined,
 ): RpcNetwork {
-  const answering = (channel: RpcChannel): RpcChannel => ({
+  const intercepting = (channel: RpcChannel): RpcChannel => ({
     ...channel,
     unary: (method, request, options) =>
       method.path === path ? Promise.resolve(response as never) : channel.unary(method, request, options),
   });
-  return { ...rpc, channel: (options) => answering(rpc.channel(options)) };
+  return { ...rpc, channel: (options) => intercepting(rpc.channel(options)) };
 }
