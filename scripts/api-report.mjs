@@ -10,12 +10,10 @@ import { Extractor, ExtractorConfig } from '@microsoft/api-extractor';
 import { root, run } from './run.mjs';
 
 /**
- * The report has only the names of these types, by package. Their members lead to most of the broker and of the clients' internals, so
+ * The report has only the names of these types, by package. Their members lead to most of the clients' internals, so
  * nearly every commit would change it.
  */
 const opaqueTypes = {
-  // Deprecated internals of the `ottla` command.
-  node: ['AssembledNode', 'AssembleOptions'],
   // The parameters of constructors that only the SDKs call.
   admin: ['AdminContext'],
   coordination: ['ContestParts', 'Hold'],
@@ -40,7 +38,7 @@ const { succeeded, apiReportChanged } = Extractor.invoke(config, {
 if (isCheck && apiReportChanged) {
   await run('git', ['--no-pager', 'diff', '--no-index', config.reportFilePath, config.reportTempFilePath]);
   console.error(
-    'The public API differs from api/ottla.api.md. If you intend that, and programs for released versions still compile, run `npm run api` and commit the report.',
+    'The public API differs from api/ottla.api.md. If you intend that, and the samples of the last release still compile, run `npm run api` and commit the report.',
   );
 }
 process.exitCode = succeeded ? 0 : 1;

@@ -19,7 +19,7 @@ test.each(parts)('it has the errors of ottla/%s', async (part) => {
 });
 
 /** No call of a client, or of one of its parts, takes or returns these. */
-const unusedTypes = /^(\w+Settings|\w+Partitioner|LastRecords|PartitionRange|KeyPage\w*|Receipt|TransactionPool)$/;
+const unusedTypes = /^(\w+Partitioner|LastRecords|PartitionRange|TransactionPool)$/;
 
 test('it has the types of all parts', () => {
   const entryOf = (part) => `packages/sdk/${part}/src/${part === 'client' ? 'index' : 'public'}.ts`;
@@ -38,27 +38,10 @@ test('it has the types of all parts', () => {
   expect(missing).toEqual(['admin: TopicPartition']);
 });
 
-test('an editor strikes out every value except those of the client and of embedded nodes', async () => {
+test('its only values are those of the client and of embedded nodes', async () => {
   const names = Object.keys(await load('index'));
-  const path = join(root, 'user.mts').replaceAll('\\', '/');
-  const text = `import { ${names.join(', ')} } from 'ottla';\nconsole.log(${names.join(', ')});`;
-  const service = ts.createLanguageService({
-    getCompilationSettings: () => ({ module: ts.ModuleKind.NodeNext, types: [], noLib: true }),
-    getScriptFileNames: () => [path],
-    getScriptVersion: () => '1',
-    getScriptSnapshot: (file) => ts.ScriptSnapshot.fromString(file === path ? text : ts.sys.readFile(file)),
-    getCurrentDirectory: () => root,
-    getDefaultLibFileName: ts.getDefaultLibFilePath,
-    readFile: ts.sys.readFile,
-    fileExists: ts.sys.fileExists,
-  });
-
-  const struck = service
-    .getSuggestionDiagnostics(path)
-    .filter(({ reportsDeprecated }) => reportsDeprecated)
-    .map(({ start, length }) => text.slice(start, start + length));
 
   const ofNodes = ['NodeError', 'consoleFetchHandler', 'consoleHandler', 'ottlaVersion', 'startCluster', 'startNode'];
   const current = [...Object.keys(await load('client')), ...ofNodes];
-  expect(names.filter((name) => !struck.includes(name))).toEqual(current.sort());
+  expect(names.sort()).toEqual(current.sort());
 });

@@ -27,7 +27,7 @@ const paths = [...Object.values(entries), rootEntry].flatMap((entry) => entry['@
 const commonPath = 'packages/sdk/client-core/src/index.ts';
 const { checker, exportsOf } = readExports([...paths, commonPath]);
 
-/** The root also exports the client, and deprecated parts of the command line. */
+/** The root also exports the client, whose examples belong to `ottla/client`. */
 const namesOfRoot = /^([sS]tart)?(Node|Cluster)(Options)?$/;
 const imports = paths.map((path) => ({
   path,

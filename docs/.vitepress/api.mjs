@@ -17,12 +17,6 @@ const imports = Object.entries(JSON.parse(read('package.json')).exports)
   .map(([entry, { types }]) => ({ name: entry.replace('.', 'ottla'), file: join(root, types) }))
   .sort((left, right) => Number(left.name === 'ottla') - Number(right.name === 'ottla'));
 
-/** The deprecated internals of an import, which get no page. */
-function internalsOf({ name, file }) {
-  const text = name === 'ottla' ? read('packages/programs/node/src/deprecated.ts') : readFileSync(file, 'utf8');
-  return [...text.matchAll(/@deprecated An internal .*?\*\/\s*(?:type )?(\w+)/g)].map(([, internal]) => internal);
-}
-
 const application = await Application.bootstrapWithPlugins({
   plugin: ['typedoc-plugin-markdown'],
   name: 'API',
@@ -55,8 +49,6 @@ application.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
     const { fileName } = context.getSymbolFromReflection(module).declarations[0];
     const entry = imports.find(({ file }) => relative(file, fileName) === '');
     module.name = entry.name;
-    const internals = internalsOf(entry);
-    for (const child of module.children.filter(({ name }) => internals.includes(name))) project.removeReflection(child);
   }
 });
 

@@ -6,8 +6,6 @@ import { root } from './markdown.ts';
 export interface Exported {
   readonly name: string;
   readonly declarations: readonly ts.Declaration[];
-  /** Whether the export or its declaration has the tag `@deprecated`. */
-  readonly isDeprecated: boolean;
 }
 
 /** `exportsOf` takes one of these paths. */
@@ -28,10 +26,7 @@ export function readExports(paths: readonly string[]): {
     if (module === undefined) throw new Error(`${path} is not a module`);
     return checker.getExportsOfModule(module).map((symbol) => {
       const { declarations = [] } = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
-      const isDeprecated = [...(symbol.declarations ?? []), ...declarations].some(
-        (declaration) => ts.getJSDocDeprecatedTag(declaration) !== undefined,
-      );
-      return { name: symbol.name, declarations, isDeprecated };
+      return { name: symbol.name, declarations };
     });
   };
   return { checker, exportsOf };

@@ -35,7 +35,7 @@ export function optionsDocument(): string {
   const list = new OptionList(checker);
   const parts = sections.flatMap(({ heading, entry, only = /./ }) => [
     `## ${heading}`,
-    ...list.paragraphsOf(exportsOf(entry).filter((one) => only.test(one.name) && !one.isDeprecated)),
+    ...list.paragraphsOf(exportsOf(entry).filter((one) => only.test(one.name))),
   ]);
   return page('Options of the SDKs', lead, ...parts);
 }
@@ -142,7 +142,7 @@ function isOptions(parameter: ts.ParameterDeclaration): parameter is ts.Paramete
 }
 
 function isListed(member: ts.ClassElement | ts.TypeElement): boolean {
-  const isHidden = ts.getJSDocTags(member).some(({ tagName }) => ['internal', 'deprecated'].includes(tagName.text));
+  const isHidden = ts.getJSDocTags(member).some(({ tagName }) => tagName.text === 'internal');
   return !isHidden && /^\w*$/.test(member.name?.getText() ?? '');
 }
 

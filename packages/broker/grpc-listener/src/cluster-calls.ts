@@ -18,14 +18,14 @@ export async function getMetadata(
   const requested = request.allTopics ? ('all' as const) : request.topics.map(topicNamed);
   const outcomes =
     request.allowAutoCreate && requested !== 'all' ? await parts.services.topics.ensure(caller, requested) : undefined;
-  const { clusterId, controllerId, nodes } = nodesFor(parts, caller);
+  const { clusterId, controllerId, nodes, version } = nodesFor(parts, caller);
   const described = parts.services.topics.describeForRouting(caller, requested);
   const topics = described.map((topic) => {
     const creation = topic.name === undefined ? undefined : outcomes?.get(topic.name);
     const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
     return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
   });
-  return { clusterId, controllerId, nodes, topics, identity: identityOf(parts.metadata.image()) };
+  return { clusterId, controllerId, nodes, topics, version, identity: identityOf(parts.metadata.image()) };
 }
 
 export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {

@@ -167,7 +167,7 @@ function appendOf(
   const { transaction, baseSequence, deduplicateMs: windowMs } = terms;
   return {
     ...plain,
-    // An earlier release would store an append with both positions, and ignore its terms. So no client may come to rely on that form.
+    // An append with terms has its position in them. One with both positions gets none here, and is refused.
     expectedPosition: expectedPosition === undefined ? terms.expectedPosition : undefined,
     transaction: transaction && { ...transaction, baseSequence },
     deduplication: windowMs === undefined ? undefined : { windowMs, nowMs },

@@ -75,7 +75,7 @@ export async function reassignPartitions(
     ...nameOf(partition),
     replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
   }));
-  const placement = (request.proposed ?? replicas.hasProposed(partitions)) ? undefined : 'manual';
+  const placement = request.proposed === true ? undefined : 'manual';
   const results = await replyOf(
     replicas.reassign(caller, { partitions, allowReplicationFactorChange: true, placement }),
   );

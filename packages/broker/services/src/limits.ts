@@ -263,9 +263,6 @@ export const scheduleClockStepMsMax: number = 3 * 3_600_000;
  * Missed runs of a cron expression that are counted. The record written by the next run reports at most this number.
  */
 export const missedRunsCountedMax = 100;
-/** Moves of one proposal that a node recognises when a client of version 0.3.0 submits them. Further ones count as placed by hand. */
-export const rememberedProposalsMax = 30_000;
-
 /** Milliseconds that a request for preferred elections waits for the leaders to hand over. Then it reports a timeout, and the elections continue. */
 export const electionWaitMsMax = 10_000;
 /** Milliseconds between two checks of whether these elections have ended. */

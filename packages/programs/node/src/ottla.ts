@@ -6,7 +6,6 @@ export {
   consoleHandler,
   type HttpServerRequest,
 } from './console-handlers.ts';
-export * from './deprecated.ts';
 export {
   type Cluster,
   type ClusterClientPlatform,

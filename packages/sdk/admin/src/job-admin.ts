@@ -16,11 +16,9 @@ import {
   integerOption,
   leaderlessError,
   objectArgument,
-  RequestFailedError,
   shown,
   type TopicView,
   textArgument,
-  type UnlessMocked,
   wordArgument,
 } from '@ottla/client-core';
 import {
@@ -31,7 +29,6 @@ import {
   jobsService,
 } from '@ottla/rpc';
 import type { AdminContext } from './context.ts';
-import { kafkaErrorOf } from './error-kinds.ts';
 import { pageByPartition, pageOfLastFinished, pageOfNewest } from './job-pages.ts';
 import {
   type CancelJobOptions,
@@ -129,16 +126,14 @@ export class JobAdmin {
           throw new InvalidOptionError('newestFirst and lastFinishedFirst are two orders; leave out one of them');
         return this.#listLastFinished(states, cursor, limit);
       }
-      // A node before 0.9.0 would ignore the newer fields, so they come without `state`, and it refuses them.
-      const isPlain = !flagOption('newestFirst', newestFirst) && states.length === 1;
-      const wanted = isPlain ? { state: states.join(), states: [] } : { state: '', states, newestFirst };
+      const wanted = { state: '', states, newestFirst: flagOption('newestFirst', newestFirst) };
       return (newestFirst ? pageOfNewest : pageByPartition)({
         cursor,
         limit,
         partitionCount: () => this.partitionCount(),
         list: (partition, { offset: startOffset }, jobsMax) =>
           this.#call(partition, jobsService.listJobs, () => ({ ...wanted, startOffset, jobsMax }), 'list the jobs'),
-      }).catch((error: unknown) => explainOldNode(error, 'several states or the newest jobs first', '0.9.0'));
+      });
     });
   }
 
@@ -156,7 +151,7 @@ export class JobAdmin {
         const request = { state: '', states: [], lastFinished: { states, startFinishedMs }, startOffset, jobsMax };
         return this.#call(partition, jobsService.listJobs, () => request, 'list the jobs');
       },
-    }).catch((error: unknown) => explainOldNode(error, 'the last finished jobs first', '0.10.0'));
+    });
   }
 
   /**
@@ -172,10 +167,7 @@ export class JobAdmin {
   /** Skips a job's remaining delay or backoff. Resolves with false if the job is not delayed. */
   promote(id: string, options?: AbortOptions): Promise<boolean>;
   /** Promotes all delayed jobs, and resolves with their number. */
-  promote<Mock = never>(
-    options: UnlessMocked<{ readonly state: 'delayed' } & AbortOptions, Mock>,
-    unused?: UnlessMocked<never, Mock>,
-  ): Promise<UnlessMocked<number, Mock>>;
+  promote(options: { readonly state: 'delayed' } & AbortOptions): Promise<number>;
   promote(target: string | ({ readonly state: 'delayed' } & AbortOptions), options?: AbortOptions): Promise<unknown> {
     // JavaScript can pass anything.
     if (typeof target !== 'object' || (target as unknown) === null)
@@ -197,14 +189,7 @@ export class JobAdmin {
     return this.#guard.run('freeId', options, async () => {
       if (!mayBeCustomId(textArgument('customId', customId)))
         throw new InvalidOptionError(`${shown(customId)} is the id of a job; freeId takes its customId`);
-      return this.#change(customId, 'freeId').catch((cause: unknown) => {
-        if (kafkaErrorOf(cause) !== 'INVALID_REQUEST') throw cause;
-        throw new RequestFailedError(`id ${customId} was not freed, because a node is too old; upgrade it to 0.9.0`, {
-          cause,
-          kafkaError: 'UNSUPPORTED_VERSION',
-          outcome: 'definitelyFailed',
-        });
-      });
+      return this.#change(customId, 'freeId');
     });
   }
 
@@ -346,7 +331,7 @@ export class JobAdmin {
 
   /**
    * The age at which the topic deletes an unfinished job, or Infinity. Undefined if the user lacks the `write`
-   * permission, or the node is older than 0.6.0.
+   * permission.
    */
   retentionMs(options?: AbortOptions): Promise<number | undefined> {
     return this.#guard.read('retentionMs', options, async () => {
@@ -410,14 +395,7 @@ export class JobAdmin {
       ),
       (received) => received.some(({ changed }) => changed),
     );
-    if (responses.some(({ changed }) => changed)) return true;
-    const isIgnored = active && responses.some(({ knowsActive }) => knowsActive !== true);
-    if (isIgnored && (await this.get(id, { record: false }))?.state === 'active')
-      throw new RequestFailedError(
-        `job ${id} is active, and its node is too old to cancel it; upgrade the nodes to 0.7.0, and run "ottla cluster upgrade --execute"`,
-        { outcome: 'definitelyFailed' },
-      );
-    return false;
+    return responses.some(({ changed }) => changed);
   }
 
   /** A job with a `customId` is in the partition of its key, so all partitions are asked. */
@@ -469,15 +447,6 @@ function statesArgument(value: string | readonly string[], allowed: readonly str
   const states = [value].flat().map((state) => wordArgument('state', state, allowed));
   if (states.length === 0) throw new InvalidOptionError(`state is an empty list; add some of ${allowed.join(', ')}`);
   return states;
-}
-
-/** The arguments of a listing are checked before it is sent, so only a node that does not know its fields finds it invalid. */
-function explainOldNode(cause: unknown, listing: string, version: string): never {
-  if (kafkaErrorOf(cause) !== 'INVALID_REQUEST') throw cause;
-  throw new RequestFailedError(`the node cannot list ${listing}; upgrade it to ${version}`, {
-    cause,
-    kafkaError: 'UNSUPPORTED_VERSION',
-  });
 }
 
 /** The leader is also asked for a job that is gone, with an offset that has none. Only it knows whether this life is the present one. */

@@ -10,8 +10,6 @@ export {
   type AclResourceType,
   Admin,
   type AlterOptions,
-  /** @deprecated An internal of Ottla. */
-  aclRights,
   type BackUpOptions,
   type BackupPoint,
   type BalancedBroker,
@@ -42,10 +40,6 @@ export {
   type CordonOutcome,
   type CreatedTopic,
   type CreateTopicsOptions,
-  /** @deprecated An internal of Ottla. */
-  checkStandby,
-  /** @deprecated An internal of Ottla. */
-  consequencesOf,
   type Distribution,
   type DrainableJobState,
   type DrainOptions,
@@ -67,8 +61,6 @@ export {
   type InheritedChanges,
   InvalidOptionError,
   InvalidStateError,
-  /** @deprecated An internal of Ottla. */
-  isTransient,
   isValidPosition,
   type JobAdmin,
   type JobDescription,
@@ -79,8 +71,6 @@ export {
   type JobState,
   type JobStatus,
   type Judgment,
-  /** @deprecated An internal of Ottla. */
-  jobWaitReasons,
   type LifePosition,
   type ListableJobState,
   type ListedJobState,
@@ -138,8 +128,6 @@ export {
   type Quota,
   type QuotaChange,
   type QuotaEntity,
-  /** @deprecated An internal of Ottla. */
-  queueRisks,
   type Reassignment,
   type RecordsBefore,
   type Replacement,
@@ -181,8 +169,6 @@ export {
   type TransactionListing,
   type TransactionListings,
   type TransactionStart,
-  /** @deprecated An internal of Ottla. */
-  titleOfUse,
   type UseAdmin,
   type UseDeclaration,
   type UserAdmin,

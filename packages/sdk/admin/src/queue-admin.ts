@@ -7,7 +7,6 @@ import {
   type AbortOptions,
   type CallGuard,
   flagOption,
-  OttlaClientError,
   objectArgument,
   RequestFailedError,
   textArgument,
@@ -174,8 +173,6 @@ export class QueueAdmin {
       if (validateOnly) return plan;
       options.signal?.throwIfAborted();
       await performDeletion(this.#context, plan);
-      // A node before 0.8.0 keeps the configs of a deleted group, and the pause would stop the next queue with this name.
-      if (queues.some(({ paused }) => paused)) await this.resume(group).catch(unlessDenied);
       return plan;
     });
   }
@@ -228,10 +225,7 @@ export class QueueAdmin {
       request,
       'list the leftovers of queues',
     );
-    if (leftovers !== undefined) return leftovers.groupIds;
-    throw new RequestFailedError('the node cannot list the leftovers of queues; upgrade it to 0.8.0', {
-      kafkaError: 'UNSUPPORTED_VERSION',
-    });
+    return leftovers?.groupIds ?? [];
   }
 
   async #describe(groupId: string, about: string): Promise<QueueDescription[]> {
@@ -239,10 +233,6 @@ export class QueueAdmin {
     const nameOf = ({ group, topic }: QueueDescription): string => `${group}\0${topic}`;
     return queues.map(described).sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }
-}
-
-function unlessDenied(error: unknown): void {
-  if (!(error instanceof OttlaClientError) || error.kafkaError !== 'GROUP_AUTHORIZATION_FAILED') throw error;
 }
 
 function notFound(message: string): Error {

@@ -3,8 +3,7 @@
  * counting. So the calls that the parts of one client make in the same turn share a request. That request is sent after the last of
  * them, so each result includes the jobs that were added before its call.
  *
- * A group that is missing from the shared response is requested alone. That gives the group its own error, and it serves nodes
- * before 0.9.0, which describe only the first group.
+ * A group that is missing from the shared response is requested alone. That gives the group its own error.
  */
 import { RpcError } from '@ottla/base';
 import { type Connection, errorOfRpc, OttlaClientError, unlessFault } from '@ottla/client-core';
@@ -65,7 +64,7 @@ function unsentRequestOf(connection: Connection): JointRequest {
       unsentRequests.delete(owner);
     }
     if (groupIds.length === 1) return [];
-    const request = { groupId: groupIds[0] as string, groupIds: [...new Set(groupIds)] };
+    const request = { groupId: '', groupIds: [...new Set(groupIds)] };
     return (await connection.callAny(queuesService.describeQueues, request, 'describe queues')).queues;
   };
   const request = { sender: connection, groupIds, queues: send() };

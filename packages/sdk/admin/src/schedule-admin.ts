@@ -13,7 +13,7 @@ import {
   shown,
   textArgument,
 } from '@ottla/client-core';
-import { jobsService, type ScheduleOptions, schedulesService } from '@ottla/rpc';
+import { type ScheduleOptions, schedulesService } from '@ottla/rpc';
 import type { AdminContext, Call } from './context.ts';
 
 /** A record that the cluster writes at planned times. It needs either `cron` or `everyMs`. */
@@ -101,8 +101,6 @@ export class ScheduleAdmin {
         value: bytesOf('value', value),
         options: optionsOf(given),
       };
-      // A node of an earlier version would ignore the options.
-      if (schedule.options !== undefined) await this.#call(jobsService.checkJobOptions, {}, `set schedule ${name}`);
       return new Date((await this.#call(schedulesService.putSchedule, { schedule }, `set schedule ${name}`)).nextRunMs);
     });
   }

@@ -5,7 +5,6 @@ import {
   type AbortOptions,
   type CallGuard,
   type Connection,
-  guessBucketProblemCode,
   integerArgument,
   TimedOutError,
   wait,
@@ -254,7 +253,7 @@ export class StorageAdmin {
 
 function nodeOf({ id, problem, problemCode }: BucketUser): StorageDescription['nodes'][number] {
   if (problem === '') return { id, problem: undefined };
-  return { id, problem, problemCode: (problemCode ?? guessBucketProblemCode(problem)) as BucketProblemCode };
+  return { id, problem, problemCode: problemCode as BucketProblemCode };
 }
 
 function pointOf({ id, takenAtMs, name, provedAtMs, readSinceMs, damage }: StoredBackupPoint): BackupPoint {

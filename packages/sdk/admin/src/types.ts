@@ -119,7 +119,7 @@ export interface ClusterDescription {
    * this id when you store positions.
    */
   readonly originClusterId?: string;
-  /** Set if the cluster is a standby in a drill, whose end discards all writes. Nodes before version 0.8.0 never set it. */
+  /** Set if the cluster is a standby in a drill, whose end discards all writes. */
   readonly inDrill?: boolean;
   /** -1 if there is no controller. */
   readonly controllerId: number;
@@ -321,9 +321,9 @@ export interface NodeExamination {
   readonly findings?: readonly Readonly<Record<'level' | 'check' | 'found' | 'remedy', string>>[];
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
   readonly openPorts?: readonly string[];
-  /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. Missing for a node before 0.4.0. */
+  /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. */
   readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
-  /** The other members; `fault` is empty if the node reaches their peer port. Missing for a single node, and before 0.5.0. */
+  /** The other members; `fault` is empty if the node reaches their peer port. Missing for a single node. */
   readonly peers?: readonly { readonly nodeId: number; readonly fault: string }[];
   readonly disk: {
     readonly directory: string;

@@ -1,4 +1,4 @@
-/** Results carry the code of a problem, whether the node sends one or is too old for that. */
+/** Results carry the code of a problem. */
 import type { RpcRegistration } from '@ottla/base';
 import { defaultClientPlatform } from '@ottla/client-core';
 import { createMemoryRpc, serveUnary, storageService, usesService } from '@ottla/rpc';
@@ -23,8 +23,6 @@ async function askNode<Result>(serves: RpcRegistration[], call: (admin: Admin) =
 
 test.each([
   ['', undefined, undefined],
-  ['a coordinator of queues is not available', undefined, 'coordinatorUnavailable'],
-  ['no metadata leader can be reached', undefined, 'noMetadataLeader'],
   ['the coordinator runs a version before ours', 'noMetadataLeader', 'noMetadataLeader'],
 ])(
   'uses that are incomplete because of "%s", sent with the code %s, have the code %s',
@@ -42,28 +40,15 @@ test.each([
   },
 );
 
-test('a node without the list of uses is too old, which is no outage', async () => {
-  expect(await askNode([], (admin) => admin.uses.list())).toMatchObject({ incompleteCode: 'nodeTooOld' });
-});
-
-test('a problem with the bucket has the code of its node, or the one that its sentence had in 0.8.0', async () => {
+test('a problem with the bucket has the code of its node', async () => {
   const nodes = [
     { id: 1, problem: '' },
     { id: 2, problem: 'objects of a new kind', problemCode: 'other' },
-    { id: 3, problem: 'objects of 2 partitions are missing or damaged' },
-    { id: 4, problem: 'the lifecycle rule "tidy" will delete objects' },
-    { id: 5, problem: 'nothing is deleted from the bucket' },
   ];
   const { describeStorage } = storageService;
   const node = serveUnary(describeStorage, () => ({ ...describeStorage.response.decode(new Uint8Array()), nodes }));
 
   const found = await askNode([node], (admin) => admin.storage.describe());
 
-  expect(found.nodes.map(({ problemCode }) => problemCode)).toEqual([
-    undefined,
-    'other',
-    'damage',
-    'lifecycleRule',
-    'contested',
-  ]);
+  expect(found.nodes.map(({ problemCode }) => problemCode)).toEqual([undefined, 'other']);
 });

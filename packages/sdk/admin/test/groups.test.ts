@@ -25,6 +25,7 @@ test('the error names the group, not only the partition of its coordinator', asy
     serveUnary(clusterService.getMetadata, () => ({
       clusterId: 'c',
       controllerId: 1,
+      version: '0.11.0',
       nodes: [{ id: 1, host: 'one', port: 9093, rack: '' }],
       topics: [{ ...offsets, partitions: [{ partition: 0, leaderId: -1, leaderEpoch: 3, ...replicas }] }],
     })),

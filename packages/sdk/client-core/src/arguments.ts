@@ -125,10 +125,3 @@ export function entriesOf<Value>(
     ? [...(given as ReadonlyMap<string, Value>)]
     : Object.entries(given as Readonly<Record<string, Value>>);
 }
-
-/**
- * `Type` in a call, and `any` in a mock. `ReturnType` and `vi.spyOn` read only the last overload of a method, but a mock may imitate any of
- * them. They read a type parameter as `unknown`, while a call takes its default. So declare the last overload with `<Mock = never>`.
- */
-// biome-ignore lint/suspicious/noExplicitAny: no other type fits the parameters and results of all overloads
-export type UnlessMocked<Type, Mock> = unknown extends Mock ? any : Type; // oxlint-disable-line typescript/no-explicit-any

@@ -37,7 +37,6 @@ export * from './metadata/leader-calls.ts';
 export * from './metadata/metadata-view.ts';
 export * from './metric-family.ts';
 export * from './missing-codec.ts';
-export * from './older-nodes.ts';
 export { openObserved } from './open-observed.ts';
 export type { SpanAttributes, SpanIds, TraceContext } from './open-telemetry.ts';
 export * from './options.ts';

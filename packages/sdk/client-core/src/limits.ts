@@ -42,12 +42,6 @@ export const firstResponseMsMax = 1_500;
  */
 export const responseLateMs = 1_000;
 
-/**
- * Milliseconds for which the leader in the metadata may respond to all requests that it is not the leader. Above: the client connects
- * again, because the address may lead to another node.
- */
-export const notLeaderMsMax = 5_000;
-
 /** Watches that share a channel with the requests of their client. Additional ones get other channels. */
 export const watchesOnFirstChannelMax = 25;
 

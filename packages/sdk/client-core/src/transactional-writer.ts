@@ -13,7 +13,7 @@ export function withTransactionalWriter<Transaction extends object>(
   return Object.assign(transaction, { [key]: writer });
 }
 
-/** Undefined for the transaction of a producer before 0.6.0. */
+/** Undefined if the value is no transaction. */
 export function optionalWriterOf(transaction: unknown): TransactionalWriter | undefined {
   return (transaction as Partial<Record<symbol, TransactionalWriter>> | null | undefined)?.[key];
 }
@@ -23,7 +23,7 @@ export function transactionalWriterOf(transaction: unknown): TransactionalWriter
   const writer = optionalWriterOf(transaction);
   if (writer !== undefined) return writer;
   throw new InvalidOptionError(
-    `transaction is ${shown(transaction)}; it must be the argument in transaction(async (transaction) => …) of a client or producer from 0.6.0 on`,
+    `transaction is ${shown(transaction)}; it must be the argument in transaction(async (transaction) => …) of a client or producer from 0.10.0 on`,
   );
 }
 

@@ -16,7 +16,6 @@ import {
   resolveWriteLimits,
   type SharingClient,
   timeoutArgument,
-  type UnlessMocked,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import type { Consumer, ConsumerOptions } from '@ottla/consumer';
@@ -113,10 +112,10 @@ export class Client implements SharingClient {
    *   await job.step('remind', () => console.log(job.data));
    * });
    */
-  queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key, Mock = never>(
+  queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key>(
     topic: string | QueueTopic<Data, Key, Received, ReceivedKey>,
     options: PartOptions<StepQueueOptions> & { readonly steps: true },
-  ): Promise<UnlessMocked<StepQueue<Data, Key, Received, ReceivedKey>, Mock>>;
+  ): Promise<StepQueue<Data, Key, Received, ReceivedKey>>;
   /**
    * Creates a job queue from a topic name or a typed topic.
    *

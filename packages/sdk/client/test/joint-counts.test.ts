@@ -8,7 +8,7 @@ import { connect } from '../src/index.ts';
 const names = ['emails', 'invoices', 'reports'];
 
 /** Three queues with one, two and three jobs. `requests` has the groups of each later request for descriptions. */
-async function setUp({ brokers = 1, isOlderNode = false } = {}) {
+async function setUp({ brokers = 1 } = {}) {
   const cluster = await startCluster({ brokers, clock: 'virtual', settings: { 'offsets.topic.num.partitions': '3' } });
   const { clock, clientPlatform, grpcBootstrap: bootstrapServers } = cluster;
   const requests: string[] = [];
@@ -24,7 +24,7 @@ async function setUp({ brokers = 1, isOlderNode = false } = {}) {
         stream.write = (request) => {
           const { groupId, groupIds } = request as DescribeQueuesRequest;
           requests.push(groupIds.join() || groupId);
-          return write(isOlderNode ? { ...request, groupIds: [] } : request);
+          return write(request);
         };
         return stream;
       },
@@ -59,13 +59,6 @@ test('the counts of one turn need one request, and are those of separate request
     expect(together[index]).toMatchObject(alone);
   }
   expect(requests.slice(1)).toEqual(names);
-});
-
-test('a node before 0.9.0 describes the first group, and the others are requested alone', async () => {
-  const { requests, readyCounts } = await setUp({ isOlderNode: true });
-
-  expect(await readyCounts()).toEqual([1, 2, 3]);
-  expect(requests).toEqual([names.join(), 'invoices', 'reports']);
 });
 
 test('a queue whose leader was not measured in the shared request is requested alone', async () => {

@@ -39,8 +39,4 @@ test('only steps: true gives the type with steps, and a mock of queue needs none
     expectTypeOf(await client.queue('a', { steps: true })).toEqualTypeOf<StepQueue>();
     expectTypeOf(await client.queue<number>('a', { attempts: 1 })).toEqualTypeOf<Queue<number>>();
   }).toBeFunction();
-  type Released = <Data, Key, Received, ReceivedKey>(
-    topic: unknown,
-  ) => Promise<Queue<Data, Key, Received, ReceivedKey>>;
-  expectTypeOf<Released>().toExtend<Client['queue']>();
 });

@@ -9,17 +9,12 @@ export {
   ConnectConfigError,
   type ConnectorBase,
   type ConnectRecord,
-  /** @deprecated An internal of Ottla. */
   type ContextOptions,
   type ContractCase,
   type Converter,
   type ConverterContext,
   type ConverterPlugin,
   type CopyStart,
-  /** @deprecated An internal of Ottla. */
-  configOf,
-  /** @deprecated An internal of Ottla. */
-  createPluginContext,
   DataError,
   decimalFromBytes,
   decimalSchema,
@@ -44,8 +39,6 @@ export {
   logicalNames,
   type MapSchema,
   type OffsetScope,
-  /** @deprecated An internal of Ottla. */
-  type ParseOptions,
   type PartitionOffset,
   type Plugin,
   type PluginBase,
@@ -55,8 +48,6 @@ export {
   type PrimitiveSchema,
   type PrimitiveType,
   type PublishedRecord,
-  /** @deprecated An internal of Ottla. */
-  parseConfig,
   type RawConfig,
   type Rebuild,
   RetriableError,
@@ -85,10 +76,6 @@ export {
   type Struct,
   type StructSchema,
   setField,
-  /** @deprecated An internal of Ottla. */
-  settingOfKey,
-  /** @deprecated An internal of Ottla. */
-  sinkBatchRecordsDefault,
   sinkContract,
   sourceContract,
   sourcePartitionKey,
@@ -97,6 +84,4 @@ export {
   type Transform,
   type TransformPlugin,
   warn,
-  /** @deprecated An internal of Ottla. */
-  withoutPrefix,
 } from './index.ts';

@@ -4,8 +4,6 @@ export {
   type Backoff,
   type ByteLimits,
   type ByteSize,
-  /** @deprecated An internal of Ottla. */
-  byteLimitsDefault,
   type ClientErrorCode,
   ClosedError,
   type CommittedOffset,
@@ -14,8 +12,6 @@ export {
   type ConsumerMetrics,
   type ConsumerOptions,
   type ConsumerRecord,
-  /** @deprecated An internal of Ottla. */
-  type ConsumerSettings,
   CorruptBatchError,
   DeserializationError,
   type Deserializer,
@@ -24,8 +20,6 @@ export {
   type FailureOptions,
   type FailureOutcome,
   type GroupMetadata,
-  /** @deprecated An internal of Ottla. */
-  type GroupSettings,
   headerText,
   InvalidOptionError,
   InvalidStateError,
@@ -39,8 +33,6 @@ export {
   type PartitionMetrics,
   type PartitionPosition,
   type PartitionRange,
-  /** @deprecated An internal of Ottla. */
-  partitionKey,
   type ReadPosition,
   type RebalanceListener,
   type RecordBatch,
@@ -53,10 +45,6 @@ export {
   type RunInBatchesOptions,
   type RunningHandler,
   type RunOptions,
-  /** @deprecated An internal of Ottla. */
-  resolveByteLimits,
-  /** @deprecated An internal of Ottla. */
-  resolveConsumerOptions,
   type SaslOptions,
   serdes,
   TimedOutError,

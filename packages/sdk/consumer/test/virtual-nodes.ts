@@ -115,6 +115,7 @@ export class VirtualNodes {
     return {
       clusterId: 'c',
       controllerId: 1,
+      version: '0.11.0',
       nodes: [{ id: 1, host: 'one', port: 9093, rack: '' }, ...(this.isFenced ? [] : [two])],
       topics: topics.map((name) => ({
         name,

@@ -1,5 +1,4 @@
 /** Lists of the sessions, locks and elections of other clients, and their removal. */
-import type { CallRequests } from '@ottla/rpc';
 import { expect, test } from 'vitest';
 import { startCluster } from './test-cluster.ts';
 
@@ -56,26 +55,4 @@ test('a session that another client has ended is lost for its own client and no 
   expect(found).toMatchObject({ id: session.id, timeoutMs: 3_000 });
   expect(gone).toBeUndefined();
   expect(session.isAlive).toBe(false);
-});
-
-test('the error of a list on a node with an earlier version names that node', async () => {
-  const { cluster, client } = await startCluster();
-  await cluster.settle(client.get('/a'));
-  cluster.wire.reads = (message) => {
-    const { requests } = message as unknown as CallRequests;
-    return { requests: requests.map((request) => ({ ...request, ask: undefined })) } as unknown as typeof message;
-  };
-
-  const failures = [
-    await cluster.failureOf(all(client.sessions())),
-    await cluster.failureOf(client.findSession(1)),
-    await cluster.failureOf(all(client.elections({ lock: true }))),
-  ];
-
-  const reason = 'the node runs an earlier version of Ottla without this request; upgrade the node';
-  expect(failures).toMatchObject([
-    { message: `list sessions: ${reason}`, kafkaError: 'UNSUPPORTED_VERSION' },
-    { message: `find session 1: ${reason}` },
-    { message: `list locks: ${reason}` },
-  ]);
 });

@@ -1,11 +1,10 @@
 /** Sends conditional appends. Those of one turn for one partition share a request, and each is repeated by itself. */
-import { ErrorCode, nextTurn, randomHex } from '@ottla/base';
+import { nextTurn, randomHex } from '@ottla/base';
 import {
   asClientError,
   ClosedError,
   ConflictError,
   errorOfItem,
-  hasSkippedAppendTerms,
   IdReusedError,
   KeyHeldError,
   type OttlaClientError,
@@ -187,11 +186,6 @@ function errorOfResult(
     return new ConflictError(about, expected, position, result.mayBeStored ? 'unknown' : 'definitelyFailed');
   if (result.idReused) return new IdReusedError(about, result.position);
   if (result.held && terms?.transaction !== undefined) return new KeyHeldError(about, position);
-  if (terms !== undefined && error.code === ErrorCode.INVALID_REQUEST && hasSkippedAppendTerms(error.message))
-    return new RequestFailedError(
-      `${about}: its leader is older than 0.6.0, and has no appends in transactions or with deduplication; upgrade all nodes, and run "ottla cluster upgrade --execute"`,
-      { kafkaError: 'UNSUPPORTED_VERSION' },
-    );
   return errorOfItem(error, about);
 }
 

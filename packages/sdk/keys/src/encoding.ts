@@ -61,11 +61,7 @@ export async function loaded(loading: Promise<void> | undefined, topic: string):
 }
 
 /** Throws a `SerializationError`. */
-export function encodeRecord<Value>(
-  serde: Serde<Value>,
-  topic: string,
-  record: NewKeyRecord<Value, AnyHeaders>,
-): NewKeyedRecord {
+export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: NewKeyRecord<Value>): NewKeyedRecord {
   try {
     const { value, timestamp } = record;
     // An event in place of `{ value: event }` would otherwise be stored as a tombstone.
@@ -92,13 +88,13 @@ export function encodeRecord<Value>(
 export function keepRecord<Value>(
   serde: Serde<Value>,
   topic: string,
-  record: NewKeyRecord<Value, AnyHeaders>,
-): () => NewKeyRecord<Value, AnyHeaders> {
+  record: NewKeyRecord<Value>,
+): () => NewKeyRecord<Value> {
   try {
     const { timestamp } = record;
     const value = keepValue(serde, record.value, topic, 'value');
     const restoreHeaders = takeSnapshot(record.headers);
-    return () => ({ value, headers: restoreHeaders(), timestamp }) as NewKeyRecord<Value, AnyHeaders>;
+    return () => ({ value, headers: restoreHeaders(), timestamp }) as NewKeyRecord<Value>;
   } catch {
     // It is no record, which `encodeRecord` reports.
     return () => record;

@@ -1,6 +1,5 @@
 import {
   type AbortOptions,
-  type AnyHeaders,
   abortable,
   ClosedError,
   Connection,
@@ -148,7 +147,7 @@ export class KeyedTopic<Value = unknown> {
    * await orders.append('order-7', [{ value: 'paid' }], { expected: position, lifeId, id: 'payment-12', deduplicate: '24h' });
    * ```
    */
-  append(key: Key, records: readonly NewKeyRecord<Value, AnyHeaders>[], options: AppendOptions): Promise<Appended> {
+  append(key: Key, records: readonly NewKeyRecord<Value>[], options: AppendOptions): Promise<Appended> {
     return this.#write(options, appendNames, () => {
       checkAppend(records, options);
       // The caller may change its options as soon as this call returns.
@@ -173,7 +172,7 @@ export class KeyedTopic<Value = unknown> {
    * });
    * ```
    */
-  update(key: Key, decide: Decide<Value, AnyHeaders>, options: UpdateOptions = {}): Promise<Appended | undefined> {
+  update(key: Key, decide: Decide<Value>, options: UpdateOptions = {}): Promise<Appended | undefined> {
     return this.#write(options, updateNames, () => {
       if (this.#readsUncommitted)
         throw new InvalidStateError(
@@ -256,7 +255,7 @@ export class KeyedTopic<Value = unknown> {
 
   async #append(
     key: Uint8Array,
-    given: readonly NewKeyRecord<Value, AnyHeaders>[],
+    given: readonly NewKeyRecord<Value>[],
     options: AppendOptions,
     update?: { readonly deduplicateMs: number | undefined; readonly turn: KeyTurn | undefined },
   ): Promise<Appended> {

@@ -23,14 +23,6 @@ export {
   type KeyedTopicOptions,
   KeyHeldError,
   type KeyOptions,
-  /** @deprecated An internal of Ottla. */
-  type KeyPage,
-  /** @deprecated An internal of Ottla. */
-  type KeyPageRange,
-  /** @deprecated An internal of Ottla. */
-  KeyPages,
-  /** @deprecated An internal of Ottla. */
-  type KeyPagesOptions,
   type KeyReadOptions,
   type KeyRecord,
   type NewKeyRecord,

@@ -141,7 +141,6 @@ export class TopicLink {
         responded: (response) => {
           const isRefused = errorOf(response)?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER;
           if (isRefused) connection.avoid(leader.address);
-          connection.leaderResponded(leader.address, [isRefused], stream);
           resolve(response);
         },
         failed: (error) => {

@@ -1,5 +1,5 @@
 /** Options and results, as applications see them. */
-import type { AbortOptions, AnyHeaders, ClientOptions, Duration, HeadersInput, Serde } from '@ottla/client-core';
+import type { AbortOptions, AnyHeaders, ClientOptions, Duration, Serde } from '@ottla/client-core';
 
 /** The key of a keyed topic. Strings are encoded as UTF-8. */
 export type Key = string | Uint8Array;
@@ -111,16 +111,16 @@ export interface UpdateOptions extends Omit<KeyReadOptions, 'after' | 'lifeId'>,
  * Receives a key's history, and returns the records to append. It may be called several times, so it should have no
  * side effects.
  */
-export type Decide<Value, Headers extends AnyHeaders = HeadersInput> = (
+export type Decide<Value> = (
   history: readonly KeyRecord<Value>[],
-) => readonly NewKeyRecord<Value, Headers>[] | Promise<readonly NewKeyRecord<Value, Headers>[]>;
+) => readonly NewKeyRecord<Value>[] | Promise<readonly NewKeyRecord<Value>[]>;
 
 /** A record to append. */
-export interface NewKeyRecord<Value, Headers extends AnyHeaders = HeadersInput> {
+export interface NewKeyRecord<Value> {
   /** The record's value. Null means no value, which deletes the key in a compacted topic. */
   readonly value: Value | null;
   /** An object, a list of `[name, value]` pairs, or, in a call of `append`, the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
-  readonly headers?: Headers;
+  readonly headers?: AnyHeaders;
   /** Milliseconds since 1970. Default: the broker's time. */
   readonly timestamp?: number;
 }

@@ -2,7 +2,6 @@
 
 import { backoffMs, chanceOf } from '@ottla/base';
 import {
-  type AnyHeaders,
   ConflictError,
   IdReusedError,
   InvalidOptionError,
@@ -35,7 +34,7 @@ interface UpdatedKey<Value> {
   readonly turn: KeyTurn | undefined;
   readonly serde: Serde<Value>;
   readonly pages: (options: HistoryOptions, held: () => void) => AsyncIterable<Page>;
-  readonly append: (records: readonly NewKeyRecord<Value, AnyHeaders>[], options: AppendOptions) => Promise<Appended>;
+  readonly append: (records: readonly NewKeyRecord<Value>[], options: AppendOptions) => Promise<Appended>;
 }
 
 /** A record as it is stored. The application never gets this object or its bytes. */
@@ -53,7 +52,7 @@ const readsBeforeWarning = 15;
 
 export async function updateKey<Value>(
   target: UpdatedKey<Value>,
-  decide: Decide<Value, AnyHeaders>,
+  decide: Decide<Value>,
   options: UpdateOptions,
 ): Promise<Appended | undefined> {
   if (typeof decide !== 'function')
@@ -128,14 +127,14 @@ async function readToEnd<Value>(
  */
 async function decided<Value>(
   { link, key, serde }: UpdatedKey<Value>,
-  decide: Decide<Value, AnyHeaders>,
+  decide: Decide<Value>,
   history: readonly StoredRecord[],
-): Promise<readonly NewKeyRecord<Value, AnyHeaders>[]> {
+): Promise<readonly NewKeyRecord<Value>[]> {
   const decoded: KeyRecord<Value>[] = [];
   for (const { partition, record, lifeId } of history)
     decoded.push(await decodeRecord(serde, { topic: link.name, partition, key, lifeId }, copyOf(record)));
   const records: unknown = await decide(decoded);
-  if (Array.isArray(records)) return records as NewKeyRecord<Value, AnyHeaders>[];
+  if (Array.isArray(records)) return records as NewKeyRecord<Value>[];
   throw new InvalidOptionError(
     `decide has returned ${shown(records)}; it must return a list such as [{ value }], or [] to store nothing`,
   );

@@ -13,7 +13,7 @@ import {
 } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import { packedTextLengthMax, recordOverheadBytesMax, spareTextBlocksMax, textBlockBytes } from './limits.ts';
-import { type AnyHeaders, type Receipt, type RecordInput, receiptKey } from './record.ts';
+import { type AnyHeaders, type ProducerRecord, type Receipt, receiptKey } from './record.ts';
 
 /** A serialized record with its topic and partition. */
 export interface PreparedRecord {
@@ -43,7 +43,7 @@ const valueAlone: SerializerContext = { part: 'value', headers: [] };
  * fail.
  */
 export function prepare<Key, Value>(
-  input: RecordInput<Key, Value>,
+  input: ProducerRecord<Key, Value>,
   nowMs: number,
   how: Preparing<Key, Value>,
   signal?: AbortSignal,
@@ -81,7 +81,7 @@ export function prepare<Key, Value>(
 
 /** All records are serialized before the first enters a batch, and a custom serializer may write each into the same buffer. */
 export function prepareAll<Key, Value>(
-  inputs: readonly RecordInput<Key, Value>[],
+  inputs: readonly ProducerRecord<Key, Value>[],
   nowMs: number,
   how: Preparing<Key, Value>,
   signal?: AbortSignal,

@@ -41,7 +41,7 @@ import {
   prepare,
   prepareAll,
 } from './prepare.ts';
-import type { RecordInput, RecordMetadata, SentMany, SentRange } from './record.ts';
+import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
 import { SendChecks } from './send-checks.ts';
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
@@ -155,7 +155,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * @example
    * await producer.send({ topic: 'orders', key: 'ada', value: '2 apples' }, { signal: AbortSignal.timeout(5_000) });
    */
-  send(record: RecordInput<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
+  send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
     const sent =
       options?.signal === undefined
         ? this.#send(record, options)
@@ -163,16 +163,16 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     return this.#transactions?.track(sent) ?? sent;
   }
 
-  #send(record: RecordInput<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
+  #send(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
     if (this.#tracing === undefined) return this.#offer(record, options);
     return sendTraced(this.#tracing, record, (traced) => this.#offer(traced, options));
   }
 
-  #offer(record: RecordInput<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
+  #offer(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
       const nowMs = this.#beginWrite(options);
       this.#checks.record(record);
-      const offer = (one: RecordInput<Key, Value>, options?: SendOptions): void => {
+      const offer = (one: ProducerRecord<Key, Value>, options?: SendOptions): void => {
         const prepared = prepare(one, nowMs, this.#preparing, options?.signal);
         if (this.#outbox.takes(options)) resolve(this.#outbox.send(prepared, options));
         else this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
@@ -189,7 +189,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * may have been stored; use `settleMany` to find out which. If a record cannot be serialized, the call fails before
    * anything is sent. With `db`, the records have no offsets yet, and the result is empty.
    */
-  sendMany(records: readonly RecordInput<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
+  sendMany(records: readonly ProducerRecord<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
     const sent = this.#sendMany(records, options).then(allStored);
     return this.#transactions?.track(sent) ?? sent;
   }
@@ -197,7 +197,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   /**
    * Like `sendMany`, but resolves even if records failed. The result contains the stored records and the first error.
    */
-  settleMany(records: readonly RecordInput<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
+  settleMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
     const settled = this.#sendMany(records, options);
     // Outside of a transaction, `settled` reports the refusal.
     this.#transactions?.track(settled.then(allStored)).catch(() => undefined);
@@ -243,7 +243,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     throw new InvalidStateError('the producer has no transactionalId; create it with one to use transactions');
   }
 
-  #sendMany(records: readonly RecordInput<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
+  #sendMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
     const offer = (all: typeof records): Promise<SentMany> => this.#offerMany(all, options);
     const tracing = this.#tracing;
     return abortable(options?.signal, () =>
@@ -251,7 +251,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     );
   }
 
-  #offerMany(records: readonly RecordInput<Key, Value>[], options?: SendOptions): Promise<SentMany> {
+  #offerMany(records: readonly ProducerRecord<Key, Value>[], options?: SendOptions): Promise<SentMany> {
     return new Promise((resolve, reject) => {
       if (listArgument('records', records).length === 0) {
         resolve({ stored: [], error: undefined });

@@ -22,18 +22,10 @@ export {
   ProducerFencedError,
   type ProducerOptions,
   type ProducerRecord,
-  /** @deprecated An internal of Ottla. */
-  type ProducerSettings,
-  /** @deprecated An internal of Ottla. */
-  type Receipt,
   type RecordMetadata,
   RepeatedCommandError,
   RequestFailedError,
   RoundRobinPartitioner,
-  /** @deprecated An internal of Ottla. */
-  receiptKey,
-  /** @deprecated An internal of Ottla. */
-  resolveProducerOptions,
   type SaslOptions,
   type SendOptions,
   type SentMany,

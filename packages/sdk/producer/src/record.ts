@@ -4,11 +4,8 @@ import type { AnyHeaders, HeadersInput, OttlaClientError } from '@ottla/client-c
 
 export type { AnyHeaders, HeadersInput };
 
-/** A record as `send` accepts it, with headers of any form. */
-export type RecordInput<Key, Value> = ProducerRecord<Key, Value, AnyHeaders>;
-
 /** A record to send. */
-export interface ProducerRecord<Key, Value, Headers extends AnyHeaders = HeadersInput> {
+export interface ProducerRecord<Key, Value> {
   /** The name of the topic. */
   readonly topic: string;
   /** The record's key. Undefined or null means no key. */
@@ -18,7 +15,7 @@ export interface ProducerRecord<Key, Value, Headers extends AnyHeaders = Headers
   /** The partition to write to. Default: the partitioner chooses one. */
   readonly partition?: number;
   /** An object, a list of `[name, value]` pairs, or, in a call of `send`, the `headers` of a record that was read. Strings are encoded as UTF-8. Default: none. */
-  readonly headers?: Headers;
+  readonly headers?: AnyHeaders;
   /** Milliseconds since 1970. Default: the current time. */
   readonly timestamp?: number;
   /** An object that receives this record's position once the record is stored. It also works with `sendMany`. */

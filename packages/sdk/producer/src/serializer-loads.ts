@@ -17,10 +17,10 @@ import {
 } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
 import type { SendOptions } from './outbox-sends.ts';
-import type { RecordInput } from './record.ts';
+import type { ProducerRecord } from './record.ts';
 
 /** `prepare` refuses the records that have no topic. */
-type AnyRecord = RecordInput<unknown, unknown> | null | undefined;
+type AnyRecord = ProducerRecord<unknown, unknown> | null | undefined;
 
 /** One call of `send` or `sendMany`. */
 interface Waiting {

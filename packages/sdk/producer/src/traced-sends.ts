@@ -12,12 +12,12 @@ import {
   textArgument,
 } from '@ottla/client-core';
 import { headersOf } from './prepare.ts';
-import type { RecordInput, RecordMetadata, SentMany } from './record.ts';
+import type { ProducerRecord, RecordMetadata, SentMany } from './record.ts';
 
 export function sendTraced<Key, Value>(
   tracing: Tracing,
-  record: RecordInput<Key, Value>,
-  send: (record: RecordInput<Key, Value>) => Promise<RecordMetadata>,
+  record: ProducerRecord<Key, Value>,
+  send: (record: ProducerRecord<Key, Value>) => Promise<RecordMetadata>,
 ): Promise<RecordMetadata> {
   const given = inspect(tracing, [record]);
   if (given === undefined) return send(record);
@@ -30,8 +30,8 @@ export function sendTraced<Key, Value>(
 
 export function sendManyTraced<Key, Value>(
   tracing: Tracing,
-  many: readonly RecordInput<Key, Value>[],
-  send: (records: readonly RecordInput<Key, Value>[]) => Promise<SentMany>,
+  many: readonly ProducerRecord<Key, Value>[],
+  send: (records: readonly ProducerRecord<Key, Value>[]) => Promise<SentMany>,
 ): Promise<SentMany> {
   const given = inspect(tracing, many);
   if (given === undefined || given.length === 0) return send(many);
@@ -42,7 +42,7 @@ export function sendManyTraced<Key, Value>(
 }
 
 interface Given<Key, Value> {
-  readonly record: RecordInput<Key, Value>;
+  readonly record: ProducerRecord<Key, Value>;
   readonly topic: string;
   readonly headers: readonly TracedHeader[];
   /** The span that the headers of the application name. */
@@ -52,7 +52,7 @@ interface Given<Key, Value> {
 /** Undefined for an argument of the wrong form. The producer refuses it with its usual error. */
 function inspect<Key, Value>(
   tracing: Tracing,
-  records: readonly RecordInput<Key, Value>[],
+  records: readonly ProducerRecord<Key, Value>[],
 ): Given<Key, Value>[] | undefined {
   try {
     return Array.from(listArgument('records', records), (record) => {
@@ -70,7 +70,7 @@ function begin<Key, Value>(
   tracing: Tracing,
   given: readonly Given<Key, Value>[],
   attributes: SpanAttributes,
-): { span: TracedSpan; records: RecordInput<Key, Value>[] } {
+): { span: TracedSpan; records: ProducerRecord<Key, Value>[] } {
   const span = tracing.start(given.every(({ own }) => own !== undefined) ? 'relay' : 'send', {
     parent: tracing.active,
     topic: commonTopicOf(given),
@@ -86,10 +86,10 @@ function begin<Key, Value>(
 
 /** The fields are named too, because a spread leaves out the getters of a class. */
 function withHeaders<Key, Value>(
-  record: RecordInput<Key, Value>,
+  record: ProducerRecord<Key, Value>,
   headers: readonly TracedHeader[],
-): RecordInput<Key, Value> {
+): ProducerRecord<Key, Value> {
   const { topic, key, value, partition, timestamp } = record;
   const pairs = headers.map((header) => [header.key, header.value] as const);
-  return { ...record, topic, key, value, partition, timestamp, headers: pairs } as RecordInput<Key, Value>;
+  return { ...record, topic, key, value, partition, timestamp, headers: pairs } as ProducerRecord<Key, Value>;
 }

@@ -119,6 +119,7 @@ export class VirtualLeader {
     return {
       clusterId: 'c',
       controllerId: 1,
+      version: '0.11.0',
       nodes: this.isMissingNode
         ? []
         : [

@@ -2,10 +2,7 @@
 export const priorities = ['urgent', 'high', 'normal', 'low', 'background'] as const;
 export type Priority = (typeof priorities)[number];
 
-/**
- * One attempt at a job, as its handler sees it. A worker always sets `priority`, `isDead` and `isWorkerClosing`; a test that
- * builds a job by hand may leave them out.
- */
+/** One attempt at a job, as its handler sees it. */
 export interface Job<Data = unknown, Key = string | null> {
   /**
    * The job's partition and offset, such as "0-42". After a restore, it also includes the topic's incarnation. The id
@@ -21,7 +18,7 @@ export interface Job<Data = unknown, Key = string | null> {
   /** Null for a job without a key. */
   readonly key: Key;
   /** The `priority` that was passed to `add`, or 'normal'. */
-  readonly priority?: Priority;
+  readonly priority: Priority;
   /** The attempt number, starting at 1. */
   readonly attempt: number;
   /** How often the job has stalled since its last new checkpoint. Always 0 unless the queue has `maxStalls`. */
@@ -29,12 +26,12 @@ export interface Job<Data = unknown, Key = string | null> {
   /** True if the job will not be retried when this attempt fails. */
   readonly isLastAttempt: boolean;
   /** For `onError`: true if the error fails the job permanently, as a `RejectJobError` or a failed last attempt does. */
-  readonly isDead?: boolean;
+  readonly isDead: boolean;
   /**
    * Becomes true when `close` is called on the worker, long before `signal` is aborted. A long job can then throw
    * `new RetryLaterError(0)` to continue on another worker. Do not just return, because that completes the job.
    */
-  readonly isWorkerClosing?: boolean;
+  readonly isWorkerClosing: boolean;
   /**
    * Aborted when the job is cancelled, or when it may be given to another worker because its lock was lost, it timed
    * out, or `close` stopped waiting.

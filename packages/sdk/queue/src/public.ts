@@ -20,8 +20,6 @@ export {
   type DrainOptions,
   type Duration,
   type FailureOutcome,
-  /** @deprecated An internal of Ottla. */
-  groupConfigsOf,
   InvalidOptionError,
   InvalidStateError,
   type Job,

@@ -10,10 +10,9 @@ import {
   type QueueDescription,
   type ScheduleDescription,
 } from '@ottla/admin';
-import { jobIdOf } from '@ottla/base';
+import { assert, jobIdOf } from '@ottla/base';
 import {
   type AbortOptions,
-  type AnyHeaders,
   abortable,
   CallGuard,
   type ClientOptions,
@@ -29,7 +28,6 @@ import {
   rejectUnknownOptions,
   textArgument,
   timeoutArgument,
-  type UnlessMocked,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import type { Receipt, RecordMetadata } from '@ottla/producer';
@@ -177,21 +175,18 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Adds the job if the PostgreSQL transaction commits. The job has no id until then, so this resolves with its `customId`, if any. */
   add(
     data: Data,
-    options: Omit<AddOptions<Key, AnyHeaders>, 'transaction'> & InDatabase & AbortOptions,
+    options: Omit<AddOptions<Key>, 'transaction'> & InDatabase & AbortOptions,
   ): Promise<string | undefined>;
-  /** Adds a job. Resolves with its id when it is replicated and on disk. */
-  add(data: Data, options: AddOptions<Key, AnyHeaders> & AbortOptions): Promise<string>;
-  /** For options that may have either `db` or `transaction`. */
-  add(data: Data, options: AddOptions<Key, AnyHeaders> & AddManyOptions): Promise<string | undefined>;
-  // `ReturnType` and mocks read the last signature, so the usual one comes once more.
   /**
    * Adds a job. Resolves with its id when it is replicated and on disk.
    *
    * @example
    * const id = await queue.add({ to: 'ada@example.com' }, { name: 'welcome', delay: '5m' });
    */
-  add(data: Data, options?: AddOptions<Key, AnyHeaders> & AbortOptions): Promise<string>;
-  async add(data: Data, options: AddOptions<Key, AnyHeaders> & AddManyOptions = {}): Promise<unknown> {
+  add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
+  /** For options that may have either `db` or `transaction`. */
+  add(data: Data, options: AddOptions<Key> & AddManyOptions): Promise<string | undefined>;
+  async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     if (arguments.length > 2)
       throw new InvalidOptionError('add has no third argument; the call is add(data, { name, delay, … })');
@@ -203,27 +198,28 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Reads its arguments at once. If `check` rejects, nothing is stored. */
-  async #add(
-    data: Data,
-    options: AddOptions<Key, AnyHeaders> & AbortOptions,
-    check?: () => Promise<unknown>,
-  ): Promise<string> {
+  async #add(data: Data, options: AddOptions<Key> & AbortOptions, check?: () => Promise<unknown>): Promise<string> {
     const { signal, transaction } = options;
     const receipt: Receipt = {};
     const job = signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
-    const { partition, offset } = await this.#sender.send([job], options, ([record]) => {
+    await this.#sender.send([job], options, ([record]) => {
       const write = (): Promise<RecordMetadata> =>
         (transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt), signal && { signal });
       return check === undefined ? write() : check().then(write);
     });
-    // The transaction may come from the producer of an earlier release.
-    return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
+    return this.#idOf(receipt);
+  }
+
+  /** The producer has filled in the receipt when its send resolves. */
+  #idOf({ position }: Receipt): string {
+    assert(position !== undefined, 'a stored job has a position');
+    return jobIdOf(position.life, position.partition, position.offset, this.#hasUniqueIds);
   }
 
   /** Like `add` with a `customId`, but also reports whether the job was dropped as a duplicate. Requires `keep.completed`. */
   async addUnique(
     data: Data,
-    options: Omit<AddOptions<Key, AnyHeaders>, 'transaction'> & AbortOptions & { readonly customId: string },
+    options: Omit<AddOptions<Key>, 'transaction'> & AbortOptions & { readonly customId: string },
   ): Promise<AddedJob> {
     textArgument('customId', objectArgument('options', options, 'an object with a customId').customId);
     if (((options as AddManyOptions).transaction ?? (options as AddManyOptions).db) !== undefined)
@@ -244,17 +240,14 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** With `ids: true`, it resolves with the ids in the order of the jobs. */
   addMany(
-    jobs: readonly NewJob<Data, Key, AnyHeaders>[],
-    options: AddManyOptions & CommonJobOptions<Key, AnyHeaders> & { readonly ids: true },
+    jobs: readonly NewJob<Data, Key>[],
+    options: AddManyOptions & CommonJobOptions<Key> & { readonly ids: true },
   ): Promise<string[]>;
   /** Adds many jobs, much more cheaply than `add`. If it rejects, some jobs may have been stored, unless they are in a transaction. */
-  addMany(
-    jobs: readonly NewJob<Data, Key, AnyHeaders>[],
-    options?: AddManyOptions & CommonJobOptions<Key, AnyHeaders>,
-  ): Promise<void>;
+  addMany(jobs: readonly NewJob<Data, Key>[], options?: AddManyOptions & CommonJobOptions<Key>): Promise<void>;
   async addMany(
-    given: readonly NewJob<Data, Key, AnyHeaders>[],
-    options: AddManyOptions & CommonJobOptions<Key, AnyHeaders> & { readonly ids?: true } = {},
+    given: readonly NewJob<Data, Key>[],
+    options: AddManyOptions & CommonJobOptions<Key> & { readonly ids?: true } = {},
   ): Promise<unknown> {
     checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);
@@ -269,10 +262,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         { signal },
       ),
     );
-    return receipts?.map(({ position }) => {
-      if (position === undefined) throw new InvalidOptionError('ids need a transaction of a producer from 0.6.0 on');
-      return jobIdOf(position.life, position.partition, position.offset, this.#hasUniqueIds);
-    });
+    return receipts?.map((receipt) => this.#idOf(receipt));
   }
 
   /** Returns this queue, typed with the given result type. Results are JSON, and are not checked at run time. */
@@ -359,10 +349,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Skips a job's remaining delay or backoff. The job still waits for its key. Resolves with false if it is not delayed. */
   promote(id: string, options?: AbortOptions): Promise<boolean>;
   /** Promotes all delayed jobs, and resolves with their number. */
-  promote<Mock = never>(
-    options: UnlessMocked<{ readonly state: 'delayed' } & AbortOptions, Mock>,
-    unused?: UnlessMocked<never, Mock>,
-  ): Promise<UnlessMocked<number, Mock>>;
+  promote(options: { readonly state: 'delayed' } & AbortOptions): Promise<number>;
   promote(target: string | ({ readonly state: 'delayed' } & AbortOptions), options?: AbortOptions): Promise<unknown> {
     if (typeof target === 'object')
       return this.#guard.run(

@@ -1,5 +1,5 @@
 /** Jobs with steps, as applications see them. */
-import type { AbortOptions, AnyHeaders, Backoff } from '@ottla/client-core';
+import type { AbortOptions, Backoff } from '@ottla/client-core';
 import type { Job } from './job.ts';
 import type { Duration } from './options/duration.ts';
 import type { NewJob, QueueOptions, WorkOptions } from './options/options.ts';
@@ -116,13 +116,13 @@ export interface StepJob<Data = unknown, Key = string | null> extends Job<Data, 
     <ChildData, ChildKey, Received, ReceivedKey, Result>(
       name: string,
       queue: Queue<ChildData, ChildKey, Received, ReceivedKey, Result>,
-      jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>, AnyHeaders>[],
+      jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>>[],
       options?: { readonly allSettled?: false | undefined },
     ): Promise<JsonOf<Result>[]>;
     <ChildData, ChildKey, Received, ReceivedKey, Result>(
       name: string,
       queue: Queue<ChildData, ChildKey, Received, ReceivedKey, Result>,
-      jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>, AnyHeaders>[],
+      jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>>[],
       options: ChildrenOptions & { readonly allSettled: true },
     ): Promise<PromiseSettledResult<JsonOf<Result>>[]>;
   };

@@ -308,7 +308,7 @@ test('the leader completes or drops a move whose caller has exited, and ignores 
   expect((await settle(queue.counts())).ready).toBe(1);
 });
 
-test('a job that inherits the headers of a moved one, as with SDK 0.7.0, is a new job', async () => {
+test('a job that inherits the headers of a moved one is a new job', async () => {
   const queue = await pinnedQueue('365d');
   await settle(queue.requeue());
   const moved = await settle(admin.queues.jobs('jobs', 'jobs').get('0-4'));

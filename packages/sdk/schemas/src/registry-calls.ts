@@ -55,7 +55,7 @@ export class RegistryCalls {
   readonly #tls: Exclude<RegistryOptions<Duration>['tls'], false>;
   /** The server that has responded last. */
   #current = 0;
-  /** Whether a site that is not the primary must refuse the requests. Other registries and nodes of version 0.6.0 ignore the header. */
+  /** Whether a site that is not the primary must refuse the requests. Other registries ignore the header. */
   #asksForPrimary: boolean;
   /** The servers that have refused for that reason since the last successful call, with the ids of their clusters. */
   readonly #refusals = new Map<URL, string>();

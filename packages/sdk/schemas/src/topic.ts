@@ -1,13 +1,11 @@
 /** Typed topics: one definition gives the producer and the consumer their serializers and their types. */
 import {
   type AbortOptions,
-  type AnyHeaders,
   type ByteSize,
   type ClientOptions,
   copyFields,
   type Deserializer,
   type Duration,
-  type HeadersInput,
   InvalidOptionError,
   objectArgument,
   platformOf,
@@ -136,10 +134,7 @@ function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string
 }
 
 /** A record that goes to the producer's topic, unless it specifies another one. */
-export type TopicRecord<Key, Value, Headers extends AnyHeaders = HeadersInput> = Omit<
-  ProducerRecord<Key, Value, Headers>,
-  'topic'
-> & { readonly topic?: string };
+export type TopicRecord<Key, Value> = Omit<ProducerRecord<Key, Value>, 'topic'> & { readonly topic?: string };
 
 /** Without `topic`: a wrapper around a consumed record would go back to its source. */
 const recordNames = ['partition', 'timestamp', 'key', 'value', 'headers'];
@@ -154,31 +149,25 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
     this.#topic = topic;
   }
 
-  override send(record: TopicRecord<Key, Value, AnyHeaders>, options?: SendOptions): Promise<RecordMetadata> {
+  override send(record: TopicRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
     return super.send(this.#withTopic(record), options);
   }
 
-  override sendMany(
-    records: readonly TopicRecord<Key, Value, AnyHeaders>[],
-    options?: SendOptions,
-  ): Promise<SentRange[]> {
+  override sendMany(records: readonly TopicRecord<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
     return super.sendMany(this.#addressed(records), options);
   }
 
-  override settleMany(
-    records: readonly TopicRecord<Key, Value, AnyHeaders>[],
-    options?: AbortOptions,
-  ): Promise<SentMany> {
+  override settleMany(records: readonly TopicRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
     return super.settleMany(this.#addressed(records), options);
   }
 
-  #withTopic(record: TopicRecord<Key, Value, AnyHeaders>): ProducerRecord<Key, Value, AnyHeaders> {
+  #withTopic(record: TopicRecord<Key, Value>): ProducerRecord<Key, Value> {
     const isPlain = Object(record) !== record || Object.getPrototypeOf(record) === Object.prototype;
     return { topic: this.#topic, ...(isPlain ? record : copyFields(record, recordNames)) };
   }
 
   /** The producer refuses what is no array. */
-  #addressed(records: readonly TopicRecord<Key, Value, AnyHeaders>[]): ProducerRecord<Key, Value, AnyHeaders>[] {
+  #addressed(records: readonly TopicRecord<Key, Value>[]): ProducerRecord<Key, Value>[] {
     const given: unknown = records;
     const isList = Array.isArray(given);
     return isList ? records.map((record) => this.#withTopic(record)) : (records as never);

@@ -46,7 +46,7 @@ export function prometheusText(applicationId: string, metrics: StreamsMetrics): 
     ...Object.entries(counters).map(([field, [name, help]]) => ({
       name: `${name}_total`,
       help,
-      samples: [{ value: metrics[field as keyof StreamsCounts] ?? 0 }],
+      samples: [{ value: metrics[field as keyof StreamsCounts] }],
     })),
     {
       name: 'tasks',

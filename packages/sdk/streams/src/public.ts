@@ -22,12 +22,8 @@ export {
   type GroupedTable,
   type GroupOptions,
   type InputTopic,
-  /** @deprecated An internal of Ottla. */
-  type InternalRecords,
   InvalidOptionError,
   InvalidStateError,
-  /** @deprecated An internal of Ottla. */
-  internalRecordsOf,
   jsonTopic,
   type KeyLocation,
   type KeyRange,

@@ -35,7 +35,7 @@ export interface Runner {
 export const partitionIdleMs = 1_000;
 
 export class Simulation {
-  readonly counts: Required<Counts> = newCounts();
+  readonly counts: Counts = newCounts();
   readonly runners: Runner[];
   /** By `topic/partition`. */
   readonly committed: Map<string, { readonly offset: number; readonly metadata: string }> = new Map();

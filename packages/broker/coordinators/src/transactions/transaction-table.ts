@@ -1,4 +1,4 @@
-import { assert } from '@ottla/base';
+import { assert, isPooledId } from '@ottla/base';
 import {
   evictionIdleMsMin,
   newTransactionalIdsShare,
@@ -6,7 +6,6 @@ import {
   transactionPartitionBytes,
   transactionTopicBytes,
 } from '../limits.ts';
-import { isEvictable } from './id-lifetime.ts';
 import type { ProducerInput } from './messages.ts';
 import { isEnding, type Transaction } from './transaction.ts';
 
@@ -88,7 +87,8 @@ export class TransactionTable {
     this.#entries.set(transaction.transactionalId, entry);
     const bytes = bytesOf(transaction);
     this.#memory.usedBytes += bytes;
-    if (transaction.state !== 'Ongoing' && !isEnding(transaction) && isEvictable(transaction.transactionalId)) {
+    // Forgetting an id fences its producer, so an id that a user has chosen is never evicted.
+    if (transaction.state !== 'Ongoing' && !isEnding(transaction) && isPooledId(transaction.transactionalId)) {
       this.#evictable.add(entry);
       this.#memory.evictableBytes += bytes;
     }

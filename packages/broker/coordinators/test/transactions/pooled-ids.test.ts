@@ -6,31 +6,27 @@ import { adding, identityOf, newProducer, TransactionRig, timeoutMs } from './ri
 const { NONE, INVALID_PRODUCER_ID_MAPPING, CONCURRENT_TRANSACTIONS } = ErrorCode;
 const hex = (index: number): string => index.toString(16).padStart(32, '0');
 const pooled = (index: number): string => pooledId('shop-', hex(index));
-const released = (index: number): string => `ottla-tx-${hex(index)}`;
 const smallMemory = () => ({ bytesMax: 100_000, usedBytes: 0, evictableBytes: 0 });
 const init = (rig: TransactionRig, transactionalId: string) =>
   rig.ask('init', { transactionalId, ...newProducer, timeoutMs });
 const isKnown = (rig: TransactionRig, transactionalId: string) =>
   rig.ask('describe', { transactionalId }) !== undefined;
 
-test.each([pooled, released])(
-  'the ids of pools that are gone make room, and their producers stay fenced (%#)',
-  (idOf) => {
-    const rig = new TransactionRig(smallMemory());
-    const named = init(rig, 'id');
-    const first = init(rig, idOf(0));
+test('the ids of pools that are gone make room, and their producers stay fenced', () => {
+  const rig = new TransactionRig(smallMemory());
+  const named = init(rig, 'id');
+  const first = init(rig, pooled(0));
 
-    for (let index = 1; index < 1_000; index += 1) {
-      expect(init(rig, idOf(index)).error).toBe(NONE);
-      rig.wait(1_000);
-    }
+  for (let index = 1; index < 1_000; index += 1) {
+    expect(init(rig, pooled(index)).error).toBe(NONE);
+    rig.wait(1_000);
+  }
 
-    expect(rig.timerCount).toBeLessThan(100);
-    rig.failOver();
-    expect(rig.ask('enlist', { ...adding(first, 0), transactionalId: idOf(0) })).toEqual([INVALID_PRODUCER_ID_MAPPING]);
-    expect(rig.ask('enlist', adding(named, 0))).toEqual([NONE]);
-  },
-);
+  expect(rig.timerCount).toBeLessThan(100);
+  rig.failOver();
+  expect(rig.ask('enlist', { ...adding(first, 0), transactionalId: pooled(0) })).toEqual([INVALID_PRODUCER_ID_MAPPING]);
+  expect(rig.ask('enlist', adding(named, 0))).toEqual([NONE]);
+});
 
 test('a new id waits until another coordinator of the node has evicted ids, but none with an unfinished transaction', () => {
   const memory = smallMemory();
@@ -51,12 +47,12 @@ test('a new id waits until another coordinator of the node has evicted ids, but 
 
 test('an id expires early only if its pool replaces it unnoticed', () => {
   const rig = new TransactionRig();
-  const ids = [pooled(0), released(0), 'id.pooled'];
+  const ids = [pooled(0), 'id.pooled'];
   for (const id of ids) init(rig, id);
 
   rig.wait(pooledIdExpirationMs);
 
-  expect(ids.map((id) => isKnown(rig, id))).toEqual([false, true, true]);
+  expect(ids.map((id) => isKnown(rig, id))).toEqual([false, true]);
 });
 
 test('a first init that arrives after its repetition does not fence the only producer', () => {

@@ -8,9 +8,8 @@
  *
  * No client learns of a record after these ends until step 4, so nothing in the point is an effect of something outside of it.
  */
-import type { BrokerId } from '@ottla/base';
+import type { BrokerId, RpcMethod } from '@ottla/base';
 import {
-  hasCapability,
   isRestoring,
   type MetadataAccess,
   type MetadataImage,
@@ -18,7 +17,15 @@ import {
   replayAll,
 } from '@ottla/metadata-core';
 import { HoldStep, type PointPurpose, peerPointsService, type SiteCut } from '@ottla/rpc';
-import { makeEarlierCall, type Peers } from './earlier-calls.ts';
+
+interface Peers {
+  /** Resolves with undefined if there is no response. */
+  call<Request, Response>(
+    to: BrokerId,
+    method: RpcMethod<Request, Response>,
+    request: Request,
+  ): Promise<Response | undefined>;
+}
 
 interface MomentContext {
   readonly metadata: Pick<MetadataAccess, 'image' | 'position' | 'caughtUp'>;
@@ -43,10 +50,7 @@ export async function chooseMoment(
 ): Promise<Moment> {
   const leaders = leadersOf(withoutUnfinishedRestores(metadata.image()));
   const ask = async (leader: BrokerId, step: HoldStep): Promise<readonly SiteCut[]> => {
-    const request = { attempt, purpose, step };
-    const response = await (hasCapability(metadata.image(), 'pointHolds')
-      ? peers.call(leader, peerPointsService.holdForPoint, request)
-      : makeEarlierCall(peers, leader, request));
+    const response = await peers.call(leader, peerPointsService.holdForPoint, { attempt, purpose, step });
     if (response?.problem !== '') throw new Error(`node ${leader}: ${response?.problem ?? 'it does not answer'}`);
     return response.cuts;
   };

@@ -1,5 +1,5 @@
 /** The part of one broker in a consistent point: it stops acknowledging, and continues when the point is chosen or given up. */
-import type { Offset, Timer, Timers } from '@ottla/base';
+import type { Offset, RpcMethod, Timer, Timers } from '@ottla/base';
 import { replicaCountOf } from '@ottla/metadata-core';
 import {
   type HoldForPointRequest,
@@ -10,7 +10,13 @@ import {
   type SiteCut,
 } from '@ottla/rpc';
 import type { Partition } from '../partition/partition.ts';
-import { type CallServer, serveEarlierCalls } from './earlier-calls.ts';
+
+interface CallServer {
+  handle<Request, Response>(
+    method: RpcMethod<Request, Response>,
+    handler: (request: Request) => Promise<Response>,
+  ): void;
+}
 
 /** What the backup or a standby adds to the hold. */
 export interface PointKind {
@@ -40,7 +46,6 @@ export class PointHolds {
   constructor(timers: Pick<Timers, 'after'>, server: CallServer) {
     this.#timers = timers;
     server.handle(peerPointsService.holdForPoint, (request) => this.#serve(request));
-    serveEarlierCalls(server, (request) => this.#serve(request));
   }
 
   register(purpose: PointPurpose, kind: PointKind): void {

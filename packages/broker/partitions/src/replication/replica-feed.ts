@@ -151,8 +151,7 @@ export class ReplicaFeed {
     }
     const subscription = new FeedSubscription({ id, partition, replicas, feed: this, follower: this.#follower });
     subscription.nextOffset = endOffset as Offset;
-    // Followers of earlier releases do not report it. They delete records with their leader, so nobody waits for them.
-    subscription.startOffset = (request.startOffset ?? Number.POSITIVE_INFINITY) as Offset;
+    subscription.startOffset = (request.startOffset ?? 0) as Offset;
     this.#subscriptions.set(id, subscription);
     this.noteProgress(subscription);
     replicas.subscribe(subscription, durableEndOffset as Offset, nowMs());

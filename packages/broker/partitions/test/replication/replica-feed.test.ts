@@ -151,20 +151,6 @@ test('a deletion has ended when a follower without the records connects again', 
   feed.close();
 });
 
-test('followers of earlier releases, which report no start of their logs, join the ISR and delay no deletion', async () => {
-  const partition = await lead(0, ['a', 'b']);
-  const { startOffset: _, ...again } = await deleted(partition);
-  partition.takeRole({ ...partition.state, isr: [self], partitionEpoch: 2 }, 1);
-
-  const feed = feedOf();
-  feed.take({ ...request, subscribe: [again] });
-
-  expect(joining.length).toBe(1);
-  partition.takeRole({ ...partition.state, isr: [self, other], partitionEpoch: 3 }, 1);
-  expect(partition.lowWatermark).toBe(2);
-  feed.close();
-});
-
 test('a follower without space gets no records, until it has space or the next ones are deleted', async () => {
   const partition = await lead(0, ['a', 'b']);
   const feed = feedOf();

@@ -15,7 +15,6 @@ import { failure, type Submitted } from '@ottla/partitions';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 import { completedElections } from './preferred-elections.ts';
-import { RecentProposals } from './recent-proposals.ts';
 
 /** The collaborators of the service. */
 export interface ReplicasContext extends TimePorts {
@@ -32,7 +31,6 @@ export type PartitionResults = ElectLeadersReply['partitions'];
  */
 export class ReplicasService {
   readonly #context: ReplicasContext;
-  readonly #proposals = new RecentProposals();
 
   constructor(context: ReplicasContext) {
     this.#context = context;
@@ -67,14 +65,7 @@ export class ReplicasService {
   proposeMoves(caller: Caller, aim: MoveAim): ProposedMoves {
     const refusal = this.#refusal(caller, 'describe');
     if (refusal !== undefined) return { ok: false, outcome: refusal };
-    const proposed = proposeMoves(this.#context.metadata.image(), aim);
-    if (proposed.ok) this.#proposals.add(proposed.moves);
-    return proposed;
-  }
-
-  /** Whether this node has recently proposed exactly these replicas. */
-  hasProposed(partitions: ReassignPartitions['partitions']): boolean {
-    return this.#proposals.hasAll(partitions);
+    return proposeMoves(this.#context.metadata.image(), aim);
   }
 
   #audited(caller: Caller, action: string, results: PartitionResults): PartitionResults {

@@ -20,8 +20,8 @@ export function dueMsOf(headers: Headers): number | undefined {
 }
 
 /**
- * The job that `requeue` has copied into this record, if any. The header also names the due time, because a worker with SDK 0.7.0
- * can pass it on to another job.
+ * The job that `requeue` has copied into this record, if any. The header also names the due time, because a program that copies
+ * the headers of a record can pass it on to another job.
  */
 export function originalOf(headers: Headers): JobPosition | undefined {
   const value = headers.findLast(({ key }) => key === 'ottla-copy-of')?.value;

@@ -184,7 +184,7 @@ export class ShareGroupsService {
   /** The queues of one group, or with an empty id those of all groups that the caller may see. */
   async queues(caller: Caller, groupId: string): Promise<Submitted<QueueDescription[]>> {
     const { metadata } = this.#context;
-    // Nodes of an earlier version would not answer.
+    // Below its feature level, no queue exists.
     if (groupId === '' && !hasCapability(metadata.image(), 'shareGroups')) return { ok: true, reply: [] };
     const refusal = groupId === '' ? undefined : this.refusal(caller, groupId, 'describe');
     const shares = refusal ?? standbyRefusal(metadata.image()) ?? (await listShares(this.#context, groupId));

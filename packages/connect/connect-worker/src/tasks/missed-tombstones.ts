@@ -69,16 +69,19 @@ async function offsetsOf<Read extends ReadPartition>(
   if (partitions.length === 0) return new Map();
   const topicPartitions = partitions.map(({ topic, partition }) => ({ topic, partition }));
   const asked = run.spec.runtime.admin.listOffsetsEach(topicPartitions, at, topicCheckMs);
-  const offsets = await Promise.all(asked.map((response) => response.then(({ offset }) => offset, offsetAfter)));
+  // The consumer reports an error, because it meets it too.
+  const offsets = await Promise.all(
+    asked.map((response) =>
+      response.then(
+        ({ offset }) => offset,
+        () => undefined,
+      ),
+    ),
+  );
   return new Map(
     partitions.flatMap((one, index) => {
       const offset = offsets[index];
       return offset === undefined ? [] : [[one, offset] as const];
     }),
   );
-}
-
-/** A broker of 0.5.0 does not know the question. The consumer reports other errors, because it meets them too. */
-function offsetAfter(error: unknown): number | undefined {
-  return error instanceof OttlaClientError && error.kafkaError === 'INVALID_REQUEST' ? -1 : undefined;
 }

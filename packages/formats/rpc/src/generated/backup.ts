@@ -94,145 +94,6 @@ export function readPartitionCut(reader: ProtoReader): PartitionCut {
   return { topicId, partition, startOffset, endOffset, lastEpoch, leaderEpoch, archiveVersion };
 }
 
-/** The message HoldPartitionsRequest. */
-export interface HoldPartitionsRequest {
-  readonly attempt: string;
-}
-
-/** Encodes and decodes {@link HoldPartitionsRequest}. */
-export const HoldPartitionsRequest: MessageCodec<HoldPartitionsRequest> = {
-  encode: (message) => encodeWith(message, writeHoldPartitionsRequest, 0),
-  decode: (bytes) => readHoldPartitionsRequest(new ProtoReader(bytes)),
-};
-
-export function writeHoldPartitionsRequest(writer: ProtoWriter, message: HoldPartitionsRequest): void {
-  if (message.attempt !== '') {
-    writer.string(message.attempt);
-    writer.tag(10);
-  }
-}
-
-export function readHoldPartitionsRequest(reader: ProtoReader): HoldPartitionsRequest {
-  let attempt: string = '';
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 10:
-        attempt = reader.string();
-        break;
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { attempt };
-}
-
-/** The message HoldPartitionsResponse. */
-export interface HoldPartitionsResponse {
-  readonly cuts: readonly PartitionCut[];
-}
-
-/** Encodes and decodes {@link HoldPartitionsResponse}. */
-export const HoldPartitionsResponse: MessageCodec<HoldPartitionsResponse> = {
-  encode: (message) => encodeWith(message, writeHoldPartitionsResponse, 0),
-  decode: (bytes) => readHoldPartitionsResponse(ProtoReader.ofResponse(bytes)),
-};
-
-export function writeHoldPartitionsResponse(writer: ProtoWriter, message: HoldPartitionsResponse): void {
-  for (let index = message.cuts.length - 1; index >= 0; index -= 1) {
-    const mark1 = writer.written;
-    writePartitionCut(writer, message.cuts[index] as PartitionCut);
-    writer.lengthSince(mark1);
-    writer.tag(10);
-  }
-}
-
-export function readHoldPartitionsResponse(reader: ProtoReader): HoldPartitionsResponse {
-  const cuts: PartitionCut[] = [];
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 10: {
-        const outer = reader.enter();
-        reader.element();
-        cuts.push(readPartitionCut(reader));
-        reader.leave(outer);
-        break;
-      }
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { cuts };
-}
-
-/** The message ReleasePartitionsRequest. */
-export interface ReleasePartitionsRequest {
-  readonly attempt: string;
-}
-
-/** Encodes and decodes {@link ReleasePartitionsRequest}. */
-export const ReleasePartitionsRequest: MessageCodec<ReleasePartitionsRequest> = {
-  encode: (message) => encodeWith(message, writeReleasePartitionsRequest, 0),
-  decode: (bytes) => readReleasePartitionsRequest(new ProtoReader(bytes)),
-};
-
-export function writeReleasePartitionsRequest(writer: ProtoWriter, message: ReleasePartitionsRequest): void {
-  if (message.attempt !== '') {
-    writer.string(message.attempt);
-    writer.tag(10);
-  }
-}
-
-export function readReleasePartitionsRequest(reader: ProtoReader): ReleasePartitionsRequest {
-  let attempt: string = '';
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 10:
-        attempt = reader.string();
-        break;
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { attempt };
-}
-
-/** The message ReleasePartitionsResponse. */
-export interface ReleasePartitionsResponse {
-  /** Whether the hold has lasted until now. */
-  readonly wasHeld: boolean;
-}
-
-/** Encodes and decodes {@link ReleasePartitionsResponse}. */
-export const ReleasePartitionsResponse: MessageCodec<ReleasePartitionsResponse> = {
-  encode: (message) => encodeWith(message, writeReleasePartitionsResponse, 0),
-  decode: (bytes) => readReleasePartitionsResponse(ProtoReader.ofResponse(bytes)),
-};
-
-export function writeReleasePartitionsResponse(writer: ProtoWriter, message: ReleasePartitionsResponse): void {
-  if (message.wasHeld) {
-    writer.bool(message.wasHeld);
-    writer.tag(8);
-  }
-}
-
-export function readReleasePartitionsResponse(reader: ProtoReader): ReleasePartitionsResponse {
-  let wasHeld: boolean = false;
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 8:
-        wasHeld = reader.bool();
-        break;
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { wasHeld };
-}
-
 /** The message CollectPartitionsRequest. */
 export interface CollectPartitionsRequest {
   readonly attempt: string;
@@ -715,9 +576,6 @@ export function readDescribeSealedTopicResponse(reader: ProtoReader): DescribeSe
 
 /** Carried by `PeerCalls.Carry`. */
 export const peerBackupService: {
-  /** These two stand in for `PeerPoints.HoldForPoint` below feature level 12. */
-  readonly holdPartitions: RpcMethod<HoldPartitionsRequest, HoldPartitionsResponse>;
-  readonly releasePartitions: RpcMethod<ReleasePartitionsRequest, ReleasePartitionsResponse>;
   /** Makes the leader upload these partitions up to their cuts. It does not wait for that. */
   readonly collectPartitions: RpcMethod<CollectPartitionsRequest, CollectPartitionsResponse>;
   /** The part of the description that only this broker knows. */
@@ -729,18 +587,6 @@ export const peerBackupService: {
   /** To the broker that takes the points. */
   readonly scheduleBackupPoint: RpcMethod<ScheduleBackupPointRequest, ScheduleBackupPointResponse>;
 } = {
-  holdPartitions: {
-    path: '/ottla.peer.v1.PeerBackup/HoldPartitions',
-    kind: 'unary',
-    request: HoldPartitionsRequest,
-    response: HoldPartitionsResponse,
-  },
-  releasePartitions: {
-    path: '/ottla.peer.v1.PeerBackup/ReleasePartitions',
-    kind: 'unary',
-    request: ReleasePartitionsRequest,
-    response: ReleasePartitionsResponse,
-  },
   collectPartitions: {
     path: '/ottla.peer.v1.PeerBackup/CollectPartitions',
     kind: 'unary',

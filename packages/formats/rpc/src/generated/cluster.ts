@@ -69,6 +69,8 @@ export interface GetMetadataResponse {
   readonly topics: readonly TopicMetadata[];
   /** See DescribeClusterResponse. */
   readonly identity?: string | undefined;
+  /** The version of the responding node. A node of 0.10.0 reports it only in DescribeCluster. */
+  readonly version?: string | undefined;
 }
 
 /** Encodes and decodes {@link GetMetadataResponse}. */
@@ -78,6 +80,10 @@ export const GetMetadataResponse: MessageCodec<GetMetadataResponse> = {
 };
 
 export function writeGetMetadataResponse(writer: ProtoWriter, message: GetMetadataResponse): void {
+  if (message.version !== undefined) {
+    writer.string(message.version);
+    writer.tag(50);
+  }
   if (message.identity !== undefined) {
     writer.string(message.identity);
     writer.tag(42);
@@ -110,6 +116,7 @@ export function readGetMetadataResponse(reader: ProtoReader): GetMetadataRespons
   const nodes: Node[] = [];
   const topics: TopicMetadata[] = [];
   let identity: string | undefined;
+  let version: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -136,11 +143,14 @@ export function readGetMetadataResponse(reader: ProtoReader): GetMetadataRespons
       case 42:
         identity = reader.string();
         break;
+      case 50:
+        version = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, topics, identity };
+  return { clusterId, controllerId, nodes, topics, identity, version };
 }
 
 /** The message TopicMetadata. */

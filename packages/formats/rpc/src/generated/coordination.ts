@@ -2195,7 +2195,7 @@ export interface SessionDetails {
   readonly age?: Age | undefined;
   /**
    * The time until the session ends without another keep-alive, from the metadata leader. Absent: unknown, because the request was
-   * stale, no leader answered, or the leader runs an earlier version.
+   * stale, or no leader answered.
    */
   readonly remainingMs?: number | undefined;
   /** The keys and candidacies that belong to it and end with it. */

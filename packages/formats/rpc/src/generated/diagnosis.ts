@@ -63,7 +63,7 @@ export interface DescribeHistoryResponse {
   readonly isPartial: boolean;
   /** The registered brokers that are out of service, so that their history cannot be asked for. */
   readonly absentNodeIds: readonly number[];
-  /** Set if the request has both a topic and a group. Missing if the node is of version 0.8.0 or earlier. */
+  /** Set if the request has both a topic and a group. */
   readonly jobs?: JobHistory | undefined;
 }
 
@@ -401,13 +401,12 @@ export interface ExamineNodeResponse {
   readonly damagedReplicas: readonly DamagedReplica[];
   /** The number of further ones. */
   readonly damagedReplicasOmitted: number;
-  /** Missing if the node is of version 0.3.0 or earlier. */
   readonly readPath?: ReadPath | undefined;
   /** Why nothing expires by time on this node; empty if its clock counts as right. */
   readonly expiryPausedBecause: string;
   /** The disk of this node if it does not answer, and those that other brokers have reported to it. */
   readonly hungDisks: readonly HungDisk[];
-  /** The result of a new connection to the peer port of each other member. Empty if the node is of version 0.4.0 or earlier. */
+  /** The result of a new connection to the peer port of each other member. */
   readonly peers: readonly PeerProbe[];
   /** Results that the node has judged itself, such as those about its journal, its further volumes and ignored variables. */
   readonly findings: readonly NodeFinding[];

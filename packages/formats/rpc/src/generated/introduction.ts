@@ -218,7 +218,7 @@ export function readProbeBackRequest(reader: ProtoReader): ProbeBackRequest {
 export interface ProbeBackResponse {
   /** Why the caller was not reached, as part of a sentence. Empty if it was. */
   readonly fault: string;
-  /** The address that was tried. Empty: the version of the node does not report it. */
+  /** The address that was tried. */
   readonly address: string;
   /** The `process_id` of the node that has responded there. */
   readonly processId: string;
@@ -397,13 +397,13 @@ export interface IntroduceResponse {
   readonly onlyBroker: boolean;
   /** The highest level of `metadata.version` that the node supports. 0: its version does not report it. */
   readonly metadataLevelMax: number;
-  /** The term of the entry at `commit`, if that is the current term of the node; otherwise -1. 0: its version does not report it. */
+  /** The term of the entry at `commit`, if that is the current term of the node; otherwise -1. */
   readonly commitTerm: number;
-  /** The generation that the node has, or would begin as the leader. Missing: it has no metadata yet, or its version does not report it. */
+  /** The generation that the node has, or would begin as the leader. Missing: it has no metadata yet. */
   readonly generation?: number | undefined;
-  /** Random, and new at every start. It tells a node from a copy of it. Empty: its version does not report it. */
+  /** Random, and new at every start. It tells a node from a copy of it. */
   readonly processId: string;
-  /** The term of the entry at `commit`, also if it is an earlier one. 0: nothing is committed, or its version does not report it. */
+  /** The term of the entry at `commit`, also if it is an earlier one. 0: nothing is committed. */
   readonly lastCommitTerm: number;
   /** The id of the bootstrap of its cluster. Missing below feature level 13, and before the node has received it. */
   readonly bootstrapId?: string | undefined;
@@ -621,7 +621,7 @@ export const introductionService: {
   readonly introduce: RpcMethod<IntroduceRequest, IntroduceResponse>;
   /** Opens a new connection to the peer port of the caller, at the address in the metadata of this node. From feature level 10 on. */
   readonly probeBack: RpcMethod<ProbeBackRequest, ProbeBackResponse>;
-  /** Returns checksums of the metadata of this node. Only for nodes that report a `metadata_level_max` of at least 11. */
+  /** Returns checksums of the metadata of this node. */
   readonly compareMetadata: RpcMethod<CompareMetadataRequest, CompareMetadataResponse>;
 } = {
   introduce: {

@@ -11,7 +11,7 @@ export const JobChange = {
   cancel: 1,
   /** Ends the wait of a delayed job. */
   promote: 2,
-  /** Ends the period of `ottla-deduplicate-ms` for `custom_id`. Nodes before 0.9.0 fail with INVALID_REQUEST. */
+  /** Ends the period of `ottla-deduplicate-ms` for `custom_id`. */
   freeId: 3,
   /** A value that this version does not know. */
   unrecognized: -1,
@@ -717,11 +717,11 @@ export interface ListJobsRequest {
   readonly startOffset: number;
   /** From 1. A response has at most 200. */
   readonly jobsMax: number;
-  /** In place of `state`, from 0.9.0 on. Earlier nodes refuse a request without `state`. */
+  /** In place of `state`. */
   readonly states: readonly string[];
   /** With `states`: lists downwards from `start_offset`. */
   readonly newestFirst?: boolean | undefined;
-  /** In place of `state`, `states` and `newest_first`, from 0.10.0 on. Earlier nodes refuse a request without those. */
+  /** In place of `state`, `states` and `newest_first`. */
   readonly lastFinished?: LastFinishedJobs | undefined;
 }
 
@@ -1007,7 +1007,7 @@ export function readChangeJobRequest(reader: ProtoReader): ChangeJobRequest {
 export interface ChangeJobResponse {
   /** False if there is no such job, or if it is in another state. */
   readonly changed: boolean;
-  /** Set if the request has `active`. Nodes before 0.7.0 ignore that field. */
+  /** Set if the request has `active`. */
   readonly knowsActive?: boolean | undefined;
 }
 

@@ -820,7 +820,7 @@ export interface DescribeMirrorResponse {
   /** Without `source`. */
   readonly options?: MirrorOptions | undefined;
   readonly registry?: string | undefined;
-  /** Whether the notices are those of the request's `promotion`, which a node of 0.5.0 ignores. */
+  /** Whether the notices are those of the request's `promotion`. */
   readonly isPreview?: boolean | undefined;
 }
 

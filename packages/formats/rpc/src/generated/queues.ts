@@ -1131,8 +1131,7 @@ export interface DescribeQueuesRequest {
   readonly listsLeftovers?: boolean | undefined;
   /**
    * Several groups in place of `group_id`. The response omits a group that the node cannot describe with the others, for
-   * example because the user may not see it. A request for that group alone gives its queues or its error. Nodes before
-   * 0.9.0 ignore this field, so set `group_id` to one of the groups.
+   * example because the user may not see it. A request for that group alone gives its queues or its error.
    */
   readonly groupIds: readonly string[];
 }

@@ -473,10 +473,7 @@ export function readProposedMove(reader: ProtoReader): ProposedMove {
 /** The message ReassignPartitionsRequest. */
 export interface ReassignPartitionsRequest {
   readonly partitions: readonly Reassignment[];
-  /**
-   * True if the replicas are from ProposeMoves. Otherwise the partitions count as placed by hand, and the balancer leaves them alone.
-   * If it is not set, it is true for moves that the same node has recently proposed.
-   */
+  /** True if the replicas are from ProposeMoves. Otherwise the partitions count as placed by hand, and the balancer leaves them alone. */
   readonly proposed?: boolean | undefined;
 }
 

@@ -195,7 +195,7 @@ export interface ReplicaSubscription {
   readonly durableEndOffset: number;
   /** The end of the tombstones whose removal by compaction the follower knows. */
   readonly removedTombstonesEnd: number;
-  /** The first offset of the follower's log. Nodes of earlier releases do not send it. */
+  /** The first offset of the follower's log. */
   readonly startOffset?: number | undefined;
 }
 

@@ -1184,107 +1184,6 @@ export function readDescribeEraResponse(reader: ProtoReader): DescribeEraRespons
   return { era, takenAtMs, isFinal, cuts, seenSerial, seenGeneration };
 }
 
-/** The message HoldForStandbyRequest. */
-export interface HoldForStandbyRequest {
-  readonly attempt: string;
-  /** check, hold or release. */
-  readonly step: string;
-  /** Whether each partition must be closed, and have all its records in the cut. */
-  readonly isFinal: boolean;
-}
-
-/** Encodes and decodes {@link HoldForStandbyRequest}. */
-export const HoldForStandbyRequest: MessageCodec<HoldForStandbyRequest> = {
-  encode: (message) => encodeWith(message, writeHoldForStandbyRequest, 0),
-  decode: (bytes) => readHoldForStandbyRequest(new ProtoReader(bytes)),
-};
-
-export function writeHoldForStandbyRequest(writer: ProtoWriter, message: HoldForStandbyRequest): void {
-  if (message.isFinal) {
-    writer.bool(message.isFinal);
-    writer.tag(24);
-  }
-  if (message.step !== '') {
-    writer.string(message.step);
-    writer.tag(18);
-  }
-  if (message.attempt !== '') {
-    writer.string(message.attempt);
-    writer.tag(10);
-  }
-}
-
-export function readHoldForStandbyRequest(reader: ProtoReader): HoldForStandbyRequest {
-  let attempt: string = '';
-  let step: string = '';
-  let isFinal: boolean = false;
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 10:
-        attempt = reader.string();
-        break;
-      case 18:
-        step = reader.string();
-        break;
-      case 24:
-        isFinal = reader.bool();
-        break;
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { attempt, step, isFinal };
-}
-
-/** The message HoldForStandbyResponse. */
-export interface HoldForStandbyResponse {
-  readonly cuts: readonly SiteCut[];
-  readonly problem: string;
-}
-
-/** Encodes and decodes {@link HoldForStandbyResponse}. */
-export const HoldForStandbyResponse: MessageCodec<HoldForStandbyResponse> = {
-  encode: (message) => encodeWith(message, writeHoldForStandbyResponse, 0),
-  decode: (bytes) => readHoldForStandbyResponse(ProtoReader.ofResponse(bytes)),
-};
-
-export function writeHoldForStandbyResponse(writer: ProtoWriter, message: HoldForStandbyResponse): void {
-  if (message.problem !== '') {
-    writer.string(message.problem);
-    writer.tag(18);
-  }
-  for (let index = message.cuts.length - 1; index >= 0; index -= 1) {
-    const mark1 = writer.written;
-    writeSiteCut(writer, message.cuts[index] as SiteCut);
-    writer.lengthSince(mark1);
-    writer.tag(10);
-  }
-}
-
-export function readHoldForStandbyResponse(reader: ProtoReader): HoldForStandbyResponse {
-  const cuts: SiteCut[] = [];
-  let problem: string = '';
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 10: {
-        const outer = reader.enter();
-        reader.element();
-        cuts.push(readSiteCut(reader));
-        reader.leave(outer);
-        break;
-      }
-      case 18:
-        problem = reader.string();
-        break;
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { cuts, problem };
-}
-
 /** The message ReachCutsRequest. */
 export interface ReachCutsRequest {
   readonly attempt: string;
@@ -1806,8 +1705,6 @@ export const sitesService: {
 
 /** Carried by `PeerCalls.Carry`. */
 export const peerStandbyService: {
-  /** Stands in for `PeerPoints.HoldForPoint` below feature level 12. */
-  readonly holdForStandby: RpcMethod<HoldForStandbyRequest, HoldForStandbyResponse>;
   /** Begins the work of a leader, or reports on it. It waits a moment for its end. */
   readonly reachCuts: RpcMethod<ReachCutsRequest, ReachCutsResponse>;
   /** Like `ReachCuts`, but the leader sets aside the records that the primary does not have, and copies nothing. */
@@ -1816,12 +1713,6 @@ export const peerStandbyService: {
   /** Every broker serves it, also if its cluster is not paired. */
   readonly describeOwnVolume: RpcMethod<DescribeOwnVolumeRequest, DescribeOwnVolumeResponse>;
 } = {
-  holdForStandby: {
-    path: '/ottla.peer.v1.PeerStandby/HoldForStandby',
-    kind: 'unary',
-    request: HoldForStandbyRequest,
-    response: HoldForStandbyResponse,
-  },
   reachCuts: {
     path: '/ottla.peer.v1.PeerStandby/ReachCuts',
     kind: 'unary',

@@ -276,7 +276,7 @@ export interface BucketUser {
   readonly id: number;
   /** Why it cannot use the bucket, or what its last sweep has found. Empty if nothing is wrong. */
   readonly problem: string;
-  /** Set with `problem`: "damage", "lifecycleRule", "contested" or "other". Later versions may add codes. Nodes before 0.9.0 send none. */
+  /** Set with `problem`: "damage", "lifecycleRule", "contested" or "other". Later versions may add codes. */
   readonly problemCode?: string | undefined;
 }
 

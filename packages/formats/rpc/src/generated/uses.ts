@@ -45,7 +45,7 @@ export interface ListUsesResponse {
   readonly incompleteBecause: string;
   /** The feature level of the cluster. The effects of some operations on a use depend on it. */
   readonly featureLevel: number;
-  /** Set with `incomplete_because`: "noMetadataLeader" or "coordinatorUnavailable". Later versions may add codes. Nodes before 0.9.0 send none. */
+  /** Set with `incomplete_because`: "noMetadataLeader" or "coordinatorUnavailable". Later versions may add codes. */
   readonly incompleteCode?: string | undefined;
 }
 

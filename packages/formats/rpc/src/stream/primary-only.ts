@@ -4,7 +4,7 @@
  */
 import { ErrorCode, RpcError } from '@ottla/base';
 
-/** The metadata key. Its value has no meaning. Nodes of version 0.6.0 ignore it. */
+/** The metadata key. Its value has no meaning. */
 export const primaryOnlyKey = 'ottla-primary-only';
 
 /** The key for a change that may go to a standby, but not during a drill, whose end would discard it. The refusal is the same. */
@@ -42,7 +42,7 @@ export function isOtherClusterRefusal({ code, kafkaCode }: RpcError): boolean {
   return code === 'failedPrecondition' && kafkaCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
 }
 
-/** The metadata key for `DescribeClusterResponse.identity` of the cluster that the client has used so far. Nodes of 0.7.0 ignore it. */
+/** The metadata key for `DescribeClusterResponse.identity` of the cluster that the client has used so far. */
 export const clusterIdentityKey = 'ottla-cluster-identity';
 
 /** Another cluster has taken the address. The call has not begun. */

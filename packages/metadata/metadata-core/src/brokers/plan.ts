@@ -2,8 +2,8 @@
 import { type BrokerEpoch, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { cordonedLogDirs } from '../configs/cordon-config.ts';
 import { registeredSettings } from '../configs/election-settings.ts';
-import type { FeatureRange } from '../features/feature.ts';
-import { levelProblem, metadataFeature } from '../features/levels.ts';
+import { supportedFeatures } from '../features/feature.ts';
+import { levelProblem } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import { electionsPerCommandMax } from '../limits.ts';
 import { electionRecords, eligibilityRecords, type IncompleteBroker } from '../partitions/elect.ts';
@@ -33,7 +33,7 @@ export function planRegisterBroker(
 ): Plan<RegisterBrokerReply> {
   const problem = registrationProblem(image, command);
   if (problem !== undefined) return { records: [], reply: { outcome: problem, brokerEpoch: -1 as BrokerEpoch } };
-  const { sessionId, hostId = command.brokerId, features = provenFeatures(image) } = command;
+  const { sessionId, hostId = command.brokerId, features = supportedFeatures } = command;
   const before = image.brokers.get(command.brokerId);
   const again = before?.incarnationId === command.incarnationId && before.sessionId === sessionId;
   const broker: BrokerRegistration = {
@@ -65,11 +65,6 @@ export function planRegisterBroker(
     records: [...records, ...eligibilityRecords(image, records, context)],
     reply: { outcome: success, brokerEpoch: broker.epoch },
   };
-}
-
-/** Brokers of version 0.1.0 name no features. Such a broker has replayed the metadata, so it supports the current level. */
-function provenFeatures({ cluster }: MetadataImage): readonly FeatureRange[] {
-  return [{ name: metadataFeature, min: 1, max: Math.max(1, cluster.metadataLevel) }];
 }
 
 /**

@@ -3,7 +3,7 @@
  * feature level.
  */
 
-import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import { ErrorCode, oldestPeer, ottlaVersion, outcome, type ProtocolOutcome } from '@ottla/base';
 import { supportedFeatures, supportsLevel } from '../features/feature.ts';
 import { levelProblem, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
@@ -36,11 +36,16 @@ function sessionProblem(image: MetadataImage, command: RegisterBroker): Protocol
   );
 }
 
-/** A broker must support the feature levels of the cluster. Otherwise it would misread the metadata. */
+/** A broker must be new enough for the calls of its peers, and for the feature levels of the cluster. */
 function ageProblem(
   image: MetadataImage,
   { features = supportedFeatures }: RegisterBroker,
 ): ProtocolOutcome | undefined {
+  if (!supportsLevel(features, metadataFeature, oldestPeer.level))
+    return outcome(
+      ErrorCode.UNSUPPORTED_VERSION,
+      `This broker runs a version before ${oldestPeer.version}, and cannot run beside ${ottlaVersion}; start it with ${oldestPeer.version} or newer.`,
+    );
   const levels = new Map(image.features);
   if (image.cluster.metadataLevel > 0) levels.set(metadataFeature, image.cluster.metadataLevel);
   for (const [name, level] of levels)

@@ -60,7 +60,6 @@ const capabilities = {
   metadataChecksums: { level: 11, words: 'Comparisons of the metadata between nodes' },
   standby: { level: 11, words: 'Standby clusters' },
   pointSerials: { level: 12, words: 'Checks for a reverted primary' },
-  pointHolds: { level: 12, words: 'Common calls for the points of backups and standbys' },
   trustedProducers: { level: 12, words: 'Topics that trust their producers' },
   leaderSuccessors: { level: 12, words: 'Hand-overs that spread the leaders during an outage' },
   jobAttempts: { level: 12, words: 'Cancellations of active jobs, stored stack traces and grace periods of locks' },

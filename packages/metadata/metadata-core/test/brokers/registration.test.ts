@@ -132,3 +132,13 @@ test.each<[string, Partial<RegisterBroker>, ErrorCode]>([
   expect(reply.outcome.code).toBe(code);
   expect(records).toEqual([]);
 });
+
+test('a broker before 0.10.0 is refused, even if it has the level of the cluster', () => {
+  const current = cluster();
+  const image = { ...current, cluster: { ...current.cluster, metadataLevel: 14 } };
+  const outcomeWith = (max: number) =>
+    run(image, register(4, 4, { features: [{ name: 'metadata.version', min: 1, max }] })).reply.outcome;
+
+  expect(outcomeWith(14).code).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect(outcomeWith(15).code).toBe(ErrorCode.NONE);
+});

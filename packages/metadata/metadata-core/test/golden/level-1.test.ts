@@ -55,7 +55,7 @@ test('a cluster of level 1 has no sessions until its level is raised, which requ
       endpoints: [],
       rack: undefined,
       fenced: false,
-      features: [{ name: 'metadata.version', min: 1, max: 2 }],
+      features: [{ name: 'metadata.version', min: 1, max: 15 }],
     }).image;
   const raised = run(image, raise);
   const late = run(raised.image, open);

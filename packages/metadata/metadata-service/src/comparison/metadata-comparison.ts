@@ -3,7 +3,6 @@
  * leader agrees. The leader and a starting node ask all voters. `verdict.ts` decides.
  */
 import { alignedTimers, type Platform, type RpcChannel, RpcError, type RpcRegistration, type Timer } from '@ottla/base';
-import { levelOf } from '@ottla/metadata-core';
 import { membersOf, type RaftStatus } from '@ottla/raft-core';
 import { peerPlaceOf } from '@ottla/raft-node';
 import { type CompareMetadataRequest, type CompareMetadataResponse, introductionService, serveUnary } from '@ottla/rpc';
@@ -80,7 +79,7 @@ export class MetadataComparison {
     if (status?.role !== 'leader') return [];
     const peers = await this.#askAll(this.#addressesOf(status, membersOf(status.membership)), 0);
     return peers.flatMap(({ nodeId, compared }) =>
-      compared?.difference ? [{ nodeId, reason: compared.difference }] : [],
+      compared.difference ? [{ nodeId, reason: compared.difference }] : [],
     );
   }
 
@@ -160,7 +159,7 @@ export class MetadataComparison {
     const opponent = findOpponent(own, peers)?.compared;
     if (opponent === undefined) return judge(own, peers, []);
     const witnesses = await this.#askAll(addresses, opponent.position);
-    const supporters = witnesses.filter(({ compared }) => compared?.requestedChecksum === opponent.checksum);
+    const supporters = witnesses.filter(({ compared }) => compared.requestedChecksum === opponent.checksum);
     return judge(own, peers, [...new Set(supporters.map(({ nodeId }) => nodeId))]);
   }
 
@@ -192,7 +191,7 @@ export class MetadataComparison {
     return peers.flatMap((peer) => (peer === undefined || peer.nodeId === own ? [] : [peer]));
   }
 
-  /** The version of the other node decides about the call, not the own level: a forked node may have missed the entry that raised it. */
+  /** The own feature level does not matter here: a forked node may have missed the entry that raised it. */
   async #ask(address: string, position: number): Promise<PeerView | undefined> {
     const { clusterId, platform } = this.#options;
     const place = peerPlaceOf(address);
@@ -203,7 +202,6 @@ export class MetadataComparison {
     try {
       const peer = await channel.unary(introductionService.introduce, {}, call);
       if (!isSameCluster(peer, { clusterId, bootstrapId: this.#options.bootstrapId?.() })) return undefined;
-      if (peer.metadataLevelMax < levelOf('metadataChecksums')) return { ...peer, compared: undefined };
       return {
         ...peer,
         compared: await channel.unary(introductionService.compareMetadata, { clusterId, position }, call),

@@ -20,8 +20,7 @@ export interface OwnView extends PositionChecksum {
 }
 
 export interface PeerView extends Pick<IntroduceResponse, 'nodeId' | 'leaderId' | 'voters' | 'members' | 'commitTerm'> {
-  /** Undefined if its version does not compare. */
-  readonly compared: CompareMetadataResponse | undefined;
+  readonly compared: CompareMetadataResponse;
 }
 
 /**
@@ -47,7 +46,7 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   const opponent = findOpponent(own, peers);
   // Voters that differ from the first leader of a generation give up their stores. If they overruled it too, no store would be left.
   const yields = ({ compared, commitTerm }: PeerView): boolean =>
-    status.leader === status.id && compared?.forkedTerm === status.term && isOfLaterGeneration(status.term, commitTerm);
+    status.leader === status.id && compared.forkedTerm === status.term && isOfLaterGeneration(status.term, commitTerm);
   const staying = supporters.filter((id) => !peers.some((peer) => peer.nodeId === id && yields(peer)));
   if (opponent !== undefined && isMajority(staying, opponent.voters) && areOfOwnCluster(own, supporters))
     return overruledBy(supporters);
@@ -55,7 +54,7 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   const leader = peers.find((peer) => leads(peer) && !isOfOtherCluster(own, peer));
   if (leader === undefined) return { kind: 'unknown' };
   if (!differs(own, leader)) return { kind: agrees(own, leader) ? 'accepted' : 'unknown' };
-  const equal = peers.filter((peer) => peer.compared?.requestedChecksum === own.checksum && !differs(own, peer));
+  const equal = peers.filter((peer) => peer.compared.requestedChecksum === own.checksum && !differs(own, peer));
   if (isMajority([status.id, ...equal.map(({ nodeId }) => nodeId)], leader.voters)) return { kind: 'accepted' };
   const reason = `the leader, node ${leader.nodeId}, has other metadata, and no majority of the voters confirms either`;
   return { kind: 'disputed', reason };
@@ -73,8 +72,7 @@ function majorityWithoutOwnEntries({ status }: OwnView, peers: readonly PeerView
   const { voters, outgoing } = status.membership;
   // New voters may still be copying the log.
   if (!status.isMembershipCommitted || outgoing.length > 0) return undefined;
-  const lacks = ({ compared }: PeerView): boolean =>
-    compared?.hasCaughtUp === true && compared.lastIndex < status.commit;
+  const lacks = ({ compared }: PeerView): boolean => compared.hasCaughtUp && compared.lastIndex < status.commit;
   const lacking = voters.filter((id) => peers.some((peer) => peer.nodeId === id && lacks(peer)));
   return isMajority(lacking, voters) ? lacking : undefined;
 }
@@ -100,7 +98,6 @@ function isOfEndedGeneration({ status }: OwnView, peers: readonly PeerView[]): b
 function differs({ status, checksum, checksumAt }: OwnView, peer: PeerView): boolean {
   if (status.hasForked && peer.nodeId === status.leader) return true;
   const { compared } = peer;
-  if (compared === undefined) return false;
   if (status.leader === status.id && compared.forkedTerm === status.term) return true;
   // A leader has all entries that were committed up to its term (Raft §5.4).
   if (compared.ledTerm > 0 && compared.ledTerm >= status.term && compared.lastIndex < status.commit) return true;
@@ -110,7 +107,7 @@ function differs({ status, checksum, checksumAt }: OwnView, peer: PeerView): boo
 
 /** An equal checksum at an earlier position proves nothing, because a restored copy has that too. */
 function agrees({ checksum }: OwnView, { compared }: PeerView): boolean {
-  return compared === undefined || compared.requestedChecksum === checksum;
+  return compared.requestedChecksum === checksum;
 }
 
 function leads({ nodeId, leaderId }: PeerView): boolean {

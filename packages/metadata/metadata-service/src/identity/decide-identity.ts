@@ -8,6 +8,7 @@
  * Probes can miss a node that is down. So from feature level 13 on, the safety of elections does not rest on these rules: a stream from
  * another bootstrap is refused, and a vote from another directory does not count (INV-DIRECTORY-1).
  */
+import { oldestPeer } from '@ottla/base';
 import {
   isVoter,
   type LogIndex,
@@ -39,6 +40,10 @@ import * as reasons from './reasons.ts';
 export function decideIdentity(all: IdentityFacts): IdentityDecision {
   const facts = { ...all, calls: verifiedCalls(all) };
   const { node, log } = facts;
+  // A node that serves must not stop for one that starts. The leader refuses the registration of that one.
+  const isServing = log.kind === 'running' && log.hasStarted;
+  const older = ownMembers(facts).find(({ metadataLevelMax }) => metadataLevelMax < oldestPeer.level);
+  if (older !== undefined && !isServing) return reasons.olderPeer(older);
   if (log.kind === 'running') return claimOn(all, log.status.membership) ?? decideRunning(facts, log);
   if (log.kind === 'stored') return claimOn(all, log.membership) ?? decideStored(facts, log);
   if (node.initialVoters.length === 0) return decideNewMember(facts);
@@ -295,10 +300,10 @@ function forkOf(facts: IdentityFacts): Refusal | undefined {
 
 /**
  * The members send their messages to only one of two processes with the same id, so the other one hears no leader (INV-COPY-2). It stays
- * if any voter reaches it, so that two copies never both stop. Version 0.6.0 reports no address, and does not count.
+ * if any voter reaches it, so that two copies never both stop.
  */
 function duplicateOf({ node, probes }: IdentityFacts, { status }: RunningLog): Refusal | undefined {
-  const all = probes.flatMap(({ reached }) => (reached?.fault === '' && reached.address !== '' ? [reached] : []));
+  const all = probes.flatMap(({ reached }) => (reached?.fault === '' ? [reached] : []));
   // A node without members in its log is new, and the leader decides whether its id is free.
   if (status.membership.voters.length === 0 || all.some(({ processId }) => processId === node.processId))
     return undefined;

@@ -130,7 +130,7 @@ export interface MemberAhead {
 /**
  * `otherDirectory`: the node was a member with another directory. `called`: an empty node was about to create a cluster, but is a member
  * of one. `claimed`: it has created one already. `forked`: it is a copy, or was recovered, and the earlier cluster still runs.
- * `ownCluster`: it is to join, but has a cluster of its own.
+ * `ownCluster`: it is to join, but has a cluster of its own. `olderPeer`: a member runs a version that is too old for this one.
  */
 type RefusalCode =
   | Exclude<Handshake['verdict'], 'remembered' | 'otherLog'>
@@ -138,6 +138,7 @@ type RefusalCode =
   | 'claimed'
   | 'duplicate'
   | 'forked'
+  | 'olderPeer'
   | 'ownCluster'
   | 'removed'
   | 'stopped';

@@ -155,9 +155,7 @@ export class IdentityLoop implements BootstrapGate {
     // A new member has no directory ids of the initial voters, so it must confirm none (INV-FOUND-2).
     this.#responder.begin([]);
     const { member } = decision;
-    // Members of early versions report no term.
-    const joinedAt = member.commitTerm > 0 ? committedPlaceOf(member) : undefined;
-    await this.#options.rememberJoin({ joinedAt, bootstrapId: member.bootstrapId });
+    await this.#options.rememberJoin({ joinedAt: committedPlaceOf(member), bootstrapId: member.bootstrapId });
   }
 
   /** Resolves when the node may take part in Raft. Rejects with an `IdentityError`. */

@@ -1,4 +1,4 @@
-/** The calls with which a node learns the facts about its identity. They turn the responses and statuses of all versions into values. */
+/** The calls with which a node learns the facts about its identity. They turn the responses and statuses into values. */
 import { ErrorCode, type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
 import { unreachedText } from '@ottla/raft-node';
 import { foundingService, introductionService, learnersService, MeetVerdict } from '@ottla/rpc';
@@ -18,7 +18,7 @@ export async function callPeer<Result extends object>(
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
     if (error.code !== 'unimplemented') return unreachedText(error, address);
-    return `${address} is no peer port (the default is 9094), or its node runs an earlier version and needs an upgrade`;
+    return `${address} is no peer port (the default is 9094)`;
   }
 }
 
@@ -33,7 +33,7 @@ export async function probe(
     const found = await channel.unary(introductionService.introduce, { nodeId: node?.nodeId }, { deadlineMs });
     if (!probesBack || !node || !isSameCluster(found, node) || !found.voters.includes(found.nodeId)) return { found };
     const request = { clusterId: node.clusterId, nodeId: node.nodeId };
-    // It fails if that voter does not know this node as a member, or runs an earlier version.
+    // It fails if that voter does not know this node as a member.
     const reached = await channel
       .unary(introductionService.probeBack, request, { deadlineMs: 2 * peerProbeMsMax })
       .catch(() => undefined);

@@ -1,4 +1,5 @@
 /** What a node tells the operator when it waits or refuses. Each text names the cause and the ways out. Pure. */
+import { oldestPeer, ottlaVersion } from '@ottla/base';
 import { initialVotersText } from '@ottla/raft-node';
 import { PeerStanding } from '@ottla/rpc';
 import { type ClusterIds, isSameCluster } from '../probes/same-cluster.ts';
@@ -114,6 +115,14 @@ export function ownCluster({ nodeId, clusterId, address, hints, joinsAs }: NodeF
   return refusal(
     'ownCluster',
     `the data directory has a cluster of its own, ${clusterId}, whose only member is node ${nodeId}, but ${setting} names others: ${hints.join()}; nothing was changed. To continue this cluster and let other nodes join, start ${alone}; to join the other nodes, start with an empty data directory`,
+  );
+}
+
+export function olderPeer({ nodeId, address }: FoundMember): Refusal {
+  const { version } = oldestPeer;
+  return refusal(
+    'olderPeer',
+    `node ${nodeId} at ${address} runs a version before ${version}, and ${ottlaVersion} cannot run beside it. Either stop all nodes and start them with ${ottlaVersion}, or upgrade them one by one to ${version} first`,
   );
 }
 

@@ -13,7 +13,7 @@ export function answerTimeLeft(sessions: SessionKeeper, { sessionIds }: TimeLeft
   return { kind: 'committed', reply: reply as never, position: -1 as never };
 }
 
-/** Undefined if no leader answered, or if the leader runs an earlier version without this request. */
+/** Undefined if no leader answered. */
 export function timeLeftIn(result: Result): readonly (number | undefined)[] | undefined {
   if (result.kind !== 'committed') return undefined;
   const { leftMs } = result.reply as unknown as TimeLeftReply;

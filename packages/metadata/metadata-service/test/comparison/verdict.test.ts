@@ -33,7 +33,6 @@ const alone = { membership: membershipOf({ voters: [3 as NodeId], learners: [] }
 
 test.each<[string, string, OwnView, PeerView[], number[]]>([
   ['accepted', 'the leader has its checksum', own(), [peer(1)], []],
-  ['accepted', 'the leader is of a version without checksums', own(), [{ ...peer(1), compared: undefined }], []],
   ['accepted', 'only the leader differs', own(), [peer(1, other), peer(2)], [1]],
   ['accepted', 'it leads and another voter has become a cluster of its own', own({ leader: 3 }), [recovered], [2]],
   ['accepted', 'it follows and another voter has become a cluster of its own', own(), [recovered, peer(1)], [2]],

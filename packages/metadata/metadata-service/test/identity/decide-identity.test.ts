@@ -30,7 +30,7 @@ function membership(voters: number[], learners: number[] = []): Membership {
 function peer(nodeId: number, voters: number[], change: Partial<IntroduceResponse> = {}): Probe {
   const ids = { clusterId: 'cluster-a', bootstrapId: 'first', nodeId, processId: `peer ${nodeId}` };
   const quorum = { standing: PeerStanding.member, voters, members: voters, settled: true, leaderId: 2 };
-  const log = { commit: 50, commitTerm: 1, lastCommitTerm: 1, onlyBroker: false, metadataLevelMax: 13 };
+  const log = { commit: 50, commitTerm: 1, lastCommitTerm: 1, onlyBroker: false, metadataLevelMax: 15 };
   return { address: addressOf(nodeId), found: { ...ids, ...quorum, ...log, ...change } };
 }
 
@@ -244,4 +244,11 @@ test.each<[string, Call['caller'], Partial<RaftHello>, Membership]>([
   ['a node that was added after this copy was made', 'unknown', member, membership([1])],
 ])('a call from %s is %s', (_, caller, hello, members) => {
   expect(classifyCaller(nodeFacts(1, member), running(members).status, call(2, 'member', hello))).toBe(caller);
+});
+
+test('a node does not start beside a member before 0.10.0, and does not stop for one', () => {
+  const probes = [peer(2, all), peer(3, all, { metadataLevelMax: 14 })];
+
+  expect(decided({ node: member, log: stored(all), probes })).toBe('refuse: olderPeer');
+  expect(decided({ node: member, log: leaderless, probes })).toBe('resume');
 });

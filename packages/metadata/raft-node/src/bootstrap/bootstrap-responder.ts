@@ -96,7 +96,6 @@ export class BootstrapResponder {
     if (typeof others === 'string' || others.join() === initialVoters.map((voter) => voter.id).join()) return undefined;
     if (others.length === 0 && initialVoters.some((voter) => voter.id === id))
       return { verdict: MeetVerdict.otherDirectory, reason: `node ${id} has joined this cluster after its bootstrap` };
-    // Versions up to 0.7.0 choose their advice by the words "has a log already".
     return {
       verdict,
       hasOtherLog: true,

@@ -85,7 +85,7 @@ async function ownedError(
   [first = '', ...others]: readonly string[],
   sessionId: number,
 ): Promise<Error> {
-  // A node of an earlier version cannot find sessions. Then the error contains only the id.
+  // Without the session, the error contains only the id.
   const session = await coordination.findSession(sessionId).catch(() => undefined);
   const owner = session === undefined ? '' : ` of ${session.owner}`;
   const more = others.length === 0 ? '' : ` (${counted(others.length, 'more key')} belong to sessions too)`;

@@ -127,8 +127,6 @@ function eventText(event: MoveEvent): string {
 const cordonTexts: Readonly<Record<CordonOutcome, (nodeId: number) => string>> = {
   cordoned: (id) => `node ${id} gets no new replicas until "${uncordonCommand(id)}", or until it is removed`,
   notRegistered: (id) => `no broker ${id} is registered`,
-  unsupported: (id) =>
-    `new topics may still be placed on node ${id}, because the metadata leader has an earlier version`,
 };
 
 /** The command that lets a decommissioned node get replicas again. */
@@ -144,7 +142,7 @@ export async function showMoves(flags: ClientFlags & { readonly cancel?: boolean
       async (admin) =>
         [
           await admin.moves.cancel(),
-          // A metadata leader of an earlier version has no balancer.
+          // The moves are cancelled, so a failure of this read must not fail the command.
           await admin.balancer.status().catch(() => undefined),
         ] as const,
     );

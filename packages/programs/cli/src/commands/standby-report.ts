@@ -49,13 +49,13 @@ function printOtherFiles({ keptPaths, unreportedNodeIds }: StandbyStatus): void 
     printLines(`warning: node ${nodeId} keeps ${path}; "ottla doctor" says what it has, and when to delete it`);
   if (unreportedNodeIds.length > 0)
     printLines(
-      `warning: the set-aside files of ${nodesText(unreportedNodeIds)} are unknown; a broker reports them only while it runs, and not in version 0.6.0`,
+      `warning: the set-aside files of ${nodesText(unreportedNodeIds)} are unknown; a broker reports them only while it runs`,
     );
 }
 
 function printSetAside({ setAside, setAsideFiles, setAsideRecords }: StandbyStatus): void {
   if (setAsideFiles.length === 0) {
-    // The files were removed, or the node is of version 0.6.0 and does not report them.
+    // The files were removed.
     if (setAside.length > 0)
       printLines(`this site has set aside ${counted(setAsideRecords, 'record')} in this era; --json lists their files`);
     return;

@@ -135,7 +135,7 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
 
 function proofText({ backup: { proofIntervalMs, whyNoProofs }, partitions }: StorageDescription): string {
   if (whyNoProofs !== undefined || proofIntervalMs === undefined)
-    return `no node proves the points, so run "ottla backup verify" yourself: ${whyNoProofs ?? 'the cluster has an earlier version'}`;
+    return `no node proves the points, so run "ottla backup verify" yourself: ${whyNoProofs ?? 'no interval is set'}`;
   const bytes = partitions.reduce((sum, { remoteBytes }) => sum + remoteBytes, 0);
   return `proofs download each new object, and about ${sizeText(bytes)} again after each ${durationText(proofIntervalMs)} (backup.verify.interval.ms)`;
 }

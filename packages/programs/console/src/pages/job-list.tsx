@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { go, linkWith, queryOf, useAddress } from '../address.ts';
-import { ApiError, type Reading, useApi } from '../api.ts';
+import { type Reading, useApi } from '../api.ts';
 import { cellCharsMax, pageRows } from '../limits.ts';
 import { keyOf } from '../records/record.ts';
 import type { RestResponse } from '../rest-types.ts';
@@ -51,9 +51,7 @@ export function JobList({ queue, hasCounts }: JobListProps): ReactNode {
   const state = stateNames.find((name) => name === query.get('state'));
   const hasEnded = state === 'dead' || state === 'completed';
   const offeredOrders = orders.filter(([name]) => hasEnded || name !== 'finished');
-  // During an upgrade from 0.9.0, the leader of a partition may not know the order by the end of a job.
-  const [hasOlderNode, setHasOlderNode] = useState(false);
-  const defaultOrder = hasEnded && !hasOlderNode ? 'finished' : 'added';
+  const defaultOrder = hasEnded ? 'finished' : 'added';
   const order = offeredOrders.find(([name]) => name === query.get('order'))?.[0] ?? defaultOrder;
   const cursor = query.get('cursor') ?? undefined;
   const opened = query.get('job');
@@ -65,8 +63,6 @@ export function JobList({ queue, hasCounts }: JobListProps): ReactNode {
   });
   const listed = repeated('state', state === undefined ? stateNames : [state]);
   const page = useJobPage(`${queueTarget(queue)}/jobs${parameters}&${listed}`);
-  if (!hasOlderNode && page.error instanceof ApiError && page.error.code === 'UNSUPPORTED_VERSION')
-    setHasOlderNode(true);
   const next = page.data?.cursor;
   // A job is dying only for a moment, unless dead letters cannot be written.
   const isHidden: Partial<Record<State, boolean>> = {

@@ -33,7 +33,7 @@ export function addSettingsRoutes(app: Hono<HttpEnv>): void {
     return respond(c, config);
   });
   app.delete('/config/:subject?', async (c) => {
-    // A leader of an earlier version refuses a name that it does not know.
+    // Below the feature level of `validateNewSchemas`, the leader refuses that name.
     const validateNewSchemas = await c.var.node.registry.validatesNewSchemas(c.var.caller, subjectIn(c));
     const unset = configNames.filter((name) => name !== 'validateNewSchemas' || validateNewSchemas !== undefined);
     const { before } = await change(c, { kind: 'setConfig', config: {}, unset });

@@ -76,7 +76,7 @@ export async function handleOf(
     clusterId: node.identity.clusterId,
     kafkaBootstrap: node.kafka === undefined ? '' : hostAndPort(hostOf(settings, 'kafka'), ports.kafka),
     grpcBootstrap: hostAndPort(hostOf(settings, 'grpc'), ports.grpc),
-    remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...(node.remarks ?? [])],
+    remarks: [...singleNodeWarnings(settings, node.hasCreatedCluster), ...node.remarks],
     hasCreatedCluster: node.hasCreatedCluster,
     failed,
     connect: (options) => {

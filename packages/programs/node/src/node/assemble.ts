@@ -29,7 +29,7 @@ export interface AssembledNode {
   /** Whether this start has bootstrapped the cluster, alone or with other initial voters. */
   readonly hasCreatedCluster: boolean;
   /** For the operator, one sentence each. */
-  readonly remarks?: readonly string[];
+  readonly remarks: readonly string[];
   readonly broker: Broker;
   readonly metadata: MetadataService;
   readonly peerChecks: PeerChecks;

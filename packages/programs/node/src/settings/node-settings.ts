@@ -31,8 +31,6 @@ export interface NodeSettings {
   readonly initialVoters: InitialVoters;
   /** Set if the data directory belongs to a cluster with other machines. The first node of a grown cluster has no flag that says so. */
   readonly hasStoredPeers?: boolean;
-  /** @deprecated The same as `initialVoters`. */
-  readonly founders: InitialVoters;
   readonly host: string;
   /** Set if `host` is a name that resolves to this loopback address. */
   readonly hostLoopback?: string | undefined;

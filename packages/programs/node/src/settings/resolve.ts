@@ -101,8 +101,6 @@ function named(resolved: ResolvedSettings, initialVoters: InitialVoters, listene
     clusterGeneration: settingValue(resolved, nodeSettings.clusterGeneration),
     roles: settingValue(resolved, nodeSettings.roles),
     initialVoters,
-    // oxlint-disable-next-line typescript/no-deprecated -- programs may still read this name
-    founders: initialVoters,
     host: settingValue(resolved, nodeSettings.host),
     kafkaPort: settingValue(resolved, nodeSettings.kafkaPort),
     grpcPort: settingValue(resolved, nodeSettings.grpcPort),

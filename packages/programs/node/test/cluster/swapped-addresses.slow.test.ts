@@ -29,8 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** `isOld`: the nodes do not get the node id, like those of the first releases, which ignore it. */
-function swapped(isOld = false): ClientOptions {
+function swapped(): ClientOptions {
   const base = defaultClientPlatform();
   const [first = 0, second = 0] = cluster.nodes.map(({ grpcBootstrap }) => Number(grpcBootstrap.split(':').at(-1)));
   const stale = new Map([
@@ -40,10 +39,7 @@ function swapped(isOld = false): ClientOptions {
   const channel: typeof base.rpc.channel = (options): RpcChannel => {
     const port = stale.get(options.port) ?? options.port;
     stale.delete(options.port);
-    const made = base.rpc.channel({ ...options, port });
-    if (!isOld) return made;
-    const open: RpcChannel['open'] = (method, handler) => made.open(method, handler);
-    return { unary: made.unary.bind(made), open, close: () => made.close() };
+    return base.rpc.channel({ ...options, port });
   };
   const rpc = { channel, listen: base.rpc.listen.bind(base.rpc) };
   return { bootstrapServers: cluster.nodes.map(({ grpcBootstrap }) => grpcBootstrap), platform: { ...base, rpc } };
@@ -61,8 +57,8 @@ test('a member of a group reads all partitions', async () => {
   expect(values.sort()).toEqual(['of 0', 'of 1', 'of 2']);
 });
 
-test.each([false, true])('a producer writes to all partitions (old nodes: %s)', async (isOld) => {
-  const producer = new Producer({ ...swapped(isOld), valueSerializer: serdes.string, deliveryTimeoutMs: 20_000 });
+test('a producer writes to all partitions', async () => {
+  const producer = new Producer({ ...swapped(), valueSerializer: serdes.string, deliveryTimeoutMs: 20_000 });
 
   const stored = await Promise.all(
     partitions.map(({ partition }) => producer.send({ topic: 'written', partition, value: 'a' })),

@@ -6,7 +6,7 @@ import type { MirrorNotice, MirrorStatus } from '../mirrors/mirror-types.ts';
 import { type Finding, fine } from './finding.ts';
 
 export async function checkMirrors(mirrors: Pick<MirrorAdmin, 'names' | 'status'>): Promise<Finding[]> {
-  // A cluster of an earlier version has no links, and the other checks report one that does not respond.
+  // The other checks report a cluster that does not respond.
   const names = await mirrors.names().catch(() => []);
   const findings = await Promise.all(
     names.map((name) => mirrors.status(name).then(findingsOf, (error: unknown) => [unknownState(name, error)])),

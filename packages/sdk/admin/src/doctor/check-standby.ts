@@ -42,7 +42,7 @@ function checkUnreported({ phase, unreportedNodeIds }: StandbyStatus): Finding[]
       check: 'standby',
       node: undefined,
       found: `the set-aside files of ${nodesText(unreportedNodeIds)} are unknown`,
-      remedy: 'a broker reports them only while it runs, and not in version 0.6.0; start or upgrade it',
+      remedy: 'a broker reports them only while it runs; start it',
     },
   ];
 }

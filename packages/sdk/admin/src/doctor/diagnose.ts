@@ -84,7 +84,6 @@ export async function diagnose(
     ...(await checkKeep(admin, listedQueues, topics)),
     ...(await admin.queues.leftovers().then(checkLeftoverQueues, () => [])),
   ];
-  // A metadata leader of an earlier version has no balancer.
   const hasBalancer = health.quorum !== undefined && health.brokers.length > 1;
   const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;
   const site = health.quorum === undefined ? undefined : await admin.standby.status().catch(() => undefined);

@@ -3,15 +3,7 @@ import { abortable, type Connection, RequestFailedError } from '@ottla/client-co
 import { clusterService, type DescribeMirrorRequest, mirrorsService, type PlannedPromotion } from '@ottla/rpc';
 import { isRetriable } from '../error-kinds.ts';
 import { mirrorCallMsMax, mirrorRetries } from '../limits.ts';
-import type { MirrorNotice, MirrorStatus } from './mirror-types.ts';
-
-const noPreview: MirrorNotice = {
-  kind: 'source',
-  name: '',
-  message: 'the broker that coordinates the mirrors is too old to say what a promotion leaves behind; upgrade it first',
-  blocks: false,
-  warns: true,
-};
+import type { MirrorStatus } from './mirror-types.ts';
 
 /** Sends the calls about links to the broker that serves them. */
 export class LinkCalls {
@@ -28,14 +20,13 @@ export class LinkCalls {
   }
 
   async status(name: string, promotion?: PlannedPromotion): Promise<MirrorStatus> {
-    const { options, isPreview, ...status } = await this.toCoordinator(
-      mirrorsService.describeMirror,
-      { name, promotion },
-      `describe mirror ${name}`,
-    );
+    const {
+      options,
+      isPreview: _isPreview,
+      ...status
+    } = await this.toCoordinator(mirrorsService.describeMirror, { name, promotion }, `describe mirror ${name}`);
     const { source: _, ...choice } = options ?? {};
-    const notices = promotion === undefined || isPreview === true ? status.notices : [noPreview, ...status.notices];
-    return { ...status, notices, options: choice } as MirrorStatus;
+    return { ...status, options: choice } as MirrorStatus;
   }
 
   /** The first request is not repeated, so that a wrong address fails at once. */

@@ -2,7 +2,6 @@
 
 import { alterConfigs, describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { describeQuorum } from '../quorum.ts';
 import type { CordonOutcome } from './move-types.ts';
 
@@ -12,15 +11,10 @@ const cordonConfig = 'cordoned.log.dirs';
 export async function cordon(context: AdminContext, nodeId: number): Promise<CordonOutcome> {
   const { brokers } = await describeQuorum(context);
   if (!brokers.some(({ id }) => id === nodeId)) return 'notRegistered';
-  try {
-    await alterConfigs(context, { type: 'broker', name: String(nodeId) }, [
-      { name: cordonConfig, operation: 'set', value: '*' },
-    ]);
-    return 'cordoned';
-  } catch (error) {
-    if (kafkaErrorOf(error) !== 'INVALID_CONFIG') throw error;
-    return 'unsupported';
-  }
+  await alterConfigs(context, { type: 'broker', name: String(nodeId) }, [
+    { name: cordonConfig, operation: 'set', value: '*' },
+  ]);
+  return 'cordoned';
 }
 
 /** Asks each of these brokers. */

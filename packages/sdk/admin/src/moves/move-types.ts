@@ -27,11 +27,8 @@ export type MoveEvent =
   /** These new nodes of a replacement have not become brokers, so other nodes get the replicas. */
   | { readonly kind: 'brokersMissing'; readonly nodeIds: readonly number[] };
 
-/**
- * `cordoned`: the node gets no new replicas until its `cordoned.log.dirs` config is deleted. `unsupported`: the
- * metadata leader runs an older version that does not support this config.
- */
-export type CordonOutcome = 'cordoned' | 'notRegistered' | 'unsupported';
+/** `cordoned`: the node gets no new replicas until its `cordoned.log.dirs` config is deleted. */
+export type CordonOutcome = 'cordoned' | 'notRegistered';
 
 /** The result of completed moves. */
 export interface MovesDone {

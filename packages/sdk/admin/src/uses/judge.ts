@@ -21,7 +21,7 @@ export async function refusalOf(
   const destructive = consequences.filter(({ needsForce }) => needsForce).map(({ message }) => message);
   if (destructive.length > 0)
     return `it has an owner. With this change, ${destructive.join('; ')}. Leave the topic as it is`;
-  if (isOutage(found) && operations.some(needsAllUses))
+  if (incompleteBecause !== undefined && operations.some(needsAllUses))
     return `not all its uses are known: ${incompleteBecause}. Try again when "ottla doctor" finds no outage`;
   const uses = consequences.map(({ use }) => use);
   const risks = await endangeredBacklogs(admin, operations, uses);
@@ -32,11 +32,6 @@ export async function refusalOf(
 /** A queue that is missing from the list would lose its jobs. */
 export function needsAllUses(operation: TopicOperation): boolean {
   return removesTopic(operation) || setsCompaction(operation);
-}
-
-/** A node of an earlier release never knows the uses, and scripts must keep working with it. */
-function isOutage({ incompleteBecause, incompleteCode }: Consequences): boolean {
-  return incompleteBecause !== undefined && incompleteCode !== 'nodeTooOld';
 }
 
 function expiresByKeep(operation: TopicOperation): boolean {
@@ -68,7 +63,7 @@ export async function warningsOf(
 ): Promise<string[]> {
   const hasJobs = found.consequences.some(({ use }) => use.kind === 'queue' && use.role === 'reads');
   // During an outage, the call would wait once more for the same coordinators.
-  const checksGroups = operations.some(({ kind }) => kind === 'delete') && !isOutage(found);
+  const checksGroups = operations.some(({ kind }) => kind === 'delete') && found.incompleteBecause === undefined;
   return operations
     .flatMap((one) => consumerWarnings(one, hasJobs))
     .concat(checksGroups ? await unreadByGroups(admin, topic) : []);

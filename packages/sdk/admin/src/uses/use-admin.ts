@@ -13,12 +13,13 @@ import {
 import { usesService } from '@ottla/rpc';
 import { describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
+import { kafkaErrorOf } from '../error-kinds.ts';
 import { useListing } from '../limits.ts';
 import type { BacklogSource } from './backlogs.ts';
 import { consequencesOf } from './consequences.ts';
 import { keepConfig } from './effects.ts';
 import { needsAllUses, refusalOf, warningsOf } from './judge.ts';
-import { isUnsupported, listUses } from './list-uses.ts';
+import { listUses } from './list-uses.ts';
 import type {
   Consequences,
   InheritedChanges,
@@ -176,7 +177,7 @@ export class UseAdmin {
         return true;
       } catch (error) {
         const isDenied = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
-        if (isDenied || isUnsupported(error)) return false;
+        if (isDenied || kafkaErrorOf(error) === 'UNSUPPORTED_VERSION') return false;
         throw error;
       }
     });

@@ -11,11 +11,8 @@ export interface TopicUse {
   readonly role: 'reads' | 'writes' | 'owns';
 }
 
-/**
- * Why not all uses are known. `nodeTooOld`: the node has no list of uses, so trying again does not help. All other codes, including those
- * that later versions may add, mean an outage.
- */
-export type IncompleteUsesCode = 'nodeTooOld' | 'noMetadataLeader' | 'coordinatorUnavailable';
+/** The outage that hides some uses. Later versions may add codes. */
+export type IncompleteUsesCode = 'noMetadataLeader' | 'coordinatorUnavailable';
 
 export interface TopicUses {
   readonly uses: readonly TopicUse[];

@@ -75,7 +75,7 @@ export class Channels {
     );
   }
 
-  /** Nodes may swap their IP addresses, as pods do. So a call states the id of its node, and any other node refuses it. Older nodes ignore the id. */
+  /** Nodes may swap their IP addresses, as pods do. So a call states the id of its node, and any other node refuses it. */
   #checkNode(address: ServerAddress, channel: RpcChannel): CallHooks | undefined {
     if (address.nodeId === undefined) return undefined;
     return {

@@ -125,7 +125,7 @@ export class ClusterCheck {
       },
       responded: (response) => {
         if (siteKey === primaryOnlyKey) this.#servedAsPrimary(address);
-        if (describingPaths.includes(path)) this.#learnIdentity(response as DescribeClusterResponse, identity, address);
+        if (describingPaths.includes(path)) this.#learnIdentity(response as DescribeClusterResponse, identity);
         else if (isUnary) this.#fetchIdentity(address, options);
       },
       failed: (error) => {
@@ -198,7 +198,7 @@ export class ClusterCheck {
   }
 
   /**
-   * The refusing node is asked too, because all bootstrap addresses may be silent, or lead to older nodes. `release` lets calls continue
+   * The refusing node is asked too, because all bootstrap addresses may be silent. `release` lets calls continue
    * before a silent address has timed out.
    */
   async #compare(refusal: RpcError, refusing: ServerAddress, release: () => void): Promise<void> {
@@ -240,9 +240,7 @@ export class ClusterCheck {
     if (!isPrimary && !isNotPrimaryRefusal(asPrimary)) return undefined;
     const cluster = isPrimary ? asPrimary : await describe(new Map()).catch(() => undefined);
     if (cluster === undefined || cluster.clusterId === '') return undefined;
-    // A standby of version 0.6.0 reports only its origin, and refuses no call.
-    const { clusterId, originClusterId, pairId = originClusterId } = cluster;
-    return { clusterId, pairId, isPrimary: isPrimary && pairId === cluster.pairId };
+    return { clusterId: cluster.clusterId, pairId: cluster.pairId, isPrimary };
   }
 
   #onlyStandbyResponds(reason: string): void {
@@ -267,12 +265,9 @@ export class ClusterCheck {
   }
 
   /** Adopts a response's identity if the call has stated the current one. The two differ after an upgrade, or a switch to the standby. */
-  #learnIdentity({ identity }: DescribeClusterResponse, sent: string | undefined, address: ServerAddress): void {
+  #learnIdentity({ identity }: DescribeClusterResponse, sent: string | undefined): void {
     if (sent !== this.#identity.value) return;
     this.#identity.value = identity || (sent ?? '');
-    if (identity !== undefined || !this.#refusesChange) return;
-    const advice = "clusterChange: 'refuse' has no effect on this node; upgrade the cluster to 0.8.0 or later";
-    this.#log.warn('unchecked', 'client.cluster.unchecked', { address: addressText(address), advice });
   }
 
   /** An admin client may never read metadata, so it asks for the identity after its first call. After a failure, its next call asks again. */

@@ -7,12 +7,12 @@
  */
 import { doubledMs, RpcError, type RpcMethod, wait } from '@ottla/base';
 import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataResponse } from '@ottla/rpc';
-import { addressText, type ServerAddress } from '../address.ts';
+import { type ServerAddress } from '../address.ts';
 import { classifyFailure } from '../errors/call-failure.ts';
 import { markOutcomeUnknown } from '../errors/client-error.ts';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
-import { attemptsPerCallMax, firstResponseMsMax, notLeaderMsMax } from '../limits.ts';
+import { attemptsPerCallMax, firstResponseMsMax } from '../limits.ts';
 import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options.ts';
@@ -22,6 +22,7 @@ import { type ClosablePart, type PartKind, type SharedResources, type ViewOwner 
 import { withTls } from '../tls-options.ts';
 import { Channels, type ChannelsOptions, WrongNodeError } from './channels.ts';
 import { NotPrimaryError } from './cluster-check.ts';
+import { checkNodeVersion } from './node-version.ts';
 import { OpenCalls } from './open-calls.ts';
 
 /** Options that differ between clients. */
@@ -42,8 +43,7 @@ export class Connection {
   #learned: readonly ServerAddress[] = [];
   /** The first server is random, so that clients with the same list do not all use the same one. */
   #turn: number;
-  /** The first and the last of the successive responses in which a node led no partition, by address. */
-  readonly #notLeader = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
+  #hasCheckedVersion = false;
   #closed = false;
   readonly #openCalls: OpenCalls;
   readonly #longPollPaths: readonly string[];
@@ -95,8 +95,16 @@ export class Connection {
     const together = this.#closed ? undefined : this.settings.shared?.readMetadata(request, this.settings);
     const response = await (together ??
       this.readAny(clusterService.getMetadata, request, 'the metadata of the cluster'));
+    if (response.version === undefined && !this.#hasCheckedVersion) await this.#checkVersion();
     this.channels.cluster.expected.sawMetadataOf(response.clusterId);
     return response;
+  }
+
+  /** The oldest supported node has no version in its metadata, like all older ones. */
+  async #checkVersion(): Promise<void> {
+    const { version } = await this.readAny(clusterService.describeCluster, {}, 'the version of the cluster');
+    checkNodeVersion(version);
+    this.#hasCheckedVersion = true;
   }
 
   /** Sets the nodes of the cluster, according to its metadata. */
@@ -118,31 +126,6 @@ export class Connection {
       return next?.host === node.host && next.port === node.port;
     };
     for (let tried = 0; tried < servers.length && isIt(); tried += 1) this.#turn += 1;
-  }
-
-  /**
-   * Reports the response of a leader: for each partition, whether the node has refused it with NOT_LEADER_OR_FOLLOWER. Only this shows a
-   * connection to the wrong node if that node is too old to check the node id. If there was a `stream` of the response, it ends
-   * with the connection.
-   */
-  leaderResponded(
-    leader: ServerAddress,
-    isRefused: readonly boolean[],
-    stream?: { close(error: RpcError): void },
-  ): void {
-    const key = addressText(leader);
-    const before = this.#notLeader.get(key);
-    this.#notLeader.delete(key);
-    if (isRefused.length === 0 || isRefused.includes(false)) return;
-    const nowMs = this.platform.clock.monotonicMs();
-    const gapMsMax = notLeaderMsMax + this.settings.retryBackoffMaxMs;
-    const firstMs = before !== undefined && nowMs - before.lastMs <= gapMsMax ? before.firstMs : nowMs;
-    if (nowMs - firstMs < notLeaderMsMax) {
-      this.#notLeader.set(key, { firstMs, lastMs: nowMs });
-      return;
-    }
-    this.channels.reconnect(leader);
-    stream?.close(new RpcError('unavailable', `${key} does not lead its partitions, and may be another node`));
   }
 
   /**

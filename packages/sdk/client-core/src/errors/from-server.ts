@@ -1,5 +1,5 @@
 /** Creates client errors from errors of the server or the network. */
-import { ErrorCode, errorByCode, isError, RpcError } from '@ottla/base';
+import { ErrorCode, errorByCode, isError, oldestPeer, RpcError } from '@ottla/base';
 import type { ItemError } from '@ottla/rpc';
 import { classifyFailure, outcomeOfCode } from './call-failure.ts';
 import { isMarkedError, OttlaClientError } from './client-error.ts';
@@ -27,7 +27,7 @@ export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
   const kafkaError = kafkaCode === undefined ? undefined : errorByCode(kafkaCode)?.name;
   const advice =
     code === 'unimplemented' && kafkaCode === undefined
-      ? '; is this the gRPC port of a node (9093 unless set otherwise), and is its version new enough?'
+      ? `; is this the gRPC port of a node (9093 unless set otherwise), and does it run ${oldestPeer.version} or newer?`
       : '';
   return new RequestFailedError(message + advice, { ...details, kafkaError, retriable: isRetriable });
 }
@@ -35,6 +35,11 @@ export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
 /** Whether the server has refused the client's login. Waiting does not help then. */
 export function isLoginRefused(error: unknown): error is OttlaClientError {
   return error instanceof OttlaClientError && error.kafkaError === 'SASL_AUTHENTICATION_FAILED';
+}
+
+/** Whether the metadata cannot be read until somebody changes the login or upgrades the cluster. */
+export function isClusterUnusable(error: unknown): error is OttlaClientError {
+  return isLoginRefused(error) || (error instanceof OttlaClientError && error.kafkaError === 'UNSUPPORTED_VERSION');
 }
 
 /** Converts any thrown value to a client error. */

@@ -73,7 +73,7 @@ function stalledText({ withoutSource, withoutTarget }: StalledMoves): string {
 
 /**
  * The replicas for which a move waits: the new ones that lack records. When there are none, it waits for replicas that stay, if the
- * number of replicas falls or the metadata leader has an earlier version.
+ * number of replicas falls.
  */
 function missingIn(move: OngoingReassignment): readonly number[] {
   const { replicaIds, addingReplicaIds, removingReplicaIds, inSyncReplicaIds } = move;

@@ -86,8 +86,6 @@ export class LeaderCalls {
   ): Promise<readonly LeaderResult<Result>[]> {
     try {
       const results = await ask(leader, questions);
-      const isRefused = results.map((one) => !one.ok && one.error.kafkaError === 'NOT_LEADER_OR_FOLLOWER');
-      this.#connection.leaderResponded(leader, isRefused);
       return questions.map((_, index) => results[index] ?? { ok: false, error: incomplete(about) });
     } catch (thrown) {
       const error = asClientError(thrown, about);

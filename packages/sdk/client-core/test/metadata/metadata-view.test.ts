@@ -14,7 +14,13 @@ function response(leaderId: number, leaderEpoch: number): GetMetadataResponse {
     offlineReplicaIds: [],
   };
   const topic = { name: 't', topicId: 'id', internal: false, partitions: [partition] };
-  return { clusterId: 'c', controllerId: 1, nodes: [{ id: leaderId, host: 'n', port: 1, rack: '' }], topics: [topic] };
+  return {
+    clusterId: 'c',
+    controllerId: 1,
+    version: '0.11.0',
+    nodes: [{ id: leaderId, host: 'n', port: 1, rack: '' }],
+    topics: [topic],
+  };
 }
 
 describe('a view', () => {

@@ -2,11 +2,12 @@
  * Fetches records in advance. It keeps fetches waiting at the leaders of the assigned partitions while there is room in
  * the buffer, and looks up missing positions. It never blocks the application; `arrived` reports changes.
  */
-import { ErrorCode, type Timer } from '@ottla/base';
+import { type Timer } from '@ottla/base';
 import {
   type Connection,
   detach,
   errorOfRpc,
+  isClusterUnusable,
   isLoginRefused,
   LateResponses,
   type LeaderResult,
@@ -185,7 +186,7 @@ export class Fetcher {
     const { topic, partition } = state;
     const isKnown = view.topics.has(topic) || view.problems.has(topic);
     if (!isKnown && failure === undefined) return;
-    const error = isKnown ? leaderlessError(view, topic, partition) : isLoginRefused(failure) ? failure : undefined;
+    const error = isKnown ? leaderlessError(view, topic, partition) : isClusterUnusable(failure) ? failure : undefined;
     state.failed(error?.message ?? failure?.message ?? '', this.#moment());
     if (error === undefined || error.retriable) return;
     state.problem = error;
@@ -304,11 +305,6 @@ export class Fetcher {
       }
     }
     this.#releaseResponses(response);
-    // Another node names the leader. The right one names none if it has no contact to the metadata leader.
-    const isRefused = response.partitions.map(
-      ({ error, currentLeader }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader !== undefined,
-    );
-    this.#parts.connection.leaderResponded(from, isRefused, this.#streamTo(from));
     if (refresh) this.#refresh();
     if (hasBacklog) this.#fetchAhead();
     else {

@@ -71,8 +71,6 @@ export class CoordinatorCalls {
 
   /** A node has named the coordinator. */
   moved(requested: ServerAddress, { id, host, port }: Node): void {
-    // A node that redirects to itself may be another one.
-    if (requested.nodeId === id) this.#connection.leaderResponded(requested, [true]);
     this.#address = { host: host === '' ? requested.host : host, port, nodeId: id };
   }
 

@@ -181,9 +181,7 @@ export class MemberStream {
     this.#confirmedAtMs = Math.max(this.#confirmedAtMs ?? 0, response.correlationId);
     this.#coordinator.ofMember = from;
     this.#waitsSinceMs = response.correlationId < this.#lastId ? this.#waitsSinceMs : undefined;
-    // Older nodes do not send it.
-    if (response.sessionTimeoutMs > 0)
-      this.#sessionTimeoutMs = Math.min(this.#sessionTimeoutMs, response.sessionTimeoutMs);
+    this.#sessionTimeoutMs = Math.min(this.#sessionTimeoutMs, response.sessionTimeoutMs);
     const hadResponded = this.#hasStreamResponded;
     this.#hasStreamResponded = true;
     this.#abortEnded();

@@ -1,8 +1,7 @@
 /** Lists the sessions, elections and locks of all clients, for operators and their tools. */
-import { integerOption, RequestFailedError, textArgument } from '@ottla/client-core';
+import { integerOption, textArgument } from '@ottla/client-core';
 import type { Age, CandidateDetails, ElectionDetails, SessionDetails } from '@ottla/rpc';
 import type { Ask, Caller, ResultOf } from '../calls/caller.ts';
-import { isInvalid } from '../calls/invalid.ts';
 
 /**
  * The time since an event. If `atLeast` is true, this is a lower bound, because the event happened before the
@@ -117,23 +116,12 @@ export async function* listElections(
   }
 }
 
-/** A node of an earlier version sees no request in this one and refuses it as invalid. */
 async function pageOf<Kind extends 'sessions' | 'elections'>(
   caller: Caller,
   ask: Ask & { readonly kind: Kind },
   about: string,
 ): Promise<ResultOf<Kind>> {
-  try {
-    return (await caller.call<Kind>(ask.kind, ask, { about, repeatable: true })).result;
-  } catch (error) {
-    if (!isInvalid(error)) throw error;
-    const sentence = 'the node runs an earlier version of Ottla without this request; upgrade the node';
-    throw new RequestFailedError(`${about}: ${sentence}`, {
-      cause: error,
-      kafkaError: 'UNSUPPORTED_VERSION',
-      outcome: 'definitelyFailed',
-    });
-  }
+  return (await caller.call<Kind>(ask.kind, ask, { about, repeatable: true })).result;
 }
 
 function electionInfo({ election, candidates, candidateCount }: ElectionDetails): readonly ElectionInfo[] {

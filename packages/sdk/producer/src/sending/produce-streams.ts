@@ -1,5 +1,4 @@
 /** The stream of produce requests to one node, and the limit of requests in flight. */
-import { ErrorCode } from '@ottla/base';
 import type { Connection } from '@ottla/client-core';
 import { RequestStream, type ServerAddress } from '@ottla/client-core';
 import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rpc';
@@ -35,13 +34,6 @@ export class ProduceStreams {
     });
     this.#streams.set(nodeId, { key, address, stream });
     return stream;
-  }
-
-  /** See `Connection.leaderResponded`. */
-  responded(nodeId: number, { partitions }: ProduceResponse): void {
-    const node = this.#streams.get(nodeId);
-    const isRefused = partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    if (node !== undefined) this.#connection.leaderResponded(node.address, isRefused, node.stream);
   }
 
   close(): void {

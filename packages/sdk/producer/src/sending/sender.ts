@@ -8,7 +8,7 @@ import {
   type Connection,
   detach,
   type Failure,
-  isLoginRefused,
+  isClusterUnusable,
   LateResponses,
   type MetadataView,
   nodesOf,
@@ -159,7 +159,7 @@ export class Sender {
     const { isClosed, platform, interruptionLevel } = this.#connection;
     if (error === undefined) this.#late.refreshed();
     else if (!isClosed) platform.logger[interruptionLevel]('producer.metadata.failed', { reason: messageOf(error) });
-    if (isLoginRefused(error)) this.#events.cannotAdmit(error);
+    if (isClusterUnusable(error)) this.#events.cannotAdmit(error);
     this.#events.progressed();
     this.wake();
   }
@@ -250,7 +250,6 @@ export class Sender {
       responded: (response) => {
         this.#late.ended(request);
         this.#responded(batches, response);
-        this.#streams.responded(nodeId, response);
       },
       failed: (error, sent) => {
         this.#late.ended(request);

@@ -1,5 +1,5 @@
 import type { AbortOptions, ChosenOffset } from '@ottla/client-core';
-import type { RecordInput, RecordMetadata, SentRange } from '../record.ts';
+import type { ProducerRecord, RecordMetadata, SentRange } from '../record.ts';
 
 /**
  * Records and consumer offsets that become visible together or not at all. You don't have to await each call: `commit`
@@ -7,9 +7,9 @@ import type { RecordInput, RecordMetadata, SentRange } from '../record.ts';
  */
 export interface Transaction<Key = string | Uint8Array, Value = string | Uint8Array> {
   /** Like `Producer.send`. Rejects with a `TransactionFailedError`. */
-  send(record: RecordInput<Key, Value>, options?: AbortOptions): Promise<RecordMetadata>;
+  send(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata>;
   /** Like `Producer.sendMany`. Rejects with a `TransactionFailedError`. */
-  sendMany(records: readonly RecordInput<Key, Value>[], options?: AbortOptions): Promise<SentRange[]>;
+  sendMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentRange[]>;
   /**
    * Adds a consumer's offsets to the transaction: by default, the positions after all records that your application has
    * received. The `Consumer` must have a `groupId` and `enableAutoCommit: false`. From then on, whenever a transaction

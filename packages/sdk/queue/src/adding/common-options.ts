@@ -1,5 +1,5 @@
 import { isInstance } from '@ottla/base';
-import { type AnyHeaders, copyFields } from '@ottla/client-core';
+import { copyFields } from '@ottla/client-core';
 import { type CommonJobOptions, commonJobNames, type NewJob, newJobNames } from '../options/options.ts';
 import { headerEntries } from '../records/job-headers.ts';
 
@@ -8,9 +8,9 @@ const timeNames: readonly string[] = ['delay', 'at', 'debounce'];
 
 /** Gives each job of `addMany` the options of the call that it does not have itself. */
 export function withCommonOptions<Data, Key>(
-  jobs: readonly NewJob<Data, Key, AnyHeaders>[],
-  options: CommonJobOptions<Key, AnyHeaders>,
-): readonly NewJob<Data, Key, AnyHeaders>[] {
+  jobs: readonly NewJob<Data, Key>[],
+  options: CommonJobOptions<Key>,
+): readonly NewJob<Data, Key>[] {
   const common = Object.entries<unknown>(options).filter(
     ([name, value]) => name in commonJobNames && value !== undefined,
   );

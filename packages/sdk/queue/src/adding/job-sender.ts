@@ -1,6 +1,5 @@
 import { parseJobId, partitionOfKey, type Timer } from '@ottla/base';
 import {
-  type AnyHeaders,
   abortable,
   type ClientOptions,
   type ClientPlatform,
@@ -11,9 +10,9 @@ import {
   InvalidOptionError,
   isDatabaseHandle,
   OttlaClientError,
-  optionalWriterOf,
   RequestFailedError,
   resolveClientOptions,
+  transactionalWriterOf,
   within,
 } from '@ottla/client-core';
 import { Producer } from '@ottla/producer';
@@ -77,21 +76,21 @@ export class JobSender {
 
   /** Calls reach `write` in their order, unless their signal is aborted before. */
   send<Result>(
-    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
+    jobs: readonly NewJob<unknown, unknown>[],
     { signal, transaction }: AddManyOptions,
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
     if (transaction !== undefined && isDatabaseHandle(transaction))
       throw new InvalidOptionError('transaction is that of a database, so nothing was added; pass it as { db }');
-    const writer = transaction && optionalWriterOf(transaction);
-    if (!writer) return this.#sendUnlessAborted(jobs, signal, write);
+    if (!transaction) return this.#sendUnlessAborted(jobs, signal, write);
+    const writer = transactionalWriterOf(transaction);
     return writer.trackJobs<Result>((admit) =>
       this.#sendUnlessAborted(jobs, signal, (records) => admit(() => write(records))),
     );
   }
 
   #sendUnlessAborted<Result>(
-    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
+    jobs: readonly NewJob<unknown, unknown>[],
     signal: AbortSignal | undefined,
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
@@ -101,7 +100,7 @@ export class JobSender {
   }
 
   async #send<Result>(
-    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
+    jobs: readonly NewJob<unknown, unknown>[],
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
     const { platform, topic, setUp } = this.#parts;
@@ -133,9 +132,8 @@ export class JobSender {
       if (hasOptions && support !== undefined) {
         if (support.status === 'rejected') throw support.reason;
         const { partitions, hasIdPeriods, hasMaxWait } = support.value;
-        if (needsMaxWait && !hasMaxWait) throw levelTooLow('maxWait needs feature level 14', '0.9.0');
-        if (needsIdPeriods && !hasIdPeriods)
-          throw levelTooLow('deduplicateFor and debounce need feature level 13', '0.8.0');
+        if (needsMaxWait && !hasMaxWait) throw levelTooLow('maxWait needs feature level 14');
+        if (needsIdPeriods && !hasIdPeriods) throw levelTooLow('deduplicateFor and debounce need feature level 13');
         partitioned = partitioned.map((record, index) =>
           this.#partitionById(record, checked[index]?.customId, partitions),
         );
@@ -234,11 +232,11 @@ function nameOwnTimeout(error: unknown, timeoutMs: number): void {
     error.message = error.message.replace(`${option} (${timeoutMs} ms)`, `addTimeout (${timeoutMs} ms)`);
 }
 
-function levelTooLow(need: string, version: string): Error {
-  return new RequestFailedError(
-    `${need}, so the job is not stored; upgrade the nodes to ${version}, and run "ottla cluster upgrade --execute"`,
-    { kafkaError: 'UNSUPPORTED_VERSION', outcome: 'definitelyFailed' },
-  );
+function levelTooLow(need: string): Error {
+  return new RequestFailedError(`${need}, so the job is not stored; run "ottla cluster upgrade --execute"`, {
+    kafkaError: 'UNSUPPORTED_VERSION',
+    outcome: 'definitelyFailed',
+  });
 }
 
 function topicDeleted(topic: string): Error {

@@ -2,7 +2,6 @@
 import { mayBeCustomId } from '@ottla/base';
 import {
   type AbortOptions,
-  type AnyHeaders,
   type ClientPlatform,
   clientOptionNames,
   type Duration,
@@ -77,7 +76,7 @@ export class OutboxJobs {
 
   async add(
     data: unknown,
-    { db, signal, transaction, ...job }: AddOptions<unknown, AnyHeaders> & AddManyOptions,
+    { db, signal, transaction, ...job }: AddOptions<unknown> & AddManyOptions,
   ): Promise<string | undefined> {
     await this.addMany([{ ...job, data }], { db: db as object, signal, transaction });
     return job.customId;
@@ -85,7 +84,7 @@ export class OutboxJobs {
 
   /** Unless a schema must be loaded, nothing is awaited before the insert. So it also precedes the commit of a caller that does not wait. */
   async addMany(
-    jobs: readonly NewJob<unknown, unknown, AnyHeaders>[],
+    jobs: readonly NewJob<unknown, unknown>[],
     options: AddManyOptions & { readonly ids?: true },
   ): Promise<void> {
     const { topic, sender, setUp, platform } = this.#parts;
@@ -143,7 +142,7 @@ export class OutboxJobs {
     const hasOptions = [jobHeaders.priority, jobHeaders.attempts, jobHeaders.backoff].some(
       (header) => textOf(header) !== undefined,
     );
-    const job: NewJob<unknown, unknown, AnyHeaders> = {
+    const job: NewJob<unknown, unknown> = {
       data: null,
       key,
       customId: textOf(jobHeaders.customId),

@@ -9,10 +9,7 @@ export interface CheckpointSave {
 
 /** Why a node refuses a checkpoint although the job is locked, by its error code. */
 export const checkpointRefusals: ReadonlyMap<number | undefined, string> = new Map([
-  [
-    ErrorCode.INVALID_REQUEST,
-    'checkpoints need feature level 14; upgrade the nodes to 0.9.0, and run "ottla cluster upgrade --execute"',
-  ],
+  [ErrorCode.INVALID_REQUEST, 'checkpoints need feature level 14; run "ottla cluster upgrade --execute"'],
   [
     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
     'its partition has no memory for more checkpoints; save smaller values, or remove dead jobs, which keep theirs',

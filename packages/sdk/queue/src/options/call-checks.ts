@@ -1,13 +1,6 @@
 /** Checks the arguments of the calls that add jobs. */
 import type { Logger } from '@ottla/base';
-import {
-  type AnyHeaders,
-  InvalidOptionError,
-  listArgument,
-  objectArgument,
-  rejectUnknownOptions,
-  warnOnce,
-} from '@ottla/client-core';
+import { InvalidOptionError, listArgument, objectArgument, rejectUnknownOptions, warnOnce } from '@ottla/client-core';
 import { cachedIdPartitionsMax } from '../limits.ts';
 import { type AddOptions, jobOptionNames } from './options.ts';
 
@@ -50,12 +43,7 @@ export function checkScheduleTimes(times: object): void {
  * BullMQ's `add('mail', { name: 'Ada' })` is a valid call here: the text 'mail' as a job with the name Ada. Programs with text as data
  * rely on that, so this is only a warning. `add('mail', { data })` would drop the payload, so it throws an `InvalidOptionError`.
  */
-export function warnIfNameComesFirst(
-  logger: Logger,
-  queue: string,
-  data: unknown,
-  options: AddOptions<unknown, AnyHeaders>,
-): void {
+export function warnIfNameComesFirst(logger: Logger, queue: string, data: unknown, options: AddOptions<unknown>): void {
   if (typeof data !== 'string') return;
   // `add(job.data, job)` passes the same data twice.
   if ('data' in options && options.data !== data)

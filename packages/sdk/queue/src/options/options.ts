@@ -127,7 +127,7 @@ export interface JobOptions {
   readonly timeout?: Duration | undefined;
 }
 
-export interface AddOptions<Key = string, Headers extends AnyHeaders = TextHeaders> extends JobOptions {
+export interface AddOptions<Key = string> extends JobOptions {
   /**
    * Your own id for the job. If another job with this id is still unfinished, the new job is dropped as a duplicate.
    * Give both jobs the same key, or no key.
@@ -166,7 +166,7 @@ export interface AddOptions<Key = string, Headers extends AnyHeaders = TextHeade
   /** Like `delay`, but as a point in time. */
   readonly at?: Date | number | undefined;
   /** Headers of the job's record. A call of `add` also takes those of a record that was read, or of another job; its `customId` is left out. */
-  readonly headers?: Headers | undefined;
+  readonly headers?: AnyHeaders | undefined;
   /**
    * Adds the job only if this transaction commits. The transaction's producer must use the default serializers, and you
    * must await `add`.
@@ -174,11 +174,8 @@ export interface AddOptions<Key = string, Headers extends AnyHeaders = TextHeade
   readonly transaction?: Transaction | undefined;
 }
 
-type TextHeaders = Readonly<Record<string, string>> | ReadonlyMap<string, string>;
-
 /** A job for `addMany`. */
-export interface NewJob<Data = unknown, Key = string, Headers extends AnyHeaders = TextHeaders>
-  extends Omit<AddOptions<Key, Headers>, 'transaction'> {
+export interface NewJob<Data = unknown, Key = string> extends Omit<AddOptions<Key>, 'transaction'> {
   readonly data: Data;
 }
 
@@ -269,10 +266,7 @@ export const workOptionNames: KnownOptions<WorkOptions> = {
 export type AddManyOptions = Pick<AddOptions, 'transaction'> & Partial<InDatabase> & AbortOptions;
 
 /** The job options that `addMany` takes for all its jobs. A job's own options take precedence. */
-export type CommonJobOptions<Key = string, Headers extends AnyHeaders = TextHeaders> = Omit<
-  AddOptions<Key, Headers>,
-  'transaction' | 'customId'
->;
+export type CommonJobOptions<Key = string> = Omit<AddOptions<Key>, 'transaction' | 'customId'>;
 
 /** The options that jobs and schedules share. */
 export const jobOptionNames: Readonly<Record<keyof JobOptions, true>> = {
@@ -321,7 +315,7 @@ export const newJobNames: Omit<KnownOptions<NewJob & AddOptions>, 'event'> = {
 const atMsMin = 1e11;
 
 /** The time of the job's first attempt; undefined if it need not wait. */
-export function dueMsOf(options: AddOptions<unknown, AnyHeaders>, nowMs: number): number | undefined {
+export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
   rejectUnknownOptions(options, newJobNames);
   const { delay, at, debounce } = options;
   if (debounce !== undefined) {

@@ -42,15 +42,12 @@ export const jobHeaders = {
 export const parentKey: unique symbol = Symbol('parent');
 
 /** Whether the job has an option that a cluster below feature level 10 would ignore. */
-export function needsJobOptions({ priority, customId, attempts, backoff }: AddOptions<unknown, AnyHeaders>): boolean {
+export function needsJobOptions({ priority, customId, attempts, backoff }: AddOptions<unknown>): boolean {
   return priority !== undefined || customId !== undefined || attempts !== undefined || backoff !== undefined;
 }
 
 /** The caller's headers, followed by those of the options. Throws an `InvalidOptionError`. */
-export function headersOf(
-  options: AddOptions<unknown, AnyHeaders>,
-  dueMs: number | undefined,
-): [string, HeaderValue][] {
+export function headersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, HeaderValue][] {
   const own = optionHeadersOf(options, dueMs);
   const parent = (options as { readonly [parentKey]?: string })[parentKey];
   if (parent !== undefined) own.push([jobHeaders.parent, parent]);
@@ -59,10 +56,7 @@ export function headersOf(
 }
 
 /** Throws an `InvalidOptionError`. */
-export function optionHeadersOf(
-  options: AddOptions<unknown, AnyHeaders>,
-  dueMs: number | undefined,
-): [string, string][] {
+export function optionHeadersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
   const { name, timeout, customId } = options;
   const texts: [string, string][] = [];
   if (dueMs !== undefined) texts.push([jobHeaders.dueMs, String(Math.ceil(dueMs))]);
@@ -105,14 +99,14 @@ export const idHeaders: readonly string[] = [
 ];
 
 /** In `add(next, { headers: job.headers })`, the id of the running job would make the next one its duplicate. */
-function isPassedOn(header: string, options: AddOptions<unknown, AnyHeaders>): boolean {
+function isPassedOn(header: string, options: AddOptions<unknown>): boolean {
   // Nodes and workers ignore the options of a record with this header, because it marks a dead letter.
   if (header === '__dlq.errors.topic') return !needsJobOptions(options) && options.timeout === undefined;
   return !idHeaders.includes(header) && header !== jobHeaders.parent;
 }
 
 /** The header that determines what happens to jobs with one id. `debounce` includes the effect of `keepOneMore`. */
-function duplicatesHeaderOf(options: AddOptions<unknown, AnyHeaders>): [string, string] | undefined {
+function duplicatesHeaderOf(options: AddOptions<unknown>): [string, string] | undefined {
   const { customId, keepOneMore = false, deduplicateFor, debounce } = options;
   const keepsLater = flagOption('keepOneMore', keepOneMore) || debounce !== undefined;
   if (!keepsLater && deduplicateFor === undefined) return undefined;
@@ -127,7 +121,7 @@ function duplicatesHeaderOf(options: AddOptions<unknown, AnyHeaders>): [string, 
   return [jobHeaders.periodMs, String(durationOption('deduplicateFor', deduplicateFor, 1, delayMsMax))];
 }
 
-function maxWaitMsOf(maxWait: Duration, { debounce }: AddOptions<unknown, AnyHeaders>): number {
+function maxWaitMsOf(maxWait: Duration, { debounce }: AddOptions<unknown>): number {
   if (debounce === undefined) throw new InvalidOptionError('maxWait limits the wait of debounce; set both, or neither');
   const maxWaitMs = durationOption('maxWait', maxWait, 1, delayMsMax);
   if (maxWaitMs < durationOption('debounce', debounce, 0, delayMsMax))

@@ -336,7 +336,7 @@ export class SetUp {
     );
   }
 
-  /** NaN if the cluster does not tell it, as an earlier release does not. */
+  /** NaN if the cluster does not tell it to this user. */
   async #retentionForWriters(): Promise<number> {
     const { admin, group, topic } = this.#parts;
     try {

@@ -36,7 +36,7 @@ export interface InstanceInput {
   readonly plan: Plan;
   readonly settings: StreamsSettings;
   readonly platform: ClientPlatform;
-  readonly counts: Required<StreamsCounts>;
+  readonly counts: StreamsCounts;
 }
 
 export class Instance {

@@ -22,8 +22,8 @@ export interface NoticeCounts {
   lossy: number;
   /** Offsets of input topics that were deleted before they were read. */
   missed: number;
-  /** Records of a stream for which a join with a table or global table found no row. `join` drops them, and `leftJoin` passes null. Always set. */
-  unmatched?: number;
+  /** Records of a stream for which a join with a table or global table found no row. `join` drops them, and `leftJoin` passes null. */
+  unmatched: number;
 }
 
 interface Tally {
@@ -33,7 +33,7 @@ interface Tally {
 }
 
 export class Notices {
-  readonly #counts: Required<NoticeCounts>;
+  readonly #counts: NoticeCounts;
   readonly #logger: Pick<Logger, 'warn' | 'info'>;
   readonly #aheadRemedy: string;
   /** The records since the last line. Subjects are operators and topics, so there are few. */
@@ -42,7 +42,7 @@ export class Notices {
   readonly #topicsInSeconds = new Set<string>();
   readonly #targetsWithInstances = new Set<string>();
 
-  constructor(counts: Required<NoticeCounts>, logger: Pick<Logger, 'warn' | 'info'>, applicationId: string) {
+  constructor(counts: NoticeCounts, logger: Pick<Logger, 'warn' | 'info'>, applicationId: string) {
     this.#counts = counts;
     this.#logger = logger;
     this.#aheadRemedy = `event time is stored and never goes back, and a record has moved it far ahead of the clock; stop all instances and run ${resetCommand(applicationId)}, or raise maxAheadMs if such times are intended`;

@@ -35,7 +35,7 @@ export interface Counts extends NoticeCounts {
   failed: number;
 }
 
-export function newCounts(): Required<Counts> {
+export function newCounts(): Counts {
   return { processed: 0, late: 0, dropped: 0, failed: 0, ahead: 0, misplaced: 0, lossy: 0, missed: 0, unmatched: 0 };
 }
 

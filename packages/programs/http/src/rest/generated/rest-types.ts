@@ -2195,9 +2195,9 @@ interface NodeExamination {
   readonly findings?: readonly Readonly<Record<'level' | 'check' | 'found' | 'remedy', string>>[];
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
   readonly openPorts?: readonly string[];
-  /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. Missing for a node before 0.4.0. */
+  /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. */
   readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
-  /** The other members; `fault` is empty if the node reaches their peer port. Missing for a single node, and before 0.5.0. */
+  /** The other members; `fault` is empty if the node reaches their peer port. Missing for a single node. */
   readonly peers?: readonly { readonly nodeId: number; readonly fault: string }[];
   readonly disk: {
     readonly directory: string;

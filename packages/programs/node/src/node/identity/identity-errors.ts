@@ -30,7 +30,7 @@ export async function afterRefusal(platform: Platform, node: RefusedNode, cause:
     if (fits && (await remember({ nodeId, clusterId, peers }))) return new RestartNeeded(message);
   }
   if (code === 'duplicate' || code === 'forked') return new NodeError('duplicateNode', message, { cause });
-  if (code === 'ownCluster') return new NodeError('invalidSettings', message, { cause });
+  if (code === 'ownCluster' || code === 'olderPeer') return new NodeError('invalidSettings', message, { cause });
   return new NodeError('refusedByFounder', `this node was refused during the bootstrap: ${message}`, { cause });
 }
 
