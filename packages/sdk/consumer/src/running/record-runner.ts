@@ -113,24 +113,35 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   /** Takes records and starts handlers. Waits for a change if there is nothing to do. */
   async #round(): Promise<void> {
     const { source, active, platform } = this.#parts;
-    const hasResumed = this.#queues.update();
-    let hasTaken = false;
+    if (this.#queues.update()) active();
+    const mayHaveMore = this.#take();
+    const isAcross = this.#settings.kind === 'partitions';
+    // A batch of several partitions may need several takes.
+    if (mayHaveMore && isAcross) return;
+    const waitMs = isAcross && this.#hasSlot ? this.#queues.dueAtMs - platform.clock.monotonicMs() : Infinity;
+    // The promise exists first, because a handler may cause the change.
+    const arrival = mayHaveMore || waitMs <= 0 ? undefined : source.arrival(waitMs);
+    this.#start();
+    await arrival;
+  }
+
+  /**
+   * Returns whether another take may find records. For `eachRecord` it takes all that fit at once. Otherwise quick handlers would make room
+   * for one or two records between any two takes, and each of those takes would pay for a copy of 8 KiB.
+   */
+  #take(): boolean {
+    const { source, active } = this.#parts;
     try {
-      hasTaken = this.#intake.take();
+      while (this.#intake.take()) {
+        active();
+        if (this.#settings.kind !== 'record' || source.mustYield()) return true;
+      }
+      return false;
     } catch (thrown) {
       if (isUnreadable(thrown)) this.#start();
       else this.#failure ??= { thrown };
       throw thrown;
     }
-    if (hasTaken || hasResumed) active();
-    const isAcross = this.#settings.kind === 'partitions';
-    // A batch of several partitions may need several takes.
-    if (hasTaken && isAcross) return;
-    const waitMs = isAcross && this.#hasSlot ? this.#queues.dueAtMs - platform.clock.monotonicMs() : Infinity;
-    // The promise exists first, because a handler may cause the change.
-    const arrival = hasTaken || waitMs <= 0 ? undefined : source.arrival(waitMs);
-    this.#start();
-    await arrival;
   }
 
   /**
