@@ -66,10 +66,16 @@ export class Fates {
     else if (spare !== undefined) this.#pending.push(this.#start(spare));
   }
 
-  /** Enough brokers must remain for all replicas, and a majority of the voters. */
+  /**
+   * Enough brokers must remain for all replicas, and a majority of the voters. The balancer promises no repair once at least two hosts,
+   * and more than 40% of them, are out of service (docs/reference/balancer-rules.md).
+   */
   #mayDie({ id }: Member): boolean {
     const isVoterLost = this.#dead.some((dead) => dead.id <= foundersCount);
-    return this.#joined.size - this.#dead.length > foundersCount && (id > foundersCount || !isVoterLost);
+    const isLargeOutage = this.#dead.length > 0 && this.#dead.length + 1 > 0.4 * this.#joined.size;
+    return (
+      !isLargeOutage && this.#joined.size - this.#dead.length > foundersCount && (id > foundersCount || !isVoterLost)
+    );
   }
 
   /** No system survives the loss of the only complete replica, so the machine lives until it has none. */

@@ -34,6 +34,8 @@ export class NoHarm implements ClusterInvariant {
   readonly #copying = new Map<string, PartitionState>();
   /** The members that a leader has found out of sync during a move, by `stateKey`. */
   readonly #lagging = new Map<string, readonly BrokerId[]>();
+  /** Brokers whose volume has been made small, so that their logs may have failed. */
+  readonly #filled = new Set<number>();
 
   constructor(movesMax: number, nowMs: () => number) {
     this.#movesMax = movesMax;
@@ -55,6 +57,7 @@ export class NoHarm implements ClusterInvariant {
     const earliestMs = this.#allSeenMs;
     if (view.members.every(({ machine }) => machine.isDown || machine.node !== undefined)) this.#allSeenMs = nowMs;
     this.#noteLost(nowMs);
+    for (const { id, machine } of view.members) if (machine.disk.capacityBytes < Infinity) this.#filled.add(id);
     const metadata = newestMetadata(view.members);
     if (metadata === undefined || metadata.position() <= this.#position) return;
     const [before, image] = [this.#image, metadata.image()];
@@ -101,7 +104,11 @@ export class NoHarm implements ClusterInvariant {
     if (after?.reassignment === undefined) this.#copying.delete(key);
     else if (this.#copying.has(key)) this.#copying.set(key, after);
     if (before === undefined || after === undefined) return;
-    if (hasMoveReducedIsr(before, after, this.#lagging.get(stateKey(topicId, index, before)) ?? []))
+    // A leader that cannot write hands over only to followers that have all committed records (`IsrKeeper`). That
+    // ends a move away from it, and drops a dead follower as it would without the move.
+    const mayHaveFailed = after.leader !== before.leader && this.#filled.has(before.leader);
+    const lagging = this.#lagging.get(stateKey(topicId, index, before)) ?? [];
+    if (!mayHaveFailed && hasMoveReducedIsr(before, after, lagging))
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
     // A topic with the default replication factor gets three replicas ("When the cluster grows" in docs/operations/durability.md).
     const grows = after.reassignment?.origin === 'growth' && countOf(after) > countOf(before);

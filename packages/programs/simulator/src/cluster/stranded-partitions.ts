@@ -3,7 +3,7 @@
  * with records, so the replica is not eligible. If the only complete replica is then lost for good, the partition needs an unclean election.
  *
  * If that replica was the only member of the ISR, the logs are compared. The comparison waits up to five minutes for a lost replica
- * (`unclean.recovery.timeout.ms`, see docs/operations/durability.md), which is longer than a run.
+ * (`unclean.recovery.timeout.ms`, see docs/operations/durability.md), which has no limit by default.
  *
  * The simulated operator elects only in partitions that have never committed a record. Any other partition without a leader fails the run.
  */

@@ -95,12 +95,16 @@ export class KeyClient extends BaseActor {
     }
   }
 
-  /** No fault may cause a final error. The index is switched on after the clients have begun. */
+  /**
+   * No fault may cause a final error. The index is switched on after the clients have begun. And two jumps of the clock can put a record
+   * more than an hour ahead of its broker, which `message.timestamp.after.max.ms` refuses.
+   */
   #failed(error: unknown): void {
     this.note(messageOf(error));
     const isExpected =
       error instanceof OttlaClientError &&
-      (['timedOut', 'closed'].includes(error.code as string) || error.kafkaError === 'INVALID_CONFIG');
+      (['timedOut', 'closed'].includes(error.code as string) ||
+        ['INVALID_CONFIG', 'INVALID_TIMESTAMP'].includes(error.kafkaError ?? ''));
     if (!isExpected) this.#history.report('key-error', `${this.name}: ${messageOf(error)}`);
   }
 }
