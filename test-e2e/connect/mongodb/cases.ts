@@ -142,7 +142,7 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       );
     },
   ],
-  'two collections with one topic are refused, unless the connector has run before': [
+  'two collections with one topic are refused, also if the connector has run before': [
     {},
     async ({ server, name, sourceConfig }) => {
       const config = { ...sourceConfig, 'collection.include.list': `from.${name}.x` };
@@ -153,10 +153,8 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       await running.start();
       await running.readUntil(1).finally(() => running.stop());
       await insert('+');
-      await running.start();
-      await running.readUntil(2).finally(() => running.stop());
 
-      match(running.warnings.join(), /have the same topic/);
+      await rejects(running.start(), /have the same topic/);
       await rejects(new SourceHarness(source, config).start(), /have the same topic/);
     },
   ],

@@ -1,9 +1,9 @@
 /** What `check` and the tasks say about catalogs, names and rights. Each case follows the advice. */
 import { deepStrictEqual, doesNotMatch, match, rejects, strictEqual } from 'node:assert';
 import { createHash } from 'node:crypto';
-import { configOf, createPluginContext, type SourcePosition } from '@ottla/connect';
+import { configOf, createPluginContext } from '@ottla/connect';
 import { expectNamed, findingsOf, follow, itemsOf } from './advice.ts';
-import { type Cases, sourceNamed, sqlSink } from './trial.ts';
+import { type Cases, sqlSink } from './trial.ts';
 
 const filled = 'create table FROM.items (id int primary key); insert into FROM.items values (1), (2)';
 
@@ -24,41 +24,33 @@ export const adviceCases: Cases = {
     await expectNamed(trial, source, /items lacks 1 key that its topic had/);
   },
 
-  'advice: a source that has published two tables to one topic goes on, and names the rows that new topics lack':
-    async (trial) => {
-      const names = ['a b', 'a+b'];
-      for (const name of names.map((one) => `FROM.${trial.server.quote(one)}`))
-        await trial.run(`create table ${name} (id int primary key); insert into ${name} values (1)`);
-      const config = {
-        ...trial.server.source(trial.from),
-        'topic.name.adjustment.mode': 'unicode',
-        'snapshot.auto': 'false',
-      };
-      const source = trial.sourceOf(trial.server.sourceName, config);
-      await trial.run('create table FROM.marks (id int primary key)');
-      await source.start();
-      await trial.catchUp(source);
-      await source.stop();
-      config['topic.name.adjustment.mode'] = 'underscore';
-      const plugin = sourceNamed(trial.server.sourceName);
-      const levelWith = async (positions: readonly SourcePosition[]): Promise<unknown> => {
-        const context = { ...createPluginContext({ connector: trial.from }), storedPositions: async () => positions };
-        return (await plugin.check?.(configOf(plugin, config), context))?.find(({ message }) =>
-          /same topic/.test(message),
-        )?.level;
-      };
-      await source.start();
-      await trial.run(`insert into FROM.${trial.server.quote('a+b')} values (2)`);
-      await trial.catchUp(source);
+  'advice: a source that has run refuses two tables with one topic, and names the rows that a new topic lacks': async (
+    trial,
+  ) => {
+    for (const name of ['a b', 'a+b'].map((one) => `FROM.${trial.server.quote(one)}`))
+      await trial.run(`create table ${name} (id int primary key); insert into ${name} values (1)`);
+    const config: Record<string, string> = {
+      ...trial.server.source(trial.from),
+      'topic.name.adjustment.mode': 'unicode',
+      'snapshot.auto': 'false',
+    };
+    const source = trial.sourceOf(trial.server.sourceName, config);
+    await trial.run('create table FROM.marks (id int primary key)');
+    await source.start();
+    await trial.catchUp(source);
+    await source.stop();
+    config['topic.name.adjustment.mode'] = 'underscore';
 
-      deepStrictEqual([await levelWith([]), await levelWith(source.positions)], ['error', 'warning']);
-      strictEqual(source.records.filter(({ topic }) => topic.endsWith('.a_b')).length, 1);
-      match(source.warnings.join('\n'), /have the same topic/);
-      match(
-        source.warnings.join('\n'),
-        /a b has the new topic .*a_b, which lacks its older rows\. Run: ottla connect snapshot/,
-      );
-    },
+    await rejects(source.start(), /have the same topic/);
+
+    await trial.run(`drop table FROM.${trial.server.quote('a+b')}`);
+    await source.start();
+    await trial.catchUp(source);
+    match(
+      source.warnings.join('\n'),
+      /a b has the new topic .*a_b, which lacks its older rows\. Run: ottla connect snapshot/,
+    );
+  },
 
   'advice: two topics with one table are refused, unless both were written before': async (trial) => {
     const records = ['a.b', 'a_b'].map((topic, id) => ({ topic, key: { id }, value: { id } }));
@@ -236,6 +228,20 @@ export const postgresAdviceCases: Cases = {
 
     await trial.run('alter table FROM.part set logged');
     await trial.source().start();
+  },
+
+  'advice: a running source stops when a published table gets an unlogged partition': async (trial) => {
+    const source = await trial.withMarks('create table FROM.items (id int primary key) partition by range (id)');
+    await trial.run('create unlogged table FROM.part partition of FROM.items default');
+
+    await rejects(
+      source.readUntil(() => false),
+      /part of .*items is unlogged/,
+    );
+    await rejects(source.start(), /part of .*items is unlogged/);
+
+    await trial.run('alter table FROM.part set logged');
+    await source.start();
   },
 
   'advice: kinds of tables and types that the source does not know are named': async (trial) => {

@@ -382,6 +382,21 @@ export const mysqlFaultCases: Cases = {
     await trial.expectEqual('items');
   },
 
+  'fault: a running source stops when a published table gets a cascade that the server does not log': async (trial) => {
+    if (trial.server.system !== 'mariadb') return;
+    const source = await trial.withMarks(
+      'create table FROM.parent (id int primary key); create table FROM.items (id int primary key)',
+      { 'accept.unlogged.cascades': 'false' },
+    );
+    await trial.run('alter table FROM.items add foreign key (id) references FROM.parent (id) on delete cascade');
+
+    await rejects(
+      source.readUntil(() => false),
+      /items has ON DELETE CASCADE/,
+    );
+    await rejects(source.start(), /items has ON DELETE CASCADE/);
+  },
+
   'fault: a system-versioned table has its current rows': async (trial) => {
     if (trial.server.system !== 'mariadb') return;
     const source = await trial.withMarks(`create table FROM.items (id int primary key, n int) with system versioning;

@@ -145,9 +145,7 @@ export async function rebuildTable(
 async function checked(database: Database, context: CheckContext, check: () => Promise<Refusal[]>): Promise<Finding[]> {
   try {
     const findings = await check();
-    const positions = findings.some(({ tables, subject }) => (tables ?? subject) !== undefined)
-      ? await context.storedPositions?.()
-      : [];
+    const positions = findings.some(({ subject }) => subject !== undefined) ? await context.storedPositions?.() : [];
     return [
       { level: 'ok', message: `Connected to ${database.product} as ${database.address.user}.` },
       ...eased(findings, positions ?? []),

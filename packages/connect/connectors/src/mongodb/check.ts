@@ -25,11 +25,8 @@ export async function checkSource(config: SourceConfig, context: CheckContext): 
         : { level: 'ok', message: `The user can watch the changes of ${counted(collections.length, 'collection')}.` },
     ];
     for (const message of await capture.warnings(client)) findings.push({ level: 'warning', message });
-    const clashes: string[] = [];
-    const topics = new Topics(config, (message) => clashes.push(message));
+    const topics = new Topics(config, (message) => findings.push({ level: 'error', message }));
     for (const ns of collections) topics.claim(ns);
-    const hasRun = clashes.length > 0 && ((await context.storedPositions?.()) ?? []).length > 0;
-    for (const message of clashes) findings.push({ level: hasRun ? 'warning' : 'error', message });
     const needsImages =
       config['capture.mode'].includes('pre_image') || config['capture.mode.full.update.type'] === 'post_image';
     for (const one of collections.filter(({ hasImages }) => needsImages && !hasImages))

@@ -69,17 +69,13 @@ export async function startSource(config: SourceConfig, context: SourceContext):
     const [major = 0, minor = 0, patch = 0] = versionArray as number[];
     const splits = major > 6 || (major === 6 && minor === 0 && patch >= 9);
     const offset = stored === undefined ? offsetAt(time) : offsetOf(stored);
-    // A connector that has published already goes on, with a warning.
-    let isNew = stored === undefined;
     const topics = new Topics(config, (message) => {
-      if (isNew) throw new ConnectConfigError(message);
-      warn(context, message);
+      throw new ConnectConfigError(message);
     });
     const source = new MongoSource({ config, context, connection, capture, partition, splits, topics }, offset, time);
     // A user who only follows changes may lack the right to list collections.
     for (const warning of await capture.warnings(connection.client).catch(() => [])) warn(context, warning);
     for (const ns of await capture.collections(connection.client).catch(() => [])) topics.claim(ns);
-    isNew = false;
     await source.planSnapshot(stored === undefined);
     return source;
   } catch (thrown) {

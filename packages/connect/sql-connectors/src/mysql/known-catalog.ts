@@ -39,7 +39,7 @@ export async function unknownInCatalog(database: MySql, filter: Filter, follows:
       refusals.push({
         level: 'error',
         message: `${shown} is versioned by transaction ids, so the log has no rows of it. Add it to table.exclude.list.`,
-        tables: [table],
+        damagesTopic: true,
       });
   }
   return [...refusals, ...warnings.map((message) => ({ level: 'warning', message }) as const)];
@@ -56,7 +56,7 @@ export function unloggedColumns(product: string, table: CatalogTable, filter: Fi
     const isPeriod = table.rowEnd !== undefined && sqlType === 'timestamp(6)';
     if (!isGenerated || isPeriod || !filter.hasColumn(table, name)) return [];
     const message = `${fullName(table)}.${name} is generated, and this version of MariaDB may leave it out of its log. Changes then have null there. Generate it in the copy too, and add it to column.exclude.list.`;
-    return { level: 'error', message, tables: [table] } as const;
+    return { level: 'error', message, damagesTopic: true } as const;
   });
 }
 

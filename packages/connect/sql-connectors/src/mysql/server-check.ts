@@ -126,7 +126,7 @@ async function cascades(database: MySql, tables: readonly TableName[], areAccept
         : {
             level: 'error',
             message: `${cause} Remove the action, or exclude the table. Or set accept.unlogged.cascades to true, and ${repair}.`,
-            tables: [table],
+            damagesTopic: true,
           },
     );
   }

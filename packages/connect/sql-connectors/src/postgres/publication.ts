@@ -200,7 +200,7 @@ async function checkTables(
   const isPublished = (table: TableName): boolean => known.has(nameKeyOf(table));
   const findings: Refusal[] = [
     ...omissions,
-    ...(await checkKinds(database, filter, isAdded)),
+    ...(await checkKinds(database, filter, { isAdded, isPublished })),
     ...(await checkGeneratedColumns(database, filter, { name: publication, stored, scopes, isAdded, isPublished })),
   ];
   let count = 0;

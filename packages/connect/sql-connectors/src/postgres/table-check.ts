@@ -26,7 +26,7 @@ const keysQuery = `select rn.nspname, r.relname, indisprimary is not null, indim
 export async function checkKinds(
   database: Postgres,
   filter: Filter,
-  isAdded: (table: TableName) => boolean,
+  { isAdded, isPublished }: Pick<Publication, 'isAdded' | 'isPublished'>,
 ): Promise<Refusal[]> {
   const findings: Refusal[] = [];
   const warn = (message: string): void => void findings.push({ level: 'warning', message });
@@ -45,7 +45,7 @@ export async function checkKinds(
       findings.push({
         level: filter.hasTable(root) ? 'error' : 'warning',
         message: `${subject} is unlogged or foreign, so its changes are not read. Make it an ordinary table, or exclude ${fullName(root)}.`,
-        tables: [root],
+        damagesTopic: filter.hasTable(root),
       });
     else if (identified !== 't')
       findings.push({
@@ -67,6 +67,7 @@ export async function checkKinds(
         level: 'error',
         message: `${fullName(table)} has a deferrable primary key. If one transaction gives a row the key of another, a copy loses a row. Make the key NOT DEFERRABLE, or leave the table out.`,
         subject: table,
+        damagesTopic: isPublished(table),
       });
     else if (hasKey === 'f' && isPartitioned === 't')
       warn(
@@ -109,8 +110,8 @@ export async function checkGeneratedColumns(
       findings.push({
         level: 'error',
         message: `${subject} It is in the key, so exclude the table.`,
-        tables: [table],
         subject: table,
+        damagesTopic: isPublished(table),
       });
     else if (filter.hasColumn(table, name))
       findings.push({

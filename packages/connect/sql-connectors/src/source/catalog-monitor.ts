@@ -2,12 +2,13 @@
  * Repeats the review and the check of the catalog. With thousands of tables they take seconds, so they run on a connection of their own
  * while the changes flow. The result of a review is applied between two batches.
  */
+import { ConnectConfigError } from '@ottla/connect';
 import { codeOf, type TableName } from '../database.ts';
 import { catalogFailuresMax, catalogRestFactor, heartbeatsPerCheck, tableCheckMsMin } from '../limits.ts';
 import type { Review } from './change-log.ts';
 import { checkNames } from './names-check.ts';
 import type { Parts } from './parts.ts';
-import { eased } from './refusals.ts';
+import { eased, type Refusal } from './refusals.ts';
 
 /** Runs one piece of work at a time, without being waited for. */
 class Background {
@@ -59,6 +60,8 @@ export class CatalogMonitor {
   /** Applies the review that has ended. No other one begins before, because it would compare with the old shapes. */
   #apply: (() => void) | undefined;
   #isCheckDue = false;
+  /** A check in the background has found that the source must stop. The next step throws it. */
+  #refusal: ConnectConfigError | undefined;
 
   constructor(parts: Parts, isJoining: (table: TableName) => boolean) {
     this.#parts = parts;
@@ -79,8 +82,10 @@ export class CatalogMonitor {
     this.#isCheckDue = false;
     const findings = await log.catalog.check();
     if (findings === undefined) return;
-    const all = [...findings, ...(await checkNames(log.catalog.database, filter))];
+    const all: Refusal[] = [...findings, ...(await checkNames(log.catalog.database, filter))];
     if (!context.signal.aborted) watch.report(eased(all, context.positions), isStart);
+    const damage = all.flatMap(({ damagesTopic, message }) => (damagesTopic === true ? message : []));
+    if (damage.length > 0) this.#refusal = new ConnectConfigError(damage.join('\n'));
   }
 
   async reviewNow(): Promise<void> {
@@ -91,6 +96,7 @@ export class CatalogMonitor {
   /** Applies the review that has ended, and begins the work that is due. */
   async step(): Promise<void> {
     const { log, config, context } = this.#parts;
+    if (this.#refusal !== undefined) throw this.#refusal;
     this.#apply?.();
     const nowMs = context.clock.monotonicMs();
     const isDue = ({ startMs, restEndMs }: Background, heartbeats: number): boolean =>

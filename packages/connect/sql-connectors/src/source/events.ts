@@ -19,7 +19,6 @@ import { formerKeyHeader, sourceHeaderPrefix } from '../values/structs.ts';
 import type { Change, ChangeLog, Values } from './change-log.ts';
 import type { Filter } from './filter.ts';
 import { clashesOf, renamingAdvice } from './names-check.ts';
-import { eased } from './refusals.ts';
 import { RowFormat } from './row-format.ts';
 
 interface Format {
@@ -145,11 +144,8 @@ export class Events {
   claim(table: TableName): string {
     const topic = this.#filter.topicOf(table);
     const owner = this.#owners.get(topic) ?? table;
-    const [clash] = eased(
-      clashesOf([owner, table], () => topic, renamingAdvice),
-      this.#context.positions,
-    );
-    if (clash?.level === 'error') throw new ConnectConfigError(clash.message);
+    const [clash] = clashesOf([owner, table], () => topic, renamingAdvice);
+    if (clash !== undefined) throw new ConnectConfigError(clash.message);
     this.#owners.set(topic, owner);
     return topic;
   }

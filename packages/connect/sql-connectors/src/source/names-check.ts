@@ -55,6 +55,6 @@ export function clashesOf(
     owners.set(topic, owner);
     if (owner.schema === table.schema && owner.name === table.name) return [];
     const message = `${fullName(owner)} and ${fullName(table)} have the same topic, ${topic}. ${advice}`;
-    return { level: 'error', message, tables: [owner, table] };
+    return { level: 'error', message };
   });
 }

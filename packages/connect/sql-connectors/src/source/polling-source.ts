@@ -25,7 +25,7 @@ import { resetCommands } from './change-log.ts';
 import { matcherOf } from './filter.ts';
 import { clashesOf } from './names-check.ts';
 import { TransactionWait } from './open-transactions.ts';
-import { eased, type Refusal } from './refusals.ts';
+import type { Refusal } from './refusals.ts';
 import { RowFormat, topicNameOf } from './row-format.ts';
 import { type ScanOptions, Selection, TableScan } from './table-scan.ts';
 
@@ -114,9 +114,8 @@ export class PollingSource implements SourceTask {
     if (signal.aborted) return;
     this.#nextRoundMs = clock.monotonicMs() + config['poll.interval.ms'];
     const names = await polledTables(config, this.#database);
-    for (const { level, message } of eased(topicClashes(config, names), this.#context.positions))
-      if (level === 'warning') warn(this.#context, message);
-      else throw new ConnectConfigError(message);
+    const [clash] = topicClashes(config, names);
+    if (clash !== undefined) throw new ConnectConfigError(clash.message);
     if (!waitsForTransactions(config)) {
       this.#unread = names.map((name) => ({ name }));
       return;
@@ -282,11 +281,9 @@ async function polledTables(config: PollingConfig, database: Database): Promise<
   throw new ConnectConfigError(`No table or view that ${database.address.user} can see matches table.include.list.`);
 }
 
-/** The mode `bulk` stores no positions, which would show that it has run before. */
 function topicClashes(config: PollingConfig, tables: readonly TableName[]): Refusal[] {
   const topicOf = ({ name }: TableName): string => topicNameOf(config['topic.prefix'] + name);
-  const clashes = clashesOf(tables, topicOf, 'Read one with another connector and topic.prefix.');
-  return config.mode === 'bulk' ? clashes.map(({ message }) => ({ level: 'warning', message })) : clashes;
+  return clashesOf(tables, topicOf, 'Read one with another connector and topic.prefix.');
 }
 
 /** The key of the table separates rows with equal timestamps. */

@@ -1,20 +1,18 @@
-/** Errors that stop a connector only before it has published the tables. One that already runs goes on, with the same text as a warning. */
+/** Decides which findings of a check stop a source that has run before. */
 import type { Finding, SourcePosition } from '@ottla/connect';
 import { fullName, nameKeyOf, type TableName } from '../database.ts';
 
 export interface Refusal extends Finding {
-  /** The error is only a warning if the connector has published all of these. */
-  readonly tables?: readonly TableName[];
   /** The error concerns only this table. A connector that has run before leaves the table out, so that a migration cannot stop the others. */
   readonly subject?: TableName;
+  /** A topic would miss changes or get wrong values. Such an error stops the source, also while it runs. */
+  readonly damagesTopic?: boolean;
 }
 
 export function eased(findings: readonly Refusal[], positions: readonly SourcePosition[]): Finding[] {
-  if (findings.length === 0) return [];
-  const wasPublished = publishedIn(positions);
-  return findings.map(({ level, message, tables, subject }) => {
-    const isEased = tables?.every(wasPublished) ?? (subject !== undefined && positions.length > 0);
-    return { level: isEased ? 'warning' : level, message };
+  return findings.map(({ level, message, subject, damagesTopic = false }) => {
+    const isLeftOut = subject !== undefined && positions.length > 0 && !damagesTopic;
+    return { level: isLeftOut ? 'warning' : level, message };
   });
 }
 

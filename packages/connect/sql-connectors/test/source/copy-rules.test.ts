@@ -50,9 +50,9 @@ test('the rest after a copy is the interval, or ten times a long copy', () => {
   expect([restMsAfter(5, 60_000), restMsAfter(60_000, 60_000), restMsAfter(60_000, 0)]).toEqual([60_000, 600_000, 0]);
 });
 
-test('an error about one table stops only a first start, and one about the server stops each', () => {
+test('an error about one table stops only a first start, unless it damages the topic', () => {
   const table = { schema: 's', name: 't' };
-  const findings = [{ subject: table }, { tables: [table] }, {}].map(
+  const findings = [{ subject: table }, { subject: table, damagesTopic: true }, {}].map(
     (rest) => ({ level: 'error', message: '', ...rest }) as const,
   );
   const levelsAfter = (...names: string[]): string[] =>
@@ -62,6 +62,5 @@ test('an error about one table stops only a first start, and one about the serve
     ).map(({ level }) => level);
 
   expect(levelsAfter()).toEqual(['error', 'error', 'error']);
-  expect(levelsAfter('other')).toEqual(['warning', 'error', 'error']);
-  expect(levelsAfter('t')).toEqual(['warning', 'warning', 'error']);
+  expect(levelsAfter('t')).toEqual(['warning', 'error', 'error']);
 });
