@@ -108,6 +108,8 @@ function isOrdinaryObject(value: object, depth: number): boolean {
   if (ArrayBuffer.isView(value)) return false;
   let hasFields = false;
   for (const name in value) {
+    // V8 removes this call for own fields.
+    if (!Object.prototype.hasOwnProperty.call(value, name)) return false;
     hasFields = true;
     const member = (value as Fields)[name];
     if (typeof member === 'string' || member === undefined) continue;
@@ -167,21 +169,30 @@ interface ClassTraits {
   readonly isBuiltIn: boolean;
   readonly hasPrivateFields: boolean;
   readonly hasGetters: boolean;
+  /** The names of the data that the prototypes hold, as after `Object.create(defaults)`. */
+  readonly fields: readonly string[];
 }
 
+/**
+ * Only the source of a class shows its private fields: as `this.#cents`, or as TypeScript and esbuild compile that for targets before
+ * ES2022. A call such as `this.#format()` is that of a private method, which holds no data.
+ */
+const privateFieldRead = /\bthis\.#[\w$]+(?![\w$(])|\(this, [\w$]+, "f"\)|__privateGet\(this,/;
 const traitsByPrototype = new WeakMap<object, ClassTraits>();
 
 /** Describes an object whose own enumerable fields are not all of its content. */
-function hiddenContentOf(value: object): string | undefined {
+export function hiddenContentOf(value: object): string | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
   // Without a class, as `{}` in any realm. An `arguments` object has that prototype too, and must not decide for all of them.
   if (prototype === null || (Object.getPrototypeOf(prototype) === null && tagOf(value) === 'Object')) return undefined;
-  const { name, isBuiltIn, hasPrivateFields, hasGetters } =
+  const { name, isBuiltIn, hasPrivateFields, hasGetters, fields } =
     traitsByPrototype.get(prototype) ?? traitsOf(value, prototype);
   if (isBuiltIn) return `an instance of ${name}`;
-  if (hasPrivateFields) return `an instance of ${name} with private fields and without toJSON`;
+  if (hasPrivateFields) return `an instance of ${name} with private fields`;
+  const inherited = fields.find((field) => !Object.hasOwn(value, field));
+  if (inherited !== undefined) return `an object with the inherited field ${inherited}`;
   return hasGetters && Object.keys(value).length === 0
-    ? `an instance of ${name} with getters and without toJSON`
+    ? `an instance of ${name} with getters and no fields`
     : undefined;
 }
 
@@ -194,6 +205,7 @@ function traitsOf(sample: object, prototype: object): ClassTraits {
     Object.hasOwn(one, 'constructor') && typeof one.constructor === 'function' ? one.constructor : [],
   );
   const sources = classes.map((one) => Function.prototype.toString.call(one));
+  const members = chain.flatMap((one) => Object.entries(Object.getOwnPropertyDescriptors(one)));
   const tag = tagOf(sample);
   // Any class can give itself a tag, as by a getter. Those of built-in classes are read-only values, or have no property at all.
   const hasBuiltInTag = chain.some(
@@ -202,10 +214,10 @@ function traitsOf(sample: object, prototype: object): ClassTraits {
   const traits = {
     name: (Object.hasOwn(prototype, 'constructor') && classes[0]?.name) || tag,
     isBuiltIn: hasBuiltInTag || ArrayBuffer.isView(sample) || (tag !== 'Object' && !(Symbol.toStringTag in sample)),
-    // Only the source of a class shows its private fields. A call is that of a private method, which holds no data.
-    hasPrivateFields: sources.some((source) => /\bthis\.#[\w$]+(?![\w$(])/.test(source)),
-    hasGetters: chain.some((one) =>
-      Object.values(Object.getOwnPropertyDescriptors(one)).some((member) => member.get !== undefined),
+    hasPrivateFields: sources.some((source) => privateFieldRead.test(source)),
+    hasGetters: members.some(([, member]) => member.get !== undefined),
+    fields: members.flatMap(([name, { enumerable, value }]) =>
+      enumerable === true && value !== undefined && typeof value !== 'function' ? name : [],
     ),
   };
   traitsByPrototype.set(prototype, traits);

@@ -1,5 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
+import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { type JsonLoss, readJson, stringifyWithBigints, writeJson, writeJsonReporting } from '../src/index.ts';
 
@@ -34,6 +35,11 @@ class Person {
   }
 }
 
+const moneySource = 'class Money { currency = "EUR"; #cents = 5; get cents() { return this.#cents; } }; new Money()';
+const greeterSource = 'class Greeter { name = "Ada"; #greet() {} greet() { this.#greet(); } }; new Greeter()';
+const byTypeScript = (source: string): unknown =>
+  runInNewContext(ts.transpile(source, { target: ts.ScriptTarget.ES2021 }));
+
 test.each<[string, unknown]>([
   ['NaN', Number.NaN],
   ['-Infinity', -Infinity],
@@ -52,6 +58,11 @@ test.each<[string, unknown]>([
   ['an instance of URLSearchParams', new URLSearchParams('a=1')],
   ['an instance of _?Response', new Response('body')],
   ['an instance of Money with private fields', new Money()],
+  ['an instance of Money with private fields', byTypeScript(moneySource)],
+  [
+    'an object with the inherited field currency',
+    Object.assign(Object.create({ currency: 'EUR' }) as object, { n: 1 }),
+  ],
   ['an instance of Hidden with getters', new Hidden()],
   ['an instance of Set', { toJSON: () => new Set([1]) }],
 ])('%s is refused with its path', (what, part) => {
@@ -82,6 +93,8 @@ test('dates, toJSON, public fields, missing fields and deep values are written a
       bytes: Buffer.from('a'),
     },
     new Person(),
+    byTypeScript(greeterSource),
+    Object.assign(Object.create({ currency: 'EUR', format: () => '' }) as object, { currency: 'USD' }),
     Object.assign(new Money(), { toJSON: () => '5 EUR' }),
     Object.assign(Object.create(null) as object, { constructor: 'a name', toJSON: 1 }),
     runInNewContext('({ list: [{}], at: new Date(0) })'),

@@ -61,9 +61,9 @@ test('an option or a field of a record that the driver does not know is named', 
 });
 
 class Cart {
-  readonly #items = ['shoes'];
+  readonly items = ['shoes'];
   get size(): number {
-    return this.#items.length;
+    return this.items.length;
   }
 }
 class Point {
@@ -94,6 +94,29 @@ test.each([
     targets.map((target) =>
       expect.stringContaining(`value.part is an instance of Cart, and comes back from ${target}`),
     ),
+  );
+});
+
+test('a store refuses an instance whose private fields it would lose', () => {
+  class Total {
+    readonly #cents = 5;
+    get cents(): number {
+      return this.#cents;
+    }
+  }
+  const topology = new Topology();
+  topology
+    .stream('in')
+    .groupByKey()
+    .aggregate<unknown>(
+      () => 0,
+      () => ({ total: new Total() }),
+      { name: 'totals' },
+    );
+  const [driver] = watched(topology);
+
+  expect(() => driver.write('in', { key: 'k', value: 'x' })).toThrow(
+    /value\.total is an instance of Total with private/,
   );
 });
 

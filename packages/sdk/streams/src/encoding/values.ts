@@ -1,5 +1,6 @@
 /** Which values survive JSON or `structuredClone`, and where the others would lose content. */
 import { types } from 'node:util';
+import { hiddenContentOf } from '@ottla/base';
 import { jsonDepthMax } from '../limits.ts';
 
 /** Whether JSON gives an equal value back. */
@@ -32,6 +33,8 @@ export function checkCloneable(
   if (ArrayBuffer.isView(value)) return;
   const kind = kindOf(value);
   if (hasSymbolKey(value)) throw refusal(path, 'an object with a symbol as key', storeAdvice);
+  const hidden = kind === 'Object' ? hiddenContentOf(value) : undefined;
+  if (hidden !== undefined) throw refusal(path, hidden, storeAdvice);
   const className = kind === 'Object' ? classWithMethodsOf(value) : undefined;
   if (className !== undefined) onLoss?.(`${path} is an instance of ${className}`);
   if (kind === 'Object' || kind === 'Array') {

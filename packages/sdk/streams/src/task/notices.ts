@@ -120,7 +120,7 @@ export class Notices {
     this.#targetsWithInstances.add(target);
     this.#logger.warn('streams.value.instance', {
       in: target,
-      reason: `${loss}, and comes back from ${target} as a plain object, without methods and private fields`,
+      reason: `${loss}, and comes back from ${target} as a plain object, without methods`,
       remedy: 'convert it to plain data',
     });
   }
