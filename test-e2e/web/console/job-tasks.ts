@@ -31,7 +31,7 @@ export const jobTasks: Tasks = {
     ]);
     await using queue = new StepQueue<string>('returns', client);
     queue.work(async (job) => {
-      await job.step(markup, () => ({ label: '<b>R-7</b>' }));
+      await job.step(markup, () => ({ label: '<b>R-7</b>', id: 2n ** 53n + 1n }));
       await job.step('insure', () => Promise.reject(new RejectJobError(markup))).catch(() => undefined);
       await job.waitFor('approved', { signals: ['<i>yes</i>'], timeout: '3d' });
     });
@@ -41,7 +41,7 @@ export const jobTasks: Tasks = {
     await visitor.open(`queues/returns?job=${id}`);
 
     await visitor.seesRows('steps', [0, 1], [`${markup} completed`, 'insure failed', 'approved waiting']);
-    for (const text of ['the signal <i>yes</i>', '<b>R-7</b>']) await visitor.sees(text);
+    for (const text of ['the signal <i>yes</i>', '<b>R-7</b>', '9007199254740993']) await visitor.sees(text);
     assert.equal(await visitor.page.locator(':is(main, dialog) :is(img, b, i)').count(), 0);
     await inspect('steps of a job');
     await visitor.press('Close');

@@ -5,6 +5,7 @@ import type { ConnectErrorBody } from './generated/connect-types.ts';
 import type { RegistryErrorBody, RestErrorBody } from './generated/http-types.ts';
 import { refreshMs } from './limits.ts';
 import { loginPath, request, type Sending } from './request.ts';
+import { parseKeepingDigits } from './text/json.ts';
 
 /** A refusal or failure. The status is 0 if the node did not respond. */
 export class ApiError extends Error {
@@ -42,9 +43,14 @@ export async function send<Result>(method: string, target: string, sending: Send
   };
   const response = await request(method, target, sending).catch(lost);
   const text = await response.text().catch(lost);
-  if (response.ok) return (text === '' ? undefined : JSON.parse(text)) as Result;
+  if (response.ok) return (text === '' ? undefined : parsed(text, target)) as Result;
   if (response.status === 401 && target !== loginPath) void queries.invalidateQueries({ queryKey: [loginPath] });
   throw refusalOf(response, text);
+}
+
+/** The results and checkpoints of jobs are users' JSON, which the pages only print. */
+function parsed(text: string, target: string): unknown {
+  return /^api\/v1\/queues\/.+\/jobs\b/.test(target) ? parseKeepingDigits(text) : JSON.parse(text);
 }
 
 export function refusalOf({ status, headers }: Response, text: string): ApiError {

@@ -8,6 +8,16 @@ export function isJson(text: string): boolean {
   }
 }
 
+/** `JSON.stringify` prints each integer beyond 2^53 of the result with its original digits. TypeScript does not know `rawJSON` yet. */
+export function parseKeepingDigits(text: string): unknown {
+  const json = JSON as JSON & { rawJSON(text: string): unknown };
+  return JSON.parse(text, (_name, value: unknown, context?: { readonly source?: string }) =>
+    context?.source !== undefined && typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER
+      ? json.rawJSON(context.source)
+      : value,
+  );
+}
+
 /** Deeper levels are not indented further, so that the result stays about as long as the text. */
 const indentsMax = 20;
 
