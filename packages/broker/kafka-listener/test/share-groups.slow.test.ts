@@ -1,10 +1,17 @@
 /** Share groups over the Kafka listener. */
 import { CodecId, ErrorCode } from '@ottla/base';
-import { batchOf, startTestNode, type TestClient, type TestNode, testCaller } from '@ottla/broker/testing';
+import {
+  batchOf,
+  produceRequest,
+  startTestNode,
+  type TestClient,
+  type TestNode,
+  testCaller,
+} from '@ottla/broker/testing';
 import type * as protocol from '@ottla/kafka-protocol';
 import { ApiKey } from '@ottla/kafka-protocol';
-import { createNodeCompression } from '@ottla/platform-node';
-import { forEachBatch, readRecords } from '@ottla/record-batch';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { forEachBatch, RecordBatchBuilder, readRecords } from '@ottla/record-batch';
 import { afterEach, expect, test } from 'vitest';
 
 const [accept, release, reject, renew] = [1, 2, 3, 4];
@@ -48,6 +55,18 @@ async function start(configs: Readonly<Record<string, string>> = {}, heapBytesMa
 
 const produce = (batch: Parameters<typeof batchOf>[0], partition = 0): Promise<unknown> =>
   node.settle(admin.produce('t', batchOf(batch), { partition }));
+
+async function produceInOpenTransaction(): Promise<void> {
+  const transactionalId = 'open';
+  await send(ApiKey.FindCoordinator, 2, { key: transactionalId, keyType: 1 });
+  const { producerId: id, producerEpoch: epoch } = await send<protocol.InitProducerIdResponse>(
+    ApiKey.InitProducerId,
+    4,
+    { transactionalId, transactionTimeoutMs: 60_000 },
+  );
+  const batch = batchOf({ values: ['open'], transactional: true, producer: { id, epoch, sequence: 0 } });
+  await send(ApiKey.Produce, 12, { ...(produceRequest('t', batch) as object), transactionalId });
+}
 
 function recordsOf(
   bytes: Uint8Array | null,
@@ -172,6 +191,27 @@ test.each([
   admin = await node.connect();
   await send(ApiKey.FindCoordinator, 2, { key: 'g', keyType: 0 });
   await produce(['waiting']);
+
+  expect(await (await Member.join('a')).fetch()).toEqual(expected);
+});
+
+test.each([
+  ['a queue', 'true', [[1, 1, 1]]],
+  ['another topic', 'false', [[0, 2, 1]]],
+])('a group without configs gets only the due and committed records of %s: %s', async (_, keeps, expected) => {
+  node = await startTestNode({
+    settings: { 'offsets.topic.num.partitions': '2', 'transaction.state.log.num.partitions': '1' },
+  });
+  topicId = await node.createTopic('t', 1, { 'retention.keep.unfinished': keeps });
+  admin = await node.connect();
+  await send(ApiKey.FindCoordinator, 2, { key: 'g', keyType: 0 });
+  await configure({ 'share.auto.offset.reset': 'earliest' });
+  const headers = [{ key: 'ottla-deliver-at', value: Buffer.from(String(node.time.clock.wallMs() + 3_600_000)) }];
+  const delayed = new RecordBatchBuilder({});
+  delayed.tryAppend({ key: null, value: Buffer.from('delayed'), headers, timestampMs: node.time.clock.wallMs() });
+  await node.settle(admin.produce('t', delayed.build(compression, nodeCrc32c)));
+  await produce(['due']);
+  await produceInOpenTransaction();
 
   expect(await (await Member.join('a')).fetch()).toEqual(expected);
 });

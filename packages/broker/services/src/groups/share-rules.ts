@@ -7,6 +7,7 @@ import {
   shareConfigs as configs,
   effectiveGroupConfig,
   hasCapability,
+  keepsUnfinished,
   type MetadataAccess,
   type NodeDefaults,
   type ResourceConfig,
@@ -30,15 +31,27 @@ export interface ShareRules extends QueueRules, ShareTimes {
 }
 
 /** By the defaults of a node and the own values of a group, which the metadata replaces with each change. */
-const resolved = new WeakMap<NodeDefaults, WeakMap<object, ShareRules>>();
+type RulesCache = WeakMap<NodeDefaults, WeakMap<object, ShareRules>>;
+const rulesOfTopics: RulesCache = new WeakMap();
+const rulesOfQueues: RulesCache = new WeakMap();
 
+/** With Kafka's defaults, a share consumer would run the jobs of aborted transactions, and delayed jobs at once. */
+const queueDefaults = [
+  [configs.isolation.name, 'read_committed'],
+  [configs.readsDelays.name, 'true'],
+] as const;
+
+/** With `topic`, the rules have the defaults of a queue if that topic keeps unfinished jobs. */
 export function shareRulesOf(
   { metadata, defaults }: { readonly metadata: MetadataAccess; readonly defaults: NodeDefaults },
   groupId: string,
+  topic?: string,
 ): ShareRules {
   const own = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
+  const isQueue = topic !== undefined && keepsUnfinished(metadata.image(), topic, defaults);
+  const resolved = isQueue ? rulesOfQueues : rulesOfTopics;
   const known = resolved.get(defaults) ?? new WeakMap<object, ShareRules>();
-  let rules = known.get(own) ?? resolve(own, defaults);
+  let rules = known.get(own) ?? resolve(isQueue ? new Map([...queueDefaults, ...own]) : own, defaults);
   // Options of jobs change the stored pages, which a node of an earlier version could not read.
   const readsOptions = rules.readsDelays && hasCapability(metadata.image(), 'jobOptions');
   const hasAttempts = hasCapability(metadata.image(), 'jobAttempts');

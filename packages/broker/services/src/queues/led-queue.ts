@@ -96,7 +96,7 @@ export class LedQueue implements ReadWaiter {
     };
     this.partition = partition;
     this.scanned = new ScannedBatches(partition, host.clock, host.scannedMemory);
-    this.rules = shareRulesOf(host, groupId);
+    this.rules = shareRulesOf(host, groupId, partition.topicName);
     this.#report = new QueueReport(host, { group: groupId, topic: partition.topicName, partition: partition.index });
     this.epoch = partition.leaderEpoch;
     this.waiters = new QueueWaiters(host.clock);
@@ -186,7 +186,7 @@ export class LedQueue implements ReadWaiter {
 
   /** The configs of the group may have changed. Keys and delays are read only by a new load. */
   configure(): void {
-    const rules = shareRulesOf(this.#host, this.address.groupId);
+    const rules = shareRulesOf(this.#host, this.address.groupId, this.partition.topicName);
     if (rules === this.rules) return;
     if (needsLoad(this.rules, rules) && this.core !== undefined) {
       this.close(ErrorCode.NONE);

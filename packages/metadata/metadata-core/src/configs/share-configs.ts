@@ -105,7 +105,7 @@ export const shareConfigs: typeof shareNodeConfigs &
   isolation: word(
     'share.isolation.level',
     ['read_uncommitted', 'read_committed'],
-    'Whether a share group receives records from open or aborted transactions. With "read_committed", it does not.',
+    'Whether a share group receives records from open or aborted transactions. With "read_committed", it does not. That is the default for a topic that keeps unfinished jobs.',
   ),
   allowsRenewal: flag(
     'share.renew.acknowledge.enable',
@@ -115,7 +115,7 @@ export const shareConfigs: typeof shareNodeConfigs &
   readsDelays: flag(
     'share.delay.enable',
     false,
-    'Whether a share group delays each record until the time in its "ottla-deliver-at" header. This also enables the headers that set a job\'s priority, id and number of attempts.',
+    'Whether a share group delays each record until the time in its "ottla-deliver-at" header. This also enables the headers that set a job\'s priority, id and number of attempts. It is true by default for a topic that keeps unfinished jobs.',
   ),
   keepsLocks: flag(
     'share.record.lock.keep.enable',
