@@ -42,6 +42,19 @@ it.each([
   expect(await rig.store(log, batch())).toMatchObject({ startOffset: 40 });
 });
 
+it('an import with old timestamps stays when the earlier records of its segment expire', async () => {
+  const { rig, log } = await oneSegment();
+  for (let count = 0; count < 8; count += 1)
+    await rig.store(log, batch({ values: ['x'.repeat(10_000)], timestampMs: 1000 }));
+  log.noteHighWatermark(48 as Offset);
+
+  log.configure({ ...rig.settings, retentionMs: hourMs / 2 });
+  await rig.time.advance(5000);
+
+  expect(log.startOffset).toBeGreaterThan(30);
+  expect(log.startOffset).toBeLessThanOrEqual(40);
+});
+
 it('with enough space, a segment goes only as a whole', async () => {
   const { rig, log } = await oneSegment({ isShort: false, freeBytes: 1e9 });
 

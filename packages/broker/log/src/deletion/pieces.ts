@@ -12,13 +12,15 @@ export function piecesOf(segment: Segment): LocalSegment[] {
   let position = 0;
   const endPiece = (endOffset: number, endPosition: number, maxTimestampMs: number): void => {
     const baseOffset = pieces.at(-1)?.endOffset ?? segment.baseOffset;
+    // The index has the largest timestamp so far. A piece that does not raise it has only older timestamps, as an import does.
+    const isCurrent = maxTimestampMs >= firstAppendMs && maxTimestampMs > (pieces.at(-1)?.maxTimestampMs ?? -1);
     pieces.push({
       baseOffset,
       endOffset,
       sizeBytes: endPosition - position,
       maxTimestampMs,
       // Records with current timestamps arrived at about that time. Imported ones stay as long as the whole segment.
-      lastAppendMs: maxTimestampMs >= firstAppendMs ? Math.min(maxTimestampMs, lastAppendMs) : lastAppendMs,
+      lastAppendMs: isCurrent ? Math.min(maxTimestampMs, lastAppendMs) : lastAppendMs,
       hasRecordTimes,
     });
     position = endPosition;
@@ -28,7 +30,10 @@ export function piecesOf(segment: Segment): LocalSegment[] {
   for (let entry = step; entry < offsets.count; entry += step)
     endPiece(offsets.key(entry), offsets.position(entry), largestTimeBefore(times, offsets.position(entry)));
   endPiece(segment.endOffset, segment.sizeBytes, segment.maxTimestampMs);
-  return pieces;
+  // The piece in which an import begins has raised the largest timestamp with its earlier records, but must stay with the import.
+  return pieces.map((piece, at) =>
+    (pieces[at + 1] ?? piece).maxTimestampMs === piece.maxTimestampMs ? { ...piece, lastAppendMs } : piece,
+  );
 }
 
 /** An entry of the time index has the largest timestamp of all batches before its position. */

@@ -264,9 +264,9 @@ export function ageOf({ maxTimestampMs, uploadedAtMs }: SegmentEntry, nowMs: num
   return maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : uploadedAtMs;
 }
 
-/** The time from which retention counts besides the timestamps. A late upload, as of a topic that is tiered after a year, must not extend it. */
+/** The time from which retention counts besides the timestamps. Below feature level 16, only the upload shows that an import is new. */
 export function arrivalOf(segment: SegmentEntry): number {
-  return segment.arrivedMs ?? ageOf(segment, segment.uploadedAtMs);
+  return segment.arrivedMs ?? segment.uploadedAtMs;
 }
 
 function pageEntry(name: string, segments: readonly SegmentEntry[]): PageEntry {
