@@ -135,8 +135,8 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'long',
     name: 'unclean.recovery.timeout.ms',
     documentation:
-      'How long a partition waits for offline replicas to return if its last in-sync replica may have lost records. After that, the most complete replica that is online becomes the leader. If the brokers have different values, the highest one applies.',
-    default: 300_000,
+      'How long a partition waits for offline replicas to return if its last in-sync replica may have lost records. After that, the most complete replica that is online becomes the leader, which may lose acknowledged records. By default there is no limit. If the brokers have different values, the highest one applies.',
+    default: Number.MAX_SAFE_INTEGER,
     min: 0,
     applies: 'dynamic',
   },

@@ -106,4 +106,4 @@ export class ComparisonWaits {
 }
 
 const hint =
-  'the last in-sync replica may have lost records; start the awaited brokers, or the most complete of the other replicas leads after the wait';
+  'the last in-sync replica may have lost records; start the awaited brokers, or let the most complete of the other replicas lead with "ottla topic elect-leaders TOPIC --unclean"';

@@ -28,7 +28,7 @@ function awaiting(comparing: readonly Leaderless[]): Finding {
   const nodes = nodesText(comparing.flatMap(({ awaitedReplicaIds = [] }) => awaitedReplicaIds));
   return problem(
     `none for ${placesText(comparing)}: the election compares the logs of the replicas, and waits for ${nodes}`,
-    `start ${nodes}, or see "partition.offline" in the log there. After unclean.recovery.timeout.ms, or with "ottla topic elect-leaders TOPIC --unclean", the most complete of the others leads, which may lose records: see "ottla manual a-partition-that-waits-for-replicas"`,
+    `start ${nodes}, or see "partition.offline" in the log there. With "ottla topic elect-leaders TOPIC --unclean", the most complete of the others leads, which may lose records: see "ottla manual a-partition-that-waits-for-replicas"`,
   );
 }
 
