@@ -11,6 +11,7 @@ import {
   MetadataView,
   type OttlaClientError,
   platformOf,
+  serdeFor,
   serdes,
   Tracing,
   warnOfIgnoredOptions,
@@ -58,6 +59,8 @@ export function consumerParts<Key, Value>(
   options: ConsumerOptions<Key, Value, Duration, ByteSize>,
 ): ConsumerParts<Key, Value> {
   const settings = resolveConsumerOptions(options);
+  const keys = serdeFor(options.keyDeserializer, options) ?? (serdes.bytes as never);
+  const values = serdeFor(options.valueDeserializer, options) ?? (serdes.bytes as never);
   const connection = new Connection(settings, platformOf(options));
   const { compression, crc32c, logger } = connection.platform;
   warnOfUnknownOptions(logger, options, consumerOptionNames);
@@ -103,8 +106,8 @@ export function consumerParts<Key, Value>(
     assignment,
     maxPollRecords: settings.maxPollRecords,
     maxPollBytes: () => settings.maxPollBytes,
-    keys: options.keyDeserializer ?? (serdes.bytes as never),
-    values: options.valueDeserializer ?? (serdes.bytes as never),
+    keys,
+    values,
     loads: new DeserializerLoads(connection.platform, settings, arrived),
     beforeTake: () => group?.membership.check(),
     taken: () => fetcher.wake(),

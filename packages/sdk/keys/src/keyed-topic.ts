@@ -14,6 +14,7 @@ import {
   platformOf,
   resolveClientOptions,
   type Serde,
+  serdeFor,
   serdes,
   shown,
   textArgument,
@@ -86,7 +87,8 @@ export class KeyedTopic<Value = unknown> {
       throw new InvalidOptionError(
         `partitioner is ${shown(partitioner)}; it must be a function such as partitionOfKey`,
       );
-    this.#serde = objectOption('serde', options.serde, ['serialize', 'deserialize']) ?? (serdes.json as Serde<Value>);
+    const serde = objectOption('serde', options.serde, ['serialize', 'deserialize']);
+    this.#serde = serdeFor(serde, options) ?? (serdes.json as Serde<Value>);
     const connection = new Connection(settings, platform);
     connection.closeWithClient('writer', this);
     this.#link = new TopicLink(topic, connection, timeoutMs);

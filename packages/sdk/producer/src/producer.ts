@@ -15,6 +15,7 @@ import {
   listArgument,
   MetadataView,
   platformOf,
+  serdeFor,
   Tracing,
   timeoutArgument,
   type UnreachablePartition,
@@ -89,6 +90,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
         names: ['transactionTimeoutMs', 'awaitVisibility'],
         advice: 'a producer without transactions ignores this option; set transactionalId',
       });
+    const keySerializer = serdeFor(options.keySerializer, options);
+    const valueSerializer = serdeFor(options.valueSerializer, options);
     this.#settings = settings;
     this.#checks = new SendChecks(platform.logger);
     this.#tracing = Tracing.of(options);
@@ -119,14 +122,14 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     // A partitioner of the user sees the bytes, and may expect that they fill their `buffer`.
     const plain = options.partitioner === undefined ? packingSerializer() : plainSerializer;
     this.#preparing = {
-      keySerializer: keySerializerBeside(options.keySerializer, options.valueSerializer) ?? plain,
-      valueSerializer: options.valueSerializer ?? plain,
+      keySerializer: keySerializerBeside(keySerializer, valueSerializer) ?? plain,
+      valueSerializer: valueSerializer ?? plain,
       recordBytesMax: settings.maxRequestSize,
-      hasCustomSerializer: [options.keySerializer, options.valueSerializer].some(isCustomSerializer),
+      hasCustomSerializer: [keySerializer, valueSerializer].some(isCustomSerializer),
     };
-    if (options.keySerializer?.loadToSerialize !== undefined || options.valueSerializer?.loadToSerialize !== undefined)
+    if (keySerializer?.loadToSerialize !== undefined || valueSerializer?.loadToSerialize !== undefined)
       this.#loads = new SerializerLoads(
-        { ...this.#preparing, keySerializer: options.keySerializer ?? plain },
+        { ...this.#preparing, keySerializer: keySerializer ?? plain },
         settings,
         platform,
       );

@@ -1,13 +1,16 @@
 /** Serializers in Confluent's wire format. Schemas are loaded before the first record that needs them; then each record is synchronous. */
 import { messageOf } from '@ottla/base';
 import {
+  type ClientOptions,
   type DeserializerContext,
+  type Duration,
   type FinishSerializing,
   InvalidOptionError,
   InvalidStateError,
   platformOf,
   type RecordPart,
   registerEarlyEncoder,
+  resolveClientOptions,
   type Serde,
   SerializationError,
   type SerializerContext,
@@ -28,6 +31,7 @@ import {
 } from '@ottla/schema-formats';
 import { unknownSchemaKeptMs } from './limits.ts';
 import { Loaded } from './loaded.ts';
+import { registryUrlDefault } from './registry-calls.ts';
 import { parseWith, SchemaRegistry } from './schema-registry.ts';
 import { type OwnSchemaOptions, type RegisteredSchemaOptions, subjectOf } from './serde-options.ts';
 import { RegistryError, type Schema } from './types.ts';
@@ -55,6 +59,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   readonly #readings = new Loaded<number | string, Reading>();
   /** The program's schema under '', or the chosen version of each subject. */
   readonly #parsed = new Loaded<string, ParsedSchema>();
+  readonly #byClient = new WeakMap<object, SchemaSerde<Value>>();
   /** Created for the first value that has to wait. `encode` is undefined if the schema does not allow it. */
   #early: { readonly encode: EarlyEncoder | undefined } | undefined;
 
@@ -76,6 +81,22 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   /** Returns this serializer with the given registry, unless its options already specify one. */
   withRegistry(registry: SchemaRegistry | string): SchemaSerde<Value> {
     return this.#options.registry === undefined ? new SchemaSerde(this.#schema, { ...this.#options, registry }) : this;
+  }
+
+  /**
+   * Producers and consumers call this. Without the `registry` option, it returns this serializer with the registry of their client.
+   * Otherwise, records for a remote cluster could get the schema ids of a node that happens to run on this machine.
+   */
+  forClient(options: ClientOptions<Duration>): SchemaSerde<Value> {
+    const { client } = options;
+    if (this.#options.registry !== undefined) return this;
+    if (client === undefined) {
+      refuseOtherCluster(options);
+      return this;
+    }
+    const bound = this.#byClient.get(client) ?? this.withRegistry(new SchemaRegistry({ client }));
+    this.#byClient.set(client, bound);
+    return bound;
   }
 
   loadToSerialize(topic: string, part: RecordPart = 'value'): Promise<void> | undefined {
@@ -244,4 +265,13 @@ export function schemaHeaderOf({ part, headers }: DeserializerContext): Uint8Arr
 function schemaIdOf(bytes: Uint8Array, header: Uint8Array | undefined): number | string {
   const { id, guid } = readFrame(bytes, header);
   return id ?? guid ?? '';
+}
+
+/** The default registry belongs to the node on this machine that has the default ports. */
+function refuseOtherCluster({ bootstrapServers }: ClientOptions<Duration>): void {
+  const servers = resolveClientOptions(bootstrapServers === undefined ? {} : { bootstrapServers }).bootstrapServers;
+  if (servers.some(({ host, port }) => port === 9093 && ['127.0.0.1', 'localhost', '::1'].includes(host))) return;
+  throw new InvalidOptionError(
+    `a serializer with a schema has no registry, and ${registryUrlDefault} may belong to another cluster than bootstrapServers; give it or defineTopic the option registry`,
+  );
 }

@@ -20,7 +20,7 @@ export type SubjectStrategy =
 
 /** The options of all serializers. */
 export interface SerdeOptions {
-  /** A client, or its `url`. Default: that of `defineTopic`, else `http://127.0.0.1:9095`. */
+  /** A client, or its `url`. Default: that of `defineTopic`, else that of the `client` that uses the serializer, else `http://127.0.0.1:9095`. */
   readonly registry?: SchemaRegistry | string | undefined;
   /** One subject for all topics. Default: the name from `subjectStrategy`. */
   readonly subject?: string | undefined;

@@ -6,6 +6,7 @@ import {
   integerOption,
   objectArgument,
   resolveWriteLimits,
+  serdeFor,
   serdes,
   textArgument,
 } from '@ottla/client-core';
@@ -49,7 +50,7 @@ export function resolveQueueSettings<Data, Key, Received, ReceivedKey>(
       `a queue with steps has one journal for each job, so its group must have its name; leave out group: '${group}'`,
     );
   return {
-    topic,
+    topic: { name, key: serdeFor(topic.key, options), value: serdeFor(topic.value, options) },
     group: textArgument('group', group),
     addTimeoutMs: msOf('addTimeout', addTimeout, 100, 86_400_000),
     partitions: partitions === undefined ? undefined : integerOption('partitions', partitions, 1),
