@@ -238,6 +238,7 @@ export const postgresAdviceCases: Cases = {
       source.readUntil(() => false),
       /part of .*items is unlogged/,
     );
+    await source.stop();
     await rejects(source.start(), /part of .*items is unlogged/);
 
     await trial.run('alter table FROM.part set logged');

@@ -394,6 +394,7 @@ export const mysqlFaultCases: Cases = {
       source.readUntil(() => false),
       /items has ON DELETE CASCADE/,
     );
+    await source.stop();
     await rejects(source.start(), /items has ON DELETE CASCADE/);
   },
 
