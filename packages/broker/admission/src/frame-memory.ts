@@ -31,11 +31,11 @@ export class FrameMemory {
 
   /** Takes the memory of a frame immediately, or returns false. */
   tryTake(bytes: number): boolean {
-    const lane = this.#laneOf(bytes);
-    if (lane === undefined) return this.#requestMemory.tryTake(bytes);
-    if (!lane.tryTake(bytes)) return false;
+    const share = this.#shareOf(bytes);
+    if (share === undefined) return this.#requestMemory.tryTake(bytes);
+    if (!share.tryTake(bytes)) return false;
     if (this.#requestMemory.tryTake(bytes)) return true;
-    lane.give(bytes);
+    share.give(bytes);
     return false;
   }
 
@@ -44,27 +44,27 @@ export class FrameMemory {
    * wait.
    */
   wait(bytes: number, granted: () => void): () => void {
-    const lane = this.#laneOf(bytes);
-    if (lane === undefined) return this.#requestMemory.wait(bytes, granted);
-    const place = { inLane: false, leave: (): void => undefined };
-    const leaveLane = lane.take(bytes, () => {
-      place.inLane = true;
-      place.leave = this.#requestMemory.take(bytes, () => {
-        place.inLane = false;
+    const share = this.#shareOf(bytes);
+    if (share === undefined) return this.#requestMemory.wait(bytes, granted);
+    const waiter = { holdsShare: false, leave: (): void => undefined };
+    const leaveShare = share.take(bytes, () => {
+      waiter.holdsShare = true;
+      waiter.leave = this.#requestMemory.take(bytes, () => {
+        waiter.holdsShare = false;
         granted();
       });
     });
     return () => {
-      leaveLane();
-      place.leave();
-      if (place.inLane) lane.give(bytes);
-      place.inLane = false;
+      leaveShare();
+      waiter.leave();
+      if (waiter.holdsShare) share.give(bytes);
+      waiter.holdsShare = false;
     };
   }
 
   /** A frame is complete. Its memory stays in use, but as that of an ordinary request. */
   finished(bytes: number): void {
-    this.#laneOf(bytes)?.give(bytes);
+    this.#shareOf(bytes)?.give(bytes);
   }
 
   /** The client disconnected, or was disconnected, before its frame was complete. */
@@ -74,7 +74,7 @@ export class FrameMemory {
   }
 
   /** Small frames are already complete when they request memory, so no share limits them. */
-  #laneOf(bytes: number): MemoryBudget | undefined {
+  #shareOf(bytes: number): MemoryBudget | undefined {
     if (bytes <= ungrantedFrameBytesMax) return undefined;
     return bytes < largeFrameBytesMin ? this.#ordinary : this.#large;
   }

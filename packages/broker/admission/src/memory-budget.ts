@@ -85,10 +85,10 @@ export class MemoryBudget {
    * that cancels the wait.
    */
   wait(bytes: number, granted: () => void): () => void {
-    const place = { bytes, granted };
-    this.#line.push(place);
+    const waiter = { bytes, granted };
+    this.#line.push(waiter);
     return () => {
-      const index = this.#line.indexOf(place);
+      const index = this.#line.indexOf(waiter);
       if (index >= 0) this.#line.splice(index, 1);
       this.#serve();
     };
@@ -104,10 +104,10 @@ export class MemoryBudget {
    * function that cancels the wait.
    */
   waitReserved(bytes: number, shareMax: number, free: () => void): () => void {
-    const place = { bytes, shareMax, free };
-    this.#reserveLine.push(place);
+    const waiter = { bytes, shareMax, free };
+    this.#reserveLine.push(waiter);
     return () => {
-      const index = this.#reserveLine.indexOf(place);
+      const index = this.#reserveLine.indexOf(waiter);
       if (index >= 0) this.#reserveLine.splice(index, 1);
     };
   }

@@ -40,7 +40,7 @@ test('for any sequence of events, no memory is lost and no limit is exceeded', (
   const step = fc.record({
     kind: fc.constantFrom('ask', 'finish', 'drop', 'leave'),
     bytes: fc.constantFrom(1000, 70_000, mebibyte, 2 * mebibyte, 9 * mebibyte),
-    place: fc.nat(20),
+    pick: fc.nat(20),
   });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
@@ -49,8 +49,8 @@ test('for any sequence of events, no memory is lost and no limit is exceeded', (
       const open: number[] = [];
       let finishedBytes = 0;
       const waiting = new Map<object, () => void>();
-      for (const { kind, bytes, place } of steps) {
-        const frame = open[place % Math.max(1, open.length)];
+      for (const { kind, bytes, pick } of steps) {
+        const frame = open[pick % Math.max(1, open.length)];
         if (kind === 'ask') {
           if (frames.tryTake(bytes)) open.push(bytes);
           else {

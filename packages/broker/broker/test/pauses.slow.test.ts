@@ -23,7 +23,7 @@ const appended = (node: TestNode): number => [...node.logManager.logs.values()][
 /** A client that writes to the topic `t`, one record with each request. */
 interface Writer {
   write(count: number, bytes: number): void;
-  answered(): number;
+  responded(): number;
 }
 
 const writers: Record<string, (rig: GrpcRig) => Promise<Writer>> = {
@@ -35,29 +35,29 @@ const writers: Record<string, (rig: GrpcRig) => Promise<Writer>> = {
         for (let sent = 0; sent < count; sent += 1)
           client.produce('t', batch, { timeoutMs: 30_000 }).catch(() => undefined);
       },
-      answered: () => client.answered.length,
+      responded: () => client.respondedIds.length,
     };
   },
   'gRPC produce': async ({ channel }) => {
-    const { stream, answers } = openStream(channel, logService.produce);
+    const { stream, responses } = openStream(channel, logService.produce);
     return {
       write: (count, bytes) => {
         const partitions = [{ topic: 't', topicId: '', partition: 0, batches: batchOf(['x'.repeat(bytes)]) }];
         for (let correlationId = 0; correlationId < count; correlationId += 1)
           stream.write({ correlationId, acks: -1, timeoutMs: 30_000, transactionalId: undefined, partitions });
       },
-      answered: () => answers.length,
+      responded: () => responses.length,
     };
   },
   'gRPC publish': async ({ channel }) => {
-    const { stream, answers } = openStream(channel, messagesService.publish);
+    const { stream, responses } = openStream(channel, messagesService.publish);
     return {
       write: (count, bytes) => {
         const value = new Uint8Array(bytes);
         for (let id = 0; id < count; id += 1)
           stream.write({ records: [{ id, topic: 't', value, headers: [] }], acks: 0 });
       },
-      answered: () => answers.length,
+      responded: () => responses.length,
     };
   },
 };
@@ -69,7 +69,7 @@ const syncMs = 10;
 async function expectProgressWithEachSync(node: TestNode, writer: Writer, count: number): Promise<void> {
   await standStill(node);
   expect(appended(node), 'the client is paused').toBeLessThan(count);
-  while (writer.answered() < count) {
+  while (writer.responded() < count) {
     expect(node.logManager.pendingBytes, 'the disk has work while the client waits').toBeGreaterThan(0);
     await node.time.advance(syncMs);
   }
@@ -105,10 +105,10 @@ describe.each(Object.entries(writers))('a %s client', (_name, connect) => {
 
     writer.write(40, 100_000);
     await standStill(node);
-    const early = writer.answered();
+    const early = writer.responded();
     await node.time.advance(3 * syncMs);
 
-    expect([early, writer.answered()]).toEqual([0, 40]);
+    expect([early, writer.responded()]).toEqual([0, 40]);
     await node.stop();
   });
 
@@ -117,11 +117,11 @@ describe.each(Object.entries(writers))('a %s client', (_name, connect) => {
 
     writer.write(40, 100_000);
     await standStill(node);
-    const early = writer.answered();
+    const early = writer.responded();
     void node.broker.services.topics.delete(testCaller, [{ name: 't', topicId: undefined }]);
     await node.time.advance(10 * syncMs);
 
-    expect([early, writer.answered(), node.logManager.pendingBytes]).toEqual([0, 40, 0]);
+    expect([early, writer.responded(), node.logManager.pendingBytes]).toEqual([0, 40, 0]);
     await node.stop();
   });
 
@@ -187,11 +187,11 @@ describe('a Kafka client', () => {
 
     for (let sent = 0; sent < count; sent += 1) void reader.fetch([{ topic: 't', offset: 0 }], { maxWaitMs: 30_000 });
     await standStill(node);
-    const early = reader.answered.length;
+    const early = reader.respondedIds.length;
     void writer.produce('t', batchOf(['x']));
     await standStill(node);
 
-    expect([early, reader.answered.length]).toEqual([0, count]);
+    expect([early, reader.respondedIds.length]).toEqual([0, count]);
     await node.stop();
   });
 
@@ -204,7 +204,7 @@ describe('a Kafka client', () => {
     void client.produce('t', batchOf(['x']));
     await standStill(node);
 
-    expect([client.answered.length, appended(node)]).toEqual([2, 1]);
+    expect([client.respondedIds.length, appended(node)]).toEqual([2, 1]);
     await node.stop();
   });
 
@@ -223,7 +223,7 @@ describe('a Kafka client', () => {
     client.resume();
     await standStill(node);
 
-    expect([early, appended(node), client.answered.length]).toEqual([1, 2, 6]);
+    expect([early, appended(node), client.respondedIds.length]).toEqual([1, 2, 6]);
     await node.stop();
   });
 });
@@ -243,7 +243,7 @@ describe('a gRPC reader', () => {
     const { node, channel } = await startGrpcRig();
     await node.createTopic('t');
     await node.settle((await node.connect()).produce('t', batchOf(['x'.repeat(900_000)])));
-    const { stream, answers } = openStream(channel, logService.fetch);
+    const { stream, responses } = openStream(channel, logService.fetch);
     const given = (): number | undefined => node.metrics.value('ottla_topic_messages_out_total', { topic: 't' });
 
     stream.pause();
@@ -256,7 +256,7 @@ describe('a gRPC reader', () => {
     await standStill(node);
 
     expect(early).toBeLessThan(20);
-    expect(answers).toHaveLength(20);
+    expect(responses).toHaveLength(20);
     await node.stop();
   });
 
@@ -265,14 +265,14 @@ describe('a gRPC reader', () => {
     await rig.node.createTopic('t');
     (await writers['Kafka']!(rig)).write(40, 100_000);
     await standStill(rig.node);
-    const { stream, answers } = openStream(rig.channel, logService.fetch);
+    const { stream, responses } = openStream(rig.channel, logService.fetch);
 
     for (let sent = 0; sent < 3; sent += 1) {
       stream.write(fetch);
       await standStill(rig.node);
     }
 
-    expect([rig.node.broker.admission.writeBacklog.isHigh, answers.length]).toEqual([true, 3]);
+    expect([rig.node.broker.admission.writeBacklog.isHigh, responses.length]).toEqual([true, 3]);
     await rig.node.stop();
   });
 });

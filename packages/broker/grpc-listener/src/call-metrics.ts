@@ -43,7 +43,7 @@ export class CallMetrics {
   /** Runs a unary call and measures it. */
   unary<Response>(method: string, serve: () => Promise<Response>): Promise<Response> {
     const timing = this.begin(this.api(method), 0);
-    const response = serve().finally(() => timing.answered());
+    const response = serve().finally(() => timing.responded());
     timing.handled();
     return response;
   }

@@ -4,7 +4,7 @@
  */
 import { joined, type RpcServerHandler, releaseAll } from '@ottla/base';
 import { type FetchRequest, type FetchResponse, logService, type FetchPartition as WirePartition } from '@ottla/rpc';
-import { type ApiMeter, boundsWithin, type FetchAnswer, type FetchResult, type RequestTiming } from '@ottla/services';
+import { type ApiMeter, boundsWithin, type FetchReply, type FetchResult, type RequestTiming } from '@ottla/services';
 import { lacking } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { isolationOf, itemError, leaderOf, topicReference } from './proto-values.ts';
@@ -14,7 +14,7 @@ import { type RequestServer, RequestStream } from './request-stream.ts';
 type FetchCall = RequestStream<FetchRequest, FetchResponse>;
 
 /** The answer to a client that exceeds its quota before anything is read. */
-const nothingGiven: FetchAnswer = { isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] };
+const nothingGiven: FetchReply = { isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] };
 
 /** Serves the stream. */
 export function fetchStream(parts: GrpcListenerParts): RpcServerHandler<FetchRequest, FetchResponse> {
@@ -42,7 +42,7 @@ class FetchServer implements RequestServer<FetchRequest> {
     this.#call.gate.throttle(costOfRequest(this.#parts, this.#call.caller));
     const timing = this.#parts.metrics.begin(this.#meter, 0);
     if (this.#mayGive(0)) this.#fetch(request, timing);
-    else this.#answer(request, nothingGiven, timing);
+    else this.#respond(request, nothingGiven, timing);
     timing.handled();
   }
 
@@ -63,9 +63,9 @@ class FetchServer implements RequestServer<FetchRequest> {
         lastFetchedEpoch: item.lastFetchedEpoch,
       })),
     };
-    this.#call.wait<FetchAnswer>(
+    this.#call.wait<FetchReply>(
       (finished) => this.#parts.services.fetch.fetch(this.#call.caller, inner, finished).cancel,
-      (answer) => this.#answer(request, answer, timing),
+      (reply) => this.#respond(request, reply, timing),
     );
   }
 
@@ -79,19 +79,19 @@ class FetchServer implements RequestServer<FetchRequest> {
     return throttleMs === 0;
   }
 
-  #answer(request: FetchRequest, answer: FetchAnswer, timing: RequestTiming): void {
-    timing.answered();
-    this.#parts.metrics.sent(answer.bytes);
-    this.#undrainedBytes += answer.heldBytes;
+  #respond(request: FetchRequest, reply: FetchReply, timing: RequestTiming): void {
+    timing.responded();
+    this.#parts.metrics.sent(reply.bytes);
+    this.#undrainedBytes += reply.heldBytes;
     if (this.#call.isOver) {
       this.emptied();
-      releaseAll(answer.bufferRefs);
+      releaseAll(reply.bufferRefs);
       return;
     }
     const partitions: FetchResponse['partitions'][number][] = [];
-    const bufferRefs = [...answer.bufferRefs];
+    const bufferRefs = [...reply.bufferRefs];
     for (const [slot, item] of request.partitions.entries()) {
-      const result = answer.results[slot];
+      const result = reply.results[slot];
       if (result === undefined || !hasNews(item, result)) continue;
       const batches = joined(this.#parts.platform.buffers, result.chunks, result.bytes);
       if (batches.bufferRef !== undefined) bufferRefs.push(batches.bufferRef);
@@ -102,7 +102,7 @@ class FetchServer implements RequestServer<FetchRequest> {
       releaseAll(bufferRefs),
     );
     if (writable) this.emptied();
-    this.#call.answered(0, writable);
+    this.#call.responded(0, writable);
   }
 
   emptied(): void {

@@ -47,7 +47,7 @@ export async function listGroups(
   _request: ListGroupsRequest,
 ): Promise<ListGroupsResponse> {
   mustRunCoordinators(metadata);
-  const listed = await replyOf(resultOf<readonly ListedGroup[]>((answer) => services.groups.list(caller, answer)));
+  const listed = await replyOf(resultOf<readonly ListedGroup[]>((respond) => services.groups.list(caller, respond)));
   return { groups: listed.map(({ groupId, state, protocolType }) => ({ groupId, state, protocolType })) };
 }
 
@@ -66,16 +66,16 @@ async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: st
     const error = groupError(parts, caller, code, { group: ['describe', groupId] });
     return { groupId, error, state: '', protocolType: '', protocol: '', members: [], offsets: [] };
   };
-  const classic = await resultOf<GroupReplies['describe']>((answer) =>
-    services.groups.ask(caller, 'describe', { groupId }, answer),
+  const classic = await resultOf<GroupReplies['describe']>((respond) =>
+    services.groups.ask(caller, 'describe', { groupId }, respond),
   );
   if (!classic.ok) return undescribed(classic.outcome.code);
-  const assigned = await resultOf<GroupReplies['describeConsumers']>((answer) =>
-    services.groups.describeConsumers(caller, groupId, answer),
+  const assigned = await resultOf<GroupReplies['describeConsumers']>((respond) =>
+    services.groups.describeConsumers(caller, groupId, respond),
   );
   if (!assigned.ok) return undescribed(assigned.outcome.code);
-  const offsets = await resultOf<readonly OffsetResult[]>((answer) =>
-    services.groupOffsets.fetch(caller, { groupId, partitions: 'all' }, answer),
+  const offsets = await resultOf<readonly OffsetResult[]>((respond) =>
+    services.groupOffsets.fetch(caller, { groupId, partitions: 'all' }, respond),
   );
   if (!offsets.ok) return undescribed(offsets.outcome.code);
   const group =
@@ -177,7 +177,7 @@ export async function deleteGroups(
 ): Promise<DeleteGroupsResponse> {
   const groups = await Promise.all(
     groupIds.map(async (groupId) => {
-      const result = await resultOf<ErrorCode>((answer) => parts.services.groups.delete(caller, groupId, answer));
+      const result = await resultOf<ErrorCode>((respond) => parts.services.groups.delete(caller, groupId, respond));
       return {
         groupId,
         error: groupError(parts, caller, result.ok ? result.reply : result.outcome.code, {
@@ -197,20 +197,20 @@ export async function setGroupOffsets(
   if (offsets.some(({ offset }) => offset < 0))
     throw failureOf(ErrorCode.INVALID_REQUEST, 'an offset of the request is negative');
   const items = offsets.map(({ topic, ...item }) => ({ ...item, topic: topicReference(topic) }));
-  const result = await resultOf<readonly ErrorCode[]>((answer) =>
-    parts.services.groupOffsets.set(caller, { groupId, offsets: items }, answer),
+  const result = await resultOf<readonly ErrorCode[]>((respond) =>
+    parts.services.groupOffsets.set(caller, { groupId, offsets: items }, respond),
   );
   // A share group refuses commits with this code. It has start offsets instead.
   if (result.ok && result.reply.includes(ErrorCode.GROUP_ID_NOT_FOUND)) {
     const set = await parts.services.queues.groups.setOffsets(caller, groupId, offsets);
     const codes = set.ok ? set.reply.map(({ error }) => error) : offsets.map(() => set.outcome.code);
-    return { offsets: resultsOf(parts, caller, { places: offsets, codes, group: ['read', groupId] }) };
+    return { offsets: resultsOf(parts, caller, { partitions: offsets, codes, group: ['read', groupId] }) };
   }
   // A group with members refuses a commit without membership like that of an unknown member.
   const codes = result.ok
     ? result.reply.map((code) => (code === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : code))
     : offsets.map(() => result.outcome.code);
-  return { offsets: resultsOf(parts, caller, { places: offsets, codes, group: ['read', groupId] }) };
+  return { offsets: resultsOf(parts, caller, { partitions: offsets, codes, group: ['read', groupId] }) };
 }
 
 export async function deleteGroupOffsets(
@@ -219,15 +219,15 @@ export async function deleteGroupOffsets(
   { groupId, partitions }: DeleteGroupOffsetsRequest,
 ): Promise<DeleteGroupOffsetsResponse> {
   const items = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
-  const result = await resultOf<readonly ErrorCode[]>((answer) =>
-    parts.services.groupOffsets.delete(caller, { groupId, partitions: items }, answer),
+  const result = await resultOf<readonly ErrorCode[]>((respond) =>
+    parts.services.groupOffsets.delete(caller, { groupId, partitions: items }, respond),
   );
   const codes = result.ok ? result.reply : partitions.map(() => result.outcome.code);
-  return { partitions: resultsOf(parts, caller, { places: partitions, codes, group: ['delete', groupId] }) };
+  return { partitions: resultsOf(parts, caller, { partitions, codes, group: ['delete', groupId] }) };
 }
 
 interface OffsetCodes {
-  readonly places: readonly GroupPartition[];
+  readonly partitions: readonly GroupPartition[];
   readonly codes: readonly ErrorCode[];
   readonly group: NonNullable<Rights['group']>;
 }
@@ -235,9 +235,9 @@ interface OffsetCodes {
 function resultsOf(
   parts: GrpcListenerParts,
   caller: Caller,
-  { places, codes, group }: OffsetCodes,
+  { partitions, codes, group }: OffsetCodes,
 ): SetGroupOffsetsResponse['offsets'] {
-  return places.map(({ topic, partition }, index) => ({
+  return partitions.map(({ topic, partition }, index) => ({
     topic,
     partition,
     error: groupError(parts, caller, codes[index] ?? ErrorCode.NONE, { group, topic: ['read', topic] }),

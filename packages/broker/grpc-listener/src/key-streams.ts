@@ -85,7 +85,7 @@ class ReadServer implements RequestServer<ReadKeyRequest> {
         return () => waiting?.abort();
       },
       (result) => {
-        timing.answered();
+        timing.responded();
         if (!call.isOver) this.#respond(request, result);
       },
     );
@@ -109,7 +109,7 @@ class ReadServer implements RequestServer<ReadKeyRequest> {
     gate.throttle(costOfRead(parts, caller, bytes));
     const writable = stream.write(readResponse(request.correlationId, result));
     if (writable) this.emptied();
-    this.#call.answered(request.key.length, writable);
+    this.#call.responded(request.key.length, writable);
   }
 }
 
@@ -146,8 +146,8 @@ function append(call: AppendCall, { correlationId, target = noTarget, appends: s
   parts.services.keys
     .append(caller, partitionOf(target), appends)
     .then((results) => {
-      timing.answered();
-      if (!call.isOver) call.answered(bytes, call.stream.write({ correlationId, results: results.map(wireResult) }));
+      timing.responded();
+      if (!call.isOver) call.responded(bytes, call.stream.write({ correlationId, results: results.map(wireResult) }));
     })
     .catch((error: unknown) => call.giveUp(error));
   timing.handled();

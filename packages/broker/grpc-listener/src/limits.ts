@@ -79,7 +79,7 @@ export const messagesInFlightMax = 10_000;
  * Bytes of one response of a subscription, unless a single message is larger. The remaining messages are in the next
  * response. By default, gRPC clients accept 4 MiB.
  */
-export const subscriptionAnswerBytesMax: number = 1024 * 1024;
+export const subscriptionResponseBytesMax: number = 1024 * 1024;
 /** Bytes of batches that a subscription reads at a time. It reads more when these are sent. */
 export const subscriptionBytesMax: number = 1024 * 1024;
 /** Milliseconds that a subscription waits for records. Then it looks for new partitions and waits again. */
@@ -97,7 +97,7 @@ export const expiredCallsMsMax = 1000;
  * The maximum delay of a single gRPC response because of a quota, in milliseconds. If the deadline of the call is near,
  * the maximum is half of the remaining time. Then the response is sent, and the next call is checked.
  */
-export const heldAnswerMsMax = 10_000;
+export const heldResponseMsMax = 10_000;
 
 /** Outcomes in one message of a worker. Above: INVALID_ARGUMENT. */
 export const workOutcomesMax = 10_000;

@@ -28,17 +28,17 @@ export async function listOffsets(
     currentLeaderEpoch: item.currentLeaderEpoch,
     at: questionOf(item),
   }));
-  const answers = await parts.services.offsets.listOffsets(caller, isolationOf(request.isolationLevel), requested);
+  const results = await parts.services.offsets.listOffsets(caller, isolationOf(request.isolationLevel), requested);
   return {
     partitions: request.partitions.map(({ topic, partition }, slot) => ({
       topic,
       partition,
       error: itemError(
-        ...lacking(parts, caller, answers[slot]?.error ?? ErrorCode.NONE, { topic: ['describe', topic] }),
+        ...lacking(parts, caller, results[slot]?.error ?? ErrorCode.NONE, { topic: ['describe', topic] }),
       ),
-      offset: answers[slot]?.offset ?? -1,
-      timestampMs: answers[slot]?.timestampMs ?? -1,
-      leaderEpoch: answers[slot]?.leaderEpoch ?? -1,
+      offset: results[slot]?.offset ?? -1,
+      timestampMs: results[slot]?.timestampMs ?? -1,
+      leaderEpoch: results[slot]?.leaderEpoch ?? -1,
     })),
   };
 }
@@ -76,16 +76,16 @@ export async function offsetForLeaderEpoch(
     currentLeaderEpoch: item.currentLeaderEpoch,
     leaderEpoch: item.leaderEpoch,
   }));
-  const answers = parts.services.offsets.epochEnds(caller, requested);
+  const results = parts.services.offsets.epochEnds(caller, requested);
   return {
     partitions: request.partitions.map(({ topic, partition }, slot) => ({
       topic,
       partition,
       error: itemError(
-        ...lacking(parts, caller, answers[slot]?.error ?? ErrorCode.NONE, { topic: ['describe', topic] }),
+        ...lacking(parts, caller, results[slot]?.error ?? ErrorCode.NONE, { topic: ['describe', topic] }),
       ),
-      leaderEpoch: answers[slot]?.leaderEpoch ?? -1,
-      endOffset: answers[slot]?.endOffset ?? -1,
+      leaderEpoch: results[slot]?.leaderEpoch ?? -1,
+      endOffset: results[slot]?.endOffset ?? -1,
     })),
   };
 }
@@ -115,13 +115,13 @@ export async function deleteRecords(
     beforeOffset,
   }));
   const timeoutMs = request.timeoutMs > 0 ? request.timeoutMs : undefined;
-  const answers = await parts.services.offsets.deleteRecords(caller, requested, timeoutMs);
+  const results = await parts.services.offsets.deleteRecords(caller, requested, timeoutMs);
   return {
     partitions: request.partitions.map(({ topic, partition }, slot) => ({
       topic,
       partition,
-      error: itemError(...lacking(parts, caller, answers[slot]?.error ?? ErrorCode.NONE, { topic: ['delete', topic] })),
-      logStartOffset: answers[slot]?.logStartOffset ?? -1,
+      error: itemError(...lacking(parts, caller, results[slot]?.error ?? ErrorCode.NONE, { topic: ['delete', topic] })),
+      logStartOffset: results[slot]?.logStartOffset ?? -1,
     })),
   };
 }

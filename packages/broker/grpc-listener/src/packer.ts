@@ -15,11 +15,11 @@ import type { GrpcListenerParts } from './listener-parts.ts';
 export interface PackedBatch extends ProducePartition {
   readonly topicName: string;
   /** The positions of the records in the request, with the timestamp that each one got. */
-  readonly places: readonly PackedPlace[];
+  readonly packedRecords: readonly PackedRecord[];
 }
 
 /** One record of a batch. */
-export interface PackedPlace {
+export interface PackedRecord {
   readonly slot: number;
   readonly timestampMs: number;
 }
@@ -36,7 +36,7 @@ interface OpenBatch {
   readonly topic: string;
   readonly partition: number;
   readonly builder: RecordBatchBuilder;
-  readonly places: PackedPlace[];
+  readonly packedRecords: PackedRecord[];
 }
 
 /** Packs the records of one request. Records for the topics of `refusals` get those errors. */
@@ -62,7 +62,7 @@ export function packRecords(
     }
     const timestampMs = record.timestampMs ?? nowMs;
     const batch = batchWithRoom(parts, { open, batches }, record, { partition, timestampMs });
-    batch.places.push({ slot, timestampMs });
+    batch.packedRecords.push({ slot, timestampMs });
   }
   for (const batch of open.values()) batches.push(closed(parts, batch));
   return { batches, unpacked };
@@ -73,21 +73,21 @@ function batchWithRoom(
   parts: GrpcListenerParts,
   state: { readonly open: Map<string, OpenBatch>; readonly batches: PackedBatch[] },
   record: PublishRecord,
-  place: { readonly partition: number; readonly timestampMs: number },
+  target: { readonly partition: number; readonly timestampMs: number },
 ): OpenBatch {
-  const key = `${place.partition}:${record.topic}`;
+  const key = `${target.partition}:${record.topic}`;
   const whole = {
     key: record.key ?? null,
     value: record.value ?? null,
     headers: record.headers.map((header) => ({ key: header.key, value: header.value ?? null })),
-    timestampMs: place.timestampMs,
+    timestampMs: target.timestampMs,
   };
   const there = state.open.get(key);
   if (there?.builder.tryAppend(whole) === true) return there;
   if (there !== undefined) state.batches.push(closed(parts, there));
   const builder = new RecordBatchBuilder({ batchBytesMax: publishBatchBytesMax });
   builder.tryAppend(whole);
-  const made: OpenBatch = { topic: record.topic, partition: place.partition, builder, places: [] };
+  const made: OpenBatch = { topic: record.topic, partition: target.partition, builder, packedRecords: [] };
   state.open.set(key, made);
   return made;
 }
@@ -98,7 +98,7 @@ function closed(parts: GrpcListenerParts, batch: OpenBatch): PackedBatch {
     topic: topicNamed(batch.topic),
     partition: batch.partition,
     batches: batch.builder.build(parts.platform.compression, parts.platform.crc32c),
-    places: batch.places,
+    packedRecords: batch.packedRecords,
   };
 }
 

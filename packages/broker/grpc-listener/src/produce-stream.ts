@@ -31,15 +31,15 @@ function produce(call: ProduceCall, meter: ApiMeter, request: ProduceRequest, bu
   gate.entered(bytes);
   gate.throttle(costOfProduced(parts, caller, bytes));
   const timing = parts.metrics.begin(meter, bytes);
-  const answer = (results: readonly ProduceResult[]): void => {
-    timing.answered();
+  const respond = (results: readonly ProduceResult[]): void => {
+    timing.responded();
     if (call.isOver) return;
     const partitions = request.partitions.map((item, slot) => wireResult(item, results[slot]));
-    call.answered(bytes, call.stream.write({ correlationId: request.correlationId, partitions }));
+    call.responded(bytes, call.stream.write({ correlationId: request.correlationId, partitions }));
   };
   const acks = acksOf(request.acks);
   if (acks === undefined) {
-    answer(request.partitions.map(refusedAcks));
+    respond(request.partitions.map(refusedAcks));
     return;
   }
   const inner = {
@@ -55,7 +55,7 @@ function produce(call: ProduceCall, meter: ApiMeter, request: ProduceRequest, bu
   };
   call.wait<readonly ProduceResult[]>(
     (finished) => parts.services.produce.produce(caller, inner, finished),
-    (results) => answer(acks === 'none' ? results.map(withoutOffsets) : results),
+    (results) => respond(acks === 'none' ? results.map(withoutOffsets) : results),
   );
   timing.handled();
 }

@@ -91,8 +91,8 @@ class PublishServer implements RequestServer<PublishRequest> {
     call.wait<() => readonly PublishResult[]>(
       (finished) => this.#publisher.publish({ caller: call.caller, records, acks, made }, finished),
       (results) => {
-        timing.answered();
-        if (!call.isOver) call.answered(bytesOf(records), call.stream.write({ results: results() }));
+        timing.responded();
+        if (!call.isOver) call.responded(bytesOf(records), call.stream.write({ results: results() }));
       },
     );
     timing.handled();

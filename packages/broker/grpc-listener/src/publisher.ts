@@ -71,7 +71,7 @@ function takeResults(
   batch: PackedBatch,
   produced: ProduceResult | undefined,
 ): void {
-  for (const [index, { slot, timestampMs }] of batch.places.entries()) {
+  for (const [index, { slot, timestampMs }] of batch.packedRecords.entries()) {
     const failed = produced === undefined || produced.error !== ErrorCode.NONE;
     results[slot] = {
       id: records[slot]?.id ?? 0,

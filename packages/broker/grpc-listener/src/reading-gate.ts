@@ -61,7 +61,7 @@ export class ReadingGate {
   }
 
   /** A request was answered. `writable` is the return value of `write`. */
-  answered(bytes: number, writable: boolean): void {
+  responded(bytes: number, writable: boolean): void {
     this.#inFlight -= 1;
     this.#held -= bytes;
     this.#writable = this.#writable && writable;

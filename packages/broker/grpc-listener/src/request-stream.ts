@@ -101,8 +101,8 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
   }
 
   /** The response to a request of this size was written. `writable` is the return value of `write`. */
-  answered(requestBytes: number, writable: boolean): void {
-    this.gate.answered(requestBytes, writable);
+  responded(requestBytes: number, writable: boolean): void {
+    this.gate.responded(requestBytes, writable);
     this.#endWhenIdle();
   }
 

@@ -29,13 +29,13 @@ export async function startPositions(
       currentLeaderEpoch: -1,
       at,
     }));
-    const answers = await parts.services.offsets.listOffsets(caller, isolation, requested);
+    const results = await parts.services.offsets.listOffsets(caller, isolation, requested);
     const found = new Map<number, number>();
     for (const [slot, partition] of partitions.entries()) {
-      const answer = answers[slot];
-      if (answer !== undefined && answer.error !== ErrorCode.NONE)
-        throw failureOf(...lacking(parts, caller, answer.error, {}));
-      found.set(partition, answer?.offset ?? -1);
+      const result = results[slot];
+      if (result !== undefined && result.error !== ErrorCode.NONE)
+        throw failureOf(...lacking(parts, caller, result.error, {}));
+      found.set(partition, result?.offset ?? -1);
     }
     return found;
   };

@@ -20,14 +20,14 @@ import { standbyRefusal } from '@ottla/metadata-core';
 import { type IsolationLevel, topicDenial, topicNamed } from '@ottla/partitions';
 import { batchEndOffset, forEachBatch, openBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
 import { type Message, messagesService, type SubscribeRequest, type SubscribeResponse } from '@ottla/rpc';
-import type { FetchAnswer } from '@ottla/services';
+import type { FetchReply } from '@ottla/services';
 import { resumeCall } from './guarded.ts';
 import { hiddenBatches } from './hidden-batches.ts';
 import {
   messagesInFlightDefault,
   messagesInFlightMax,
-  subscriptionAnswerBytesMax,
   subscriptionBytesMax,
+  subscriptionResponseBytesMax,
   subscriptionWaitMs,
 } from './limits.ts';
 import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
@@ -136,7 +136,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     if (this.#over || this.#request === undefined) return;
     const most = inFlightOf(this.#request);
     while (this.#writable && this.#sent < this.#ready.length) {
-      const messages = answerFrom(this.#ready, this.#sent, most);
+      const messages = nextMessages(this.#ready, this.#sent, most);
       this.#sent += messages.length;
       this.#writable = this.#stream.write({ messages });
     }
@@ -171,12 +171,12 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     };
     this.#busy = true;
     this.#reading.begin((finished) => {
-      const open = this.#parts.services.fetch.fetch(this.#caller, fetch, (answer) => {
+      const open = this.#parts.services.fetch.fetch(this.#caller, fetch, (reply) => {
         finished();
         this.#resume(() => {
           this.#take(
             fetch.partitions.map(({ partition }) => partition),
-            answer,
+            reply,
           );
         });
       });
@@ -184,18 +184,18 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     });
   }
 
-  #take(partitions: readonly number[], answer: FetchAnswer): void {
-    this.#parts.services.fetch.release(answer.heldBytes);
-    this.#parts.metrics.sent(answer.bytes);
+  #take(partitions: readonly number[], reply: FetchReply): void {
+    this.#parts.services.fetch.release(reply.heldBytes);
+    this.#parts.metrics.sent(reply.bytes);
     if (this.#over) return;
     try {
-      const isDenied = answer.results.some(({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      const isDenied = reply.results.some(({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       const refusal = isDenied
         ? topicDenial(this.#parts.admission, this.#caller, 'read', this.#topic)
         : standbyRefusal(this.#parts.metadata.image());
       if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
-      this.#unread = batchesOf(partitions, answer);
-      this.#advanceLater(costOfRead(this.#parts, this.#caller, answer.bytes));
+      this.#unread = batchesOf(partitions, reply);
+      this.#advanceLater(costOfRead(this.#parts, this.#caller, reply.bytes));
     } catch (error) {
       this.#fail(rpcErrorOf(error));
     }
@@ -236,7 +236,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
         this.#opened(batch, opened);
       }
       bytes = this.#decodeBatch(batch, bytes);
-      if (bytes >= subscriptionAnswerBytesMax) return;
+      if (bytes >= subscriptionResponseBytesMax) return;
       this.#unread.pop();
     }
   }
@@ -256,7 +256,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
       this.#ready.push(message);
       this.#positions.set(partition, cursor.offset + 1);
       bytes += bytesOfMessage(message);
-      if (bytes >= subscriptionAnswerBytesMax) return bytes;
+      if (bytes >= subscriptionResponseBytesMax) return bytes;
     }
     // Compaction can have removed the last records of the batch.
     const position = Math.max(this.#positions.get(partition) ?? 0, batchEndOffset(batch, 0));
@@ -323,10 +323,10 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
 }
 
 /** The batches of an answer, the last one first. Throws the error of a partition. */
-function batchesOf(partitions: readonly number[], answer: FetchAnswer): UnreadBatch[] {
+function batchesOf(partitions: readonly number[], reply: FetchReply): UnreadBatch[] {
   const batches: UnreadBatch[] = [];
   for (const [slot, partition] of partitions.entries()) {
-    const result = answer.results[slot];
+    const result = reply.results[slot];
     if (result === undefined) continue;
     if (result.error !== ErrorCode.NONE) throw failureOf(result.error, sentenceFor(result.error, partition));
     const isHidden = hiddenBatches(result.abortedTransactions);
@@ -351,13 +351,13 @@ function messageOfRecord(topic: string, partition: number, record: ReturnType<ty
   };
 }
 
-/** The messages of the next response: at most `most`, within `subscriptionAnswerBytesMax`, and at least one. */
-function answerFrom(ready: readonly Message[], from: number, most: number): Message[] {
+/** The messages of the next response: at most `most`, within `subscriptionResponseBytesMax`, and at least one. */
+function nextMessages(ready: readonly Message[], from: number, most: number): Message[] {
   const last = Math.min(ready.length, from + most);
   let end = from;
   for (let bytes = 0; end < last; end += 1) {
     bytes += bytesOfMessage(ready[end]);
-    if (bytes > subscriptionAnswerBytesMax && end > from) break;
+    if (bytes > subscriptionResponseBytesMax && end > from) break;
   }
   return ready.slice(from, end);
 }

@@ -17,7 +17,7 @@ import {
 import type { Caller } from '@ottla/login';
 import { serveUnary } from '@ottla/rpc';
 import { resumeCall } from './guarded.ts';
-import { heldAnswerMsMax } from './limits.ts';
+import { heldResponseMsMax } from './limits.ts';
 import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
 import { costOfProduced, costOfWork } from './quota-costs.ts';
 
@@ -40,8 +40,8 @@ export function unary<Request, Response>(
     parts.metrics.unary(name, () => serveCall(parts, callerOf(parts, call), request)),
   );
   return serve(method, (stream, call) => {
-    const answer = new HeldAnswer({ parts, path: method.path, stream, deadlineMs: call.deadlineMs });
-    return new ChargedCall({ parts, call, answer, producedBytes, inner: inner.handler(answer, call) });
+    const held = new HeldResponse({ parts, path: method.path, stream, deadlineMs: call.deadlineMs });
+    return new ChargedCall({ parts, call, held, producedBytes, inner: inner.handler(held, call) });
   });
 }
 
@@ -49,7 +49,7 @@ export function unary<Request, Response>(
 interface ChargedCallParts<Request> {
   readonly parts: GrpcListenerParts;
   readonly call: RpcCallInfo;
-  readonly answer: HeldAnswer<unknown>;
+  readonly held: HeldResponse<unknown>;
   readonly producedBytes: (request: Request) => number;
   readonly inner: RpcStreamHandler<unknown>;
 }
@@ -62,10 +62,10 @@ class ChargedCall<Request> implements RpcStreamHandler<Request> {
   }
 
   message(request: Request): void {
-    const { parts, call, answer, producedBytes, inner } = this.#of;
+    const { parts, call, held, producedBytes, inner } = this.#of;
     const caller = callerOf(parts, call);
-    answer.hold(costOfProduced(parts, caller, parts.admission.quotas.isActive ? producedBytes(request) : 0));
-    answer.hold(costOfWork(parts, caller, () => inner.message(request)));
+    held.hold(costOfProduced(parts, caller, parts.admission.quotas.isActive ? producedBytes(request) : 0));
+    held.hold(costOfWork(parts, caller, () => inner.message(request)));
   }
 
   drained(): void {
@@ -78,18 +78,18 @@ class ChargedCall<Request> implements RpcStreamHandler<Request> {
 
   /** The server is shutting down: delayed responses are sent immediately. */
   closing(): void {
-    this.#of.answer.holdNoMore();
+    this.#of.held.holdNoMore();
     this.#of.inner.closing?.();
   }
 
   failed(error: RpcError): void {
-    this.#of.answer.drop();
+    this.#of.held.drop();
     this.#of.inner.failed(error);
   }
 }
 
 /** What a held answer is made of. */
-interface HeldAnswerParts<Response> {
+interface HeldResponseParts<Response> {
   readonly parts: GrpcListenerParts;
   readonly path: string;
   readonly stream: RpcStream<Response>;
@@ -97,7 +97,7 @@ interface HeldAnswerParts<Response> {
 }
 
 /** The server's side of the stream, which delays the response. */
-class HeldAnswer<Response> implements RpcStream<Response> {
+class HeldResponse<Response> implements RpcStream<Response> {
   readonly #path: string;
   readonly #stream: RpcStream<Response>;
   readonly #platform: GrpcListenerParts['platform'];
@@ -109,7 +109,7 @@ class HeldAnswer<Response> implements RpcStream<Response> {
   #release: (() => void) | undefined;
   #timer: Timer | undefined;
 
-  constructor({ parts, path, stream, deadlineMs }: HeldAnswerParts<Response>) {
+  constructor({ parts, path, stream, deadlineMs }: HeldResponseParts<Response>) {
     this.#path = path;
     this.#stream = stream;
     this.#platform = parts.platform;
@@ -119,7 +119,7 @@ class HeldAnswer<Response> implements RpcStream<Response> {
 
   /** Delays the response by this many milliseconds, or longer if an earlier delay lasts longer. */
   hold(ms: number): void {
-    this.#holdMs = Math.max(this.#holdMs, Math.min(ms, heldAnswerMsMax));
+    this.#holdMs = Math.max(this.#holdMs, Math.min(ms, heldResponseMsMax));
   }
 
   /** Sends the response immediately, or as soon as it is there. */

@@ -1,29 +1,29 @@
 /** The requests of one stream that wait for their result, so that all can be cancelled when the stream is lost. */
 import { type Cancel, nothingToCancel } from '@ottla/partitions';
 
-interface Place {
+interface WaitingRequest {
   cancel: Cancel;
   finished: boolean;
 }
 
 export class WaitingRequests {
-  readonly #places = new Set<Place>();
+  readonly #requests = new Set<WaitingRequest>();
 
   /**
    * Starts a request. `start` receives a function to call when the request is complete, and returns how to cancel it.
    */
   begin(start: (finished: () => void) => Cancel): void {
-    const place: Place = { cancel: nothingToCancel, finished: false };
-    place.cancel = start(() => {
-      place.finished = true;
-      this.#places.delete(place);
+    const request: WaitingRequest = { cancel: nothingToCancel, finished: false };
+    request.cancel = start(() => {
+      request.finished = true;
+      this.#requests.delete(request);
     });
-    if (!place.finished) this.#places.add(place);
+    if (!request.finished) this.#requests.add(request);
   }
 
   /** Cancels all. */
   cancelAll(): void {
-    for (const place of this.#places) place.cancel();
-    this.#places.clear();
+    for (const request of this.#requests) request.cancel();
+    this.#requests.clear();
   }
 }

@@ -41,28 +41,28 @@ function countedReads(metadata: GrpcRig['node']['metadata']): () => number {
 
 /** A stream with requests numbered from 1. */
 function callOn({ channel, node }: GrpcRig) {
-  const { stream, answers: packs, outcomes } = openStream(channel, coordinationService.call);
-  const answers = (): CallResponse[] => packs.flatMap(({ responses }) => responses);
+  const { stream, responses: packs, outcomes } = openStream(channel, coordinationService.call);
+  const responses = (): CallResponse[] => packs.flatMap(({ responses }) => responses);
   let last = 0;
   const send = (ask: Ask | undefined, requestId = ''): number => {
     last += 1;
     stream.write({ requests: [{ correlationId: last, requestId, ask }] });
     return last;
   };
-  const answerTo = (id: number): CallResponse | undefined =>
-    answers().find(({ correlationId }) => correlationId === id);
+  const responseTo = (id: number): CallResponse | undefined =>
+    responses().find(({ correlationId }) => correlationId === id);
   const ask = async (wanted: Ask | undefined, requestId = ''): Promise<CallResponse> => {
     const id = send(wanted, requestId);
-    await node.time.runUntil(() => answerTo(id) !== undefined || outcomes.length > 0, 60_000);
-    return answerTo(id)!;
+    await node.time.runUntil(() => responseTo(id) !== undefined || outcomes.length > 0, 60_000);
+    return responseTo(id)!;
   };
-  return { stream, packs, answers, outcomes, send, ask };
+  return { stream, packs, responses, outcomes, send, ask };
 }
 
 async function openSession(call: ReturnType<typeof callOn>, timeoutMs = 10_000): Promise<number> {
-  const { answer } = await call.ask({ kind: 'openSession', value: { timeoutMs, owner: 'test' } });
-  if (answer?.kind !== 'sessionOpened') throw new Error('no session was opened');
-  return answer.value.sessionId;
+  const { answer: result } = await call.ask({ kind: 'openSession', value: { timeoutMs, owner: 'test' } });
+  if (result?.kind !== 'sessionOpened') throw new Error('no session was opened');
+  return result.value.sessionId;
 }
 
 const campaign = (sessionId: number, immediate = false): Ask => ({
@@ -123,7 +123,7 @@ describe('a coordination stream', () => {
     const call = callOn(rig);
     await call.ask(put('/a', 'x'));
 
-    const { answer } = await call.ask({
+    const { answer: result } = await call.ask({
       kind: 'transaction',
       value: {
         conditions: [{ path: '/a', comparison: KeyComparison.equal, subject: { kind: 'value', value: bytes('y') } }],
@@ -132,7 +132,7 @@ describe('a coordination stream', () => {
       },
     });
 
-    expect(answer).toMatchObject({ value: { held: false, results: [{ key: { value: bytes('x') } }] } });
+    expect(result).toMatchObject({ value: { held: false, results: [{ key: { value: bytes('x') } }] } });
     await rig.node.stop();
   });
 
@@ -243,13 +243,13 @@ describe('a coordination stream', () => {
     await rig.node.time.advance(5_000);
     const whilePaused = reads();
     call.stream.resume();
-    await rig.node.time.runUntil(() => call.answers().length === 64, 60_000);
+    await rig.node.time.runUntil(() => call.responses().length === 64, 60_000);
 
     expect(whilePaused).toBeGreaterThan(0);
     expect(whilePaused).toBeLessThanOrEqual(2 * coordinationLongReadsMax);
     expect(
       call
-        .answers()
+        .responses()
         .slice(4)
         .map(({ correlationId }) => correlationId),
     ).toEqual(requested);
@@ -267,12 +267,12 @@ describe('a coordination stream', () => {
     await rig.node.time.advance(5_000);
     const whilePaused = requestMemory.usedBytes;
     call.stream.resume();
-    await rig.node.time.runUntil(() => call.answers().length === 61, 60_000);
+    await rig.node.time.runUntil(() => call.responses().length === 61, 60_000);
 
     // All but the first few still count as in flight, because their responses do not exist yet.
     expect(whilePaused).toBeGreaterThan(40 * 200);
     expect(requestMemory.usedBytes).toBe(0);
-    expect(call.answers().filter(({ error }) => error !== undefined)).toEqual([]);
+    expect(call.responses().filter(({ error }) => error !== undefined)).toEqual([]);
     await rig.node.stop();
   });
 
@@ -286,11 +286,11 @@ describe('a coordination stream', () => {
     let most = 0;
     await rig.node.time.runUntil(() => {
       most = Math.max(most, requestMemory.usedBytes);
-      return call.answers().length === count;
+      return call.responses().length === count;
     }, 60_000);
 
-    expect(call.answers().filter(({ error }) => error !== undefined)).toEqual([]);
-    expect(call.answers()).toHaveLength(count);
+    expect(call.responses().filter(({ error }) => error !== undefined)).toEqual([]);
+    expect(call.responses()).toHaveLength(count);
     expect(most).toBeGreaterThan(0);
     expect(most).toBeLessThan((coordinationCallsInFlightMax + 1) * 400);
     expect(requestMemory.usedBytes).toBe(0);
@@ -307,7 +307,7 @@ describe('a coordination stream', () => {
     }));
 
     call.stream.write({ requests });
-    await rig.node.time.runUntil(() => call.answers().length === 3, 1_000);
+    await rig.node.time.runUntil(() => call.responses().length === 3, 1_000);
 
     expect(call.packs).toHaveLength(1);
     expect(new TextDecoder().decode(rig.node.metadata.image().coordination.keys.get('/k')?.value)).toBe('c');
@@ -339,7 +339,7 @@ describe('a coordination stream', () => {
     call.send(put('/late'));
     await rig.node.settle(closed);
 
-    expect(call.answers().map(({ correlationId }) => correlationId)).toEqual([before]);
+    expect(call.responses().map(({ correlationId }) => correlationId)).toEqual([before]);
     expect(call.outcomes).toEqual(['ended']);
     expect(rig.node.metadata.image().coordination.keys.get('/late')).toBeUndefined();
     expect(rig.node.broker.admission.requestMemory.usedBytes).toBe(0);
@@ -372,13 +372,13 @@ describe('a watch', () => {
     const call = callOn(rig);
     await call.ask(put('/a/old'));
     await call.ask(put('/b'));
-    const { answers } = watchOn(rig, ['/a/']);
-    await rig.node.time.runUntil(() => answers.length > 0, 1_000);
+    const { responses } = watchOn(rig, ['/a/']);
+    await rig.node.time.runUntil(() => responses.length > 0, 1_000);
 
     await call.ask(put('/a/mine', 'v', await openSession(call, 1_000)));
     await rig.node.time.advance(2_000);
 
-    const reported = answers.map(({ restarted, keys }) => [restarted, keys.map(({ kind, path }) => [kind, path])]);
+    const reported = responses.map(({ restarted, keys }) => [restarted, keys.map(({ kind, path }) => [kind, path])]);
     expect(reported).toEqual([
       [true, [[KeyEventKind.put, '/a/old']]],
       [false, [[KeyEventKind.put, '/a/mine']]],
@@ -391,13 +391,13 @@ describe('a watch', () => {
     const rig = await startGrpcRig();
     const call = callOn(rig);
     await call.ask(put('/a/1'));
-    const { answer } = await call.ask(put('/a/2'));
+    const { answer: result } = await call.ask(put('/a/2'));
     await call.ask(put('/a/3'));
 
-    const { answers } = watchOn(rig, ['/a/'], answer?.kind === 'transaction' ? answer.value.revision : -1);
-    await rig.node.time.runUntil(() => answers.length > 0, 1_000);
+    const { responses } = watchOn(rig, ['/a/'], result?.kind === 'transaction' ? result.value.revision : -1);
+    await rig.node.time.runUntil(() => responses.length > 0, 1_000);
 
-    expect(answers).toMatchObject([{ restarted: false, keys: [{ path: '/a/3' }] }]);
+    expect(responses).toMatchObject([{ restarted: false, keys: [{ path: '/a/3' }] }]);
     await rig.node.stop();
   });
 
@@ -405,17 +405,17 @@ describe('a watch', () => {
     const rig = await startGrpcRig();
     const call = callOn(rig);
     const watch = watchOn(rig, ['/a/']);
-    await rig.node.time.runUntil(() => watch.answers.length > 0, 1_000);
+    await rig.node.time.runUntil(() => watch.responses.length > 0, 1_000);
     watch.stream.pause();
 
     const value = 'x'.repeat(100_000);
     for (let at = 0; at < 60; at += 1) await call.ask(put(`/a/${at}`, value));
-    const reportedWhilePaused = watch.answers.length;
+    const reportedWhilePaused = watch.responses.length;
     watch.stream.resume();
     await rig.node.time.advance(1_000);
 
     expect(reportedWhilePaused).toBe(1);
-    expect(watch.answers.slice(1).flatMap(({ keys }) => keys.map(({ path }) => path))).toEqual(
+    expect(watch.responses.slice(1).flatMap(({ keys }) => keys.map(({ path }) => path))).toEqual(
       Array.from({ length: 60 }, (_, at) => `/a/${at}`),
     );
     await rig.node.stop();
@@ -437,8 +437,8 @@ describe('a watch', () => {
 
   test('ends as unavailable when the node stops, so that the client continues on another node', async () => {
     const rig = await startGrpcRig();
-    const { answers, outcomes } = watchOn(rig, ['/']);
-    await rig.node.time.runUntil(() => answers.length > 0, 1_000);
+    const { responses, outcomes } = watchOn(rig, ['/']);
+    await rig.node.time.runUntil(() => responses.length > 0, 1_000);
 
     await rig.node.settle(rig.listener.close(10_000));
 

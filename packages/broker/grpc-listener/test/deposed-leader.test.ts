@@ -20,6 +20,6 @@ test('the outcome of appended records is unknown to the client if their leader i
   );
   await node.time.advance(10);
 
-  expect(producer.answers[0]?.partitions[0]?.error?.code).toBe(ErrorCode.NETWORK_EXCEPTION);
+  expect(producer.responses[0]?.partitions[0]?.error?.code).toBe(ErrorCode.NETWORK_EXCEPTION);
   await node.stop();
 });

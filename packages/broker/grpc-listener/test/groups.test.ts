@@ -35,7 +35,7 @@ test('a member learns the session timeout of the node, if that is shorter than i
   await node.createTopic('orders');
   await node.settle(channel.unary(groupsService.findCoordinators, { groupIds: ['g'] }));
   const timeoutFor = (sessionTimeoutMs: number): Promise<number> => {
-    const answered = new Promise<JoinResponse>((resolve) => {
+    const responded = new Promise<JoinResponse>((resolve) => {
       const ignore = (): void => undefined;
       const stream = channel.open(membershipService.join, {
         message: resolve,
@@ -48,7 +48,7 @@ test('a member learns the session timeout of the node, if that is shorter than i
       const read = { topics: ['orders'], topicPattern: '', assignment: 0, partitions: [] };
       stream.write({ correlationId: 1, ...member, ...times, ...read });
     });
-    return node.settle(answered.then((response) => response.sessionTimeoutMs));
+    return node.settle(responded.then((response) => response.sessionTimeoutMs));
   };
 
   expect([await timeoutFor(45_000), await timeoutFor(3000)]).toEqual([6000, 3000]);

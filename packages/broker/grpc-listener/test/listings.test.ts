@@ -10,22 +10,22 @@ const value = new Uint8Array([1, 2, 3]);
 
 async function start() {
   const rig = await startGrpcRig();
-  const { stream, answers } = openStream(rig.channel, coordinationService.call);
-  const responses = (): CallResponse[] => answers.flatMap((pack) => pack.responses);
+  const { stream, responses: received } = openStream(rig.channel, coordinationService.call);
+  const responses = (): CallResponse[] => received.flatMap((pack) => pack.responses);
   let last = 0;
   const ask = async (wanted: Ask): Promise<NonNullable<CallResponse['answer']>> => {
     last += 1;
     const correlationId = last;
-    const answer = (): CallResponse | undefined => responses().find((one) => one.correlationId === correlationId);
+    const result = (): CallResponse | undefined => responses().find((one) => one.correlationId === correlationId);
     stream.write({ requests: [{ correlationId, requestId: '', ask: wanted }] });
-    await rig.node.time.runUntil(() => answer() !== undefined, 60_000);
-    const response = answer();
+    await rig.node.time.runUntil(() => result() !== undefined, 60_000);
+    const response = result();
     if (response?.answer === undefined) throw new Error(response?.error?.message ?? 'no answer');
     return response.answer;
   };
   const open = async (owner: string, timeoutMs: number): Promise<number> => {
-    const answer = await ask({ kind: 'openSession', value: { owner, timeoutMs } });
-    return answer.kind === 'sessionOpened' ? answer.value.sessionId : 0;
+    const response = await ask({ kind: 'openSession', value: { owner, timeoutMs } });
+    return response.kind === 'sessionOpened' ? response.value.sessionId : 0;
   };
   const campaign = (name: string, sessionId: number, lock = true): Promise<unknown> =>
     ask({ kind: 'campaign', value: { election: { name, lock }, sessionId, value, immediate: false } });
@@ -33,13 +33,13 @@ async function start() {
   const askAll = async (all: readonly Ask[]): Promise<readonly CallResponse[]> => {
     const found: CallResponse[] = [];
     for (let at = 0; at < all.length; at += 500) {
-      answers.length = 0;
+      received.length = 0;
       const some = all.slice(at, at + 500);
       stream.write({ requests: some.map((one, index) => ({ correlationId: index + 1, requestId: '', ask: one })) });
       await rig.node.time.runUntil(() => responses().length === some.length, 60_000);
       found.push(...responses());
     }
-    answers.length = 0;
+    received.length = 0;
     return found;
   };
   return { rig, ask, askAll, open, campaign };
@@ -67,10 +67,10 @@ test('a list of sessions has their owners, ages, remaining times and numbers of 
   });
   await rig.node.time.advance(10_000);
 
-  const answer = await ask(sessions());
+  const response = await ask(sessions());
   const stale = await ask(sessions({ stale: true }));
-  if (answer.kind !== 'sessions' || stale.kind !== 'sessions') throw new Error('another answer');
-  const [broker, worker] = answer.value.sessions;
+  if (response.kind !== 'sessions' || stale.kind !== 'sessions') throw new Error('another answer');
+  const [broker, worker] = response.value.sessions;
 
   expect(broker?.owner).toMatch(/^broker /);
   expect(worker).toMatchObject({ sessionId: id, owner: 'worker-1', timeoutMs: 30_000, keys: 1, candidacies: 1 });
@@ -127,8 +127,8 @@ test('a list of candidates that is too long for a gRPC message is refused with t
     Array.from({ length: 4_100 }, () => ({ kind: 'openSession', value: { owner: 'worker', timeoutMs: 3_600_000 } })),
   );
   const election = { name: 'crowded', lock: false };
-  const campaigns = opened.map(({ answer }): Ask => {
-    const sessionId = answer?.kind === 'sessionOpened' ? answer.value.sessionId : 0;
+  const campaigns = opened.map(({ answer: response }): Ask => {
+    const sessionId = response?.kind === 'sessionOpened' ? response.value.sessionId : 0;
     return { kind: 'campaign', value: { election, sessionId, value: new Uint8Array(1_024), immediate: false } };
   });
   await askAll(campaigns);

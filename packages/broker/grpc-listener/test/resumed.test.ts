@@ -7,12 +7,12 @@ import { expect, test } from 'vitest';
 const partition = { topic: 't', topicId: '', partition: 0 };
 const produced = { correlationId: 1, acks: -1, timeoutMs: 1000, transactionalId: undefined };
 const fetched = { correlationId: 1, maxWaitMs: 1000, minBytes: 1_000_000, maxBytes: 1_000_000, isolationLevel: 0 };
-const place = { fetchOffset: 0, partitionMaxBytes: 1_000_000, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
+const position = { fetchOffset: 0, partitionMaxBytes: 1_000_000, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
 const from = { topic: 't', partitions: [], start: { at: { kind: 'earliest' } }, maxInFlight: 0 };
 
 test.each([
   ['produce', logService.produce.path, { ...produced, partitions: [{ ...partition, batches: batchOf(['a']) }] }],
-  ['fetch', logService.fetch.path, { ...fetched, partitions: [{ ...partition, ...place }] }],
+  ['fetch', logService.fetch.path, { ...fetched, partitions: [{ ...partition, ...position }] }],
   ['publish', messagesService.publish.path, { records: [{ id: 1, topic: 't', headers: [] }], acks: 0 }],
   ['subscribe', messagesService.subscribe.path, { ...from, stopAtEnd: false, readCommitted: false }],
   ['a delayed unary call', clusterService.describeCluster.path, {}],

@@ -9,8 +9,8 @@ import { expect, test } from 'vitest';
 import { ReadingGate } from '../src/reading-gate.ts';
 
 const slowMachine = (): Clock => {
-  let looks = 0;
-  return { monotonicMs: () => (looks += 50), wallMs: () => 0 };
+  let checks = 0;
+  return { monotonicMs: () => (checks += 50), wallMs: () => 0 };
 };
 
 const fetchOf = (correlationId: number) => ({
@@ -66,7 +66,7 @@ test('a response that a quota holds back is not counted, and earlier responses s
   await node.time.advance(100);
 
   expect(heldBytes).toBeGreaterThan(2_000_000);
-  expect(reader.answers.map(({ partitions }) => partitions.length)).toEqual([1, 0, 0]);
+  expect(reader.responses.map(({ partitions }) => partitions.length)).toEqual([1, 0, 0]);
   expect(node.metrics.value('ottla_topic_messages_out_total', { topic: 't' })).toBe(1);
   expect(node.metrics.value('ottla_door_bytes_total', { door: 'grpc', direction: 'out' })).toBeLessThan(2_100_000);
   expect(responseMemory.usedBytes).toBe(0);
@@ -107,16 +107,16 @@ test.each([
   const { node, channel } = await startGrpcRig({ clock: slowMachine() });
   await node.createTopic('t');
   await limitEveryClient(node, 'request_percentage', 0.1);
-  const { stream, answers } = openStream(channel, method as typeof logService.fetch);
+  const { stream, responses } = openStream(channel, method as typeof logService.fetch);
 
   stream.write(request as ReturnType<typeof fetchOf>);
   await node.time.advance(100);
   stream.write(request as ReturnType<typeof fetchOf>);
   await node.time.advance(500);
-  const early = answers.length;
+  const early = responses.length;
   await node.time.advance(1000);
 
-  expect([early, answers.length]).toEqual([1, 2]);
+  expect([early, responses.length]).toEqual([1, 2]);
   await node.stop();
 });
 
@@ -128,13 +128,13 @@ test('a subscription counts as a request, and its reads use processor time', asy
   await limitEveryClient(node, 'request_rate', 0.05);
   await limitEveryClient(node, 'request_percentage', 0.1);
 
-  const { stream, answers } = openStream(channel, messagesService.subscribe);
+  const { stream, responses } = openStream(channel, messagesService.subscribe);
   stream.write(fromTheStart);
   await node.time.advance(5000);
-  const early = answers.length;
+  const early = responses.length;
   await node.time.advance(20_000);
 
-  expect([early, answers.length]).toEqual([0, 1]);
+  expect([early, responses.length]).toEqual([0, 1]);
   expect(node.metrics.value('ottla_throttled_requests_total', { quota: 'request_rate' })).toBe(1);
   expect(node.metrics.value('ottla_throttled_requests_total', { quota: 'request_percentage' })).toBe(1);
   await node.stop();

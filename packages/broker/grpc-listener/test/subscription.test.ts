@@ -10,7 +10,7 @@ import {
   unreadableBatch,
 } from '@ottla/broker/testing';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
-import { buildEndTransactionBatch, IN_PLACE_OPENED_BYTES_MAX } from '@ottla/record-batch';
+import { buildEndTransactionBatch, MAIN_THREAD_OPENED_BYTES_MAX } from '@ottla/record-batch';
 import { messagesService, type SubscribeResponse } from '@ottla/rpc';
 import { expect, test } from 'vitest';
 
@@ -24,7 +24,7 @@ async function subscribed({ node, channel }: GrpcRig, values: readonly string[])
   const request = { acks: 'all', timeoutMs: 1000, transactionalId: undefined, partitions } as const;
   node.broker.services.produce.produce(testCaller, request, () => undefined);
   await node.time.advance(100);
-  const { stream, answers, outcomes } = openStream(channel, messagesService.subscribe);
+  const { stream, responses, outcomes } = openStream(channel, messagesService.subscribe);
   const start = { at: { kind: 'earliest' } } as const;
   const options = { partitions: [], maxInFlight: 0, stopAtEnd: true, readCommitted: false };
   stream.write({ topic: 't', start, ...options });
@@ -32,18 +32,18 @@ async function subscribed({ node, channel }: GrpcRig, values: readonly string[])
   await node.time.advance(5_000);
 
   expect(outcomes).toEqual(['ended']);
-  const messages = answers.flatMap((answer) => answer.messages);
+  const messages = responses.flatMap((response) => response.messages);
   expect(messages.map(({ value }) => Buffer.from(value ?? []).toString()).join()).toBe(values.join());
-  return answers;
+  return responses;
 }
 
 test('2,000 gzip records of 10 KB arrive complete and in order, in messages below 4 MiB', async () => {
   const rig = await startGrpcRig();
   const values = Array.from({ length: 2_000 }, (_, at) => String(at).padEnd(10_000, 'x'));
 
-  const answers = await subscribed(rig, values);
+  const responses = await subscribed(rig, values);
 
-  const sizes = answers.map((answer) => messagesService.subscribe.response.encode(answer).length);
+  const sizes = responses.map((response) => messagesService.subscribe.response.encode(response).length);
   expect(Math.max(...sizes)).toBeLessThan(defaultMessageBytesMax);
   await rig.node.stop();
 });
@@ -86,13 +86,13 @@ test('partitions with a backlog are sent in turn', async () => {
   for (const partition of [0, 0, 0, 1, 1, 1])
     await node.settle(client.produce('t', batchOf(['x'.repeat(900_000)]), { partition }));
 
-  const { stream, answers } = openStream(channel, messagesService.subscribe);
+  const { stream, responses } = openStream(channel, messagesService.subscribe);
   const options = { partitions: [], maxInFlight: 0, stopAtEnd: true, readCommitted: false };
   stream.write({ topic: 't', start: { at: { kind: 'earliest' } }, ...options });
   stream.end();
   await node.time.advance(5_000);
 
-  expect(answers.flatMap(({ messages }) => messages.map(({ partition }) => partition))).toEqual([0, 1, 0, 1, 0, 1]);
+  expect(responses.flatMap(({ messages }) => messages.map(({ partition }) => partition))).toEqual([0, 1, 0, 1, 0, 1]);
   await node.stop();
 });
 
@@ -111,7 +111,7 @@ test('a batch that is large after decompression is decompressed by the worker po
 
   await subscribed(rig, ['x'.repeat(3_000_000), 'y'.repeat(1_000_000), 'z']);
 
-  expect(Math.max(0, ...opened)).toBeLessThanOrEqual(IN_PLACE_OPENED_BYTES_MAX);
+  expect(Math.max(0, ...opened)).toBeLessThanOrEqual(MAIN_THREAD_OPENED_BYTES_MAX);
   await rig.node.stop();
 });
 
@@ -148,14 +148,14 @@ test.each([
   );
   await node.time.advance(100);
 
-  const { stream, answers, outcomes } = openStream(channel, messagesService.subscribe);
+  const { stream, responses, outcomes } = openStream(channel, messagesService.subscribe);
   const start = { at: { kind: 'earliest' } } as const;
   stream.write({ topic: 't', start, partitions: [], maxInFlight: 0, stopAtEnd: true, readCommitted });
   stream.end();
   await node.time.advance(1000);
 
   expect(outcomes).toEqual(['ended']);
-  expect(answers.flatMap(({ messages }) => messages.map(({ value }) => Buffer.from(value ?? []).toString()))).toEqual(
+  expect(responses.flatMap(({ messages }) => messages.map(({ value }) => Buffer.from(value ?? []).toString()))).toEqual(
     expected,
   );
   await node.stop();

@@ -28,23 +28,23 @@ afterEach(() => rig.node.stop());
 const unary: GrpcRig['channel']['unary'] = (method, request) => rig.node.settle(rig.channel.unary(method, request));
 
 async function transact(call: TransactRequest['call']): Promise<TransactResponse> {
-  const { stream, answers } = openStream(rig.channel, transactionsService.transact);
+  const { stream, responses } = openStream(rig.channel, transactionsService.transact);
   stream.write({ correlationId: 1, transactionalId: 'id', ...identity, call });
   await rig.node.time.advance(100);
-  const response = answers[0]!;
+  const response = responses[0]!;
   if (response.producerId >= 0) identity = { producerId: response.producerId, producerEpoch: response.producerEpoch };
   return response;
 }
 
 async function write(): Promise<number | undefined> {
-  const { stream, answers } = openStream(rig.channel, logService.produce);
+  const { stream, responses } = openStream(rig.channel, logService.produce);
   const producer = { id: identity.producerId, epoch: identity.producerEpoch, sequence: 0 };
   const partitions = [
     { topic: 't', topicId: '', partition: 0, batches: batchOf({ values: ['v'], transactional: true, producer }) },
   ];
   stream.write({ correlationId: 1, acks: -1, timeoutMs: 1000, transactionalId: 'id', partitions });
   await rig.node.time.advance(100);
-  return answers[0]!.partitions[0]!.error?.code;
+  return responses[0]!.partitions[0]!.error?.code;
 }
 
 const end = (commit: boolean): Promise<TransactResponse> => transact({ kind: 'end', value: { commit } });

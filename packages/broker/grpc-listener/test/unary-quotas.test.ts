@@ -3,7 +3,7 @@ import { type Clock, RpcError } from '@ottla/base';
 import { type GrpcRig, limitEveryClient, openStream, startGrpcRig } from '@ottla/broker/testing';
 import { Acks, clusterService, messagesService, type PublishBatchResponse } from '@ottla/rpc';
 import { expect, test } from 'vitest';
-import { heldAnswerMsMax } from '../src/limits.ts';
+import { heldResponseMsMax } from '../src/limits.ts';
 
 async function rigWithQuota(name: string, value: number, clock?: Clock): Promise<GrpcRig> {
   const rig = await startGrpcRig(clock === undefined ? {} : { clock });
@@ -21,12 +21,12 @@ test('the request of a delayed response uses no memory', async () => {
   const rig = await rigWithQuota('producer_byte_rate', 10_000);
   const { node } = rig;
 
-  const answer = publish(rig, 150_000);
+  const response = publish(rig, 150_000);
   await node.time.advance(1000);
   const usedBytes = node.broker.admission.requestMemory.usedBytes;
   const stored = node.metrics.value('ottla_topic_messages_in_total', { topic: 't' });
   const startMs = node.time.elapsedMs;
-  const { results } = await node.settle(answer);
+  const { results } = await node.settle(response);
 
   expect([usedBytes, stored]).toEqual([0, 1]);
   expect(results[0]?.offset).toBe(0);
@@ -46,8 +46,8 @@ test('a response is delayed for a limited time, and for at most half of the rema
   await node.settle(publish(rig, 100_000, 3000));
   const hurriedMs = node.time.elapsedMs - startMs - patientMs;
 
-  expect(patientMs).toBeGreaterThanOrEqual(heldAnswerMsMax - 100);
-  expect(patientMs).toBeLessThan(heldAnswerMsMax + 100);
+  expect(patientMs).toBeGreaterThanOrEqual(heldResponseMsMax - 100);
+  expect(patientMs).toBeLessThan(heldResponseMsMax + 100);
   expect(hurriedMs).toBeGreaterThan(1000);
   expect(hurriedMs).toBeLessThan(1600);
   await node.stop();
@@ -84,12 +84,12 @@ test('a cancelled call leaves no timer behind', async () => {
 test('a node that stops sends its delayed responses immediately', async () => {
   const rig = await rigWithQuota('producer_byte_rate', 1);
   const { node } = rig;
-  const answer = publish(rig, 100_000);
+  const response = publish(rig, 100_000);
   await node.time.advance(1000);
   const startMs = node.time.elapsedMs;
 
   const closed = rig.listener.close(60_000);
-  const { results } = await node.settle(answer);
+  const { results } = await node.settle(response);
   await node.settle(closed);
 
   expect(results[0]?.offset).toBe(0);
@@ -109,8 +109,8 @@ test('each unary call counts as a request', async () => {
 });
 
 test('the processor time of unary calls counts for the quota', async () => {
-  let looks = 0;
-  const slowMachine: Clock = { monotonicMs: () => (looks += 50), wallMs: () => 0 };
+  let checks = 0;
+  const slowMachine: Clock = { monotonicMs: () => (checks += 50), wallMs: () => 0 };
   const rig = await rigWithQuota('request_percentage', 1, slowMachine);
   const { node, channel } = rig;
   const startMs = node.time.elapsedMs;

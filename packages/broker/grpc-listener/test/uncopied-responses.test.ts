@@ -45,9 +45,9 @@ test('a client that reads its responses late gets the stored batches unchanged',
   slow.stream.resume();
   await node.time.advance(100);
 
-  const valuesOf = (answers: readonly { partitions: readonly { batches: Uint8Array }[] }[]): string[] =>
-    answers.map(({ partitions }) => Buffer.from(partitions[0]!.batches).toString('latin1').slice(-valueBytes, -1));
-  expect(valuesOf(slow.answers)).toEqual(['1', '2', '3'].map((value) => value.repeat(valueBytes - 1)));
-  expect(valuesOf(quick.answers)).toEqual(['3', '2', '1'].map((value) => value.repeat(valueBytes - 1)));
+  const valuesOf = (responses: readonly { partitions: readonly { batches: Uint8Array }[] }[]): string[] =>
+    responses.map(({ partitions }) => Buffer.from(partitions[0]!.batches).toString('latin1').slice(-valueBytes, -1));
+  expect(valuesOf(slow.responses)).toEqual(['1', '2', '3'].map((value) => value.repeat(valueBytes - 1)));
+  expect(valuesOf(quick.responses)).toEqual(['3', '2', '1'].map((value) => value.repeat(valueBytes - 1)));
   await node.stop();
 });

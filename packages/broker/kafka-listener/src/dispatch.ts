@@ -17,7 +17,7 @@ import {
   startResponse,
 } from '@ottla/kafka-protocol';
 import type { Caller, Principal } from '@ottla/login';
-import type { Answer } from './connection/answer.ts';
+import type { PendingResponse } from './connection/answer.ts';
 import type { ConnectionLogin } from './connection/connection-login.ts';
 import type { KafkaConnection } from './connection/kafka-connection.ts';
 import { unsupportedApiVersions } from './handlers/18-api-versions.ts';
@@ -38,9 +38,14 @@ export interface DispatchParts {
 }
 
 /** Serves one request. */
-export function dispatch(parts: DispatchParts, connection: KafkaConnection, frame: Uint8Array, answer: Answer): void {
+export function dispatch(
+  parts: DispatchParts,
+  connection: KafkaConnection,
+  frame: Uint8Array,
+  pending: PendingResponse,
+): void {
   if (connection.login.expectsBareMessage) {
-    serveBareMessage(connection, frame, answer);
+    serveBareMessage(connection, frame, pending);
     return;
   }
   guarded(connection, undefined, () => {
@@ -51,24 +56,24 @@ export function dispatch(parts: DispatchParts, connection: KafkaConnection, fram
     if (handler === undefined) {
       connection.close('requestRefused', `API key ${header.requestApiKey} is not served`);
     } else if (header.requestApiVersion < handler.minVersion || header.requestApiVersion > handler.maxVersion) {
-      refuseVersion(parts, connection, header, answer);
+      refuseVersion(parts, connection, header, pending);
     } else {
       guarded(connection, header, () => {
-        new Dispatched(parts, connection, { header, principal }, answer).take(handler, body, frame.length);
+        new Dispatched(parts, connection, { header, principal }, pending).take(handler, body, frame.length);
       });
     }
   });
 }
 
 /** A SASL message has only its size before it, and so has the reply. After a failure the connection ends without one. */
-function serveBareMessage(connection: KafkaConnection, frame: Uint8Array, answer: Answer): void {
-  answer.exclusive = true;
+function serveBareMessage(connection: KafkaConnection, frame: Uint8Array, pending: PendingResponse): void {
+  pending.exclusive = true;
   connection.login
     .authenticate(frame)
     .then(({ outcome, reply }) => {
       const size = Buffer.alloc(4);
       size.writeInt32BE(Buffer.byteLength(reply));
-      answer.fill(succeeded(outcome) ? [size, Buffer.from(reply)] : []);
+      pending.fill(succeeded(outcome) ? [size, Buffer.from(reply)] : []);
     })
     .catch((error: unknown) => connection.close('requestFailed', messageOf(error)));
 }
@@ -103,7 +108,12 @@ function describeRequest({ requestApiKey, requestApiVersion, clientId }: Request
   return `${name} (version ${requestApiVersion}) of client ${JSON.stringify(clientId ?? '')}`;
 }
 
-function refuseVersion(parts: DispatchParts, connection: KafkaConnection, header: RequestHeader, answer: Answer): void {
+function refuseVersion(
+  parts: DispatchParts,
+  connection: KafkaConnection,
+  header: RequestHeader,
+  pending: PendingResponse,
+): void {
   const { requestApiKey: key, requestApiVersion, correlationId } = header;
   if (key !== ApiKey.ApiVersions) {
     connection.close('requestRefused', `version ${requestApiVersion} of API key ${key} is not served`);
@@ -111,7 +121,7 @@ function refuseVersion(parts: DispatchParts, connection: KafkaConnection, header
   }
   const writer = startResponse({ key, version: 0, correlationId });
   encodeApiVersionsResponse(writer, unsupportedApiVersions(parts.listener.served()), 0);
-  answer.fill(writer.finishFrame());
+  pending.fill(writer.finishFrame());
 }
 
 /** A request while its handler works on it. */
@@ -120,7 +130,7 @@ class Dispatched implements KafkaCall {
   readonly #parts: DispatchParts;
   readonly #connection: KafkaConnection;
   readonly #header: RequestHeader;
-  readonly #answer: Answer;
+  readonly #pending: PendingResponse;
   /** Undefined while no client has a quota. */
   #quota: RequestQuota | undefined;
   /** For how long the socket is paused because of this request. */
@@ -130,12 +140,12 @@ class Dispatched implements KafkaCall {
     parts: DispatchParts,
     connection: KafkaConnection,
     { header, principal }: { readonly header: RequestHeader; readonly principal: Principal },
-    answer: Answer,
+    pending: PendingResponse,
   ) {
     this.#parts = parts;
     this.#connection = connection;
     this.#header = header;
-    this.#answer = answer;
+    this.#pending = pending;
     this.caller = {
       principal,
       clientId: header.clientId ?? undefined,
@@ -167,10 +177,10 @@ class Dispatched implements KafkaCall {
 
   /** Serves the request immediately. Large requests without records wait for their turn. */
   take(handler: ApiHandler, body: Reader, frameBytes: number): void {
-    const answer = this.#answer;
-    answer.exclusive = handler.exclusive;
-    answer.keepsFrame = handler.keepsFrame;
-    answer.waits = handler.waits;
+    const pending = this.#pending;
+    pending.exclusive = handler.exclusive;
+    pending.keepsFrame = handler.keepsFrame;
+    pending.waits = handler.waits;
     if (handler.bringsRecords || frameBytes < largeRequestBytesMin) {
       this.#serve(
         () => handler.open(body, this.version)(this, (encode) => this.#respond(encode)),
@@ -184,15 +194,15 @@ class Dispatched implements KafkaCall {
         `the request has ${frameBytes} bytes; requests without records can have at most ${plainRequestBytesMax}: split it into several`,
       );
     // The handler reads the frame later, and no later request may overtake this one.
-    answer.exclusive = true;
-    answer.keepsFrame = true;
+    pending.exclusive = true;
+    pending.keepsFrame = true;
     this.#serveInTurns(handler, body, frameBytes);
   }
 
   /** Decodes, handles and answers a large request, each in its own turn of the event loop. */
   #serveInTurns(handler: ApiHandler, body: Reader, frameBytes: number): void {
     const { largeRequests } = this.#parts;
-    const answer = this.#answer;
+    const pending = this.#pending;
     let isOver = false;
     const queueStep = (step: () => void): void => {
       largeRequests.queueStep(() => {
@@ -202,9 +212,9 @@ class Dispatched implements KafkaCall {
     // The memory for the decoded objects is known after decoding. The estimate is one element for each 32 bytes of the
     // frame.
     const expectedBytes = elementsBytes(Math.ceil(frameBytes / 32));
-    answer.onGone = largeRequests.enter(expectedBytes, (held) => {
-      answer.onGone = undefined;
-      answer.onOver = () => {
+    pending.onGone = largeRequests.enter(expectedBytes, (held) => {
+      pending.onGone = undefined;
+      pending.onOver = () => {
         isOver = true;
         held.release();
       };
@@ -223,7 +233,7 @@ class Dispatched implements KafkaCall {
       this.#quota = new RequestQuota(quotas, this.caller, nowMs);
       this.#quota.begin(producedBytes);
     }
-    const timing = this.#parts.metrics.begin(this.#header.requestApiKey, this.#answer);
+    const timing = this.#parts.metrics.begin(this.#header.requestApiKey, this.#pending);
     work();
     timing.handled();
     if (this.#quota === undefined) return;
@@ -238,45 +248,45 @@ class Dispatched implements KafkaCall {
   }
 
   #respond(encode: EncodeResponse | undefined): void {
-    this.#quota?.answering();
+    this.#quota?.responding();
     const throttleMs = this.#quota?.throttleMs ?? 0;
     this.#pauseReading(throttleMs);
     if (encode === undefined) {
-      this.#answer.timing?.answered();
-      this.#answer.fill([]);
+      this.#pending.timing?.responded();
+      this.#pending.fill([]);
       return;
     }
     const { requestApiKey: key, requestApiVersion: version, correlationId } = this.#header;
     const writer = startResponse({ key, version, correlationId });
     encode(writer, throttleMs);
-    this.#answer.timing?.answered();
+    this.#pending.timing?.responded();
     this.#parts.metrics.sent(writer.size);
-    this.#answer.fill(writer.finishSendable());
+    this.#pending.fill(writer.finishSendable());
   }
 
   whenGone(cancel: () => void): void {
-    if (this.#answer.chunks === undefined) this.#answer.onGone = cancel;
+    if (this.#pending.chunks === undefined) this.#pending.onGone = cancel;
   }
 
-  whenEnded(answerNow: () => void): void {
-    if (this.#answer.chunks !== undefined) return;
-    if (this.#connection.inputEnded) answerNow();
-    else this.#answer.onEnded = answerNow;
+  whenEnded(respondNow: () => void): void {
+    if (this.#pending.chunks !== undefined) return;
+    if (this.#connection.inputEnded) respondNow();
+    else this.#pending.onEnded = respondNow;
   }
 
   takeFrame(): BufferRef | undefined {
-    const { frameRef } = this.#answer;
-    this.#answer.frameRef = undefined;
+    const { frameRef } = this.#pending;
+    this.#pending.frameRef = undefined;
     return frameRef;
   }
 
   get recordsRefused(): string | undefined {
-    return this.#answer.recordsRefused;
+    return this.#pending.recordsRefused;
   }
 
   holdResponse(bytes: number, bufferRefs: readonly BufferRef[]): void {
-    this.#answer.heldResponseBytes = bytes;
-    this.#answer.bufferRefs = bufferRefs;
+    this.#pending.heldResponseBytes = bytes;
+    this.#pending.bufferRefs = bufferRefs;
   }
 
   fetchableBytes(): number {

@@ -78,9 +78,9 @@ export class KafkaListener {
       securityProtocol: address?.securityProtocol ?? 'PLAINTEXT',
       frameBytesMax,
       idleMsMax,
-      serve: (connection, frame, answer) => {
+      serve: (connection, frame, pending) => {
         this.#metrics.received(frame.length);
-        dispatch(dispatchParts, connection, frame, answer);
+        dispatch(dispatchParts, connection, frame, pending);
       },
       describe: describeFrame,
       gone: (connection, reason, detail) => this.#gone(connection, reason, detail),
@@ -187,7 +187,7 @@ export class KafkaListener {
     this.#sweep = alignedTimers(timers, clock).after(connectionSweepMs, () => {
       const nowMs = clock.monotonicMs();
       const { responseMemory, frameMemory } = this.#options.admission;
-      const pressed = { answers: responseMemory.waiting > 0, frames: frameMemory.isShort };
+      const pressed = { responses: responseMemory.waiting > 0, frames: frameMemory.isShort };
       for (const connection of [...this.#connections]) connection.sweep(nowMs, pressed);
       this.#sweepLater();
     });

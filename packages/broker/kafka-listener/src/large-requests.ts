@@ -50,12 +50,12 @@ export class LargeRequests {
    * queue.
    */
   enter(bytes: number, begin: (held: HeldObjects) => void): () => void {
-    const place = { bytes, begin, isGone: false };
-    this.#line.push(place);
+    const waiter = { bytes, begin, isGone: false };
+    this.#line.push(waiter);
     this.#advance();
     return () => {
-      place.isGone = true;
-      const index = this.#line.indexOf(place);
+      waiter.isGone = true;
+      const index = this.#line.indexOf(waiter);
       if (index >= 0) this.#line.splice(index, 1);
     };
   }

@@ -59,7 +59,7 @@ export const largeRequestBytesMin: number = 64 * 1024;
 /** Bytes that are counted for each decoded element of a request (a topic, a partition) until the response. */
 export const requestElementBytes = 512;
 /** Responses up to this size are combined into one write. Larger ones are written alone. */
-export const gatheredAnswerBytesMax: number = 64 * 1024;
+export const gatheredResponseBytesMax: number = 64 * 1024;
 /**
  * Milliseconds that a client may leave its responses unread while others wait for response memory. Then the connection
  * is closed; the client can connect again.

@@ -1,7 +1,7 @@
 import type { Count } from '@ottla/base';
 import { findApi } from '@ottla/kafka-protocol';
 import type { ApiMeter, BrokerMetrics, RequestMetrics, RequestTiming } from '@ottla/services';
-import type { Answer } from './connection/answer.ts';
+import type { PendingResponse } from './connection/answer.ts';
 
 /** The four bytes before each frame. */
 const sizeBytes = 4;
@@ -31,10 +31,10 @@ export class ListenerMetrics {
   }
 
   /** A request of a supported API begins. */
-  begin(key: number, answer: Answer): RequestTiming {
+  begin(key: number, pending: PendingResponse): RequestTiming {
     const meter = (this.#apis[key] ??= this.#requests.api('kafka', findApi(key)?.name ?? String(key)));
-    const timing = this.#requests.begin(meter, answer.begunMs, answer.arrivedMs);
-    answer.timing = timing;
+    const timing = this.#requests.begin(meter, pending.begunMs, pending.arrivedMs);
+    pending.timing = timing;
     return timing;
   }
 }

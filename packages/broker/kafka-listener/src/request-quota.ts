@@ -48,7 +48,7 @@ export class RequestQuota {
   }
 
   /** The response is about to be written: counts the time so far. */
-  answering(): void {
+  responding(): void {
     if (this.#isPaid) return;
     if (this.#workingSinceMs !== undefined) this.#workedMs = this.#nowMs() - this.#workingSinceMs;
     this.#pay();

@@ -83,9 +83,9 @@ describe('metadata', () => {
     const { node, ask } = await start('t');
     const topics = ['a b', 't', 'x', 't'].map((name) => ({ name, topicId: noId }));
 
-    const answer = await ask<MetadataResponse>(ApiKey.Metadata, 12, { topics, allowAutoTopicCreation: false });
+    const response = await ask<MetadataResponse>(ApiKey.Metadata, 12, { topics, allowAutoTopicCreation: false });
 
-    expect(answer.topics.map(({ name, errorCode }) => [name, errorCode])).toEqual([
+    expect(response.topics.map(({ name, errorCode }) => [name, errorCode])).toEqual([
       ['a b', INVALID_TOPIC_EXCEPTION],
       ['t', NONE],
       ['x', UNKNOWN_TOPIC_OR_PARTITION],
@@ -175,8 +175,8 @@ describe('configs', () => {
   test('resources with configs are listed by type', async () => {
     const { node, ask } = await start('t');
     const list = async (version: number, resourceTypes: readonly number[]) => {
-      const answer = await ask<ListConfigResourcesResponse>(ApiKey.ListConfigResources, version, { resourceTypes });
-      return [answer.errorCode, ...answer.configResources.map((one) => `${one.resourceType}:${one.resourceName}`)];
+      const response = await ask<ListConfigResourcesResponse>(ApiKey.ListConfigResources, version, { resourceTypes });
+      return [response.errorCode, ...response.configResources.map((one) => `${one.resourceType}:${one.resourceName}`)];
     };
 
     expect(await list(1, [])).toEqual([NONE, '4:1', '2:t']);
@@ -196,8 +196,8 @@ describe('logs', () => {
     const codes: [string, number][] = [];
     for (const name of ['t', 'compacted', '__consumer_offsets']) {
       const topics = [{ name, partitions: [{ partitionIndex: 0, offset: -1 }] }];
-      const answer = await ask<DeleteRecordsResponse>(ApiKey.DeleteRecords, 2, { topics, timeoutMs });
-      codes.push([name, answer.topics[0]!.partitions[0]!.errorCode]);
+      const response = await ask<DeleteRecordsResponse>(ApiKey.DeleteRecords, 2, { topics, timeoutMs });
+      codes.push([name, response.topics[0]!.partitions[0]!.errorCode]);
     }
 
     expect(codes).toEqual([
@@ -228,8 +228,8 @@ describe('pages of topics', () => {
     const { node, ask } = await start('t', 'u');
     const from = async (topicName: string, partitionIndex: number) => {
       const request = { topics: [{ name: 't' }], responsePartitionLimit: 9, cursor: { topicName, partitionIndex } };
-      const answer = await ask<DescribeTopicPartitionsResponse>(ApiKey.DescribeTopicPartitions, 0, request);
-      return answer.topics.map(({ errorCode }) => errorCode);
+      const response = await ask<DescribeTopicPartitionsResponse>(ApiKey.DescribeTopicPartitions, 0, request);
+      return response.topics.map(({ errorCode }) => errorCode);
     };
 
     expect([await from('t', 0), await from('t', -1), await from('u', 0)]).toEqual([
@@ -246,8 +246,10 @@ describe('the cluster', () => {
     const { node, ask } = await start('t');
     const elect = async (topicPartitions: unknown) => {
       const request = { electionType: 0, topicPartitions, timeoutMs };
-      const answer = await ask<ElectLeadersResponse>(ApiKey.ElectLeaders, 2, request);
-      return answer.replicaElectionResults.flatMap((topic) => topic.partitionResult.map(({ errorCode }) => errorCode));
+      const response = await ask<ElectLeadersResponse>(ApiKey.ElectLeaders, 2, request);
+      return response.replicaElectionResults.flatMap((topic) =>
+        topic.partitionResult.map(({ errorCode }) => errorCode),
+      );
     };
 
     expect(await elect([{ topic: 't', partitions: [0, 7] }])).toEqual([
@@ -261,13 +263,13 @@ describe('the cluster', () => {
   test('the feature levels are returned', async () => {
     const { node, ask } = await start();
 
-    const answer = await ask<ApiVersionsResponse>(ApiKey.ApiVersions, 3, {
+    const response = await ask<ApiVersionsResponse>(ApiKey.ApiVersions, 3, {
       ...{ clientSoftwareName: 'a', clientSoftwareVersion: '1' },
     });
 
-    expect(answer.supportedFeatures[0]).toMatchObject({ name: 'ottla.metadata.version', minVersion: 1 });
-    expect(answer.finalizedFeatures[0]).toMatchObject({ name: 'ottla.metadata.version' });
-    expect(answer.finalizedFeaturesEpoch).toBeGreaterThan(0);
+    expect(response.supportedFeatures[0]).toMatchObject({ name: 'ottla.metadata.version', minVersion: 1 });
+    expect(response.finalizedFeatures[0]).toMatchObject({ name: 'ottla.metadata.version' });
+    expect(response.finalizedFeaturesEpoch).toBeGreaterThan(0);
     await node.stop();
   });
 

@@ -65,16 +65,16 @@ test('a changed topic config is described, takes effect, and can be reset', asyn
       { resourceType: 2, resourceName: 't', configs: [{ name: 'max.message.bytes', configOperation, value }] },
     ];
     const request = { resources, validateOnly: false };
-    const answer = await node.settle(
+    const response = await node.settle(
       client.send<IncrementalAlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 1, request),
     );
-    return answer.responses[0]!.errorCode;
+    return response.responses[0]!.errorCode;
   };
   const described = async (): Promise<[value: string | null, source: number, synonyms: number]> => {
     const resources = [{ resourceType: 2, resourceName: 't', configurationKeys: ['max.message.bytes'] }];
     const request = { resources, includeSynonyms: true, includeDocumentation: true };
-    const answer = await node.settle(client.send<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request));
-    const config = answer.results[0]!.configs[0]!;
+    const response = await node.settle(client.send<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request));
+    const config = response.results[0]!.configs[0]!;
     expect(config.documentation).not.toBe('');
     return [config.value, config.configSource, config.synonyms.length];
   };

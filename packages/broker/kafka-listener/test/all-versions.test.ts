@@ -17,8 +17,8 @@ test('every version of every API gets a response, for existing and for missing r
         { name: 't', id },
         { name: 'missing', id: 'b'.repeat(32) },
       ]) {
-        const answer = client.send(key, version, sampleRequests.get(key)!(version, topic));
-        const text = JSON.stringify(await node.settle(answer), (_, value: unknown) =>
+        const response = client.send(key, version, sampleRequests.get(key)!(version, topic));
+        const text = JSON.stringify(await node.settle(response), (_, value: unknown) =>
           typeof value === 'bigint' ? `${value}` : value,
         );
         expect(text, `API ${key} version ${version}`).not.toContain(`"errorCode":${ErrorCode.UNKNOWN_SERVER_ERROR}`);

@@ -30,21 +30,21 @@ const at = {
   count: 57,
 };
 const i8 =
-  (place: number, value: number): Edit =>
+  (position: number, value: number): Edit =>
   (batch) =>
-    void batch.writeInt8(value, place);
+    void batch.writeInt8(value, position);
 const i16 =
-  (place: number, value: number): Edit =>
+  (position: number, value: number): Edit =>
   (batch) =>
-    void batch.writeInt16BE(value, place);
+    void batch.writeInt16BE(value, position);
 const i32 =
-  (place: number, value: number): Edit =>
+  (position: number, value: number): Edit =>
   (batch) =>
-    void batch.writeInt32BE(value, place);
+    void batch.writeInt32BE(value, position);
 const i64 =
-  (place: number, value: bigint): Edit =>
+  (position: number, value: bigint): Edit =>
   (batch) =>
-    void batch.writeBigInt64BE(value, place);
+    void batch.writeBigInt64BE(value, position);
 const all =
   (...edits: Edit[]): Edit =>
   (batch) => {
@@ -187,6 +187,6 @@ test.each(lies.filter((_, index) => index % 5 === 0))(
     silent.sendSilently(ApiKey.Produce, 9, produceRequest('t', lie(edit), { acks: 0 }));
     await node.time.advance(10);
 
-    expect([silent.isClosed, client.isClosed, silent.answered]).toEqual([true, false, []]);
+    expect([silent.isClosed, client.isClosed, silent.respondedIds]).toEqual([true, false, []]);
   },
 );

@@ -19,9 +19,9 @@ test('a producer continues its sequence numbers in a topic that was deleted and 
 
   await node.settle(client.send(ApiKey.DeleteTopics, 4, { topicNames: ['t'], timeoutMs: 1000 }));
   await node.createTopic('t');
-  const answers = [await node.settle(client.produce('t', from(3))), await node.settle(client.produce('t', from(4)))];
+  const responses = [await node.settle(client.produce('t', from(3))), await node.settle(client.produce('t', from(4)))];
 
-  expect(answers.map(({ errorCode, baseOffset }) => [errorCode, baseOffset])).toEqual([
+  expect(responses.map(({ errorCode, baseOffset }) => [errorCode, baseOffset])).toEqual([
     [NONE, 0],
     [NONE, 1],
   ]);

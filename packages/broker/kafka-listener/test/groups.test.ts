@@ -85,12 +85,12 @@ test('a committed offset keeps its metadata and leader epoch after a restart, an
   await node.restart();
 
   const again = await node.connect();
-  const answers: OffsetFetchResponse[] = [];
-  while (answers.at(-1)?.errorCode !== ErrorCode.NONE) answers.push(await node.settle(fetchOffset(again)));
-  expect(answers.slice(0, -1).every(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)).toBe(
+  const responses: OffsetFetchResponse[] = [];
+  while (responses.at(-1)?.errorCode !== ErrorCode.NONE) responses.push(await node.settle(fetchOffset(again)));
+  expect(responses.slice(0, -1).every(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)).toBe(
     true,
   );
-  expect(answers.at(-1)?.topics[0]?.partitions[0]).toEqual({
+  expect(responses.at(-1)?.topics[0]?.partitions[0]).toEqual({
     partitionIndex: 0,
     committedOffset: 42,
     committedLeaderEpoch: 3,
@@ -148,16 +148,16 @@ test('the response to a commit is sent when the offset is durable', async () => 
   const client = await node.connect();
   await find(node, client);
   node.syncMs = 500;
-  let isAnswered = false;
+  let hasResponse = false;
 
   const committed = commit(client, 1).then(() => {
-    isAnswered = true;
+    hasResponse = true;
   });
   await node.time.advance(400);
-  expect(isAnswered).toBe(false);
+  expect(hasResponse).toBe(false);
   await node.settle(committed);
 
-  expect(isAnswered).toBe(true);
+  expect(hasResponse).toBe(true);
   await node.stop();
 });
 
@@ -314,12 +314,12 @@ test('FAULT-133: the connection of a client that disconnects while it joins a gr
   await node.settle(join(member));
   const joined = join(client);
   await node.time.advance(50);
-  const answeredBefore = client.answered.length;
+  const respondedBefore = client.respondedIds.length;
 
   client.end();
   await node.time.advance(50);
 
-  expect(answeredBefore).toBe(0);
+  expect(respondedBefore).toBe(0);
   expect((await joined).errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   expect(client.isClosed).toBe(true);
   await node.stop();

@@ -100,7 +100,7 @@ test('large requests of one connection get complete responses in order', async (
   expect(offsets.topics[0]?.partitions.map(({ errorCode }) => errorCode).slice(0, 4)).toEqual([0, 0, 0, 3]);
   expect(offsets.topics[0]?.partitions.length).toBe(4000);
   expect(small.topics[0]?.partitions.length).toBe(3);
-  expect(client.answered).toEqual([1, 2, 3]);
+  expect(client.respondedIds).toEqual([1, 2, 3]);
   await node.stop();
 });
 
@@ -130,6 +130,6 @@ test('a connection has a limited number of waiting fetches; further ones remain 
 
   expect(waiting).toBe(fetchesWaitingPerConnectionMax);
   expect(waiting * 10_000).toBeLessThan(parkedRequestsMax);
-  expect(client.answered).toEqual(numbers(30).map((n) => n + 1));
+  expect(client.respondedIds).toEqual(numbers(30).map((n) => n + 1));
   await node.stop();
 });

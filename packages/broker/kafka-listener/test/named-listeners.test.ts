@@ -35,14 +35,14 @@ test('each listener has its own addresses, and a leader without the listener is 
     const metadata = await node.settle(client.send<MetadataResponse>(ApiKey.Metadata, 9, wanted));
     const cluster = await node.settle(client.send<DescribeClusterResponse>(ApiKey.DescribeCluster, 0, {}));
     const { errorCode, leaderId } = metadata.topics[0]!.partitions[0]!;
-    const places = metadata.brokers.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`);
-    expect(cluster.brokers.map(({ brokerId, host, port }) => `${brokerId}@${host}:${port}`)).toEqual(places);
-    seen.push({ places, errorCode, leaderId });
+    const addresses = metadata.brokers.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`);
+    expect(cluster.brokers.map(({ brokerId, host, port }) => `${brokerId}@${host}:${port}`)).toEqual(addresses);
+    seen.push({ addresses, errorCode, leaderId });
   }
 
   expect(seen).toEqual([
-    { places: ['1@node:9092', '2@broker-2:9000', '3@broker-3:9000'], errorCode: ErrorCode.NONE, leaderId: 3 },
-    { places: ['1@public:19092', '2@broker-2:9002'], errorCode: ErrorCode.LISTENER_NOT_FOUND, leaderId: -1 },
+    { addresses: ['1@node:9092', '2@broker-2:9000', '3@broker-3:9000'], errorCode: ErrorCode.NONE, leaderId: 3 },
+    { addresses: ['1@public:19092', '2@broker-2:9002'], errorCode: ErrorCode.LISTENER_NOT_FOUND, leaderId: -1 },
   ]);
   await node.stop();
 });

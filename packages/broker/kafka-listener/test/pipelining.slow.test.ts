@@ -22,12 +22,12 @@ test.each([5, 300, 1000])(
           client.produce('t', batchOf([`${index}`]), { acks: index % 2 === 0 ? -1 : 1 }).then((r) => r.baseOffset),
         );
     }
-    const answered = await node.settle(Promise.all(offsets));
+    const responses = await node.settle(Promise.all(offsets));
     await node.settle(Promise.all(others));
 
-    expect(answered).toEqual(answered.map((_, index) => index));
-    expect(client.answered).toEqual(client.answered.map((_, index) => index + 1));
-    expect(client.answered.length).toBe(count);
+    expect(responses).toEqual(responses.map((_, index) => index));
+    expect(client.respondedIds).toEqual(client.respondedIds.map((_, index) => index + 1));
+    expect(client.respondedIds.length).toBe(count);
     await node.stop();
   },
 );
@@ -60,7 +60,7 @@ test('a produce request with acks=0 gets no response, and the next request gets 
   const fetched = await node.settle(client.fetch([{ topic: 't', offset: 0 }]));
 
   expect(loud.baseOffset).toBe(1);
-  expect(client.answered).toEqual([2, 3]);
+  expect(client.respondedIds).toEqual([2, 3]);
   expect(storedBatches(fetched.responses[0]!.partitions[0]!.records).length).toBe(2);
   await node.stop();
 });
@@ -73,7 +73,7 @@ test('a failed produce request with acks=0 closes the connection', async () => {
   await node.time.advance(10);
 
   expect(client.isClosed).toBe(true);
-  expect(client.answered).toEqual([]);
+  expect(client.respondedIds).toEqual([]);
   const closed = node.logger.events.filter(({ event }) => event.startsWith('kafka.connection.'));
   expect(closed.map(({ event, fields }) => [event, fields['reason']])).toEqual([
     ['kafka.connection.closed', 'produceFailed'],

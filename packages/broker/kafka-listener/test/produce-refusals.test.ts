@@ -186,11 +186,13 @@ test.each([1, -1])(
     await node.createTopic('t');
     const client = await node.connect();
 
-    const answers = await node.settle(
+    const responses = await node.settle(
       Promise.all([0, 1, 100].map((timeoutMs) => client.produce('t', batchOf(['x']), { acks, timeoutMs }))),
     );
 
-    expect(answers.map((one) => [one.errorCode, one.baseOffset])).toEqual([0, 1, 2].map((at) => [ErrorCode.NONE, at]));
+    expect(responses.map((one) => [one.errorCode, one.baseOffset])).toEqual(
+      [0, 1, 2].map((at) => [ErrorCode.NONE, at]),
+    );
     await node.stop();
   },
 );

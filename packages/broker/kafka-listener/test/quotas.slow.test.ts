@@ -22,11 +22,11 @@ async function setQuota(
   const admin = await node.connect('admin');
   const ops = Object.entries(limits).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null }));
   const entries = [{ entity: [{ entityType: 'client-id', entityName: clientId }], ops }];
-  const answer = await node.settle(
+  const response = await node.settle(
     admin.send<AlterClientQuotasResponse>(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false }),
   );
   admin.destroy();
-  return answer.entries[0]?.errorCode;
+  return response.entries[0]?.errorCode;
 }
 
 function produce(client: TestClient, bytes: number): Promise<ProduceResponse> {
@@ -94,9 +94,9 @@ test('quotas survive a restart', async () => {
   await setQuota(node, { producer_byte_rate: 1000 });
   await node.restart();
 
-  const answer = await node.settle(produce(await node.connect(), 20_000));
+  const response = await node.settle(produce(await node.connect(), 20_000));
 
-  expect(answer.throttleTimeMs).toBeGreaterThan(5000);
+  expect(response.throttleTimeMs).toBeGreaterThan(5000);
   await node.stop();
 });
 
@@ -108,7 +108,7 @@ test('a producer over its quota gets its response immediately, with the throttle
   const startMs = node.time.elapsedMs;
 
   const first = await node.settle(produce(client, 150_000));
-  const answeredMs = node.time.elapsedMs - startMs;
+  const respondedMs = node.time.elapsedMs - startMs;
   const second = await node.settle(client.send<MetadataResponse>(ApiKey.Metadata, 9, { topics: [] }));
   const servedMs = node.time.elapsedMs - startMs;
 
@@ -116,7 +116,7 @@ test('a producer over its quota gets its response immediately, with the throttle
   expect(first.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NONE);
   expect(first.throttleTimeMs).toBeGreaterThanOrEqual(4000);
   expect(first.throttleTimeMs).toBeLessThan(5100);
-  expect(answeredMs).toBeLessThan(100);
+  expect(respondedMs).toBeLessThan(100);
   expect(servedMs).toBeGreaterThanOrEqual(first.throttleTimeMs);
   expect(servedMs).toBeLessThan(first.throttleTimeMs + 200);
   expect(second.throttleTimeMs).toBe(0);
@@ -148,7 +148,7 @@ test('a consumer over its quota gets an empty response with the throttle time, a
   await node.settle(produce(client, 60_000));
   await setQuota(node, { consumer_byte_rate: 10_000 });
   const fetch = (): Promise<FetchResponse> => node.settle(client.fetch([{ topic: 't', offset: 0 }]));
-  const bytesOf = (answer: FetchResponse): number => answer.responses[0]?.partitions[0]?.records?.length ?? 0;
+  const bytesOf = (response: FetchResponse): number => response.responses[0]?.partitions[0]?.records?.length ?? 0;
   const reported: FetchResponse[] = [];
   const waitsMs: number[] = [];
 
@@ -161,14 +161,14 @@ test('a consumer over its quota gets an empty response with the throttle time, a
   // A window has 10 to 11 s of the quota. The first batch is within it, the second exceeds it, and the third waits for
   // both.
   const [first, second, third] = reported;
-  expect([first, second].map((answer) => [bytesOf(answer!) > 60_000, answer!.throttleTimeMs])).toEqual([
+  expect([first, second].map((response) => [bytesOf(response!) > 60_000, response!.throttleTimeMs])).toEqual([
     [true, 0],
     [true, 0],
   ]);
   expect([third!.errorCode, third!.responses, third!.throttleTimeMs > 1000]).toEqual([0, [], true]);
   expect(waitsMs[3]).toBeGreaterThanOrEqual(third!.throttleTimeMs - 1);
   expect(bytesOf(reported.at(-1)!)).toBeGreaterThan(60_000);
-  for (const answer of reported.slice(3)) expect(bytesOf(answer) === 0).toBe(answer.throttleTimeMs > 0);
+  for (const response of reported.slice(3)) expect(bytesOf(response) === 0).toBe(response.throttleTimeMs > 0);
   expect(node.broker.admission.responseMemory.usedBytes).toBe(0);
   await node.stop();
 });
@@ -181,9 +181,11 @@ test('a fetch returns at most the rest of its quota, and does not wait for more'
   await setQuota(node, { consumer_byte_rate: 20_000 });
   const startMs = node.time.elapsedMs;
 
-  const answer = await node.settle(client.fetch([{ topic: 't', offset: 0 }], { minBytes: 900_000, maxWaitMs: 30_000 }));
+  const response = await node.settle(
+    client.fetch([{ topic: 't', offset: 0 }], { minBytes: 900_000, maxWaitMs: 30_000 }),
+  );
 
-  const bytes = answer.responses[0]?.partitions[0]?.records?.length ?? 0;
+  const bytes = response.responses[0]?.partitions[0]?.records?.length ?? 0;
   expect(bytes).toBeGreaterThan(150_000);
   expect(bytes).toBeLessThan(220_000);
   expect(node.time.elapsedMs - startMs).toBeLessThan(1000);
@@ -199,9 +201,9 @@ test('a client that is already over its quota gets a response immediately, witho
   await node.settle(client.fetch([{ topic: 't', offset: 0 }]));
   const startMs = node.time.elapsedMs;
 
-  const answer = await node.settle(client.fetch([{ topic: 't', offset: 1 }], { maxWaitMs: 20_000 }));
+  const response = await node.settle(client.fetch([{ topic: 't', offset: 1 }], { maxWaitMs: 20_000 }));
 
-  expect([answer.responses, answer.throttleTimeMs > 1000]).toEqual([[], true]);
+  expect([response.responses, response.throttleTimeMs > 1000]).toEqual([[], true]);
   expect(node.time.elapsedMs - startMs).toBeLessThan(100);
   expect(node.metrics.value('ottla_topic_messages_out_total', { topic: 't' })).toBe(1);
   await node.stop();
@@ -216,10 +218,10 @@ test('when several waiting fetches complete, only those within the quota get rec
   await node.time.advance(100);
 
   await node.settle(produce(await node.connect('writer'), 60_000));
-  const answers = await node.settle(Promise.all(fetches));
+  const responses = await node.settle(Promise.all(fetches));
 
-  expect(answers.filter(({ responses }) => responses.length > 0)).toHaveLength(1);
-  expect(answers.filter(({ throttleTimeMs }) => throttleTimeMs > 0)).toHaveLength(2);
+  expect(responses.filter(({ responses }) => responses.length > 0)).toHaveLength(1);
+  expect(responses.filter(({ throttleTimeMs }) => throttleTimeMs > 0)).toHaveLength(2);
   expect(node.metrics.value('ottla_topic_messages_out_total', { topic: 't' })).toBe(1);
   expect(node.broker.admission.responseMemory.usedBytes).toBe(0);
   await node.stop();
@@ -254,11 +256,11 @@ test('the request rate of a client is limited over all of its connections', asyn
   const node = await startTestNode();
   await setQuota(node, { request_rate: 10 });
   const clients = await Promise.all([0, 1, 2, 3].map(() => node.connect()));
-  let answers = 0;
+  let responses = 0;
   const ask = async (client: TestClient): Promise<void> => {
     for (;;) {
       await client.send(ApiKey.Metadata, 9, { topics: [] });
-      answers += 1;
+      responses += 1;
     }
   };
 
@@ -266,8 +268,8 @@ test('the request rate of a client is limited over all of its connections', asyn
   await node.time.advance(100_000);
 
   // 10 per second for 100 s, and the burst of one window at the start.
-  expect(answers).toBeGreaterThan(900);
-  expect(answers).toBeLessThan(1250);
+  expect(responses).toBeGreaterThan(900);
+  expect(responses).toBeLessThan(1250);
   const throttled = node.metrics.value('ottla_throttled_requests_total', { quota: 'request_rate' });
   expect(throttled).toBeGreaterThan(0);
   for (const client of clients) client.destroy();

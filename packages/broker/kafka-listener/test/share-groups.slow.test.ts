@@ -133,7 +133,11 @@ class Member {
     return acquired.map(({ firstOffset, lastOffset, deliveryCount }) => [firstOffset, lastOffset, deliveryCount]);
   }
 
-  async say(firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]): Promise<number | undefined> {
+  async acknowledge(
+    firstOffset: number,
+    lastOffset: number,
+    ...acknowledgeTypes: number[]
+  ): Promise<number | undefined> {
     const topics = [
       {
         topicId,
@@ -167,9 +171,9 @@ test('members get exact numbers of records from one batch, and outcomes survive 
   const response = await node.settle(first.request({ maxRecords: 3 }));
   expect(recordsOf(response.responses[0]!.partitions[0]!.records).map(({ value }) => value)).toEqual(['0', '1', '2']);
   expect(await second.fetch({ maxRecords: 4 })).toEqual([[3, 6, 1]]);
-  expect(await first.say(0, 3, accept)).toBe(ErrorCode.INVALID_RECORD_STATE);
-  expect(await first.say(0, 2, accept, release, reject)).toBe(0);
-  expect(await second.say(3, 6, accept)).toBe(0);
+  expect(await first.acknowledge(0, 3, accept)).toBe(ErrorCode.INVALID_RECORD_STATE);
+  expect(await first.acknowledge(0, 2, accept, release, reject)).toBe(0);
+  expect(await second.acknowledge(3, 6, accept)).toBe(0);
   await node.restart();
   admin = await node.connect();
   await node.time.advance(100);
@@ -259,11 +263,14 @@ test('a lock ends after its time unless it is renewed', async () => {
   await first.fetch();
 
   await node.time.advance(20_000);
-  expect(await first.say(1, 1, renew)).toBe(0);
+  expect(await first.acknowledge(1, 1, renew)).toBe(0);
   await node.time.advance(20_000);
 
   expect(await second.fetch()).toEqual([[0, 0, 2]]);
-  expect([await first.say(0, 0, accept), await first.say(1, 1, accept)]).toEqual([ErrorCode.INVALID_RECORD_STATE, 0]);
+  expect([await first.acknowledge(0, 0, accept), await first.acknowledge(1, 1, accept)]).toEqual([
+    ErrorCode.INVALID_RECORD_STATE,
+    0,
+  ]);
 });
 
 test('sessions and acknowledgements are checked', async () => {
@@ -275,9 +282,11 @@ test('sessions and acknowledgements are checked', async () => {
   expect(await codeOf({ shareSessionEpoch: 1 })).toBe(ErrorCode.SHARE_SESSION_NOT_FOUND);
   member.epoch = 0;
   await member.fetch();
-  expect([await member.say(0, 2, accept, accept), await member.say(2, 0, accept), await member.say(0, 0, 9)]).toEqual(
-    Array(3).fill(ErrorCode.INVALID_REQUEST),
-  );
+  expect([
+    await member.acknowledge(0, 2, accept, accept),
+    await member.acknowledge(2, 0, accept),
+    await member.acknowledge(0, 0, 9),
+  ]).toEqual(Array(3).fill(ErrorCode.INVALID_REQUEST));
   expect(await codeOf({ shareSessionEpoch: 99 })).toBe(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
   expect(await codeOf({ isRenewAck: true })).toBe(ErrorCode.INVALID_REQUEST);
   expect(await configure({ 'share.auto.offset.reset': 'by_duration:1h' })).toBe(ErrorCode.INVALID_CONFIG);
@@ -308,7 +317,7 @@ test('records that are deleted unfinished are counted, and a held one can still 
     timeoutMs: 1_000,
   });
 
-  expect(await member.say(0, 0, accept)).toBe(0);
+  expect(await member.acknowledge(0, 0, accept)).toBe(0);
   expect(await member.fetch()).toEqual([[4, 5, 1]]);
   expect(await node.settle(node.broker.services.queues.groups.queues(testCaller, 'g'))).toMatchObject({
     reply: [{ partitions: [{ lost: 3, startOffset: 4 }] }],
@@ -322,7 +331,7 @@ test('dead letters wait for their topic across a restart, are split by size, and
   await produce({ values, codec: CodecId.gzip });
   const member = await Member.join('a');
   await member.fetch();
-  expect(await member.say(0, 3, reject)).toBe(0);
+  expect(await member.acknowledge(0, 3, reject)).toBe(0);
   await node.restart();
   admin = await node.connect();
   await node.time.advance(100);
@@ -351,7 +360,7 @@ test('offsets are set and the group is deleted only without members, and other k
   await produce(numbers(4));
   const member = await Member.join('a');
   await member.fetch();
-  await member.say(0, 3, accept);
+  await member.acknowledge(0, 3, accept);
   const topics = [{ topicName: 't', partitions: [{ partitionIndex: 0, startOffset: 2 }] }];
   const reset = async (): Promise<number> =>
     (await send<protocol.AlterShareGroupOffsetsResponse>(ApiKey.AlterShareGroupOffsets, 0, { groupId: 'g', topics }))
@@ -403,7 +412,7 @@ test('a member over its quota gets no records, and uses no deliveries', async ()
   for (let fetches = 0; received < 20 && fetches < 500; fetches += 1)
     for (const [first = 0, last = 0] of await member.fetch()) {
       received += last - first + 1;
-      await member.say(first, last, accept);
+      await member.acknowledge(first, last, accept);
     }
 
   expect(received).toBe(20);
@@ -416,7 +425,7 @@ test('records in back-off stop before they take the memory of consumer groups, a
   const member = await Member.join('a');
   const work = async (verdict: number): Promise<number> => {
     const ranges = await member.fetch({ maxRecords: 2_000 });
-    for (const [first = 0, last = 0] of ranges) await member.say(first, last, verdict);
+    for (const [first = 0, last = 0] of ranges) await member.acknowledge(first, last, verdict);
     const count = ranges.reduce((sum, [first = 0, last = 0]) => sum + last - first + 1, 0);
     return count === 0 ? 0 : count + (await work(verdict));
   };
@@ -449,7 +458,7 @@ test('a backlog on disk is delivered with its own bytes, also after a release an
       (await node.settle(member.request({ maxRecords: 110 }))).responses[0]?.partitions[0] ?? {};
     const values = new Map(recordsOf(records).map(({ offset, value }) => [offset, value]));
     for (const { firstOffset, lastOffset } of acquiredRecords) {
-      await member.say(firstOffset, lastOffset, round === 2 ? release : accept);
+      await member.acknowledge(firstOffset, lastOffset, round === 2 ? release : accept);
       for (let offset = firstOffset; round !== 2 && offset <= lastOffset; offset += 1)
         accepted.set(offset, values.get(offset));
     }

@@ -111,14 +111,14 @@ test('FAULT-135 an old topic id does not match a new topic with the same name', 
   await deleteTopic(node, 't');
   const newId = await node.createTopic('t');
   const produced = await node.settle(client.produce('t', batchOf(['new'])));
-  const answered = await node.settle(waiting);
+  const responses = await node.settle(waiting);
   const oldFetch = await node.settle(client.send<FetchResponse>(ApiKey.Fetch, 13, fetchById(oldId, 0, 0)));
   const oldProduce = await node.settle(client.produce({ topicId: oldId }, batchOf(['lost'])));
   const newFetch = await node.settle(client.send<FetchResponse>(ApiKey.Fetch, 13, fetchById(newId, 0, 0)));
 
   expect(newId).not.toBe(oldId);
   expect(produced.baseOffset).toBe(0);
-  for (const response of [answered, oldFetch])
+  for (const response of [responses, oldFetch])
     expect(response.responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
   expect(oldProduce.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
   expect(storedBatches(newFetch.responses[0]!.partitions[0]!.records).length).toBe(1);
@@ -155,10 +155,10 @@ test('a node that stops responds to waiting fetches immediately, and to produce 
   const fetchedMs = fetched.then(() => node.time.elapsedMs - startMs);
   await node.time.advance(1);
   const stopping = node.stop();
-  const [answer, stored] = await node.settle(Promise.all([fetched, produced]));
+  const [response, stored] = await node.settle(Promise.all([fetched, produced]));
   await stopping;
 
-  expect([answer.errorCode, answer.responses[0]?.partitions[0]?.errorCode]).toEqual([0, 0]);
+  expect([response.errorCode, response.responses[0]?.partitions[0]?.errorCode]).toEqual([0, 0]);
   expect([stored.errorCode, stored.baseOffset]).toEqual([0, 0]);
   expect(await fetchedMs).toBeLessThan(20);
 });

@@ -57,7 +57,7 @@ import {
   WRITE_FILES_MAX,
   WRITE_FILES_SHARE,
 } from './limits.ts';
-import type { LogPlace, LogShared } from './log-core.ts';
+import type { LogLocation, LogShared } from './log-core.ts';
 import { keyOf, LogDirectories, type PartitionKey } from './log-directories.ts';
 import type { LogManager, LogManagerOptions, OfflineLog, SetAsideLog } from './log-manager.ts';
 import { createLogMetrics, declareCaches } from './log-metrics.ts';
@@ -346,7 +346,7 @@ class DiskLogManager implements LogManager {
     try {
       await known.topicSync;
       const settings = this.#options.settingsOf(topicId, partition);
-      const open = () => DiskPartitionLog.open(this.#shared, this.#placeOf(found), settings, known.lastStop);
+      const open = () => DiskPartitionLog.open(this.#shared, this.#locationOf(found), settings, known.lastStop);
       const log = await this.#waitingForFiles(open);
       // Without any file it is not known whether the log had records, so it counts as missing.
       if (log !== undefined) this.logs.set(keyOf({ topicId, partition }), log);
@@ -359,10 +359,10 @@ class DiskLogManager implements LogManager {
   }
 
   async #create(found: PartitionKey, settings: LogSettings): Promise<PartitionLog> {
-    const place = this.#placeOf(found);
+    const location = this.#locationOf(found);
     const isNew = await this.#directories.make(found);
-    const existing = isNew ? undefined : await DiskPartitionLog.open(this.#shared, place, settings);
-    const log = existing ?? (await DiskPartitionLog.create(this.#shared, place, settings));
+    const existing = isNew ? undefined : await DiskPartitionLog.open(this.#shared, location, settings);
+    const log = existing ?? (await DiskPartitionLog.create(this.#shared, location, settings));
     this.logs.set(keyOf(found), log);
     this.#comeOnline(found);
     return log;
@@ -372,7 +372,7 @@ class DiskLogManager implements LogManager {
     if (this.offline.length > 0) this.offline = this.offline.filter((log) => keyOf(log) !== keyOf(key));
   }
 
-  #placeOf({ topicId, partition }: PartitionKey): LogPlace {
+  #locationOf({ topicId, partition }: PartitionKey): LogLocation {
     return { topicId, partition, directory: this.#directories.pathOf({ topicId, partition }) };
   }
 

@@ -8,7 +8,7 @@ import { reportFlaw } from './damage/flaws.ts';
 import { type LastCommitted, nothingCommitted } from './damage/last-committed.ts';
 import type { Advance, DeletionFacts, DeletionRequest, LogOwner } from './deletion/facts.ts';
 import { isNoSpace } from './files/file-shortage.ts';
-import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
+import { LogCore, type LogLocation, type LogShared } from './log-core.ts';
 import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
 import type { CopyVerdict, FlawedBatch, FoundDamage, LogDamage, OldFiles } from './outcomes/log-damage.ts';
 import type {
@@ -53,8 +53,8 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   /** Creates the log in an empty directory. */
-  static async create(shared: LogShared, place: LogPlace, settings: LogSettings): Promise<DiskPartitionLog> {
-    const core = newCore(shared, place, settings);
+  static async create(shared: LogShared, location: LogLocation, settings: LogSettings): Promise<DiskPartitionLog> {
+    const core = newCore(shared, location, settings);
     await beginLog(core);
     return new DiskPartitionLog(core);
   }
@@ -62,11 +62,11 @@ export class DiskPartitionLog implements PartitionLog {
   /** Opens and recovers the log of a directory. Undefined if the directory is empty. */
   static async open(
     shared: LogShared,
-    place: LogPlace,
+    location: LogLocation,
     settings: LogSettings,
     lastStop?: LastStop,
   ): Promise<DiskPartitionLog | undefined> {
-    const core = newCore(shared, place, settings);
+    const core = newCore(shared, location, settings);
     if (!(await recoverLog(core, lastStop))) return undefined;
     const log = new DiskPartitionLog(core);
     await dropBelowLocalStart(core);
@@ -75,10 +75,10 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   get topicId(): TopicId {
-    return this.#core.place.topicId;
+    return this.#core.location.topicId;
   }
   get partition(): PartitionIndex {
-    return this.#core.place.partition;
+    return this.#core.location.partition;
   }
   get state(): LogState {
     return this.#core.status.state;
@@ -287,7 +287,7 @@ export class DiskPartitionLog implements PartitionLog {
       pendingBytes: core.commit.pendingBytes,
       tailCacheBytes: core.tail.bytes,
       producerCount: core.producers.count,
-      directory: core.place.directory,
+      directory: core.location.directory,
       repairs: core.damage.content.repairs,
       recordTimesFrom: core.marks.recordTimesFrom as Offset,
     };
@@ -371,8 +371,8 @@ export class DiskPartitionLog implements PartitionLog {
 }
 
 /** Damage is recorded from the first read on, also while nobody listens. */
-function newCore(shared: LogShared, place: LogPlace, settings: LogSettings): LogCore {
-  const core = new LogCore(shared, place, settings);
+function newCore(shared: LogShared, location: LogLocation, settings: LogSettings): LogCore {
+  const core = new LogCore(shared, location, settings);
   core.listen(new DamageRecorder(core, core.listener));
   return core;
 }

@@ -379,7 +379,7 @@ export const KEY_FILES_OPEN_MAX = 128;
 /** Bytes of batches that an index reads in one step. */
 export const KEY_SCAN_BYTES: number = 1024 * 1024;
 /** Bytes of batches whose keys are hashed in the main thread. More go to the worker pool. */
-export const KEY_SCAN_IN_PLACE_BYTES_MAX: number = 64 * 1024;
+export const KEY_SCAN_MAIN_THREAD_BYTES_MAX: number = 64 * 1024;
 /** Bytes that are read for one record of a key, unless its batch is larger. */
 export const KEY_LOOKUP_BYTES: number = 16 * 1024;
 /** Batches that one read by key requests from the disk or the bucket at the same time. */

@@ -60,7 +60,7 @@ export interface LogShared {
 }
 
 /** The identity of the log and its directory. */
-export interface LogPlace {
+export interface LogLocation {
   readonly topicId: TopicId;
   readonly partition: PartitionIndex;
   readonly directory: string;
@@ -87,7 +87,7 @@ const noListener: LogListener = {
 
 export class LogCore {
   readonly shared: LogShared;
-  readonly place: LogPlace;
+  readonly location: LogLocation;
   readonly status: LogStatus = new LogStatus();
   readonly offsets: LogOffsets = new LogOffsets();
   readonly segments: SegmentList = new SegmentList();
@@ -105,9 +105,9 @@ export class LogCore {
   #ahead: ReadAhead | undefined;
   #checkpoint = firstCheckpoint;
 
-  constructor(shared: LogShared, place: LogPlace, settings: LogSettings) {
+  constructor(shared: LogShared, location: LogLocation, settings: LogSettings) {
     this.shared = shared;
-    this.place = place;
+    this.location = location;
     this.#settings = settings;
     this.commit = new CommitState(settings.flushPolicy, shared.totals.pending);
     this.tail = new TailCache(shared.tailBudget);
@@ -142,12 +142,12 @@ export class LogCore {
 
   /** No truncation is expected below this offset, so compaction uses only the records before it. */
   get settledEnd(): number {
-    return Math.min(this.offsets.highWatermark, this.settings.pointEnds?.[this.place.partition] ?? Infinity);
+    return Math.min(this.offsets.highWatermark, this.settings.pointEnds?.[this.location.partition] ?? Infinity);
   }
 
   /** The path of the segment's batches. */
   pathOf(segment: SegmentName): string {
-    return segmentFile(this.place.directory, segment, SegmentSuffix.log);
+    return segmentFile(this.location.directory, segment, SegmentSuffix.log);
   }
 
   listen(listener: LogListener): void {

@@ -166,7 +166,7 @@ class Pair {
   }
 
   /** Repeated, missing, next and stale batches of each producer get the same outcome from both logs. */
-  compareAnswers(): void {
+  compareOutcomes(): void {
     for (const producer of this.producers) {
       const { sequence } = producer;
       const sent = Array.from({ length: 9 }, (_, back) => sequence - 8 + back).filter((first) => first >= 0);
@@ -175,13 +175,13 @@ class Pair {
       );
       const stale = this.batchOf({ ...producer, epoch: producer.epoch - 1 }, sequence, 1);
       for (const bytes of producer.epoch > 0 ? [...batches, stale] : batches)
-        expect(this.answerOf(this.follower, bytes), `producer ${producer.id} at ${sequence}`).toEqual(
-          this.answerOf(this.leader, bytes),
+        expect(this.outcomeOf(this.follower, bytes), `producer ${producer.id} at ${sequence}`).toEqual(
+          this.outcomeOf(this.leader, bytes),
         );
     }
   }
 
-  answerOf({ rig, log }: Side, bytes: Uint8Array): AppendOutcome {
+  outcomeOf({ rig, log }: Side, bytes: Uint8Array): AppendOutcome {
     return rig.append(log, bytes.slice(), { leaderEpoch: (this.epoch + 1) as LeaderEpoch });
   }
 }
@@ -220,6 +220,6 @@ describe.each([
       await pair.compare();
     }
 
-    pair.compareAnswers();
+    pair.compareOutcomes();
   });
 });

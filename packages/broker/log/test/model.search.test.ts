@@ -161,11 +161,11 @@ class Pair {
       const endOffsetMax = random.between(model.startOffset, model.endOffset);
       const timestampMs = 1_000_000 + random.below(310);
       const byTime = await rig.run(log.offsetForTime(timestampMs, endOffsetMax as Offset));
-      expect(byTime).toEqual(asAnswer(model.byTime(timestampMs, endOffsetMax)));
+      expect(byTime).toEqual(asResult(model.byTime(timestampMs, endOffsetMax)));
       const latest = await rig.run(log.offsetOfMaxTimestamp(endOffsetMax as Offset));
-      expect(latest).toEqual(asAnswer(model.latest(endOffsetMax)));
+      expect(latest).toEqual(asResult(model.latest(endOffsetMax)));
       const next = await rig.run(log.recordFrom(endOffsetMax as Offset, log.endOffset));
-      expect(next).toEqual(asAnswer(model.live().find(({ offset }) => offset >= endOffsetMax)));
+      expect(next).toEqual(asResult(model.live().find(({ offset }) => offset >= endOffsetMax)));
       await this.compareRead(endOffsetMax);
     }
   }
@@ -191,7 +191,7 @@ class Pair {
   }
 }
 
-function asAnswer(record: ModelRecord | undefined): unknown {
+function asResult(record: ModelRecord | undefined): unknown {
   return record && { offset: record.offset, timestampMs: record.timestampMs, leaderEpoch: record.epoch };
 }
 

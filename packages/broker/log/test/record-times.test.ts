@@ -124,10 +124,10 @@ describe('retention of a segment with wrong timestamps in its headers', () => {
     const { manager, log } = await rig.withManager();
     await rig.store(log, old(rig.nowMs), { origin: 'replica', leaderEpoch: 0 as LeaderEpoch });
     await rig.run(manager.close());
-    const place = { files: rig.disk, crc32c: nodeCrc32c, directory, path: `${directory}/partition.json` };
-    const file = await rig.run(readSideFile(place, partitionFormat));
+    const location = { files: rig.disk, crc32c: nodeCrc32c, directory, path: `${directory}/partition.json` };
+    const file = await rig.run(readSideFile(location, partitionFormat));
     if (file.kind !== 'content') throw new Error(file.kind);
-    await rig.run(writeSideFile(place, partitionFormat, { ...file.content, recordTimesFrom: undefined }));
+    await rig.run(writeSideFile(location, partitionFormat, { ...file.content, recordTimesFrom: undefined }));
 
     const again = await rig.withManager();
     again.log.noteHighWatermark(2 as Offset);

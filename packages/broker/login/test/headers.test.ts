@@ -69,7 +69,7 @@ test('FAULT-153 every gRPC method refuses a call without a login', async () => {
 
   await node.time.advance(10);
 
-  expect(streams.map(({ outcomes, answers }) => [outcomes, answers])).toEqual(
+  expect(streams.map(({ outcomes, responses }) => [outcomes, responses])).toEqual(
     streams.map(() => [['unauthenticated'], []]),
   );
 });
@@ -142,7 +142,7 @@ test('FAULT-154 streams end when their token expires or their user is deleted, a
   await node.time.advance(10);
 
   expect(outcomes()).toEqual(['unauthenticated', 'unauthenticated', '']);
-  expect([delayed.outcomes, delayed.answers]).toEqual([['unauthenticated'], []]);
+  expect([delayed.outcomes, delayed.responses]).toEqual([['unauthenticated'], []]);
 });
 
 test('FAULT-154 a login survives a new password, and not a new user of its name that arrives with the deletion', async () => {
@@ -167,7 +167,7 @@ test('FAULT-154 a login survives a new password, and not a new user of its name 
 });
 
 test('when a token expires, a coordination stream ends without an error, so later requests are known to have no effect', async () => {
-  const { stream, answers, outcomes } = openStream(channelWith(bearer(1000)), coordinationService.call);
+  const { stream, responses, outcomes } = openStream(channelWith(bearer(1000)), coordinationService.call);
   const open = (correlationId: number): void => {
     const ask = { kind: 'openSession', value: { owner: 'test', timeoutMs: 10_000 } } as const;
     stream.write({ requests: [{ correlationId, requestId: '', ask }] });
@@ -179,12 +179,12 @@ test('when a token expires, a coordination stream ends without an error, so late
   timers.after(101, () => open(2));
   await node.time.advance(2000);
 
-  expect(answers.flatMap(({ responses }) => responses.map(({ correlationId }) => correlationId))).toEqual([1]);
+  expect(responses.flatMap(({ responses }) => responses.map(({ correlationId }) => correlationId))).toEqual([1]);
   expect(outcomes).toEqual(['ended']);
 });
 
 test('when a token expires, a stream that writes answers its begun request, begins no other, and then fails', async () => {
-  const { stream, answers, outcomes } = openStream(channelWith(bearer(1000)), transactionsService.transact);
+  const { stream, responses, outcomes } = openStream(channelWith(bearer(1000)), transactionsService.transact);
   const init = (correlationId: number): void => {
     const call = { kind: 'init', value: { timeoutMs: 10_000 } } as const;
     stream.write({ correlationId, transactionalId: 'expiring', producerId: -1, producerEpoch: -1, call });
@@ -199,7 +199,7 @@ test('when a token expires, a stream that writes answers its begun request, begi
   await node.time.advance(2000);
   node.syncMs = 0;
 
-  expect(answers.map(({ correlationId }) => correlationId)).toEqual([1]);
+  expect(responses.map(({ correlationId }) => correlationId)).toEqual([1]);
   expect(outcomes).toEqual(['unauthenticated']);
 });
 

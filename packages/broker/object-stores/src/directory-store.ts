@@ -105,10 +105,10 @@ export class DirectoryStore implements ObjectStore {
         await writeInPieces(temporary, piecesOf(parts, moved));
         await syncPath(temporary, 'file');
         // A deletion may remove the empty folder between the two steps.
-        const place = (): Promise<void> =>
+        const moveToPath = (): Promise<void> =>
           this.#makeFolder(dirname(path)).then(() => repeatWhileBusy(() => publish(temporary, path)));
-        await place().catch((error: unknown) =>
-          systemCodeOf(error) === 'ENOENT' ? place() : Promise.reject(error as Error),
+        await moveToPath().catch((error: unknown) =>
+          systemCodeOf(error) === 'ENOENT' ? moveToPath() : Promise.reject(error as Error),
         );
         for (let inner = path; inner !== this.#root; inner = dirname(inner))
           await syncPath(dirname(inner), 'directory');

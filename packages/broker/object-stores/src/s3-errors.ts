@@ -11,9 +11,9 @@ import {
 } from '@ottla/base';
 
 /** `place` names the object and its server. */
-export function storeErrorOf(cause: unknown, action: S3Action, place: string): ObjectStoreError {
+export function storeErrorOf(cause: unknown, action: S3Action, location: string): ObjectStoreError {
   const { kind, reason } = s3FailureOf(cause);
-  const text = `cannot ${action} ${place}: ${reason}`;
+  const text = `cannot ${action} ${location}: ${reason}`;
   if (kind === 'noObject') return new ObjectStoreError('notFound', text, { cause });
   if (kind === 'objectExists') return new ObjectStoreError('alreadyExists', text, { cause });
   if (kind === 'busy') return new StoreThrottledError(text, { cause });

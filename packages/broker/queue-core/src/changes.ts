@@ -110,7 +110,7 @@ export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, 
       records.cancel(offset, startedMs);
       continue;
     }
-    if (verdict === 'retry' || verdict === 'postpone') records.stalls.answered(offset);
+    if (verdict === 'retry' || verdict === 'postpone') records.stalls.noteVerdict(offset);
     if (verdict === 'accept') records.totals.accepted += 1;
     if (event !== undefined) records.addEvent(offset, event, renews ? undefined : startedMs);
     if (verdict === 'renew' && value !== undefined) records.history.note(offset, { progress: value });

@@ -112,7 +112,7 @@ export class Intake {
         const mayBeDuplicate = (run.options?.customId ?? run.options?.copyOf) !== undefined;
         if (mayBeDuplicate) table.setTraits(offset, Trait.undecided);
         if (defersKeys && (run.key !== undefined || mayBeDuplicate)) this.markUnread(offset);
-        else this.#place(offset, run, wallMs);
+        else this.#admit(offset, run, wallMs);
       }
     }
     this.nextOffset = Math.max(this.nextOffset, endOffset);
@@ -134,20 +134,20 @@ export class Intake {
     const records = this.#records;
     const { table } = records;
     const test = tests[pass];
-    let place = 0;
+    let index = 0;
     let offset = table.first(startOffset, test);
     for (; offset < endOffset; offset = table.first(offset + 1, test)) {
-      while ((runs[place]?.endOffset ?? Infinity) <= offset) place += 1;
-      const run = runs[place];
+      while ((runs[index]?.endOffset ?? Infinity) <= offset) index += 1;
+      const run = runs[index];
       table.setState(offset, table.state(offset) & ~(Flag.unread | Flag.keyless));
-      if (run !== undefined && run.startOffset <= offset) this.#place(offset, run, wallMs);
+      if (run !== undefined && run.startOffset <= offset) this.#admit(offset, run, wallMs);
       // Compaction has removed the record.
       else if (table.phase(offset) <= Phase.waiting) records.lose(offset);
     }
     this.#from[pass] = offset;
   }
 
-  #place(offset: number, { key, dueMs, options }: RecordRun, wallMs: number): void {
+  #admit(offset: number, { key, dueMs, options }: RecordRun, wallMs: number): void {
     const records = this.#records;
     const { table, rules } = records;
     if (options !== undefined && !this.#applyOptions(offset, options, dueMs)) return;

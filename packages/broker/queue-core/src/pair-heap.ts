@@ -28,22 +28,22 @@ export class PairHeap {
   /** The highest rank among the pairs whose offset passes the test; -Infinity if there is none. It reads all pairs. */
   lastRank(test: (offset: number) => boolean): number {
     let rank = -Infinity;
-    for (let place = this.#size - 1; place >= 0; place -= 1)
-      if (this.#rank(place) > rank && test(this.#offset(place))) rank = this.#rank(place);
+    for (let index = this.#size - 1; index >= 0; index -= 1)
+      if (this.#rank(index) > rank && test(this.#offset(index))) rank = this.#rank(index);
     return rank;
   }
 
   push(rank: number, offset: number): void {
     this.#grow();
-    let place = this.#size;
+    let index = this.#size;
     this.#size += 1;
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       if (this.#rank(parent) <= rank) break;
-      this.#put(place, this.#rank(parent), this.#offset(parent));
-      place = parent;
+      this.#put(index, this.#rank(parent), this.#offset(parent));
+      index = parent;
     }
-    this.#put(place, rank, offset);
+    this.#put(index, rank, offset);
   }
 
   /** Removes the pair with the lowest rank, and returns its offset. The heap must not be empty. */
@@ -53,14 +53,14 @@ export class PairHeap {
     this.#size -= 1;
     const size = this.#size;
     const rank = this.#rank(size);
-    let place = 0;
-    for (let child = 1; child < size; child = 2 * place + 1) {
+    let index = 0;
+    for (let child = 1; child < size; child = 2 * index + 1) {
       if (child + 1 < size && this.#rank(child + 1) < this.#rank(child)) child += 1;
       if (this.#rank(child) >= rank) break;
-      this.#put(place, this.#rank(child), this.#offset(child));
-      place = child;
+      this.#put(index, this.#rank(child), this.#offset(child));
+      index = child;
     }
-    this.#put(place, rank, this.#offset(size));
+    this.#put(index, rank, this.#offset(size));
     if (this.#chunks.length > (size >> chunkBits) + 2) this.#chunks.pop();
     return first;
   }
@@ -70,8 +70,8 @@ export class PairHeap {
     const size = this.#size;
     this.#size = 0;
     // A push writes only to places up to the one that was just read.
-    for (let place = 0; place < size; place += 1)
-      if (test(this.#offset(place), this.#rank(place))) this.push(this.#rank(place), this.#offset(place));
+    for (let index = 0; index < size; index += 1)
+      if (test(this.#offset(index), this.#rank(index))) this.push(this.#rank(index), this.#offset(index));
     this.#chunks.splice((this.#size >> chunkBits) + 2);
   }
 
@@ -86,21 +86,21 @@ export class PairHeap {
     }
   }
 
-  #chunk(place: number): Float64Array {
-    return this.#chunks[place >> chunkBits] as Float64Array;
+  #chunk(index: number): Float64Array {
+    return this.#chunks[index >> chunkBits] as Float64Array;
   }
 
-  #rank(place: number): number {
-    return this.#chunk(place)[2 * (place & chunkMask)] as number;
+  #rank(index: number): number {
+    return this.#chunk(index)[2 * (index & chunkMask)] as number;
   }
 
-  #offset(place: number): number {
-    return this.#chunk(place)[2 * (place & chunkMask) + 1] as number;
+  #offset(index: number): number {
+    return this.#chunk(index)[2 * (index & chunkMask) + 1] as number;
   }
 
-  #put(place: number, rank: number, offset: number): void {
-    const chunk = this.#chunk(place);
-    chunk[2 * (place & chunkMask)] = rank;
-    chunk[2 * (place & chunkMask) + 1] = offset;
+  #put(index: number, rank: number, offset: number): void {
+    const chunk = this.#chunk(index);
+    chunk[2 * (index & chunkMask)] = rank;
+    chunk[2 * (index & chunkMask) + 1] = offset;
   }
 }

@@ -57,7 +57,7 @@ import type {
   WantedRead,
   WorkerProfile,
 } from './types.ts';
-import { Unanswered } from './unanswered.ts';
+import { LostDeliveries } from './unanswered.ts';
 
 export interface QueueOptions {
   readonly rules: QueueRules;
@@ -91,7 +91,7 @@ export class Queue {
   readonly #memory: QueueMemory;
   readonly #brokerCount: () => number;
   #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0, moveBytes: 0 };
-  readonly #unanswered: Unanswered;
+  readonly #lostDeliveries: LostDeliveries;
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
   #mayForget = true;
   #mayEvictIds = true;
@@ -113,7 +113,7 @@ export class Queue {
     this.#memory = memory;
     this.#brokerCount = brokerCount;
     this.#pages = new StoredPages(this.#parts);
-    this.#unanswered = new Unanswered(this.#parts);
+    this.#lostDeliveries = new LostDeliveries(this.#parts);
     this.jobs = new Jobs(this.#parts, () => this.mayBegin);
   }
 
@@ -361,7 +361,7 @@ export class Queue {
       for (const lock of locks) this.#locks.orphan(lock);
       return;
     }
-    for (const offset of this.#locks.offsetsOf(locks)) this.#unanswered.end(offset, how === 'lost' ? undefined : 0);
+    for (const offset of this.#locks.offsetsOf(locks)) this.#lostDeliveries.end(offset, how === 'lost' ? undefined : 0);
   }
 
   /** The worker has died, so its locks end as if their time were over. */
@@ -502,7 +502,7 @@ export class Queue {
   #expire(offsets: readonly number[]): void {
     for (const offset of offsets) {
       this.#records.totals.expired += 1;
-      this.#unanswered.end(offset, undefined);
+      this.#lostDeliveries.end(offset, undefined);
     }
   }
 

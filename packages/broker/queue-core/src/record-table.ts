@@ -278,8 +278,8 @@ export class RecordTable {
     test: (state: number, deliveries: number) => boolean,
     untilOffset: number = Infinity,
   ): number {
-    for (let place = this.#placeOf(fromOffset); place < this.#sorted.length; place += 1) {
-      const { startOffset, bytes } = this.#sorted[place] as Page;
+    for (let index = this.#sortedIndexOf(fromOffset); index < this.#sorted.length; index += 1) {
+      const { startOffset, bytes } = this.#sorted[index] as Page;
       if (startOffset >= untilOffset) break;
       for (let at = Math.max(0, fromOffset - startOffset); at < pageOffsets; at += 1) {
         const state = bytes[at] as number;
@@ -327,7 +327,7 @@ export class RecordTable {
   }
 
   /** The place in `#sorted` of the first page that ends above the offset. */
-  #placeOf(offset: number): number {
+  #sortedIndexOf(offset: number): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -351,13 +351,13 @@ export class RecordTable {
       traits: undefined,
     };
     this.#pages.set(index, page);
-    this.#sorted.splice(this.#placeOf(startOffset), 0, page);
+    this.#sorted.splice(this.#sortedIndexOf(startOffset), 0, page);
     return page;
   }
 
   #remove(page: Page): void {
     this.#pages.delete(pageOf(page.startOffset));
-    this.#sorted.splice(this.#placeOf(page.startOffset), 1);
+    this.#sorted.splice(this.#sortedIndexOf(page.startOffset), 1);
     this.#columns -= Number(page.times !== undefined) + Number(page.links !== undefined);
     this.#columns -= Number(page.keys !== undefined) + 0.5 * Number(page.traits !== undefined);
     this.#timedPages -= Number(page.times !== undefined);

@@ -40,7 +40,7 @@ export class Stalls {
   }
 
   /** A handler has ended with a verdict. */
-  answered(offset: number): void {
+  noteVerdict(offset: number): void {
     const stalls = this.of(offset);
     if (stalls?.isLatest === true) this.set(offset, { count: stalls.count, isLatest: false });
   }

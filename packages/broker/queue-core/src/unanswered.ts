@@ -4,7 +4,7 @@ import { type Lock, nobody, unknownWorker } from './locks.ts';
 import { Flag } from './record-table.ts';
 import { causeOf } from './records.ts';
 
-const unanswered = causeOf('unanswered');
+const lostCause = causeOf('unanswered');
 
 /**
  * Ends the deliveries whose lock has expired, or whose holder is gone. A worker fetches records ahead, and only a delivery that
@@ -17,7 +17,7 @@ const unanswered = causeOf('unanswered');
  *
  * The deliveries of holders without a worker id, such as Kafka's share consumers, always count and have their back-off.
  */
-export class Unanswered {
+export class LostDeliveries {
   readonly #parts: QueueParts;
   /** How often the reservation of each record has ended without an answer. */
   readonly #lapses = new Map<number, number>();
@@ -39,7 +39,7 @@ export class Unanswered {
     locks.remove(offset);
     const isOfWorker = workerId > 0;
     const hasStarted = isOfWorker && !isReserved && records.needsBegin(offset);
-    const failure = { cause: unanswered, isSuspect: true, workerName, delayMs, startedMs };
+    const failure = { cause: lostCause, isSuspect: true, workerName, delayMs, startedMs };
     const { stalls, cancellations } = records;
     // A record over the limit was delivered only to be rejected.
     if (hasStarted && stalls.areCounted && !stalls.isOverLimit(offset) && !cancellations.has(offset)) {

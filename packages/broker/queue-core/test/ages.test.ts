@@ -23,7 +23,7 @@ describe.each([
     rig.take(1);
     for (const offset of [1, 2, 0]) {
       rig.nowMs += 100;
-      rig.say(1, 'reject', [offset]);
+      rig.report(1, 'reject', [offset]);
       rig.queue.deadLettersWritten([offset], rig.now);
     }
     return rig;
@@ -67,7 +67,7 @@ describe.each([
     const rig = withDead();
     rig.queue.redrive(1, 2);
     advanceTo(rig, 400);
-    rig.say(1, 'reject', rig.take(1));
+    rig.report(1, 'reject', rig.take(1));
     rig.queue.deadLettersWritten([1], rig.now);
 
     rig.queue.configure({ ...rig.queue.rules, deadMax: 1 });
@@ -82,8 +82,8 @@ it('below level 15, a page has the bytes that 0.9.0 writes', () => {
   rig.append(2);
   rig.take(1);
   rig.nowMs = 7;
-  rig.say(1, 'reject', [0]);
-  rig.say(1, 'retry', [1]);
+  rig.report(1, 'reject', [0]);
+  rig.report(1, 'retry', [1]);
   rig.queue.deadLettersWritten([0], rig.now);
 
   rig.store();
@@ -94,7 +94,7 @@ it('below level 15, a page has the bytes that 0.9.0 writes', () => {
 it('a longer age keeps the records that have completed already', () => {
   const rig = new Rig({ resultsMs: 1_000 });
   rig.append(1);
-  rig.say(1, 'accept', rig.take(1));
+  rig.report(1, 'accept', rig.take(1));
 
   rig.queue.configure({ ...rig.queue.rules, resultsMs: 5_000 });
   advanceTo(rig, 4_999);

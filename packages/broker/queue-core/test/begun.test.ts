@@ -38,7 +38,7 @@ function runAll(rig: Rig): number[][] {
   const deliveries: number[][] = [];
   for (let taken = rig.take(2); taken.length > 0; taken = rig.take(2)) {
     deliveries.push(taken);
-    rig.say(2, 'accept', taken);
+    rig.report(2, 'accept', taken);
   }
   return deliveries;
 }
@@ -66,7 +66,7 @@ it('a record that was only promoted, fetched and put back has not begun', () => 
   rig.append(1, { dueMs: 1_000, options: { customId: 'a' } });
   rig.read();
   rig.queue.jobs.promote(0);
-  rig.say(1, 'putBack', rig.take(1));
+  rig.report(1, 'putBack', rig.take(1));
 
   add(rig);
 

@@ -58,7 +58,7 @@ function run(draw: (below: number) => number, takesTurns: boolean): void {
   };
   const delivered: number[] = [];
   const take = (): unknown => delivered.unshift(...offsetsOf(rig.queue.acquire(1, 1 + draw(4), rig.now)));
-  const answer = (): void => {
+  const acknowledge = (): void => {
     const startOffset = delivered[draw(5)] ?? 0;
     const deliveries = rig.queue.jobs.status(startOffset).attempts;
     const one = { startOffset, endOffset: startOffset + 1, verdict: verdicts[draw(8)]!, deliveries, delayMs: draw(30) };
@@ -81,7 +81,7 @@ function run(draw: (below: number) => number, takesTurns: boolean): void {
     load,
   ];
   const bury = (): void => rig.queue.deadLettersWritten(delivered.slice(0, 5), rig.now);
-  const steps = [add, add, read, read, take, answer, bury, () => rig.store(), () => rare[draw(rare.length)]!()];
+  const steps = [add, add, read, read, take, acknowledge, bury, () => rig.store(), () => rare[draw(rare.length)]!()];
   for (let step = 0; step < 300; step += 1) {
     rig.nowMs += draw(8);
     steps[draw(steps.length)]!();

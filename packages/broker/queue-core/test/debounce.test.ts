@@ -23,10 +23,10 @@ function heldWithSuccessor(): Rig {
 }
 
 it.each<[string, (rig: Rig) => unknown]>([
-  ['fails', (rig) => rig.say(1, 'retry', [0])],
-  ['is released', (rig) => rig.say(1, 'release', [0])],
-  ['is postponed', (rig) => rig.say(1, 'postpone', [0])],
-  ['is put back', (rig) => rig.say(1, 'putBack', [0])],
+  ['fails', (rig) => rig.report(1, 'retry', [0])],
+  ['is released', (rig) => rig.report(1, 'release', [0])],
+  ['is postponed', (rig) => rig.report(1, 'postpone', [0])],
+  ['is put back', (rig) => rig.report(1, 'putBack', [0])],
   ['loses its worker', (rig) => rig.queue.abandon(1, 'closed', rig.now)],
   ['loses its lock', (rig) => rig.queue.advance({ monotonicMs: 40_000, wallMs: 40_000 })],
 ])('a held record that %s gives way to the debounced one behind it', (_, end) => {
@@ -54,7 +54,7 @@ it('a failed record is retried if the debounced one behind it was cancelled', ()
   const rig = heldWithSuccessor();
   rig.queue.jobs.cancel(1);
 
-  rig.say(1, 'retry', [0]);
+  rig.report(1, 'retry', [0]);
 
   expect(takeAt(rig, 200)).toEqual([0]);
 });
@@ -63,7 +63,7 @@ it('a cancelled record that is put back ends as cancelled, although a debounced 
   const rig = heldWithSuccessor();
   rig.queue.jobs.cancelHeld(0);
 
-  rig.say(1, 'putBack', [0]);
+  rig.report(1, 'putBack', [0]);
 
   expect([rig.queue.jobs.status(0).state, takeAt(rig, 200)]).toEqual(['cancelled', [1]]);
 });
@@ -78,7 +78,7 @@ it('after any mix of verdicts, cancellations and failovers, one record is held a
     const steps = [
       () => add(rig, draw(2) === 0 ? 200 : undefined),
       () => (held = [...rig.take(1), ...held].slice(0, 1)),
-      () => rig.say(1, verdicts[draw(verdicts.length)]!, held),
+      () => rig.report(1, verdicts[draw(verdicts.length)]!, held),
       () => held.map((offset) => rig.queue.jobs.cancelHeld(offset)),
       () => rig.queue.jobs.cancel(Math.max(0, rig.log.length - 1 - draw(3))),
       () => rig.read(1),
@@ -96,7 +96,7 @@ it('after any mix of verdicts, cancellations and failovers, one record is held a
     add(rig);
     const ran = [1, 2, 3].flatMap(() => {
       const offsets = takeAt(rig, rig.nowMs + 1_000);
-      rig.say(1, 'accept', offsets);
+      rig.report(1, 'accept', offsets);
       return offsets;
     });
     expect(ran, `seed ${seed}`).toEqual([rig.log.length - 1]);
@@ -110,7 +110,7 @@ it.each([false, true])('a steady stream runs once for each longest wait (failove
   for (let nowMs = 0; nowMs <= 1_500; nowMs += 10) {
     for (const offset of takeAt(rig, nowMs)) {
       runs.push([nowMs, offset]);
-      rig.say(1, 'accept', [offset]);
+      rig.report(1, 'accept', [offset]);
     }
     if (nowMs % 50 === 0 && nowMs <= 1_000) add(rig, 400);
     rig.read();
@@ -136,7 +136,7 @@ it('an overdue record keeps its place in a backlog, and the newest one follows i
   }
 
   expect(rig.take(1)).toEqual([7]);
-  rig.say(1, 'accept', [7]);
+  rig.report(1, 'accept', [7]);
   expect(rig.take(1)).toEqual([39]);
 });
 
@@ -145,7 +145,7 @@ it('a leader that reads a stream late keeps the same two records', () => {
   for (; rig.nowMs < 2_000; rig.nowMs += 50) add(rig, 400);
 
   expect(rig.take(1)).toEqual([7]);
-  rig.say(1, 'accept', [7]);
+  rig.report(1, 'accept', [7]);
   expect(rig.take(1)).toEqual([39]);
 });
 

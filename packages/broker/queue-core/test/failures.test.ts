@@ -48,7 +48,7 @@ test.each([0, 1_000])('the failures of a finished record last as long as its out
   rig.append(1);
   failAll(rig, 'no paper', 'stack');
 
-  rig.say(1, 'accept', rig.take(1));
+  rig.report(1, 'accept', rig.take(1));
   expect(rig.queue.jobs.failuresOf(0)?.stack).toBe(resultsMs > 0 ? 'stack' : undefined);
   rig.nowMs += resultsMs;
   rig.queue.advance(rig.now);

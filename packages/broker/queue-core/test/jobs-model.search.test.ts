@@ -213,7 +213,7 @@ function play(seed: number): void {
       model.begin(job, holders);
     }
   };
-  const answer = (): void => {
+  const acknowledge = (): void => {
     const job = pick(model.in('active'));
     const verdict = verdicts[draw(verdicts.length)]!;
     if (job === undefined || (verdict === 'putBack' && job.holder < 0)) return;
@@ -355,7 +355,7 @@ function play(seed: number): void {
         .sort((one, other) => one - other),
     );
   };
-  const often = [append, take, take, take, answer, answer, answer, wait];
+  const often = [append, take, take, take, acknowledge, acknowledge, acknowledge, wait];
   const seldom = [dropConnection, failOver, cancel, cancelActive, promote, bury, redrive, jump, loseWrite, compare];
   const steps = [...often, ...often, ...often, ...often, ...seldom, ...seldom, drain, retain];
   let highestWallMs = 0;

@@ -9,7 +9,7 @@ it('a record is a duplicate of one that was unfinished when it was added, althou
   rig.readOffsets = 1;
   rig.append(2, { options: { customId: 'a' } });
   rig.read(1);
-  rig.say(1, 'accept', acquire(rig, 1));
+  rig.report(1, 'accept', acquire(rig, 1));
 
   rig.append(1, { options: { customId: 'a' } });
 
@@ -20,7 +20,7 @@ it('a new leader delivers nothing before it has counted the held records of each
   const rig = new Rig({ keyConcurrency: 1, backoff: { type: 'fixed', firstMs: 10, maxMs: 0, jitter: 0 } });
   rig.readOffsets = 1;
   rig.append(2, { key: 1 });
-  rig.say(1, 'retry', rig.take(1));
+  rig.report(1, 'retry', rig.take(1));
   expect(rig.take(1)).toEqual([1]);
   rig.store();
   rig.nowMs += 10;
@@ -34,8 +34,8 @@ it('a new leader delivers nothing before it has counted the held records of each
 it('dead records and results do not expire while the clock is in doubt', () => {
   const rig = new Rig({ hasDeadLetters: true, resultsMs: 1_000 });
   rig.append(2);
-  rig.say(1, 'accept', rig.take(1, 1));
-  rig.say(1, 'reject', rig.take(1));
+  rig.report(1, 'accept', rig.take(1, 1));
+  rig.report(1, 'reject', rig.take(1));
   rig.queue.deadLettersWritten([1], rig.now);
   rig.skewMs = 1e9;
 
@@ -75,7 +75,7 @@ it('a queue stays busy until its results and the windows of its keys have expire
   for (const rules of [{ resultsMs: 1_000 }, { keyRate: { max: 1, windowMs: 1_000 } }]) {
     const rig = new Rig(rules);
     rig.append(1, { key: 1 });
-    rig.say(1, 'accept', rig.take(1));
+    rig.report(1, 'accept', rig.take(1));
     expect(rig.queue.isBusy).toBe(true);
 
     rig.nowMs += 1_000;

@@ -13,7 +13,7 @@ function newest(rig: Rig, states: readonly ListableState[], countMax: number): n
 }
 
 function kill(rig: Rig, offsets: readonly number[]): void {
-  rig.say(1, 'reject', offsets);
+  rig.report(1, 'reject', offsets);
   rig.queue.deadLettersWritten(offsets, rig.now);
   rig.queue.advance(rig.now);
 }
@@ -35,7 +35,7 @@ it('the first page visits as many records among a million as among 100', () => {
     rig.readOffsets = 10_000;
     rig.append(count);
     kill(rig, rig.take(1, 20));
-    rig.say(1, 'accept', rig.take(1, 20));
+    rig.report(1, 'accept', rig.take(1, 20));
     rig.take(1, 20);
     const lists: ListableState[][] = [['dead'], ['completed'], ['active'], ['delayed'], [...listedStates, 'completed']];
     expect(lists.map((states) => newest(rig, states, 20)[0])).toEqual([19, 39, 59, undefined, count - 1]);
@@ -66,10 +66,10 @@ it('each attempt has its start and its end, which a renewal does not move and th
     rig.nowMs = startMs;
     const offsets = rig.take(1);
     rig.nowMs += 1;
-    rig.say(1, 'renew', offsets);
+    rig.report(1, 'renew', offsets);
     expect(rig.queue.jobs.status(0)).toMatchObject({ state: 'active', startedMs: 1_000 + startMs });
     rig.nowMs = endMs;
-    for (const [offset, verdict] of verdicts.entries()) rig.say(1, verdict, [offset]);
+    for (const [offset, verdict] of verdicts.entries()) rig.report(1, verdict, [offset]);
   };
   run(10, 30, ['retry', 'retry']);
   run(100, 150, ['accept', 'retry']);
@@ -87,8 +87,8 @@ it('each attempt has its start and its end, which a renewal does not move and th
 it('below their feature level, events and failures are stored without durations', () => {
   const rig = new Rig({ ...timed, storesDurations: false });
   rig.append(1);
-  rig.say(1, 'retry', rig.take(1));
-  rig.say(1, 'accept', rig.take(1));
+  rig.report(1, 'retry', rig.take(1));
+  rig.report(1, 'accept', rig.take(1));
   rig.store();
   rig.failOver();
 
@@ -103,7 +103,7 @@ it('a count keeps the records that completed last, and the others reach their li
   const rig = new Rig({ resultsMs: 1e6, completedMax: 2 });
   rig.append(4);
   rig.take(1);
-  rig.say(1, 'accept', [1, 2, 3, 0]);
+  rig.report(1, 'accept', [1, 2, 3, 0]);
   rig.store();
   rig.failOver();
   const after = (ms: number): unknown[] => {
@@ -146,7 +146,7 @@ it('removing the ready records spares those that were blocked behind them, also 
 it('removed outcomes stay removed at the next leader', () => {
   const rig = new Rig(timed);
   rig.append(3);
-  rig.say(1, 'accept', rig.take(1));
+  rig.report(1, 'accept', rig.take(1));
 
   rig.queue.jobs.changeAll('remove', ['completed'], 2);
   rig.store();

@@ -69,8 +69,8 @@ class Model {
   }
 
   must(record: Modelled, nowMs: number): boolean {
-    const hasPlace = [record, ...this.rivals(record)].every(({ wasRedriven }) => !wasRedriven);
-    return this.may(record, nowMs) && (hasPlace || this.rivals(record).length === 0);
+    const hasFixedPosition = [record, ...this.rivals(record)].every(({ wasRedriven }) => !wasRedriven);
+    return this.may(record, nowMs) && (hasFixedPosition || this.rivals(record).length === 0);
   }
 }
 
@@ -132,14 +132,14 @@ function play(seed: number): void {
       rig.log.push(record);
     }
   };
-  const answer = (): void => {
+  const acknowledge = (): void => {
     const [holder, verdict] = [draw(3), verdicts[draw(verdicts.length)] as Verdict];
     const chosen = model.records.filter((one) =>
       one.phase === 'held' && one.holder === holder ? draw(3) : draw(400) === 0,
     );
     const holds = chosen.every((one) => one.phase === 'held' && one.holder === holder);
     expect(
-      rig.say(
+      rig.report(
         holder,
         verdict,
         chosen.map(({ offset }) => offset),
@@ -148,7 +148,7 @@ function play(seed: number): void {
     if (holds) for (const record of chosen) model.apply(record, verdict, rig.nowMs);
   };
   /** A worker names its delivery, so the record may be that of a lost connection or of the last leader. */
-  const answerByNumber = (): void => {
+  const acknowledgeByNumber = (): void => {
     const [holder, held] = [draw(3), model.in('held')];
     const record = held[draw(held.length + 1)];
     if (record === undefined) return;
@@ -199,7 +199,20 @@ function play(seed: number): void {
   const read = (): void => rig.read(1 + draw(3));
   const fetch = (): void => void take(draw(3), 1 + draw(6));
   const loseWrite = (): void => rig.queue.writeFailed(rig.queue.takeWrite());
-  const often = [append, read, read, fetch, fetch, fetch, answer, answer, answer, answerByNumber, wait, store];
+  const often = [
+    append,
+    read,
+    read,
+    fetch,
+    fetch,
+    fetch,
+    acknowledge,
+    acknowledge,
+    acknowledge,
+    acknowledgeByNumber,
+    wait,
+    store,
+  ];
   const steps = [...often, ...often, leave, failOver, redrive, writeLetters, compare, loseWrite];
 
   for (let step = 0; step < 300; step += 1) {
@@ -215,7 +228,7 @@ function play(seed: number): void {
     take(0, 1_000);
     const held = model.in('held').filter(({ holder }) => holder === 0);
     expect(
-      rig.say(
+      rig.report(
         0,
         'accept',
         held.map(({ offset }) => offset),

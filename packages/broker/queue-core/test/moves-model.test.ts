@@ -68,7 +68,7 @@ class History {
     const offset = this.#someDelayed();
     if (offset !== undefined) rig.queue.jobs.promote(offset);
     const held = rig.take(1);
-    rig.say(1, 'reject', held);
+    rig.report(1, 'reject', held);
     rig.store();
     rig.queue.deadLettersWritten(held, rig.now);
     rig.store();
@@ -178,7 +178,7 @@ it('moves neither lose nor repeat a job, and leave nothing behind', () => {
     const ran: number[] = [];
     for (let offsets = rig.take(1); offsets.length > 0; offsets = rig.take(1)) {
       ran.push(...offsets.map((offset) => history.recordAt(offset).job));
-      rig.say(1, 'accept', offsets);
+      rig.report(1, 'accept', offsets);
     }
     rig.store();
 

@@ -32,7 +32,7 @@ function runWhenDue(rig: Rig): number[] {
   const all: number[] = [];
   for (let offsets = rig.take(1); offsets.length > 0; offsets = rig.take(1)) {
     all.push(...offsets);
-    rig.say(1, 'accept', offsets);
+    rig.report(1, 'accept', offsets);
   }
   return all;
 }
@@ -82,7 +82,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
   it.each([undefined, 'release', 'accept'] as const)('is not moved after a promotion, and then %s', (verdict) => {
     const rig = withOriginal();
     rig.queue.jobs.promote(0);
-    if (verdict !== undefined) rig.say(1, verdict, rig.take(1));
+    if (verdict !== undefined) rig.report(1, verdict, rig.take(1));
 
     addCopy(rig);
 
@@ -124,7 +124,7 @@ describe.each([{}, { key: 7 }, { customId: 'a' }])('a job with %o', (job: { key?
       rig.append(2);
 
       expect(rig.take(1)).toEqual([cutOffset, cutOffset + 1]);
-      rig.say(1, 'accept', [cutOffset, cutOffset + 1]);
+      rig.report(1, 'accept', [cutOffset, cutOffset + 1]);
       failOver(rig, 0);
       expect(runWhenDue(rig)).toEqual([runs]);
     },
@@ -410,7 +410,7 @@ it.each([false, true])('a moved job that has died survives a restore (redriven: 
   rig.append(1, { dueMs });
   rig.append(1, { dueMs, options: { copyOf: 0 } });
   rig.nowMs = dueMs;
-  rig.say(1, 'reject', rig.take(1));
+  rig.report(1, 'reject', rig.take(1));
   rig.queue.deadLettersWritten([1], rig.now);
   if (isRedriven) rig.queue.redrive(0, 2);
   rig.store();

@@ -74,9 +74,9 @@ it('a record that is put back returns its permit, which ends with its window', (
   const rig = partitionsWith(1, [0, 5])[1]!;
   rig.queue.receivePermits({ permits: 1, endsInMs: 100 }, rig.now);
 
-  rig.say(1, 'putBack', rig.take(1));
+  rig.report(1, 'putBack', rig.take(1));
   expect(rig.take(1)).toEqual([0]);
-  rig.say(1, 'putBack', [0]);
+  rig.report(1, 'putBack', [0]);
   rig.nowMs += 100;
 
   expect(rig.take(1)).toEqual([]);

@@ -9,7 +9,7 @@ describe('deliveries', () => {
     rig.append(50_000);
     expect(rig.take(1, 1)).toEqual([0]);
 
-    for (let taken = rig.take(2); taken.length > 0; taken = rig.take(2)) rig.say(2, 'accept', taken);
+    for (let taken = rig.take(2); taken.length > 0; taken = rig.take(2)) rig.report(2, 'accept', taken);
     rig.store();
 
     expect(rig.queue.totals.accepted).toBe(49_999);
@@ -25,7 +25,7 @@ describe('deliveries', () => {
       if (taken.includes(37)) {
         withBadRecord.push(taken.length);
         rig.queue.abandon(holder++, 'lost', rig.now);
-      } else rig.say(holder, 'accept', taken);
+      } else rig.report(holder, 'accept', taken);
     }
 
     expect(withBadRecord).toHaveLength(5);
@@ -41,7 +41,7 @@ describe('deliveries', () => {
     rig.queue.abandon(1, 'lost', rig.now);
 
     expect(rig.take(3)).toEqual([0, 1, 4, 5]);
-    expect(rig.say(2, 'accept', [2, 3])).toBe(true);
+    expect(rig.report(2, 'accept', [2, 3])).toBe(true);
   });
 
   it('acknowledgements with a record of another holder change nothing', () => {
@@ -50,7 +50,7 @@ describe('deliveries', () => {
     rig.take(1, 1);
     rig.take(2, 1);
 
-    expect(rig.say(1, 'accept', [0, 1])).toBe(false);
+    expect(rig.report(1, 'accept', [0, 1])).toBe(false);
     expect(rig.queue.acknowledge(1, [{ startOffset: 0, endOffset: 2 ** 53, verdict: 'accept' }], rig.now)).toBe(false);
     expect(rig.queue.counts.held).toBe(2);
   });
@@ -72,7 +72,7 @@ describe('deliveries', () => {
     rig.append(1);
 
     const waits = range(0, 4).map(() => {
-      rig.say(1, 'retry', rig.take(1));
+      rig.report(1, 'retry', rig.take(1));
       const waitMs = rig.queue.wakeInMs(rig.now);
       rig.nowMs += waitMs;
       return waitMs;
@@ -92,7 +92,7 @@ describe('a log that loses records', () => {
     rig.queue.dropBelow(15);
 
     expect([rig.queue.totals.lost, rig.queue.startOffset]).toEqual([13, 0]);
-    expect(rig.say(1, 'accept', [0, 1])).toBe(true);
+    expect(rig.report(1, 'accept', [0, 1])).toBe(true);
     expect([rig.queue.startOffset, rig.take(1)]).toEqual([15, range(15, 20)]);
   });
 
@@ -115,7 +115,7 @@ describe('stored state', () => {
     const rig = new Rig({ deliveriesMax: 2 });
     rig.append(2);
     rig.take(1);
-    rig.say(1, 'accept', [0]);
+    rig.report(1, 'accept', [0]);
     rig.queue.writeFailed(rig.queue.takeWrite());
     rig.store();
 
@@ -133,7 +133,7 @@ describe('stored state', () => {
 
     rig.failOver();
 
-    expect(rig.say(2, 'accept', [0])).toBe(false);
+    expect(rig.report(2, 'accept', [0])).toBe(false);
     expect(
       rig.queue.acknowledge(2, [{ startOffset: 0, endOffset: 1, verdict: 'accept', deliveries: 1 }], rig.now),
     ).toBe(true);
@@ -143,7 +143,7 @@ describe('stored state', () => {
     const rig = new Rig({ locksMax: 100_000 });
     rig.append(60_000);
     const isEven = (offset: number): boolean => offset % 2 === 0;
-    rig.say(1, 'accept', rig.take(1).filter(isEven));
+    rig.report(1, 'accept', rig.take(1).filter(isEven));
     rig.store();
 
     rig.failOver();
@@ -183,7 +183,7 @@ describe('order by key', () => {
   it('a redriven record waits for the held one of its key, also after a failover (FAULT-211)', () => {
     const rig = new Rig({ ordersByKey: true, hasDeadLetters: true });
     rig.append(2, { key: 1 });
-    rig.say(1, 'reject', rig.take(1));
+    rig.report(1, 'reject', rig.take(1));
     rig.queue.deadLettersWritten([0], rig.now);
     expect(rig.take(1)).toEqual([1]);
     expect(rig.queue.redrive(0, Infinity).count).toBe(1);
@@ -194,7 +194,7 @@ describe('order by key', () => {
     expect(rig.take(2)).toEqual([]);
     rig.nowMs += 30_000;
     expect(rig.take(2)).toEqual([1]);
-    rig.say(2, 'accept', [1]);
+    rig.report(2, 'accept', [1]);
     expect(rig.take(2)).toEqual([0]);
   });
 
@@ -276,7 +276,7 @@ describe('a new leader', () => {
     for (let round = 0; round < 20; round += 1) {
       rig.append(1, { dueMs: 1_000 });
       rig.append(999);
-      rig.say(1, 'accept', rig.take(1));
+      rig.report(1, 'accept', rig.take(1));
     }
     rig.store();
     rig.failOver();
@@ -293,7 +293,7 @@ describe('bounds', () => {
     const rig = new Rig({ hasDeadLetters: true });
     rig.append(2_001);
 
-    rig.say(1, 'reject', rig.take(1));
+    rig.report(1, 'reject', rig.take(1));
 
     expect(rig.take(1)).toEqual([]);
     rig.queue.deadLettersWritten([0], rig.now);
@@ -304,14 +304,14 @@ describe('bounds', () => {
     const rig = new Rig({ locksMax: 100_000, backoff: { type: 'fixed', firstMs: 1_000, maxMs: 0, jitter: 0 } });
     rig.append(1, { dueMs: 500 });
     rig.append(10_000);
-    rig.say(1, 'retry', rig.take(1));
+    rig.report(1, 'retry', rig.take(1));
 
     rig.queue.isStoreFull = true;
     rig.nowMs += 1_000;
     rig.queue.advance(rig.now);
 
     expect(rig.take(1, 1)).toEqual([1]);
-    rig.say(1, 'accept', [1]);
+    rig.report(1, 'accept', [1]);
     expect(rig.take(1, 2)).toEqual([0, 2]);
   });
 
@@ -321,7 +321,7 @@ describe('bounds', () => {
     rig.append(60_000);
 
     for (let taken = rig.take(1); taken.length > 0; taken = rig.take(1)) {
-      rig.say(1, 'reject', taken);
+      rig.report(1, 'reject', taken);
       rig.queue.deadLettersWritten(taken, rig.now);
       rig.store();
       rig.nowMs += 1;
@@ -337,7 +337,7 @@ describe('bounds', () => {
     const rig = new Rig({ hasDeadLetters: true });
     rig.append(2_000);
     const taken = rig.take(1);
-    rig.say(1, 'reject', taken);
+    rig.report(1, 'reject', taken);
     rig.queue.deadLettersWritten(taken, rig.now);
 
     Object.assign(rig.memory, { bytesMax: 1_000_000, usedBytes: 1_100_000 });
@@ -349,7 +349,7 @@ describe('bounds', () => {
   it('a full store gets no reasons, and a lowered limit fails the records in steps', () => {
     const rig = new Rig({ hasDeadLetters: true, locksMax: 5_000 });
     rig.append(5_000);
-    rig.say(1, 'retry', rig.take(1).slice(1));
+    rig.report(1, 'retry', rig.take(1).slice(1));
     const reason = new Uint8Array(1_000).fill(97);
     rig.queue.acknowledge(1, [{ startOffset: 0, endOffset: 1, verdict: 'reject', reason }], rig.now);
     rig.queue.isStoreFull = true;
@@ -365,7 +365,7 @@ describe('bounds', () => {
     const rig = new Rig({ hasDeadLetters: true, locksMax: 100_000 });
     rig.append(15_000);
     const taken = rig.take(1);
-    rig.say(1, 'reject', taken);
+    rig.report(1, 'reject', taken);
     rig.queue.deadLettersWritten(taken, rig.now);
 
     expect([0, 10_000].map((from) => rig.queue.redrive(from, Infinity))).toEqual([

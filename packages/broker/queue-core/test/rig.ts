@@ -111,7 +111,7 @@ export class Rig {
     return jobs.map(({ offset }) => offset);
   }
 
-  say(holder: number, verdict: Verdict, offsets: readonly number[]): boolean {
+  report(holder: number, verdict: Verdict, offsets: readonly number[]): boolean {
     const all = offsets.map((offset) => ({ startOffset: offset, endOffset: offset + 1, verdict }));
     return this.queue.acknowledge(holder, all, this.now);
   }

@@ -21,7 +21,7 @@ function work(rig: Rig, count = Infinity): string {
     const [offset] = rig.take(1, 1);
     if (offset === undefined) break;
     keys += String(rig.log[offset]?.key ?? '-');
-    rig.say(1, 'accept', [offset]);
+    rig.report(1, 'accept', [offset]);
   }
   return keys;
 }
@@ -44,7 +44,7 @@ it('a key at its limit is skipped, and gets one turn per round afterwards', () =
   const held = rig.take(2, 1);
   expect(work(rig, 4)).toBe('2323');
 
-  rig.say(2, 'accept', held);
+  rig.report(2, 'accept', held);
 
   expect(work(rig)).toMatch(/^2?3?1[23]{1,2}12?1$/);
 });
@@ -58,7 +58,7 @@ it('priorities come before turns', () => {
 
 it('the retries of one key do not hold up the first deliveries of another', () => {
   const rig = fairRig('1111');
-  rig.say(1, 'retry', rig.take(1));
+  rig.report(1, 'retry', rig.take(1));
   add(rig, '22');
 
   expect(work(rig)).toBe('121211');
@@ -80,7 +80,7 @@ it('the newest key is served although each delivery is cut after its lowest offs
 
   for (let round = 0; round < 4; round += 1) {
     const [first = -1, ...cut] = rig.take(1, 4);
-    rig.say(1, 'putBack', cut);
+    rig.report(1, 'putBack', cut);
     delivered.push(first);
   }
 

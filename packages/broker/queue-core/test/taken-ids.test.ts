@@ -8,7 +8,7 @@ const add = (rig: Rig, customId: string, periodMs = 1_000, addedMs = rig.nowMs):
 
 function runAll(rig: Rig): number[] {
   const offsets = rig.take(1);
-  rig.say(1, 'accept', offsets);
+  rig.report(1, 'accept', offsets);
   return offsets;
 }
 
@@ -63,7 +63,7 @@ it.each<[string, (rig: Rig) => unknown, number[]]>([
   ['a drain frees', (rig) => rig.queue.jobs.drain(0, 1, true), [1]],
   ['a loss frees', (rig) => rig.queue.dropBelow(1), [1]],
   ['a cancellation of a held record frees', (rig) => rig.queue.jobs.cancelHeld(rig.take(1)[0]!), [1]],
-  ['a failure keeps', (rig) => rig.say(1, 'reject', rig.take(1)), []],
+  ['a failure keeps', (rig) => rig.report(1, 'reject', rig.take(1)), []],
 ])('%s the id', (_, end, delivered) => {
   const rig = new Rig({ readsOptions: true });
   add(rig, 'a');
@@ -72,7 +72,7 @@ it.each<[string, (rig: Rig) => unknown, number[]]>([
   end(rig);
   add(rig, 'a');
   rig.read();
-  rig.say(1, 'accept', [0]);
+  rig.report(1, 'accept', [0]);
 
   expect(runAll(rig)).toEqual(delivered);
 });

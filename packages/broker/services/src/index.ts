@@ -32,9 +32,9 @@ export { FetchService } from './fetch/fetch.ts';
 export { failedFetch, unreadAt } from './fetch/fetch-results.ts';
 export {
   boundsWithin,
-  type FetchAnswer,
   type FetchedAbort,
   type FetchPartition,
+  type FetchReply,
   type FetchResult,
 } from './fetch/fetch-types.ts';
 export { GroupOffsetsService } from './groups/group-offsets-service.ts';
@@ -66,7 +66,7 @@ export { LazyMirroring, type Mirroring } from './mirroring.ts';
 export type { MirroringParts } from './mirroring-parts.ts';
 export { deletedEverywhere } from './offsets/delayed-deletion.ts';
 export { OffsetsService } from './offsets/offsets-service.ts';
-export type { DeletedRecords, OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
+export type { DeletedRecords, ListOffsetResult, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
 export { LeaderSyncs } from './peers/leader-syncs.ts';
 export { PeerCallServer } from './peers/peer-call-server.ts';
 export { PeerCalls } from './peers/peer-calls.ts';

@@ -126,7 +126,7 @@ export const producerIdWaitersMax = 10_000;
 /** Different schemas in one validated batch. Exceeding it fails with INVALID_RECORD. */
 export const schemasPerBatchMax = 1_000;
 /** Bytes of an uncompressed batch whose schema ids the main thread reads. Above: a worker reads them. */
-export const inPlaceScanBytesMax: number = 128 * 1024;
+export const mainThreadScanBytesMax: number = 128 * 1024;
 
 /**
  * The share of the Node.js heap for transactional ids and the partitions of their open transactions. Above this limit, new ids and
@@ -351,7 +351,7 @@ export const clockUncomparedMsMax = 30_000;
 export const trustedTimeAheadMsMax = 3_600_000;
 
 /** Small compressed batches that a turn of the event loop opens at once. With more, this turn and the next share them with worker threads. */
-export const inPlaceBatchesPerTurn = 8;
+export const mainThreadBatchesPerTurn = 8;
 
 /** Shared batches that must be unclaimed before a worker is woken. The event loop opens fewer ones in the time of a wake-up. */
 export const unclaimedBatchesToWake = 4;

@@ -54,7 +54,7 @@ export class SiteClient {
   /** The node for calls that any node serves. It stays until a call fails, because it knows the last point. */
   #preferred: NetworkAddress | undefined;
   /** Whether the last exchange failed at all addresses. */
-  #isUnanswered = false;
+  #isUnreachable = false;
   #isClosed = false;
 
   constructor(context: StandbyContext) {
@@ -81,11 +81,11 @@ export class SiteClient {
           `${hostAndPort(address.host, address.port)} leads to this site. Give each site addresses of its own.`,
         );
       this.#preferred ??= address;
-      this.#isUnanswered = false;
+      this.#isUnreachable = false;
       return { ...response.site, stopReason: response.stopReason };
     });
     return Promise.any(attempts).catch((error: unknown) => {
-      this.#isUnanswered = true;
+      this.#isUnreachable = true;
       throw (error as AggregateError).errors[0];
     });
   }
@@ -182,7 +182,7 @@ export class SiteClient {
     const image = this.#context.metadata.image();
     const { phase = '', point } = image.standby ?? {};
     const isStandby = ['following', 'drillStarting', 'drill', 'drillEnding'].includes(phase);
-    if (!this.#isUnanswered || !isStandby || point === undefined || !hasCapability(image, 'emptyPrimaries')) return [];
+    if (!this.#isUnreachable || !isStandby || point === undefined || !hasCapability(image, 'emptyPrimaries')) return [];
     return [
       [lostPrimaryKeys.standbyId, encodeURI(image.cluster.clusterId)],
       [lostPrimaryKeys.wasOneNode, String(point.isOneNode === true)],

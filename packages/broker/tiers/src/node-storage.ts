@@ -116,7 +116,7 @@ export class NodeStorage implements RemoteStorage {
         (await probed) ??
         (await ownership.check().then(() => (ownership.status === 'foreign' ? ownership.problem : undefined)));
       if (problem !== undefined) throw new ObjectStoreError('refused', problem);
-    } else await ownership.lookForSuccessor();
+    } else await ownership.checkForSuccessor();
     if (!this.#context.bucket.isClosed) this.#ticker = repeat(this.#context.timers, this.#tick(), () => this.#tick());
   }
 
@@ -222,7 +222,7 @@ export class NodeStorage implements RemoteStorage {
     if (!this.#isChecking && clock.monotonicMs() - this.#checkedAtMs >= checkMs) void this.#checkOwner();
     this.#coordinator.runDueWork();
     for (const [key, tiers] of this.#partitions) {
-      tiers.look();
+      tiers.runDueWork();
       if (tiers.partition.isClosed) this.#partitions.delete(key);
     }
     this.#restores.runDueWork();

@@ -20,7 +20,7 @@ test('the lists of a million segments need a fraction of a heap of 256 MiB, also
     ...nodeTimers,
     after: (_, fire) => (queueMicrotask(fire), { cancel: () => undefined }),
   });
-  const place = {
+  const location = {
     bucket: new Bucket(
       store,
       { clock: new VirtualTime().clock, timers: nodeTimers, crc32c: nodeCrc32c, metrics: silentMetrics },
@@ -42,7 +42,7 @@ test('the lists of a million segments need a fraction of a heap of 256 MiB, also
     ...{ abortedOffset: offset + 1, openOffset: offset + 1, batchBytes: 2 ** 24, indexBytes: 900, producerBytes: 300 },
   });
   const before = heapBytes();
-  let archive = Archive.empty(place, 0);
+  let archive = Archive.empty(location, 0);
   for (let endOffset = 100_000; endOffset <= 1_000_000; endOffset += 100_000) {
     const segments = [
       ...archive.manifest.segments,
@@ -50,7 +50,7 @@ test('the lists of a million segments need a fraction of a heap of 256 MiB, also
     ];
     const commit = { topic: 't', version: 1, era: 0, isTiered: true, startOffset: 0, uploadedAtMs: 0, newName };
     archive = await Archive.open(
-      place,
+      location,
       await archive.with({ segments, endOffset, segmentCount: endOffset }).save(commit),
     );
   }

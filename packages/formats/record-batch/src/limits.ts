@@ -36,10 +36,10 @@ export const BATCH_BYTES_MAX = 0x7fff_ffff;
 export const DECOMPRESSION_LIMITS: DecompressionLimits = { outputBytesMax: 128 * 1024 * 1024, ratioMax: 100_000 };
 
 /** Bytes of a compressed batch that a node decompresses in the main thread. A larger one goes to the worker pool. */
-export const IN_PLACE_BATCH_BYTES_MAX: number = 16 * 1024;
+export const MAIN_THREAD_BATCH_BYTES_MAX: number = 16 * 1024;
 
 /** The maximum decompressed size of such a batch. If it is larger, the batch goes to the worker pool. */
-export const IN_PLACE_OPENED_BYTES_MAX: number = 128 * 1024;
+export const MAIN_THREAD_OPENED_BYTES_MAX: number = 128 * 1024;
 
 /** Voters in a leader change record. A longer list is refused. */
 export const VOTERS_MAX = 1000;

@@ -80,7 +80,7 @@ export const keepaliveIntervalMs = 30_000;
  * Milliseconds until a ping must be answered. Then the connection counts as lost, and its calls fail with
  * `unavailable`.
  */
-export const keepaliveAnswerMsMax = 10_000;
+export const keepaliveResponseMsMax = 10_000;
 
 /**
  * Milliseconds until a server must have accepted a connection and sent its first data. Then the connection is dropped,

@@ -9,17 +9,17 @@ interface NamedPartition {
 const namedMax = 12;
 
 /** `partitions 1, 4 of orders`. All partitions must be of one topic. */
-export function partitionsText(places: readonly NamedPartition[]): string {
-  const numbers = places.map(({ partition }) => partition).sort((one, other) => one - other);
+export function partitionsText(partitions: readonly NamedPartition[]): string {
+  const numbers = partitions.map(({ partition }) => partition).sort((one, other) => one - other);
   const more = numbers.length > namedMax ? ` and ${numbers.length - namedMax} more` : '';
   const named = numbers.slice(0, namedMax).join(', ');
-  return `partition${numbers.length === 1 ? '' : 's'} ${named}${more} of ${places[0]?.topic ?? ''}`;
+  return `partition${numbers.length === 1 ? '' : 's'} ${named}${more} of ${partitions[0]?.topic ?? ''}`;
 }
 
 /** `partitions 1, 4 of orders, partition 0 of payments`. */
-export function placesText(places: readonly NamedPartition[]): string {
+export function partitionsByTopicText(partitions: readonly NamedPartition[]): string {
   const topics = new Map<string, NamedPartition[]>();
-  for (const place of places) topics.set(place.topic, [...(topics.get(place.topic) ?? []), place]);
+  for (const partition of partitions) topics.set(partition.topic, [...(topics.get(partition.topic) ?? []), partition]);
   const named = [...topics.values()].slice(0, namedMax).map(partitionsText).join(', ');
   return topics.size > namedMax ? `${named} and partitions of ${topics.size - namedMax} more topics` : named;
 }

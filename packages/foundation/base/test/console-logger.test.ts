@@ -41,6 +41,8 @@ test('a stack trace follows its event on indented lines, once for each place tha
     logger.warn('queue.job.failed', { job: '0-1', thrownAt, stack: `Error: \u001b[2J\n    at ${thrownAt}` });
 
   expect(lines).toEqual(
-    ['a.js:1', 'b.js:2'].map((place) => `ottla: queue.job.failed {"job":"0-1"}\n  Error:  [2J\n      at ${place}`),
+    ['a.js:1', 'b.js:2'].map(
+      (location) => `ottla: queue.job.failed {"job":"0-1"}\n  Error:  [2J\n      at ${location}`,
+    ),
   );
 });

@@ -343,10 +343,10 @@ function checkReply(
   before: MetadataImage,
   after: MetadataImage,
   command: MetadataCommand,
-  answer: MetadataReply,
+  actual: MetadataReply,
 ): void {
   if (command.kind === 'transact') {
-    const reply = answer as TransactReply;
+    const reply = actual as TransactReply;
     for (const { kind, path, key, previous } of reply.results) {
       expect(previous).toEqual(keyAt(before, path));
       if (kind !== 'get') expect(keyAt(after, path)).toEqual(key);
@@ -354,13 +354,13 @@ function checkReply(
     expect(reply.revision).toBe(after.coordination.revision);
   }
   if (command.kind === 'campaign') {
-    const reply = answer as CampaignReply;
+    const reply = actual as CampaignReply;
     expect(leaderOf(after, command)).toEqual(reply.leader);
-    const place = candidatesOf(after, command, 1_000)[reply.ahead];
-    if (reply.campaigned > 0) expect(place).toMatchObject({ campaigned: reply.campaigned, token: reply.token });
+    const candidate = candidatesOf(after, command, 1_000)[reply.ahead];
+    if (reply.campaigned > 0) expect(candidate).toMatchObject({ campaigned: reply.campaigned, token: reply.token });
   }
   if (command.kind === 'openSession') {
-    const { sessionId: id, outcome } = answer as OpenSessionReply;
+    const { sessionId: id, outcome } = actual as OpenSessionReply;
     expect(after.coordination.sessions.has(id)).toBe(outcome.code === ErrorCode.NONE);
     expect(before.coordination.sessions.has(id)).toBe(false);
   }

@@ -4,7 +4,7 @@ export { enrol, findsMember } from './identity/enrol.ts';
 export { IdentityError, type NodeFacts } from './identity/facts.ts';
 export * from './identity/identity-loop.ts';
 export { OwnAddress } from './identity/own-address.ts';
-export { soleVoterWaitMs, voterAnswerMsMax } from './limits.ts';
+export { soleVoterWaitMs, voterResponseMsMax } from './limits.ts';
 export * from './log/metadata-log-error.ts';
 export * from './log/quorum-log.ts';
 export * from './log/quorum-of-one.ts';

@@ -50,7 +50,7 @@ export const sessionClockLateMs = 300;
  */
 export const brokerSilenceMs = 2_500;
 /** A node whose last answer is younger than this number of milliseconds answers. */
-export const brokerAnswersMs = 500;
+export const brokerResponsiveMs = 500;
 /** Milliseconds between two checks for silent brokers. */
 export const brokerSilenceCheckMs = 250;
 /** The same without other members. It is below `brokerSilenceMs`, so the silence of a new member is found as early. */
@@ -112,7 +112,7 @@ export const memberSilenceMsMax = 2_000;
  */
 export const newMemberProbeMsMax = 5_000;
 /** Milliseconds for the answer to one probe of a member. Above: the probe of a new member is repeated. */
-export const newMemberAnswerMsMax = 2_000;
+export const newMemberResponseMsMax = 2_000;
 /** Members below feature level 10. Above: the change is refused, because a leader of version 0.4.0 could not change them again. */
 export const membersWithoutHostsMax = 100;
 /** Milliseconds between two probes of a new member. */
@@ -126,7 +126,7 @@ export const identityRetryMsMin = 50;
 /** The longest pause in milliseconds between two of these rounds. */
 export const identityRetryMsMax = 500;
 /** Milliseconds in which an initial voter must store the directory id of another one. Above: the request is repeated. */
-export const bootstrapAnswerMsMax = 5_000;
+export const bootstrapResponseMsMax = 5_000;
 /** Milliseconds for which a refused initial voter still responds. Another one may need only that response to complete its bootstrap. */
 export const refusedLingerMs = 1_000;
 /** Milliseconds for which a node remembers the call of another one. A member repeats a refused call at least once a second. */
@@ -143,7 +143,7 @@ export const assignedIdEnd = 100_000;
  * Milliseconds in which a member must say whether a node that is only a broker was added to the quorum. Above: the request is
  * repeated.
  */
-export const quorumJoinAnswerMsMax = 15_000;
+export const quorumJoinResponseMsMax = 15_000;
 /** Partitions that an error about the lost replicas of a broker names. The others are only counted. */
 export const partitionsNamedMax = 5;
 /** Milliseconds between two checks of a restored node whether the other voters were restored too. */
@@ -197,12 +197,12 @@ export const readBackMsMax = 5_000;
 /** Milliseconds between two pings of a node to the leader. */
 export const leaderPingMs = 1_000;
 /** Pings without an answer. Above: the stream is closed, and the results of its commands are unknown. */
-export const leaderPingsUnansweredMax = 3;
+export const leaderPingsMissedMax = 3;
 /**
- * The largest such number. It grows by `leaderPingsUnansweredMax` with each successive stream that was closed for this reason, so that nodes
+ * The largest such number. It grows by `leaderPingsMissedMax` with each successive stream that was closed for this reason, so that nodes
  * with little processor time remain connected. The first answer in time resets it.
  */
-export const leaderPingsUnansweredMost = 12;
+export const leaderPingsMissedCeiling = 12;
 /** Milliseconds that commands in flight to a former leader may still take. Above: their results are unknown. */
 export const retiredLinkMsMax = 2_000;
 /** Milliseconds before a node reconnects to the leader. Each failure doubles them. */
@@ -262,7 +262,7 @@ export const comparisonRetryMs: number = 250;
 export const comparisonAloneMs = 1_000;
 
 /** The time for each response in a comparison. A later one counts as missing. */
-export const comparisonAnswerMsMax: number = 2_000;
+export const comparisonResponseMsMax: number = 2_000;
 
 /**
  * Comparisons in a row in which a node differs from its leader, and no majority decides, until it stops serving. The first ones may
@@ -274,7 +274,7 @@ export const disputesMax: number = 4;
 export const checksumsKept: number = 8_192;
 
 /** Milliseconds in which a member must respond to a voter at its start. Above: the voter starts without that response. */
-export const voterAnswerMsMax = 1_000;
+export const voterResponseMsMax = 1_000;
 
 /** Milliseconds for which the only voter waits at its start for the contact of a leader. A leader reconnects at least once a second. */
 export const soleVoterWaitMs = 1_500;

@@ -4,18 +4,18 @@
 import fc from 'fast-check';
 import { it } from 'vitest';
 import type { Entry, Membership } from '../src/index.ts';
-import { indexOf, LoneNode, nodeId, place, termOf } from './cluster/lone-node.ts';
+import { entryId, indexOf, LoneNode, nodeId, termOf } from './cluster/lone-node.ts';
 
 const small = fc.integer({ min: 0, max: 9 });
 const id = fc.integer({ min: 1, max: 5 });
-const aPlace = fc.record({ index: small, term: small }).map(({ index, term }) => place(index, term));
+const anEntryId = fc.record({ index: small, term: small }).map(({ index, term }) => entryId(index, term));
 const membership: fc.Arbitrary<Membership> = fc
   .uniqueArray(id, { minLength: 1, maxLength: 3 })
   .map((voters) => ({ voters: voters.map(nodeId), outgoing: [], learners: [], labels: new Map() }));
 const entry: fc.Arbitrary<Entry> = fc.oneof(
-  aPlace.map((at) => ({ ...at, kind: 'noop' as const })),
-  aPlace.map((at) => ({ ...at, kind: 'command' as const, bytes: new Uint8Array(3) })),
-  fc.tuple(aPlace, membership).map(([at, to]) => ({ ...at, kind: 'membership' as const, membership: to })),
+  anEntryId.map((at) => ({ ...at, kind: 'noop' as const })),
+  anEntryId.map((at) => ({ ...at, kind: 'command' as const, bytes: new Uint8Array(3) })),
+  fc.tuple(anEntryId, membership).map(([at, to]) => ({ ...at, kind: 'membership' as const, membership: to })),
 );
 /** Some of these entries are consecutive, others are not. */
 const someEntries = fc.oneof(
@@ -26,13 +26,13 @@ const someEntries = fc.oneof(
       all.map((one, at) => ({ ...one, index: indexOf(first + at + 1), term: termOf(term) })),
     ),
 );
-const snapshot = fc.tuple(aPlace, membership).map(([at, to]) => ({ ...at, membership: to, bytes: 4 }));
+const snapshot = fc.tuple(anEntryId, membership).map(([at, to]) => ({ ...at, membership: to, bytes: 4 }));
 const content = fc.oneof(
-  fc.record({ kind: fc.constantFrom('preVote', 'vote'), last: aPlace, transfer: fc.boolean() }),
+  fc.record({ kind: fc.constantFrom('preVote', 'vote'), last: anEntryId, transfer: fc.boolean() }),
   fc.record({ kind: fc.constantFrom('preVoteReply', 'voteReply'), granted: fc.boolean() }),
-  fc.record({ kind: fc.constant('append'), previous: aPlace, entries: someEntries, commit: small }),
+  fc.record({ kind: fc.constant('append'), previous: anEntryId, entries: someEntries, commit: small }),
   fc.record({ kind: fc.constant('appendAccepted'), match: small }),
-  fc.record({ kind: fc.constant('appendRejected'), rejected: small, hint: aPlace }),
+  fc.record({ kind: fc.constant('appendRejected'), rejected: small, hint: anEntryId }),
   fc.record({ kind: fc.constant('heartbeat'), commit: small, round: small }),
   fc.record({ kind: fc.constant('heartbeatReply'), round: small }),
   fc.record({

@@ -18,8 +18,8 @@ export class Trace {
 
   note(now: number, what: string): void {
     const line = `${now} ${what}`;
-    for (let place = 0; place < line.length; place += 1)
-      this.#hash = Math.imul(this.#hash ^ line.charCodeAt(place), 0x01000193);
+    for (let index = 0; index < line.length; index += 1)
+      this.#hash = Math.imul(this.#hash ^ line.charCodeAt(index), 0x01000193);
     this.#lines.push(line);
     if (this.#lines.length > 2 * linesKept) this.#lines = this.#lines.slice(-linesKept);
   }

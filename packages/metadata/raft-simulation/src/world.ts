@@ -146,7 +146,7 @@ export class World {
     for (const host of this.hosts) {
       if (!this.isAwake(host)) continue;
       this.turns(host);
-      if (this.network.isCalm || this.randomness.chance(0.1)) this.input(host, () => host.look());
+      if (this.network.isCalm || this.randomness.chance(0.1)) this.input(host, () => host.verifySnapshot());
       const most = host.disk.pending.length;
       if (this.#plant?.confirmsUnsyncedWrites === true) this.#confirmUnsyncedWrite(host);
       else if (most > 0 && this.randomness.chance(syncRate))

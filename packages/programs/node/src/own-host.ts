@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, isIP, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import { ownHostCheckMs } from './limits.ts';
 import { isLoopback } from './settings/security.ts';
 
@@ -16,7 +16,7 @@ import { isLoopback } from './settings/security.ts';
  */
 export async function ownHostTowards(peers: readonly string[]): Promise<string | undefined> {
   const { createSocket } = await import('node:dgram');
-  for (const { host, port } of peers.flatMap((address) => peerPlaceOf(address) ?? []))
+  for (const { host, port } of peers.flatMap((address) => peerEndpointOf(address) ?? []))
     for (const family of ['udp4', 'udp6'] as const) {
       const socket = createSocket(family);
       try {
@@ -59,7 +59,7 @@ export function machineAddresses(): readonly string[] {
 /** Whether one of these peer addresses accepts a connection from this local address. A node checks that before it changes its address. */
 export async function reachesPeer(localAddress: string, peers: readonly string[]): Promise<boolean> {
   const attempts = peers
-    .flatMap((address) => peerPlaceOf(address) ?? [])
+    .flatMap((address) => peerEndpointOf(address) ?? [])
     .map(async (peer) => {
       const signal = AbortSignal.timeout(ownHostCheckMs);
       const socket = connect({ ...peer, localAddress, family: isIP(localAddress), signal });

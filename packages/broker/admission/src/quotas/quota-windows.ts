@@ -32,10 +32,10 @@ export class QuotaWindows {
 
   #makeRoom(nowMs: number): void {
     let first: string | undefined;
-    let looked = 0;
+    let checked = 0;
     for (const [key, window] of this.#windows) {
-      if (looked === secondChances) break;
-      looked += 1;
+      if (checked === secondChances) break;
+      checked += 1;
       first ??= key;
       if (window.amount(nowMs) === 0) {
         this.#windows.delete(key);

@@ -31,8 +31,8 @@ export class RateWindow {
   /** Adds an amount. */
   record(amount: number, nowMs: number): void {
     this.#forget(nowMs);
-    const place = this.#newest % this.#shape.samples;
-    this.#amounts[place] = (this.#amounts[place] ?? 0) + amount;
+    const slot = this.#newest % this.#shape.samples;
+    this.#amounts[slot] = (this.#amounts[slot] ?? 0) + amount;
   }
 
   /** The amount in the window. */

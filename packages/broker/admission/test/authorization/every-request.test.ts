@@ -48,7 +48,7 @@ function kafkaProbes({ topicId }: Furnished): readonly Probe[] {
         (sent) => (response = sent),
         () => undefined,
       );
-      await node.time.advance(answerMs);
+      await node.time.advance(responseMs);
       client.destroy();
       return textOf(response);
     },
@@ -63,13 +63,13 @@ function grpcProbes({ sessionId }: Furnished, { registrations }: GrpcRig): reado
     async send(rig) {
       const { events, end } = openCall(rig, method, request);
       end();
-      await rig.node.time.advance(answerMs);
+      await rig.node.time.advance(responseMs);
       return textOf(events);
     },
   }));
 }
 
-const answerMs = 5;
+const responseMs = 5;
 
 /** Creates one resource of each kind, with contents. */
 async function furnish(rig: GrpcRig): Promise<Furnished> {
@@ -81,21 +81,21 @@ async function furnish(rig: GrpcRig): Promise<Furnished> {
   await node.time.advance(10);
   const init = { transactionalId: 'id', timeoutMs: 600_000, producerId: -1, producerEpoch: -1 };
   expect(await node.settle(transactions.init(nodeCaller, init))).toMatchObject({ producerId: 0, producerEpoch: 0 });
-  const place = { topic: topicNamed('t'), partition: 0 };
+  const topicPartition = { topic: topicNamed('t'), partition: 0 };
   const open = batchOf({ values: ['secret'], transactional: true, producer: { id: 0, epoch: 0, sequence: 0 } });
   for (const batches of [batchOf(['secret']), open]) {
     const request = {
       acks: 'all',
       timeoutMs: 100,
       transactionalId: 'id',
-      partitions: [{ ...place, batches }],
+      partitions: [{ ...topicPartition, batches }],
     } as const;
     const results = await node.settle(new Promise((resolve) => produce.produce(nodeCaller, request, resolve)));
     expect(results).toMatchObject([{ error: ErrorCode.NONE }]);
   }
-  const offsets = [{ ...place, offset: 1, leaderEpoch: -1, metadata: 'secret' }];
+  const offsets = [{ ...topicPartition, offset: 1, leaderEpoch: -1, metadata: 'secret' }];
   const commit = { groupId: 'g', memberId: '', instanceId: null, generation: -1, retentionMs: -1, offsets };
-  expect(await node.settle(resultOf((answer) => groupOffsets.commit(nodeCaller, commit, answer)))).toEqual({
+  expect(await node.settle(resultOf((respond) => groupOffsets.commit(nodeCaller, commit, respond)))).toEqual({
     ok: true,
     reply: [0],
   });

@@ -35,9 +35,9 @@ function defaultSample(method: RpcMethod<unknown, unknown>): GrpcSample {
   return sample(method, Object.fromEntries(names));
 }
 
-const place = { topic: 't', partition: 0 };
-const inEpoch = { ...place, currentLeaderEpoch: -1 };
-const offsets = [{ ...place, topicId: '', offset: 7, leaderEpoch: -1, metadata: '' }];
+const topicPartition = { topic: 't', partition: 0 };
+const inEpoch = { ...topicPartition, currentLeaderEpoch: -1 };
+const offsets = [{ ...topicPartition, topicId: '', offset: 7, leaderEpoch: -1, metadata: '' }];
 const commit = { groupId: 'g', memberId: '', memberEpoch: -1, instanceId: '', offsets };
 const records = [0, 9].map((partition) => ({ id: 1, topic: 't', partition, headers: [] }));
 const topics = [{ topic: { kind: 'name', value: 't' } }] as const;
@@ -57,7 +57,7 @@ const value = Buffer.from('new');
 
 function produced(transactional: boolean): Partial<rpc.ProduceRequest> {
   const batches = batchOf({ values: ['x'], transactional, producer: { id: 0, epoch: 0, sequence: 1 } });
-  return { acks: -1, timeoutMs: 100, transactionalId: 'id', partitions: [{ ...place, topicId: '', batches }] };
+  return { acks: -1, timeoutMs: 100, transactionalId: 'id', partitions: [{ ...topicPartition, topicId: '', batches }] };
 }
 
 function call(variant: string, ask: rpc.CallRequest['ask']): GrpcSample {
@@ -148,16 +148,16 @@ function writtenSamples(sessionId: number): readonly GrpcSample[] {
     sample(log.fetch, { maxBytes: 1000, partitions: [fetched] }),
     sample(log.listOffsets, { partitions: [{ ...inEpoch, at: { kind: 'latest' } }] }),
     sample(log.offsetForLeaderEpoch, { partitions: [{ ...inEpoch, leaderEpoch: 0 }] }),
-    sample(log.deleteRecords, { partitions: [{ ...place, beforeOffset: 1 }] }),
-    sample(rpc.keysService.readKey, { target: { ...place, topicId: '' } }),
+    sample(log.deleteRecords, { partitions: [{ ...topicPartition, beforeOffset: 1 }] }),
+    sample(rpc.keysService.readKey, { target: { ...topicPartition, topicId: '' } }),
     sample(rpc.keysService.appendToKeys, {
-      target: { ...place, topicId: '' },
+      target: { ...topicPartition, topicId: '' },
       appends: [{ key: value, expectedPosition: -1, records: [{ headers: [] }], id: value, firstAttempt: true }],
     }),
     sample(
       rpc.keysService.appendToKeys,
       {
-        target: { ...place, topicId: '' },
+        target: { ...topicPartition, topicId: '' },
         appends: [
           {
             key: value,
@@ -206,24 +206,24 @@ function writtenSamples(sessionId: number): readonly GrpcSample[] {
     sample(groups.describeGroups, { groupIds: ['g'] }),
     sample(groups.setGroupOffsets, { groupId: 'g', offsets }),
     sample(rpc.membershipService.commitOffsets, commit),
-    sample(rpc.membershipService.fetchOffsets, { groupId: 'g', partitions: [place] }),
+    sample(rpc.membershipService.fetchOffsets, { groupId: 'g', partitions: [topicPartition] }),
     sample(rpc.membershipService.join, member),
     sample(transactions.transact, { ...producer, call: { kind: 'commitOffsets', value: commit } }, 'commit offsets'),
-    sample(groups.deleteGroupOffsets, { groupId: 'g', partitions: [place] }),
+    sample(groups.deleteGroupOffsets, { groupId: 'g', partitions: [topicPartition] }),
     sample(groups.deleteGroups, { groupIds: ['g'] }),
     sample(transactions.listTransactions),
     sample(transactions.describeTransaction, producer),
     sample(transactions.listOpenTransactions),
-    sample(transactions.abortOpenTransaction, { ...place, startOffset: 1 }),
+    sample(transactions.abortOpenTransaction, { ...topicPartition, startOffset: 1 }),
     sample(transactions.transact, { ...producer, call: { kind: 'end', value: { commit: true } } }, 'end'),
     sample(transactions.abortTransaction, producer),
     sample(transactions.transact, { ...producer, call: { kind: 'init', value: { timeoutMs: 1000 } } }, 'init'),
     sample(quorum.changeMembers, { remove: [9] }),
     sample(quorum.transferLeader, { to: 1 }),
     sample(quorum.unregisterBroker, { id: 9 }),
-    sample(replicas.electLeaders, { type: rpc.ElectionType.preferred, partitions: [place] }),
+    sample(replicas.electLeaders, { type: rpc.ElectionType.preferred, partitions: [topicPartition] }),
     sample(replicas.proposeMoves, { aim: { kind: 'rebalance' } }),
-    sample(replicas.reassignPartitions, { partitions: [{ partition: place, replicaIds: [1] }] }),
+    sample(replicas.reassignPartitions, { partitions: [{ partition: topicPartition, replicaIds: [1] }] }),
     sample(rpc.storageService.restoreTopic, { topic: 't' }),
     sample(rpc.storageService.restoreTopic, { topic: 't', replace: true }, 'with replace'),
   ];

@@ -29,7 +29,7 @@ function produceRequest(...topics: readonly string[]) {
 }
 
 function fetchRequest(...topicIds: readonly string[]) {
-  const place = {
+  const topicPartition = {
     topic: '',
     partition: 0,
     currentLeaderEpoch: -1,
@@ -37,7 +37,7 @@ function fetchRequest(...topicIds: readonly string[]) {
     fetchOffset: 0,
     partitionMaxBytes: 1000,
   };
-  const partitions = topicIds.map((topicId) => ({ ...place, topicId }));
+  const partitions = topicIds.map((topicId) => ({ ...topicPartition, topicId }));
   const bounds = { maxWaitMs: 20_000, minBytes: 1, maxBytes: 10_000 };
   return { ...logService.fetch.request.decode(new Uint8Array(0)), ...bounds, partitions };
 }
@@ -49,7 +49,7 @@ async function write(...topics: readonly string[]): Promise<void> {
 
 test('a produce stream serves its other topics, and ends with its last right after it has answered', async () => {
   const [one, other] = [await topicWithRights('p1'), await topicWithRights('p2')];
-  const { stream, answers, outcomes } = openStream(rig.channel, logService.produce);
+  const { stream, responses, outcomes } = openStream(rig.channel, logService.produce);
   stream.write(produceRequest('p1', 'p2'));
   await rig.node.time.advance(10);
 
@@ -60,18 +60,18 @@ test('a produce stream serves its other topics, and ends with its last right aft
   await revoke(rig, other.write);
   await rig.node.time.advance(10);
 
-  expect(answers.map(({ partitions }) => partitions.map(({ error, baseOffset }) => error?.code ?? baseOffset))).toEqual(
-    [
-      [0, 0],
-      [denied, 1],
-    ],
-  );
+  expect(
+    responses.map(({ partitions }) => partitions.map(({ error, baseOffset }) => error?.code ?? baseOffset)),
+  ).toEqual([
+    [0, 0],
+    [denied, 1],
+  ]);
   expect(outcomes).toEqual(['aborted']);
 });
 
 test('a publish stream ends with its last right', async () => {
   const { topic, write: right } = await topicWithRights('published');
-  const { stream, answers, outcomes } = openStream(rig.channel, messagesService.publish);
+  const { stream, responses, outcomes } = openStream(rig.channel, messagesService.publish);
   stream.write({
     ...messagesService.publish.request.decode(new Uint8Array(0)),
     records: [{ id: 1, topic, headers: [] }],
@@ -81,12 +81,12 @@ test('a publish stream ends with its last right', async () => {
   await revoke(rig, right);
   await rig.node.time.advance(10);
 
-  expect([answers.length, outcomes]).toEqual([1, ['aborted']]);
+  expect([responses.length, outcomes]).toEqual([1, ['aborted']]);
 });
 
 test('a waiting fetch delivers nothing of a lost topic, and its stream ends with its last right', async () => {
   const [one, other] = [await topicWithRights('f1'), await topicWithRights('f2')];
-  const { stream, answers, outcomes } = openStream(rig.channel, logService.fetch);
+  const { stream, responses, outcomes } = openStream(rig.channel, logService.fetch);
   stream.write(fetchRequest(one.topicId, other.topicId));
   await rig.node.time.advance(10);
 
@@ -99,7 +99,7 @@ test('a waiting fetch delivers nothing of a lost topic, and its stream ends with
   await rig.node.time.advance(10);
 
   expect(
-    answers.map(({ partitions }) => partitions.map(({ error, batches }) => error?.code ?? batches.length > 0)),
+    responses.map(({ partitions }) => partitions.map(({ error, batches }) => error?.code ?? batches.length > 0)),
   ).toEqual([[denied], [denied, true]]);
   expect(outcomes).toEqual(['aborted']);
 });
@@ -107,17 +107,17 @@ test('a waiting fetch delivers nothing of a lost topic, and its stream ends with
 test('a fetch that waits for the disk delivers nothing after the withdrawal', async () => {
   const { topic, topicId, read } = await topicWithRights('slow');
   await write(topic);
-  const { stream, answers, outcomes } = openStream(rig.channel, logService.fetch);
+  const { stream, responses, outcomes } = openStream(rig.channel, logService.fetch);
   readMs = 1000;
   stream.write(fetchRequest(topicId));
   await rig.node.time.advance(10);
   readMs = 0;
 
   await revoke(rig, read);
-  expect(answers).toEqual([]);
+  expect(responses).toEqual([]);
   await rig.node.time.advance(2000);
 
-  expect(answers).toMatchObject([{ partitions: [{ error: { code: denied }, batches: { length: 0 } }] }]);
+  expect(responses).toMatchObject([{ partitions: [{ error: { code: denied }, batches: { length: 0 } }] }]);
   expect(outcomes).toEqual(['aborted']);
 });
 
@@ -130,10 +130,10 @@ test('the right to describe a group shows the leaders of the offsets topic, and 
 
   await grant(rig, aclOf('describe group', { resourceName: 'g' }));
   const topics = await described();
-  const { stream, answers } = openStream(channel, logService.fetch);
+  const { stream, responses } = openStream(channel, logService.fetch);
   stream.write(fetchRequest(topics[0]!.topicId));
   await node.time.advance(10);
 
   expect(topics.map(({ error }) => error?.code)).toEqual([undefined, denied]);
-  expect(answers).toMatchObject([{ partitions: [{ error: { code: denied } }] }]);
+  expect(responses).toMatchObject([{ partitions: [{ error: { code: denied } }] }]);
 });

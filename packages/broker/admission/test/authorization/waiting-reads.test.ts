@@ -49,7 +49,7 @@ async function shareFetch(topic: string, topicId: string): Promise<Seen> {
 }
 
 function grpcFetch(topic: string): Seen {
-  const { stream, answers } = openStream(rig.channel, logService.fetch);
+  const { stream, responses } = openStream(rig.channel, logService.fetch);
   const epochs = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
   stream.write({
     ...logService.fetch.request.decode(new Uint8Array(0)),
@@ -59,20 +59,20 @@ function grpcFetch(topic: string): Seen {
     partitions: [{ ...epochs, topic, topicId: '', partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }],
   });
   return () => {
-    const partition = answers[0]?.partitions[0];
-    return answers[0] && [partition?.error?.code ?? 0, (partition?.batches.length ?? 0) > 0];
+    const partition = responses[0]?.partitions[0];
+    return responses[0] && [partition?.error?.code ?? 0, (partition?.batches.length ?? 0) > 0];
   };
 }
 
 function readByKey(topic: string): Seen {
-  const { stream, answers } = openStream(rig.channel, keysService.readKey);
+  const { stream, responses } = openStream(rig.channel, keysService.readKey);
   stream.write({
     ...keysService.readKey.request.decode(new Uint8Array(0)),
     target: { topic, topicId: '', partition: 0 },
     key: Buffer.from(key),
     maxWaitMs,
   });
-  return () => answers[0] && [answers[0].error?.code ?? 0, answers[0].records.length > 0];
+  return () => responses[0] && [responses[0].error?.code ?? 0, responses[0].records.length > 0];
 }
 
 describe.each<[string, (topic: string, topicId: string) => Seen | Promise<Seen>]>([

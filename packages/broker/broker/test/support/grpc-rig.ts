@@ -101,14 +101,14 @@ function watched(timers: Timers, live: Set<object>): Timers {
 export function openStream<Request, Response>(
   channel: RpcChannel,
   method: RpcMethod<Request, Response>,
-): { readonly stream: RpcStream<Request>; readonly answers: Response[]; readonly outcomes: string[] } {
-  const answers: Response[] = [];
+): { readonly stream: RpcStream<Request>; readonly responses: Response[]; readonly outcomes: string[] } {
+  const responses: Response[] = [];
   const outcomes: string[] = [];
   const stream = channel.open(method, {
-    message: (answer) => void answers.push(answer),
+    message: (response) => void responses.push(response),
     drained: () => undefined,
     ended: () => void outcomes.push('ended'),
     failed: ({ code }) => void outcomes.push(code),
   });
-  return { stream, answers, outcomes };
+  return { stream, responses, outcomes };
 }

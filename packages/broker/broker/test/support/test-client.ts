@@ -21,7 +21,7 @@ export class TestClient implements ConnectionHandler {
   /** The number of received bytes. */
   receivedBytes = 0;
   /** Correlation ids in the order of the responses. */
-  readonly answered: number[] = [];
+  readonly respondedIds: number[] = [];
 
   static async connect(
     network: ByteNetwork,
@@ -36,12 +36,12 @@ export class TestClient implements ConnectionHandler {
   send<Response>(key: number, version: number, request: unknown): Promise<Response> {
     const correlationId = this.#nextCorrelationId++;
     const frame = requestFrame({ key, version, correlationId }, request);
-    const answer = new Promise<unknown>((resolve, reject) => {
+    const response = new Promise<unknown>((resolve, reject) => {
       this.#expected.push({ key, version, correlationId, resolve, reject });
     });
-    answer.catch(() => undefined);
+    response.catch(() => undefined);
     this.#connection?.write([frame]);
-    return answer as Promise<Response>;
+    return response as Promise<Response>;
   }
 
   /** Sends a request without a response. */
@@ -124,7 +124,7 @@ export class TestClient implements ConnectionHandler {
       const next = this.#expected.shift();
       if (next === undefined) throw new Error('an answer that nobody waits for');
       const { correlationId, body } = openResponse(frame, next.key, next.version);
-      this.answered.push(correlationId);
+      this.respondedIds.push(correlationId);
       if (correlationId !== next.correlationId)
         next.reject(new Error(`${correlationId} instead of ${next.correlationId}`));
       else next.resolve(codecs.get(next.key)?.decodeResponse(body, next.version));

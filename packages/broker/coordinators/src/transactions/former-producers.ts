@@ -58,11 +58,11 @@ export class FormerProducers {
    * which the log has the batches of a producer.
    */
   endingMarkers(
-    place: NamedPartition,
+    topicPartition: NamedPartition,
     producers: readonly LoggedProducer[],
     idInLog: (producerId: number) => number = (producerId) => producerId,
   ): EndingMarker[] {
-    const committing = this.committingIn(place).map(idInLog);
+    const committing = this.committingIn(topicPartition).map(idInLog);
     return producers
       .filter(({ transactionStartOffset }) => transactionStartOffset >= 0)
       .map(({ producerId, coordinatorEpoch }) => ({

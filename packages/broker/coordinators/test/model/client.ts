@@ -73,7 +73,7 @@ export function sent(client: number): number {
 }
 
 /** The coordinator has responded to the heartbeat. */
-export const answered = (client: number, response: number): number => withMessage(client, firstResponse + response);
+export const withResponse = (client: number, response: number): number => withMessage(client, firstResponse + response);
 
 /** Receives the response in flight. */
 export function received(client: number): number {
@@ -105,7 +105,7 @@ export function renamedClient(client: number, sets: readonly number[]): number {
   const request = requestOf(client);
   if (request !== undefined) return withMessage(renamed, firstRequest + renamedMessage(request, sets));
   const response = responseTo(client);
-  return response === undefined ? renamed : answered(renamed, renamedMessage(response, sets));
+  return response === undefined ? renamed : withResponse(renamed, renamedMessage(response, sets));
 }
 
 /** A request or a response with other names for the partitions. */

@@ -32,8 +32,8 @@ export const memberId = (member: number): string => `m${member}`;
 
 /** Where the parts of a member begin in its number. The first bit is always set. */
 const at = { hasTargetEpoch: 1, isRepeated: 2, state: 3, assigned: 5, revoking: 8, target: 11, reported: 14, end: 17 };
-const setAt = (member: number, place: number): number => (member >> place) & (setCount - 1);
-const has = (member: number, place: number): boolean => ((member >> place) & 1) === 1;
+const setAt = (member: number, shift: number): number => (member >> shift) & (setCount - 1);
+const has = (member: number, shift: number): boolean => ((member >> shift) & 1) === 1;
 
 /** The numbers that stand for epochs. A member can also have `earlier + 1`, while it gives up partitions. */
 const epochs = { other: 1, previous: 2, earlier: 4, target: 8, next: 9 } as const;
@@ -86,7 +86,7 @@ export function stateOf(group: ConsumerGroup): GroupState {
     const member = group.member(memberId(index));
     if (member === undefined) return 0;
     const { epoch, previousEpoch, state, assigned, revoking } = member.current;
-    const bits = (place: number, isSet: boolean): number => (isSet ? 1 << place : 0);
+    const bits = (shift: number, isSet: boolean): number => (isSet ? 1 << shift : 0);
     return (
       1 +
       bits(at.hasTargetEpoch, epoch === group.assignmentEpoch) +
@@ -140,8 +140,8 @@ export function renamedGroup({ members, isAssigning }: GroupState, renaming: Ren
   const renamed = [0, 0, 0];
   for (const [index, member] of members.entries()) {
     let result = member & ((1 << at.assigned) - 1);
-    for (const place of [at.assigned, at.revoking, at.target, at.reported])
-      result |= renaming.sets[setAt(member, place)]! << place;
+    for (const shift of [at.assigned, at.revoking, at.target, at.reported])
+      result |= renaming.sets[setAt(member, shift)]! << shift;
     renamed[renaming.members[index]!] = result;
   }
   return { members: renamed, isAssigning };

@@ -7,7 +7,6 @@
  * one that crashes and whose session ends.
  */
 import {
-  answered,
   changed,
   clientCount,
   epochOf,
@@ -23,6 +22,7 @@ import {
   sent,
   wantedBy,
   withEpoch,
+  withResponse,
 } from './client.ts';
 import { Coordinator } from './coordinator.ts';
 import { emptyGroup, type GroupState, type NamedGroup, settledSet } from './group-states.ts';
@@ -132,7 +132,7 @@ export class Model {
         epoch,
         request: requestOf(asking)!,
       })) {
-        const told = answered(withEpoch(asking, handled.epochs[epoch]!), handled.response);
+        const told = withResponse(withEpoch(asking, handled.epochs[epoch]!), handled.response);
         add(before === outside ? 'joins' : 'sends a heartbeat', client, handled, received(told));
         add('loses the response', client, handled, lost(told));
         if (isChanging(before))

@@ -67,12 +67,12 @@ export class Renamings {
 
 /** The orders of the first `count` numbers. The others stay in their places. */
 function ordersOf(count: number): readonly (readonly number[])[] {
-  return orders.filter((order) => order.every((place, index) => index < count || place === index));
+  return orders.filter((order) => order.every((target, index) => index < count || target === index));
 }
 
 function renamedSets(order: readonly number[]): readonly number[] {
   return Array.from({ length: setCount }, (_, set) =>
-    order.reduce((renamed, place, partition) => renamed | (((set >> partition) & 1) << place), 0),
+    order.reduce((renamed, target, partition) => renamed | (((set >> partition) & 1) << target), 0),
   );
 }
 

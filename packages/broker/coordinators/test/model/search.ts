@@ -28,15 +28,15 @@ const progressStates = 1_000_000;
 function allStates(model: Model, progress: (line: string) => void): StateSet {
   const states = new StateSet();
   states.add(model.start, 0);
-  for (let place = 0; place < states.size; place += 1) {
-    for (const next of model.next(states.at(place), true)) {
+  for (let stateId = 0; stateId < states.size; stateId += 1) {
+    for (const next of model.next(states.at(stateId), true)) {
       const known = states.size;
-      const found = states.add(next, place);
+      const found = states.add(next, stateId);
       if (found === known && hasTwoReaders(next))
         throw new Error(`a partition has two readers:\n${traceTo(model, states, found)}`);
     }
-    if ((place + 1) % progressStates === 0)
-      progress(`${place + 1} states are done, ${states.size - place - 1} are waiting`);
+    if ((stateId + 1) % progressStates === 0)
+      progress(`${stateId + 1} states are done, ${states.size - stateId - 1} are waiting`);
   }
   return states;
 }
@@ -52,7 +52,7 @@ function hasTwoReaders({ clients }: ModelState): boolean {
 
 /** A state whose successors are being visited. */
 interface Visit {
-  readonly place: number;
+  readonly stateId: number;
   readonly next: readonly number[];
   index: number;
   steps: number;
@@ -65,26 +65,26 @@ const onTheWay = -2;
 function stepsToStable(model: Model, states: StateSet): number {
   const steps = new Int16Array(states.size).fill(unvisited);
   let stepsMax = 0;
-  const enter = (place: number): Visit => {
-    steps[place] = onTheWay;
-    return { place, next: changesAfter(model, states, place), index: 0, steps: 0 };
+  const enter = (stateId: number): Visit => {
+    steps[stateId] = onTheWay;
+    return { stateId, next: changesAfter(model, states, stateId), index: 0, steps: 0 };
   };
   for (let start = 0; start < states.size; start += 1) {
     if (steps[start] !== unvisited) continue;
     const way = [enter(start)];
     for (let visit = way.at(-1); visit !== undefined; visit = way.at(-1)) {
-      const place = visit.next[visit.index];
-      if (place === undefined) {
-        steps[visit.place] = visit.steps;
+      const stateId = visit.next[visit.index];
+      if (stateId === undefined) {
+        steps[visit.stateId] = visit.steps;
         stepsMax = Math.max(stepsMax, visit.steps);
         way.pop();
         continue;
       }
-      const known = steps[place]!;
+      const known = steps[stateId]!;
       if (known === onTheWay)
-        throw new Error(`the group never becomes stable:\n${loopText(model, states, way, place)}`);
+        throw new Error(`the group never becomes stable:\n${loopText(model, states, way, stateId)}`);
       if (known === unvisited) {
-        way.push(enter(place));
+        way.push(enter(stateId));
       } else {
         visit.steps = Math.max(visit.steps, known + 1);
         visit.index += 1;
@@ -95,31 +95,31 @@ function stepsToStable(model: Model, states: StateSet): number {
 }
 
 /** The states that follow without faults, but for the state itself. */
-function changesAfter(model: Model, states: StateSet, place: number): number[] {
-  const state = states.at(place);
+function changesAfter(model: Model, states: StateSet, stateId: number): number[] {
+  const state = states.at(stateId);
   const changes = model.next(state, false).filter((next) => !model.isUnchanged(state, next));
   // A client outside may stay there. All others go on.
   if (changes.every(({ event }) => event === 'joins') && !model.isStable(state))
-    throw new Error(`the group is not stable, and nothing changes it:\n${traceTo(model, states, place)}`);
+    throw new Error(`the group is not stable, and nothing changes it:\n${traceTo(model, states, stateId)}`);
   return [...new Set(changes.map((next) => states.find(next)))];
 }
 
 function loopText(model: Model, states: StateSet, way: readonly Visit[], back: number): string {
-  const loop = way.slice(way.findIndex(({ place }) => place === back)).map(({ place }) => place);
+  const loop = way.slice(way.findIndex(({ stateId }) => stateId === back)).map(({ stateId }) => stateId);
   return `${traceTo(model, states, back)}\nthen again and again:\n${eventsOf(model, states, [...loop, back], false).join('\n')}`;
 }
 
-const traceTo = (model: Model, states: StateSet, place: number): string =>
-  eventsOf(model, states, states.wayTo(place), true).join('\n');
+const traceTo = (model: Model, states: StateSet, stateId: number): string =>
+  eventsOf(model, states, states.wayTo(stateId), true).join('\n');
 
 /** The events on a way, with the names of its first state. */
 function eventsOf(model: Model, states: StateSet, way: readonly number[], withFaults: boolean): string[] {
   let { none: renaming } = model.renamings;
-  return way.slice(1).map((place, index) => {
+  return way.slice(1).map((stateId, index) => {
     const before = states.at(way[index]!);
     const next = model
       .next(before, withFaults)
-      .find((one) => states.find(one) === place && (withFaults || !model.isUnchanged(before, one)));
+      .find((one) => states.find(one) === stateId && (withFaults || !model.isUnchanged(before, one)));
     if (next === undefined) throw new Error('a state on the way does not follow from the one before');
     const names = model.renamings.inverse(renaming);
     renaming = model.renamings.combined(renaming, next.renaming);

@@ -21,12 +21,12 @@ export class StateSet {
     const slot = this.#slotOf(state);
     const known = this.#slots[slot]!;
     if (known > 0) return known - 1;
-    const place = this.#size;
+    const stateId = this.#size;
     this.#size += 1;
     this.#slots[slot] = this.#size;
-    this.#words.set(wordsOf(state), place * wordCount);
-    this.#parents[place] = parent;
-    return place;
+    this.#words.set(wordsOf(state), stateId * wordCount);
+    this.#parents[stateId] = parent;
+    return stateId;
   }
 
   /** The place of a state; -1 if it is not here. */
@@ -34,8 +34,8 @@ export class StateSet {
     return this.#slots[this.#slotOf(state)]! - 1;
   }
 
-  at(place: number): ModelState {
-    const first = place * wordCount;
+  at(stateId: number): ModelState {
+    const first = stateId * wordCount;
     const clients = this.#words[first + 1]!;
     return {
       group: this.#words[first]!,
@@ -44,9 +44,9 @@ export class StateSet {
   }
 
   /** The places on the way from the first state to this one. */
-  wayTo(place: number): number[] {
-    const way = [place];
-    for (let at = place; at > 0; way.unshift(at)) at = this.#parents[at]!;
+  wayTo(stateId: number): number[] {
+    const way = [stateId];
+    for (let at = stateId; at > 0; way.unshift(at)) at = this.#parents[at]!;
     return way;
   }
 
@@ -72,7 +72,7 @@ export class StateSet {
     parents.set(this.#parents);
     this.#parents = parents;
     this.#slots = new Uint32Array(this.#slots.length * 2);
-    for (let place = 0; place < this.#size; place += 1) this.#slots[this.#slotOf(this.at(place))] = place + 1;
+    for (let stateId = 0; stateId < this.#size; stateId += 1) this.#slots[this.#slotOf(this.at(stateId))] = stateId + 1;
   }
 }
 

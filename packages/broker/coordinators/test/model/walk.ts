@@ -6,7 +6,6 @@ import { ConsumerGroup } from '../../src/groups/consumer/consumer-group.ts';
 import { consumerHeartbeat } from '../../src/groups/consumer/heartbeat.ts';
 import { removeConsumerMember } from '../../src/groups/consumer/membership.ts';
 import {
-  answered,
   changed,
   epochOf,
   fencedResponse,
@@ -18,6 +17,7 @@ import {
   responseTo,
   sent,
   withEpoch,
+  withResponse,
 } from './client.ts';
 import { memberId, stateOf } from './group-states.ts';
 import type { EventKind, Model } from './model.ts';
@@ -89,7 +89,7 @@ class RealRun {
     const heartbeat = { member: client, epoch, request: requestOf(asking)! };
     const response = ask(consumerHeartbeat, turnWith(this.#partitions), this.#group, heartbeat);
     if (response !== fencedResponse) this.#told[client] = this.#group.member(memberId(client))!.current.epoch;
-    return answered(asking, response);
+    return withResponse(asking, response);
   }
 
   /** Another coordinator does not know what the clients have reported, and looks at the topics again. */

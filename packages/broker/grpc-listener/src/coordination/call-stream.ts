@@ -18,8 +18,8 @@ import { coordinationCallsInFlightMax, coordinationCallsPerMessageMax } from '..
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
 import { costOfRequest } from '../quota-costs.ts';
 import { ReadingGate } from '../reading-gate.ts';
-import { answerTo } from './coordination-calls.ts';
-import { bytesOfAnswer } from './coordination-to-proto.ts';
+import { responseTo } from './coordination-calls.ts';
+import { bytesOfResponse } from './coordination-to-proto.ts';
 import { LongReads } from './long-reads.ts';
 
 /** Serves the stream. */
@@ -38,7 +38,7 @@ interface Call {
 class CallStream implements RpcStreamHandler<CallRequests> {
   readonly #parts: GrpcListenerParts;
   readonly #stream: RpcStream<CallResponses>;
-  readonly #answers: PackWriter<CallResponse>;
+  readonly #responses: PackWriter<CallResponse>;
   readonly #caller: Caller;
   readonly #gate: ReadingGate;
   readonly #meter: ApiMeter;
@@ -55,9 +55,9 @@ class CallStream implements RpcStreamHandler<CallRequests> {
     this.#meter = parts.metrics.api('Call');
     this.#gate = new ReadingGate(stream, parts, { inFlightMax: coordinationCallsInFlightMax });
     this.#longReads = new LongReads(() => this.#gate.isWritable);
-    this.#answers = new PackWriter({
+    this.#responses = new PackWriter({
       timers: parts.platform.timers,
-      bytesOf: bytesOfAnswer,
+      bytesOf: bytesOfResponse,
       write: (responses) => this.#gate.wrote(stream.write({ responses })),
       failed: (error) => this.#fail(error),
     });
@@ -85,13 +85,13 @@ class CallStream implements RpcStreamHandler<CallRequests> {
 
   #do(call: Call): void {
     const timing = this.#parts.metrics.begin(this.#meter, 0);
-    answerTo(this.#parts, this.#caller, call.request).then(
+    responseTo(this.#parts, this.#caller, call.request).then(
       (response) => {
-        timing.answered();
+        timing.responded();
         this.#resume(() => this.#done(call, response));
       },
       (thrown: unknown) => {
-        timing.answered();
+        timing.responded();
         this.#fail(thrown);
       },
     );
@@ -120,7 +120,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
     this.#isOver = true;
     this.#late = [];
     this.#longReads.drop();
-    this.#answers.drop();
+    this.#responses.drop();
     this.#gate.close();
   }
 
@@ -130,7 +130,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
    */
   #done(call: Call, response: CallResponse): void {
     if (this.#isOver) return;
-    if (this.#gate.isWritable) this.#answer(call, response);
+    if (this.#gate.isWritable) this.#respond(call, response);
     else this.#late.push([call, response]);
   }
 
@@ -140,15 +140,15 @@ class CallStream implements RpcStreamHandler<CallRequests> {
       const next = this.#late[given];
       if (next === undefined) break;
       given += 1;
-      this.#answer(...next);
+      this.#respond(...next);
     }
     this.#late.splice(0, given);
   }
 
-  #answer({ bytes, isLong }: Call, response: CallResponse): void {
-    this.#answers.add(response);
-    this.#gate.answered(bytes, true);
-    if (isLong) this.#longReads.answered();
+  #respond({ bytes, isLong }: Call, response: CallResponse): void {
+    this.#responses.add(response);
+    this.#gate.responded(bytes, true);
+    if (isLong) this.#longReads.finished();
     this.#endWhenIdle();
   }
 
@@ -169,7 +169,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
 
   #endWhenIdle(): void {
     if (!this.#isEnding || this.#isOver || this.#gate.inFlight > 0) return;
-    this.#answers.flush();
+    this.#responses.flush();
     this.failed();
     this.#stream.end();
   }

@@ -10,19 +10,19 @@ import { wireCandidacy, wireCandidate, wireKey, wireTransaction } from './coordi
 import { type ListingParts, listElections, listSessions } from './listings.ts';
 import { electionOf, mustBePath, mustBePrefix, sessionOf, transactOf } from './proto-to-coordination.ts';
 
-type Answer = NonNullable<CallResponse['answer']>;
+type CallResult = NonNullable<CallResponse['answer']>;
 type Ask = NonNullable<CallRequest['ask']>;
 
 /**
  * An invalid request gets an error response and does not end the stream, because other requests of the client are in
  * flight.
  */
-export async function answerTo(parts: ListingParts, caller: Caller, request: CallRequest): Promise<CallResponse> {
+export async function responseTo(parts: ListingParts, caller: Caller, request: CallRequest): Promise<CallResponse> {
   const { correlationId } = request;
-  const answer = await orRefused(() => answerOf(parts, caller, askOf(request), request.requestId));
-  return 'kind' in answer
-    ? { correlationId, error: undefined, answer }
-    : { correlationId, error: itemError(answer.code, answer.message), answer: undefined };
+  const result = await orRefused(() => resultOf(parts, caller, askOf(request), request.requestId));
+  return 'kind' in result
+    ? { correlationId, error: undefined, answer: result }
+    : { correlationId, error: itemError(result.code, result.message), answer: undefined };
 }
 
 function askOf({ correlationId, ask }: CallRequest): Ask {
@@ -30,7 +30,7 @@ function askOf({ correlationId, ask }: CallRequest): Ask {
   throw failureOf(ErrorCode.INVALID_REQUEST, `request ${correlationId} is empty; set one field of ask`);
 }
 
-async function orRefused(work: () => Promise<Answer | ProtocolOutcome>): Promise<Answer | ProtocolOutcome> {
+async function orRefused(work: () => Promise<CallResult | ProtocolOutcome>): Promise<CallResult | ProtocolOutcome> {
   try {
     return await work();
   } catch (error) {
@@ -39,17 +39,17 @@ async function orRefused(work: () => Promise<Answer | ProtocolOutcome>): Promise
   }
 }
 
-async function answerOf(
+async function resultOf(
   parts: ListingParts,
   caller: Caller,
   ask: Ask,
   requestId: string,
-): Promise<Answer | ProtocolOutcome> {
+): Promise<CallResult | ProtocolOutcome> {
   const { coordination } = parts.services;
   const change = async <Command extends CoordinationCommand>(
     command: Command,
-    notify: (reply: ReplyTo<Command>) => Answer | ProtocolOutcome,
-  ): Promise<Answer | ProtocolOutcome> => {
+    notify: (reply: ReplyTo<Command>) => CallResult | ProtocolOutcome,
+  ): Promise<CallResult | ProtocolOutcome> => {
     const result = await coordination.change(caller, command, requestId);
     return result.ok ? notify(result.reply) : result.outcome;
   };
@@ -93,23 +93,23 @@ async function readOf(
   parts: ListingParts,
   caller: Caller,
   ask: Extract<Ask, { kind: 'get' | 'list' | 'election' | 'sessions' | 'elections' }>,
-): Promise<Answer | ProtocolOutcome> {
+): Promise<CallResult | ProtocolOutcome> {
   const { coordination } = parts.services;
   switch (ask.kind) {
     case 'get':
       mustBePath(ask.value.path);
-      return answered(await coordination.key(caller, ask.value), gotten);
+      return resultIfFound(await coordination.key(caller, ask.value), gotten);
     case 'list': {
       const { prefix, after, limit } = ask.value;
       mustBePrefix(prefix);
       mustBePrefix(after);
       const query = { ...ask.value, after: after === '' ? undefined : after, limit: limit > 0 ? limit : Infinity };
-      return answered(await coordination.keys(caller, query), listed);
+      return resultIfFound(await coordination.keys(caller, query), listed);
     }
     case 'election': {
       const { election, limit, stale } = ask.value;
       const query = { election: electionOf(election), limit: Math.max(1, limit), stale };
-      return answered(await coordination.candidates(caller, query), elected);
+      return resultIfFound(await coordination.candidates(caller, query), elected);
     }
     case 'sessions':
       return { kind: 'sessions', value: await listSessions(parts, caller, ask.value) };
@@ -118,19 +118,19 @@ async function readOf(
   }
 }
 
-function answered<Value>(
+function resultIfFound<Value>(
   found: Found<Value>,
-  answer: (value: Value, revision: number) => Answer,
-): Answer | ProtocolOutcome {
-  return found.ok ? answer(found.reply.value, found.reply.image.coordination.revision) : found.outcome;
+  toResult: (value: Value, revision: number) => CallResult,
+): CallResult | ProtocolOutcome {
+  return found.ok ? toResult(found.reply.value, found.reply.image.coordination.revision) : found.outcome;
 }
 
-function gotten(key: KeyState | undefined, revision: number): Answer {
+function gotten(key: KeyState | undefined, revision: number): CallResult {
   return { kind: 'get', value: { key: wireKey(key), revision } };
 }
 
 /** As many keys as fit into one response. */
-function listed({ keys, more }: KeyList, revision: number): Answer {
+function listed({ keys, more }: KeyList, revision: number): CallResult {
   const fitting = fittingCount(keys);
   const value = {
     keys: keys.slice(0, fitting).map((key) => wireKey(key)),
@@ -149,7 +149,7 @@ function fittingCount(keys: readonly KeyState[]): number {
   return keys.length;
 }
 
-function elected(candidates: readonly Candidate[], revision: number): Answer {
+function elected(candidates: readonly Candidate[], revision: number): CallResult {
   let bytes = 0;
   for (const [at, { value }] of candidates.entries()) {
     bytes += candidateBytes + value.byteLength;
@@ -164,6 +164,6 @@ function elected(candidates: readonly Candidate[], revision: number): Answer {
 /** The numbers of a candidate and the headers of its fields, at most. */
 const candidateBytes = 48;
 
-function unless(outcome: ProtocolOutcome | undefined, answer: Answer): Answer | ProtocolOutcome {
-  return outcome === undefined || outcome.code === ErrorCode.NONE ? answer : outcome;
+function unless(outcome: ProtocolOutcome | undefined, result: CallResult): CallResult | ProtocolOutcome {
+  return outcome === undefined || outcome.code === ErrorCode.NONE ? result : outcome;
 }

@@ -64,30 +64,30 @@ function wireLeaderEvent({ before, after }: LeaderEvent): WireLeaderEvent {
 }
 
 /** The approximate size of a response: its values, and a constant for the rest. */
-export function bytesOfAnswer({ answer }: CallResponse): number {
-  let bytes = answerBytes;
-  if (answer?.kind === 'get') bytes += bytesOfKey(answer.value.key);
-  else if (answer?.kind === 'list') for (const key of answer.value.keys) bytes += bytesOfKey(key);
-  else if (answer?.kind === 'transaction')
-    for (const { key, previous } of answer.value.results) bytes += bytesOfKey(key) + bytesOfKey(previous);
-  else if (answer?.kind === 'election')
-    for (const { value } of answer.value.candidates) bytes += answerBytes + value.byteLength;
-  else if (answer?.kind === 'sessions') for (const session of answer.value.sessions) bytes += bytesOfSession(session);
-  else if (answer?.kind === 'elections')
-    for (const { candidates } of answer.value.elections)
+export function bytesOfResponse({ answer: result }: CallResponse): number {
+  let bytes = responseBytes;
+  if (result?.kind === 'get') bytes += bytesOfKey(result.value.key);
+  else if (result?.kind === 'list') for (const key of result.value.keys) bytes += bytesOfKey(key);
+  else if (result?.kind === 'transaction')
+    for (const { key, previous } of result.value.results) bytes += bytesOfKey(key) + bytesOfKey(previous);
+  else if (result?.kind === 'election')
+    for (const { value } of result.value.candidates) bytes += responseBytes + value.byteLength;
+  else if (result?.kind === 'sessions') for (const session of result.value.sessions) bytes += bytesOfSession(session);
+  else if (result?.kind === 'elections')
+    for (const { candidates } of result.value.elections)
       for (const { candidate, session } of candidates)
-        bytes += answerBytes + (candidate?.value.byteLength ?? 0) + bytesOfSession(session);
-  else if (answer?.kind === 'campaign') bytes += answer.value.leader?.value.byteLength ?? 0;
+        bytes += responseBytes + (candidate?.value.byteLength ?? 0) + bytesOfSession(session);
+  else if (result?.kind === 'campaign') bytes += result.value.leader?.value.byteLength ?? 0;
   return bytes;
 }
 
 function bytesOfSession(session: SessionDetails | undefined): number {
-  return answerBytes + (session?.owner.length ?? 0);
+  return responseBytes + (session?.owner.length ?? 0);
 }
 
 function bytesOfKey(key: WireKey | undefined): number {
-  return answerBytes + (key === undefined ? 0 : key.path.length + key.value.byteLength);
+  return responseBytes + (key === undefined ? 0 : key.path.length + key.value.byteLength);
 }
 
 /** The size of a path and of the numbers of a response. */
-const answerBytes = 100;
+const responseBytes = 100;

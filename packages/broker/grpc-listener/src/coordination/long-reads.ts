@@ -21,7 +21,7 @@ export class LongReads {
   }
 
   /** A read was answered. */
-  answered(): void {
+  finished(): void {
     this.#running -= 1;
     this.startWaiting();
   }

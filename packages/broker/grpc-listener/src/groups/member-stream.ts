@@ -47,7 +47,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   #assignment = 0;
   #partitions: readonly MemberTopic[] = [];
   #heartbeatIntervalMs = 0;
-  #answeredId: number | undefined;
+  #respondedId: number | undefined;
   #lastRequestMs = 0;
   #timer: Timer | undefined;
   #reconnectTimer: Timer | undefined;
@@ -114,7 +114,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     const epoch = request.memberEpoch < 0 ? request.memberEpoch : this.#epoch;
     this.#ask(heartbeatOf(request, epoch, this.#assignment), (result) => {
       this.#isAsking = false;
-      if (!this.#isOver) this.#answered(request, epoch, result);
+      if (!this.#isOver) this.#onHeartbeatResult(request, epoch, result);
     });
   }
 
@@ -170,16 +170,16 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     });
   }
 
-  #ask(request: ConsumerGroupHeartbeatRequest, answer: (result: Submitted<ConsumerHeartbeatReply>) => void): void {
+  #ask(request: ConsumerGroupHeartbeatRequest, respond: (result: Submitted<ConsumerHeartbeatReply>) => void): void {
     const { clientId = '', host } = this.#caller;
     const heartbeat = { request, clientId, clientHost: host };
     const call = { path: membershipService.join.path, stream: this.#stream, failed: () => this.#finish() };
     this.#parts.services.groups.heartbeat(this.#caller, heartbeat, (result) =>
-      resumeCall(this.#parts.platform.logger, call, () => answer(result)),
+      resumeCall(this.#parts.platform.logger, call, () => respond(result)),
     );
   }
 
-  #answered(request: JoinRequest, epoch: number, result: Submitted<ConsumerHeartbeatReply>): void {
+  #onHeartbeatResult(request: JoinRequest, epoch: number, result: Submitted<ConsumerHeartbeatReply>): void {
     if (!result.ok) {
       void this.#refused(request, result.outcome.code);
       return;
@@ -198,7 +198,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     this.#epoch = memberEpoch;
     this.#heartbeatIntervalMs = heartbeatIntervalMs;
     const isReassigned = this.#assign(result.reply);
-    if (isChanged || isReassigned || this.#answeredId !== request.correlationId) this.#send(request);
+    if (isChanged || isReassigned || this.#respondedId !== request.correlationId) this.#send(request);
     if (this.#asksAgain || this.#request !== request) this.refresh();
   }
 
@@ -223,7 +223,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   }
 
   #send({ correlationId, groupId, sessionTimeoutMs, reconnectTimeoutMs }: JoinRequest): void {
-    this.#answeredId = correlationId;
+    this.#respondedId = correlationId;
     if (this.#isAway) return;
     this.#stream.write({
       correlationId,

@@ -26,8 +26,8 @@ export async function commitOffsets(
     generation: memberEpoch,
     retentionMs: -1,
   };
-  const result = await resultOf<readonly ErrorCode[]>((answer) =>
-    parts.services.groupOffsets.commit(caller, commit, answer),
+  const result = await resultOf<readonly ErrorCode[]>((respond) =>
+    parts.services.groupOffsets.commit(caller, commit, respond),
   );
   if (!result.ok)
     return { coordinator: await elsewhere(parts, caller, ['read', groupId], result.outcome.code), offsets: [] };
@@ -45,8 +45,8 @@ export async function fetchOffsets(
   { groupId, partitions, requireStable }: FetchOffsetsRequest,
 ): Promise<FetchOffsetsResponse> {
   const requested = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
-  const result = await resultOf<readonly OffsetResult[]>((answer) =>
-    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, answer),
+  const result = await resultOf<readonly OffsetResult[]>((respond) =>
+    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, respond),
   );
   if (!result.ok)
     return { coordinator: await elsewhere(parts, caller, ['describe', groupId], result.outcome.code), offsets: [] };

@@ -264,7 +264,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#confirmed = Promise.all([Promise.all(codes), this.#confirmed]).then(([all]) => {
       // A worker that stops cannot be asked later.
       const inquiries = stops ? this.#inquiries(true) : [];
-      this.#gate.answered(0, this.#write({ confirmation: { codes: all }, nodeMs, inquiries }));
+      this.#gate.responded(0, this.#write({ confirmation: { codes: all }, nodeMs, inquiries }));
     });
     this.#run(this.#confirmed);
   }

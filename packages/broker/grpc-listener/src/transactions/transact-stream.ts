@@ -32,9 +32,9 @@ function begin(call: TransactCall, meter: ApiMeter, request: TransactRequest): v
   call.gate.entered(bytes);
   const timing = call.parts.metrics.begin(meter, 0);
   resultOf(call, request)
-    .finally(() => timing.answered())
+    .finally(() => timing.responded())
     .then((result) => {
-      if (!call.isOver) call.answered(bytes, call.stream.write({ ...result, correlationId: request.correlationId }));
+      if (!call.isOver) call.responded(bytes, call.stream.write({ ...result, correlationId: request.correlationId }));
     })
     .catch((thrown: unknown) => call.giveUp(thrown));
   timing.handled();

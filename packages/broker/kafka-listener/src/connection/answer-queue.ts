@@ -1,19 +1,19 @@
 import type { MemoryBudget } from '@ottla/admission';
 import { type BufferRef, type ByteConnection, type Clock, releaseAll, type Sendable } from '@ottla/base';
-import { gatheredAnswerBytesMax } from '../limits.ts';
-import type { Answer } from './answer.ts';
+import { gatheredResponseBytesMax } from '../limits.ts';
+import type { PendingResponse } from './answer.ts';
 
 /**
  * The responses of a connection, in the order of their requests. It writes the completed ones at the front: small
  * responses together, large ones alone. It stops while the socket's send buffer is full.
  */
-export class AnswerQueue {
+export class ResponseQueue {
   readonly #bytes: ByteConnection;
   readonly #responseMemory: MemoryBudget;
   readonly #clock: Clock;
-  readonly #answers: Answer[] = [];
+  readonly #responses: PendingResponse[] = [];
   /** Written to the socket, but still in its send buffer. */
-  #untaken: Answer[] = [];
+  #untaken: PendingResponse[] = [];
   /** Response memory of data in the socket's send buffer. */
   #undrainedBytes = 0;
 
@@ -24,34 +24,34 @@ export class AnswerQueue {
   }
 
   get length(): number {
-    return this.#answers.length;
+    return this.#responses.length;
   }
 
   /** Whether a request is in flight behind which no other request may begin. */
   get lastIsExclusive(): boolean {
-    const last = this.#answers.at(-1);
+    const last = this.#responses.at(-1);
     return last?.exclusive === true && last.chunks === undefined;
   }
 
   /** Requests in flight that may wait for an event, for example for new records. */
   get waiting(): number {
     let count = 0;
-    for (const { waits, chunks } of this.#answers) if (waits && chunks === undefined) count += 1;
+    for (const { waits, chunks } of this.#responses) if (waits && chunks === undefined) count += 1;
     return count;
   }
 
   /** Whether the client still has to read a response that holds response memory. */
   get holdsResponses(): boolean {
-    return this.#undrainedBytes > 0 || this.#answers.some(({ heldResponseBytes }) => heldResponseBytes > 0);
+    return this.#undrainedBytes > 0 || this.#responses.some(({ heldResponseBytes }) => heldResponseBytes > 0);
   }
 
   /** The client has closed its write side: requests that wait for an event are answered now. */
-  answerWaiting(): void {
-    for (const answer of [...this.#answers]) answer.onEnded?.();
+  endWaiting(): void {
+    for (const pending of [...this.#responses]) pending.onEnded?.();
   }
 
-  push(answer: Answer): void {
-    this.#answers.push(answer);
+  push(pending: PendingResponse): void {
+    this.#responses.push(pending);
   }
 
   /**
@@ -62,8 +62,8 @@ export class AnswerQueue {
     let gatheredBytes = 0;
     let heldBytes = 0;
     let bufferRefs: BufferRef[] = [];
-    for (let first = this.#answers[0]; first?.chunks !== undefined; first = this.#answers[0]) {
-      this.#answers.shift();
+    for (let first = this.#responses[0]; first?.chunks !== undefined; first = this.#responses[0]) {
+      this.#responses.shift();
       if (first.chunks.length > 0) this.#untaken.push(first);
       for (const chunk of first.chunks) {
         gathered.push(chunk);
@@ -71,7 +71,7 @@ export class AnswerQueue {
       }
       heldBytes += first.heldResponseBytes;
       for (const bufferRef of first.bufferRefs) bufferRefs.push(bufferRef);
-      if (gatheredBytes < gatheredAnswerBytesMax) continue;
+      if (gatheredBytes < gatheredResponseBytesMax) continue;
       if (!this.#send(gathered, heldBytes, bufferRefs)) return false;
       gathered = [];
       gatheredBytes = 0;
@@ -92,15 +92,15 @@ export class AnswerQueue {
   abandon(): number {
     let requestBytes = 0;
     let responseBytes = this.#undrainedBytes;
-    for (const answer of this.#answers) {
-      requestBytes += answer.heldRequestBytes;
-      answer.heldRequestBytes = 0;
-      responseBytes += answer.heldResponseBytes;
-      releaseAll(answer.bufferRefs);
-      answer.bufferRefs = [];
-      answer.abandon();
+    for (const pending of this.#responses) {
+      requestBytes += pending.heldRequestBytes;
+      pending.heldRequestBytes = 0;
+      responseBytes += pending.heldResponseBytes;
+      releaseAll(pending.bufferRefs);
+      pending.bufferRefs = [];
+      pending.abandon();
     }
-    this.#answers.length = 0;
+    this.#responses.length = 0;
     this.#untaken = [];
     this.#undrainedBytes = 0;
     this.#responseMemory.give(responseBytes);
@@ -126,7 +126,7 @@ export class AnswerQueue {
 
   #taken(): void {
     const nowMs = this.#clock.monotonicMs();
-    for (const answer of this.#untaken) answer.timing?.sent(nowMs);
+    for (const pending of this.#untaken) pending.timing?.sent(nowMs);
     this.#untaken = [];
   }
 }

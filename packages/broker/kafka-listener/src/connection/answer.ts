@@ -2,9 +2,9 @@ import type { BufferRef, Sendable } from '@ottla/base';
 import type { RequestTiming } from '@ottla/services';
 
 /** The connection that an answer belongs to. */
-export interface AnswerOwner {
+export interface ResponseOwner {
   /** The answer is filled. This may happen in the middle of another request's work. */
-  answerFilled(answer: Answer): void;
+  responseFilled(pending: PendingResponse): void;
 }
 
 const noBufferRefs: readonly BufferRef[] = Object.freeze([]);
@@ -13,7 +13,7 @@ const noBufferRefs: readonly BufferRef[] = Object.freeze([]);
  * The response to one request, and its place in the order of the connection. It is filled once, at any time and from
  * anywhere: with bytes, or with nothing for acks=0. The connection writes the responses in the order of the requests.
  */
-export class Answer {
+export class PendingResponse {
   /** When the frame was complete, and when its request began, on the monotonic clock. */
   readonly arrivedMs: number;
   readonly begunMs: number;
@@ -45,9 +45,9 @@ export class Answer {
   /** Response memory in bytes, returned when the socket has sent the response. */
   heldResponseBytes = 0;
   #chunks: readonly Sendable[] | undefined;
-  #owner: AnswerOwner | undefined;
+  #owner: ResponseOwner | undefined;
 
-  constructor(arrivedMs: number, begunMs: number, owner: AnswerOwner) {
+  constructor(arrivedMs: number, begunMs: number, owner: ResponseOwner) {
     this.arrivedMs = arrivedMs;
     this.begunMs = begunMs;
     this.#owner = owner;
@@ -65,7 +65,7 @@ export class Answer {
     this.onGone = undefined;
     this.onEnded = undefined;
     this.#end();
-    this.#owner?.answerFilled(this);
+    this.#owner?.responseFilled(this);
   }
 
   /** The client has disconnected: cancels the work on this answer. */

@@ -1,6 +1,6 @@
 import type { Admission } from '@ottla/admission';
 import type { BufferPool, Clock, SecurityProtocol, Timers } from '@ottla/base';
-import type { Answer } from './answer.ts';
+import type { PendingResponse } from './answer.ts';
 
 /** Why the broker closed a connection. */
 export type CloseReason =
@@ -30,7 +30,7 @@ export interface ConnectionParts<Connection> {
   /** `connections.max.idle.ms`. */
   readonly idleMsMax: number;
   /** Serves a request. `answer` is filled during the call or later. */
-  readonly serve: (connection: Connection, frame: Uint8Array, answer: Answer) => void;
+  readonly serve: (connection: Connection, frame: Uint8Array, pending: PendingResponse) => void;
   /** Describes the request that begins with these bytes: its API, version and client, as far as they can be read. */
   readonly describe: (start: Uint8Array) => string;
   /** The connection is closed. `reason` is set if the broker closed it, `detail` if there is more to say. */

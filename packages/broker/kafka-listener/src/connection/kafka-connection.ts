@@ -5,8 +5,8 @@ import {
   requestBytesInFlightPerConnectionMax,
   requestsInFlightPerConnectionMax,
 } from '../limits.ts';
-import { Answer, type AnswerOwner } from './answer.ts';
-import { AnswerQueue } from './answer-queue.ts';
+import { PendingResponse, type ResponseOwner } from './answer.ts';
+import { ResponseQueue } from './answer-queue.ts';
 import { ConnectionLogin } from './connection-login.ts';
 import type { CloseReason, ConnectionParts } from './connection-parts.ts';
 import { FrameReader } from './frame-reader.ts';
@@ -23,12 +23,12 @@ import { ReadAhead } from './read-ahead.ts';
  *      ▲        a request that must be alone · too many waiting fetches · over a quota · finishing
  *      └──────────── no reason left ────────────┘            either ──▶ closed
  */
-export class KafkaConnection implements ConnectionHandler, AnswerOwner {
+export class KafkaConnection implements ConnectionHandler, ResponseOwner {
   readonly #bytes: ByteConnection;
   readonly #parts: ConnectionParts<KafkaConnection>;
   readonly #reader: FrameReader;
   readonly #watch: FrameWatch;
-  readonly #answers: AnswerQueue;
+  readonly #responses: ResponseQueue;
   readonly #ahead: ReadAhead;
   readonly #throttle: Throttle;
   readonly login: ConnectionLogin;
@@ -58,7 +58,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     this.#parts = parts;
     this.#reader = new FrameReader(parts.frameBytesMax, parts.buffers);
     this.#watch = new FrameWatch(parts.clock.monotonicMs());
-    this.#answers = new AnswerQueue(bytes, parts.admission.responseMemory, parts.clock);
+    this.#responses = new ResponseQueue(bytes, parts.admission.responseMemory, parts.clock);
     this.#ahead = new ReadAhead(parts.admission.readAheadMemory);
     this.#throttle = new Throttle(parts, () => {
       this.#watch.noteActivity(parts.clock.monotonicMs());
@@ -82,12 +82,12 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
 
   /** Requests whose response is not written yet. */
   get inFlight(): number {
-    return this.#answers.length;
+    return this.#responses.length;
   }
 
   /** Whether responses that the client has not read yet hold response memory. */
   get holdsResponses(): boolean {
-    return this.#answers.holdsResponses;
+    return this.#responses.holdsResponses;
   }
 
   data(chunk: Uint8Array): void {
@@ -110,7 +110,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
 
   drained(): void {
     this.#watch.noteActivity(this.#parts.clock.monotonicMs());
-    this.#answers.drained();
+    this.#responses.drained();
     this.#release(Hold.output);
     this.#flush();
   }
@@ -127,7 +127,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
    */
   ended(): void {
     this.inputEnded = true;
-    this.#answers.answerWaiting();
+    this.#responses.endWaiting();
     if (this.#holds === 0) this.#advance();
     else if (!this.#reader.hasRest && this.#ahead.isEmpty) this.finish();
   }
@@ -138,7 +138,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     this.#throttle.cancel();
     this.login.closed();
     this.#dropFrame();
-    this.#parts.admission.requestMemory.give(this.#answers.abandon());
+    this.#parts.admission.requestMemory.give(this.#responses.abandon());
     for (const task of this.#closeTasks ?? []) task();
     this.#parts.gone(this, this.#closeReason, this.#closeDetail ?? error?.message);
   }
@@ -194,7 +194,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
       reader: this.#reader,
       watch: this.#watch,
       holds: this.#holds,
-      inFlight: this.#answers.length,
+      inFlight: this.#responses.length,
       bufferedBytes: this.#bytes.bufferedBytes,
       idleMsMax: this.#parts.idleMsMax,
     };
@@ -203,8 +203,8 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     else this.login.sweep(nowMs);
   }
 
-  answerFilled(answer: Answer): void {
-    if (answer.keepsFrame && !this.#beginning) this.#releaseFrame(answer);
+  responseFilled(pending: PendingResponse): void {
+    if (pending.keepsFrame && !this.#beginning) this.#releaseFrame(pending);
     if (this.#flushSoon || this.#closed) return;
     this.#flushSoon = true;
     this.#parts.timers.soon(() => {
@@ -285,40 +285,40 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   #begin(frame: Uint8Array): void {
     this.#watch.frameEnded();
     this.#parts.admission.frameMemory.finished(frame.length);
-    const answer = new Answer(this.#chunkMs, this.#parts.clock.monotonicMs(), this);
-    answer.heldRequestBytes = frame.length;
+    const pending = new PendingResponse(this.#chunkMs, this.#parts.clock.monotonicMs(), this);
+    pending.heldRequestBytes = frame.length;
     this.#heldRequestBytes += frame.length;
-    answer.frameRef = this.#reader.frameRef;
+    pending.frameRef = this.#reader.frameRef;
     const { oversizedBytes } = this.#reader;
-    if (oversizedBytes > 0) answer.recordsRefused = this.#tooLarge(oversizedBytes);
-    this.#answers.push(answer);
+    if (oversizedBytes > 0) pending.recordsRefused = this.#tooLarge(oversizedBytes);
+    this.#responses.push(pending);
     this.#beginning = true;
-    this.#parts.serve(this, frame, answer);
+    this.#parts.serve(this, frame, pending);
     this.#beginning = false;
-    if (answer.keepsFrame) this.#holdForDisk();
-    if (!answer.keepsFrame) this.#giveRequestMemory(answer);
-    else if (answer.chunks !== undefined) this.#releaseFrame(answer);
-    if (answer.exclusive && answer.chunks === undefined) this.#hold(Hold.exclusive);
-    if (answer.waits && this.#answers.waiting >= fetchesWaitingPerConnectionMax) this.#hold(Hold.waits);
+    if (pending.keepsFrame) this.#holdForDisk();
+    if (!pending.keepsFrame) this.#giveRequestMemory(pending);
+    else if (pending.chunks !== undefined) this.#releaseFrame(pending);
+    if (pending.exclusive && pending.chunks === undefined) this.#hold(Hold.exclusive);
+    if (pending.waits && this.#responses.waiting >= fetchesWaitingPerConnectionMax) this.#hold(Hold.waits);
     if (!this.#mayBeginNext()) this.#hold(Hold.inFlight);
   }
 
   /** After the client has closed its write side, one is in flight at a time: a failed write then shows early that it has disconnected. */
   #mayBeginNext(): boolean {
     const inFlightMax = this.inputEnded ? 1 : requestsInFlightPerConnectionMax;
-    return this.#answers.length < inFlightMax && this.#heldRequestBytes < requestBytesInFlightPerConnectionMax;
+    return this.#responses.length < inFlightMax && this.#heldRequestBytes < requestBytesInFlightPerConnectionMax;
   }
 
   /** The request has its response, so the connection releases the frame. The log may still retain parts of it. */
-  #releaseFrame(answer: Answer): void {
-    this.#giveRequestMemory(answer);
-    answer.frameRef?.release();
-    answer.frameRef = undefined;
+  #releaseFrame(pending: PendingResponse): void {
+    this.#giveRequestMemory(pending);
+    pending.frameRef?.release();
+    pending.frameRef = undefined;
   }
 
-  #giveRequestMemory(answer: Answer): void {
-    const bytes = answer.heldRequestBytes;
-    answer.heldRequestBytes = 0;
+  #giveRequestMemory(pending: PendingResponse): void {
+    const bytes = pending.heldRequestBytes;
+    pending.heldRequestBytes = 0;
     this.#heldRequestBytes -= bytes;
     if (bytes > 0 && !this.#closed) this.#parts.admission.requestMemory.give(bytes);
   }
@@ -352,16 +352,16 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
 
   #flush(): void {
     if (this.#closed || (this.#holds & Hold.output) !== 0) return;
-    if (!this.#answers.write()) this.#hold(Hold.output);
+    if (!this.#responses.write()) this.#hold(Hold.output);
     if (this.#mayBeginNext()) this.#release(Hold.inFlight);
-    if (!this.#answers.lastIsExclusive) this.#release(Hold.exclusive);
-    if ((this.#holds & Hold.waits) !== 0 && this.#answers.waiting < fetchesWaitingPerConnectionMax)
+    if (!this.#responses.lastIsExclusive) this.#release(Hold.exclusive);
+    if ((this.#holds & Hold.waits) !== 0 && this.#responses.waiting < fetchesWaitingPerConnectionMax)
       this.#release(Hold.waits);
     this.#endWhenDone();
   }
 
   #endWhenDone(): void {
-    if ((this.#holds & Hold.finishing) === 0 || this.#answers.length > 0 || this.#closed || this.#isEnded) return;
+    if ((this.#holds & Hold.finishing) === 0 || this.#responses.length > 0 || this.#closed || this.#isEnded) return;
     this.#isEnded = true;
     this.#bytes.end();
     // A paused socket does not notice that the client closes its side.

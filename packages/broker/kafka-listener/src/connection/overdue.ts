@@ -20,7 +20,7 @@ export interface ConnectionState {
 
 /** Whether other requests wait for the memory of responses, and for that of frames. */
 export interface Pressure {
-  readonly answers: boolean;
+  readonly responses: boolean;
   readonly frames: boolean;
 }
 
@@ -34,7 +34,7 @@ export interface Overdue {
 export function overdue(state: ConnectionState, nowMs: number, pressed: Pressure): Overdue | undefined {
   const detail = slowFrame(state, nowMs, pressed.frames);
   if (detail !== undefined) return { reason: 'frameTooSlow', detail };
-  if ((state.holds & Hold.output) !== 0) return unreadOutput(state, nowMs, pressed.answers);
+  if ((state.holds & Hold.output) !== 0) return unreadOutput(state, nowMs, pressed.responses);
   return isIdle(state, nowMs) ? { reason: 'idle' } : undefined;
 }
 

@@ -23,11 +23,11 @@ export const produceHandler: ApiHandler = defineHandler(produceApi, {
   advertisedFrom: 0,
   keepsFrame: true,
   bringsRecords: true,
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const acks = acksOf(request.acks);
     const partitions = partitionsOf(request, call.version);
     if (acks === undefined) {
-      answer(
+      respond(
         responseOf(
           call,
           request,
@@ -37,8 +37,8 @@ export const produceHandler: ApiHandler = defineHandler(produceApi, {
       return;
     }
     const finish = (results: readonly ProduceResult[]): void => {
-      if (acks !== 'none') answer(responseOf(call, request, results));
-      else finishSilently(call, results, answer);
+      if (acks !== 'none') respond(responseOf(call, request, results));
+      else finishSilently(call, results, respond);
     };
     const { recordsRefused } = call;
     if (recordsRefused !== undefined) {
@@ -114,11 +114,11 @@ function partitionsOf(request: ProduceRequest, version: number): ProducePartitio
 function finishSilently(
   call: KafkaCall,
   results: readonly ProduceResult[],
-  answer: (response: undefined) => void,
+  respond: (response: undefined) => void,
 ): void {
   const failed = results.find((result) => result.error !== ErrorCode.NONE);
   if (failed !== undefined) call.refuseSilentProduce(`a produce with acks=0 failed: ${failed.message}`);
-  answer(undefined);
+  respond(undefined);
 }
 
 function responseOf(call: KafkaCall, request: ProduceRequest, results: readonly ProduceResult[]): ProduceResponseInput {

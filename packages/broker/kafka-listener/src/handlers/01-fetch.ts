@@ -15,22 +15,22 @@ import { topicNamed, topicWithId } from '@ottla/partitions';
 import { boundsWithin, type FetchResult } from '@ottla/services';
 import { unparkedFetchPauseMs } from '../limits.ts';
 import type { SessionPartition } from '../sessions/fetch-session.ts';
-import type { SessionAnswer, SessionFetch, SessionRequest } from '../sessions/fetch-sessions.ts';
+import type { SessionFetch, SessionRequest, SessionResponse } from '../sessions/fetch-sessions.ts';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
 
 export const fetchHandler: ApiHandler = defineHandler(fetchApi, {
   versions: [4, 18],
   waits: true,
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const session = call.listener.sessions.open(sessionRequest(request, call.version));
     if (typeof session === 'number') {
-      answer({ throttleTimeMs: 0, errorCode: session, sessionId: 0, responses: [] });
+      respond({ throttleTimeMs: 0, errorCode: session, sessionId: 0, responses: [] });
       return;
     }
     const fetchableBytes = call.fetchableBytes();
     if (fetchableBytes === 0) {
-      answer(withheld(session));
+      respond(withheld(session));
       return;
     }
     const { maxWaitMs, minBytes, maxBytes: bytesMax, isolationLevel } = request;
@@ -48,10 +48,10 @@ export const fetchHandler: ApiHandler = defineHandler(fetchApi, {
     const open = fetch.fetch(call.caller, requested, (found) => {
       call.holdResponse(found.heldBytes, found.bufferRefs);
       if (found.hadNoRoom === true) call.pauseReading(Math.min(maxWaitMs, unparkedFetchPauseMs));
-      call.resume(() => answer(found.isWithheld ? withheld(session) : responseOf(call, session, found.results)));
+      call.resume(() => respond(found.isWithheld ? withheld(session) : responseOf(call, session, found.results)));
     });
     call.whenGone(open.cancel);
-    call.whenEnded(open.answerNow);
+    call.whenEnded(open.respondNow);
   },
 });
 
@@ -100,12 +100,12 @@ function byTopic(what: {
   readonly version: number;
   readonly session: SessionFetch;
   readonly results: readonly FetchResult[];
-  readonly reported: SessionAnswer;
+  readonly reported: SessionResponse;
 }): FetchResponseInput['responses'] {
   const responses: { topic: string; topicId: TopicId; partitions: FetchResponsePartitionDataInput[] }[] = [];
-  for (const place of what.reported.reported) {
-    const ask = what.session.partitions[place]?.ask;
-    const result = what.results[place];
+  for (const index of what.reported.reported) {
+    const ask = what.session.partitions[index]?.ask;
+    const result = what.results[index];
     if (ask === undefined || result === undefined) continue;
     const topic = ask.topic.name ?? '';
     const topicId = ask.topic.topicId ?? noTopicId;

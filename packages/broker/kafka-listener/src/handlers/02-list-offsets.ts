@@ -6,7 +6,7 @@
 import { ErrorCode } from '@ottla/base';
 import { type ListOffsetsRequest, type ListOffsetsResponseInput, listOffsetsApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
-import type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from '@ottla/services';
+import type { ListOffsetResult, OffsetQuestion, OffsetsPartition } from '@ottla/services';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const listOffsetsHandler: ApiHandler = defineHandler(listOffsetsApi, {
@@ -24,14 +24,14 @@ async function listOffsets(call: KafkaCall, request: ListOffsetsRequest): Promis
     const at = questionOf(timestamp, call.version);
     if (at !== undefined && !isRepeated) requested.push({ topic: topicNamed(name), partition, currentLeaderEpoch, at });
   }
-  const answers = (await call.listener.services.offsets.listOffsets(call.caller, isolation, requested)).values();
+  const results = (await call.listener.services.offsets.listOffsets(call.caller, isolation, requested)).values();
   const topics = new Map<string, ListOffsetsResponseInput['topics'][number]['partitions'][number][]>();
   for (const { name, item, isRepeated } of questions) {
     const { partitionIndex, timestamp } = item;
     const isAsked = !isRepeated && questionOf(timestamp, call.version) !== undefined;
-    const answer = (isAsked ? answers.next().value : undefined) ?? (isRepeated ? askedTwice : unsupported);
+    const result = (isAsked ? results.next().value : undefined) ?? (isRepeated ? askedTwice : unsupported);
     const partitions = topics.get(name) ?? [];
-    partitions.push(response(call.version, partitionIndex, answer));
+    partitions.push(response(call.version, partitionIndex, result));
     topics.set(name, partitions);
   }
   return { topics: [...topics].map(([name, partitions]) => ({ name, partitions })) };
@@ -63,14 +63,14 @@ function questionsOf({ topics }: ListOffsetsRequest): readonly Question[] {
   return questions;
 }
 
-const unsupported: OffsetAnswer = {
+const unsupported: ListOffsetResult = {
   error: ErrorCode.UNSUPPORTED_VERSION,
   offset: -1,
   timestampMs: -1,
   leaderEpoch: -1,
 };
 
-const askedTwice: OffsetAnswer = { ...unsupported, error: ErrorCode.INVALID_REQUEST };
+const askedTwice: ListOffsetResult = { ...unsupported, error: ErrorCode.INVALID_REQUEST };
 
 /** Undefined if this version does not define the timestamp. */
 function questionOf(timestamp: number, version: number): OffsetQuestion | undefined {
@@ -87,9 +87,9 @@ function questionOf(timestamp: number, version: number): OffsetQuestion | undefi
 function response(
   version: number,
   partitionIndex: number,
-  answer: OffsetAnswer,
+  result: ListOffsetResult,
 ): ListOffsetsResponseInput['topics'][number]['partitions'][number] {
-  const { error, offset, timestampMs: timestamp, leaderEpoch } = answer;
+  const { error, offset, timestampMs: timestamp, leaderEpoch } = result;
   // Clients of older versions do not know that error.
   const errorCode = error === ErrorCode.OFFSET_NOT_AVAILABLE && version < 5 ? ErrorCode.LEADER_NOT_AVAILABLE : error;
   return { partitionIndex, errorCode, offset, timestamp, leaderEpoch: version >= 4 ? leaderEpoch : -1 };

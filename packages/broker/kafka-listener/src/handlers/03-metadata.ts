@@ -14,7 +14,7 @@ import type { TopicReference } from '@ottla/metadata-core';
 import { topicNamed, topicWithId } from '@ottla/partitions';
 import type { TopicDescription } from '@ottla/services';
 import { topicsDescribedPerTurnMax } from '../limits.ts';
-import { type ApiHandler, answerLater, defineHandler, type KafkaCall } from './handler.ts';
+import { type ApiHandler, defineHandler, type KafkaCall, respondLater } from './handler.ts';
 import { type EncodedTopics, encodeLongMetadata, encodeTopics, type LongMetadataResponse } from './long-metadata.ts';
 import { kafkaNodes, unreachableNodes } from './node-endpoints.ts';
 
@@ -22,9 +22,9 @@ const api = { ...metadataApi, encodeResponse: encodeLongMetadata };
 
 export const metadataHandler: ApiHandler = defineHandler(api, {
   versions: [0, 13],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     if (isMisnamed(request, call.version)) {
-      answer(refusedOf(call.version, request));
+      respond(refusedOf(call.version, request));
       return;
     }
     const requested = topicsOf(request, call.version);
@@ -34,8 +34,8 @@ export const metadataHandler: ApiHandler = defineHandler(api, {
     const creating = isAll || !mayCreate ? undefined : topics.ensure(call.caller, requested);
     const wanted = { request, isAll, requested: isAll ? topics.namesOf(call.caller).map(topicNamed) : requested };
     if (creating === undefined && wanted.requested.length <= topicsDescribedPerTurnMax)
-      answer(responseOf(call, request, topicResponses(call, wanted, new Map())));
-    else answerLater(call, respondInTurns(call, wanted, creating), answer);
+      respond(responseOf(call, request, topicResponses(call, wanted, new Map())));
+    else respondLater(call, respondInTurns(call, wanted, creating), respond);
   },
 });
 

@@ -10,15 +10,15 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const offsetCommitHandler: ApiHandler = defineHandler(offsetCommitApi, {
   versions: [2, 10],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const { groupId, memberId, groupInstanceId: instanceId, generationIdOrMemberEpoch: generation } = request;
     const offsets = offsetsOf(request, call.version);
     const commit = { groupId, memberId, instanceId, generation, retentionMs: request.retentionTimeMs, offsets };
     const cancel = call.listener.services.groupOffsets.commit(call.caller, commit, (result) =>
       call.resume(() => {
-        const codeAt = (place: number): number =>
-          result.ok ? (result.reply[place] ?? ErrorCode.NONE) : result.outcome.code;
-        answer(responseOf(request, (place) => inVersion(call.version, codeAt(place))));
+        const codeAt = (index: number): number =>
+          result.ok ? (result.reply[index] ?? ErrorCode.NONE) : result.outcome.code;
+        respond(responseOf(request, (index) => inVersion(call.version, codeAt(index))));
       }),
     );
     call.whenGone(cancel);
@@ -47,12 +47,12 @@ function inVersion(version: number, code: number): number {
   return version < 9 && code === ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.ILLEGAL_GENERATION : code;
 }
 
-function responseOf(request: OffsetCommitRequest, codeAt: (place: number) => number): OffsetCommitResponseInput {
-  let place = 0;
+function responseOf(request: OffsetCommitRequest, codeAt: (index: number) => number): OffsetCommitResponseInput {
+  let index = 0;
   const topics = request.topics.map(({ name, topicId, partitions }) => ({
     name,
     topicId,
-    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: codeAt(place++) })),
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: codeAt(index++) })),
   }));
   return { topics };
 }

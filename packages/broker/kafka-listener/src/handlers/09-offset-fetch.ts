@@ -10,13 +10,13 @@ import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const offsetFetchHandler: ApiHandler = defineHandler(offsetFetchApi, {
   versions: [1, 10],
-  handle(call, request, answer) {
+  handle(call, request, send) {
     const groups: readonly AskedGroup[] =
       call.version >= 8 ? request.groups : [{ groupId: request.groupId, topics: request.topics }];
     const { requireStable } = request;
     const found: FetchedGroup[] = [];
     let missing = groups.length;
-    const respond = (): void => answer(call.version >= 8 ? manyGroups(call, found) : oneGroup(call, found[0]));
+    const respond = (): void => send(call.version >= 8 ? manyGroups(call, found) : oneGroup(call, found[0]));
     if (missing === 0) respond();
     const cancels = groups.map((group, index) =>
       call.listener.services.groupOffsets.fetch(call.caller, { ...requestOf(call, group), requireStable }, (result) => {

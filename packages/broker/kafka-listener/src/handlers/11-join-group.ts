@@ -9,7 +9,7 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 export const joinGroupHandler: ApiHandler = defineHandler(joinGroupApi, {
   versions: [0, 9],
   waits: true,
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const { caller, version } = call;
     const join = {
       request,
@@ -19,12 +19,12 @@ export const joinGroupHandler: ApiHandler = defineHandler(joinGroupApi, {
       maySkipAssignment: version >= 9,
     };
     const cancel = call.listener.services.groups.ask(caller, 'join', join, (result) =>
-      call.resume(() => answer(inVersion(version, result.ok ? result.reply : refused(request, result.outcome.code)))),
+      call.resume(() => respond(inVersion(version, result.ok ? result.reply : refused(request, result.outcome.code)))),
     );
     call.whenGone(cancel);
     call.whenEnded(() => {
       cancel();
-      answer(inVersion(version, refused(request, ErrorCode.REBALANCE_IN_PROGRESS)));
+      respond(inVersion(version, refused(request, ErrorCode.REBALANCE_IN_PROGRESS)));
     });
   },
 });

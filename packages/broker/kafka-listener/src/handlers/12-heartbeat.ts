@@ -5,9 +5,9 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const heartbeatHandler: ApiHandler = defineHandler(heartbeatApi, {
   versions: [0, 4],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     call.listener.services.groups.ask(call.caller, 'heartbeat', { request }, (result) =>
-      call.resume(() => answer({ errorCode: result.ok ? result.reply : whileLoading(result.outcome.code) })),
+      call.resume(() => respond({ errorCode: result.ok ? result.reply : whileLoading(result.outcome.code) })),
     );
   },
 });

@@ -5,15 +5,15 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const leaveGroupHandler: ApiHandler = defineHandler(leaveGroupApi, {
   versions: [0, 5],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const { groupId, memberId } = request;
     const isSingle = call.version < 3;
     const members = isSingle ? [{ memberId, groupInstanceId: null, reason: null }] : request.members;
     call.listener.services.groups.ask(call.caller, 'leave', { groupId, members }, (result) =>
       call.resume(() => {
-        if (!result.ok) answer({ errorCode: result.outcome.code });
-        else if (isSingle) answer({ errorCode: result.reply[0]?.errorCode ?? ErrorCode.NONE });
-        else answer({ errorCode: ErrorCode.NONE, members: result.reply });
+        if (!result.ok) respond({ errorCode: result.outcome.code });
+        else if (isSingle) respond({ errorCode: result.reply[0]?.errorCode ?? ErrorCode.NONE });
+        else respond({ errorCode: ErrorCode.NONE, members: result.reply });
       }),
     );
   },

@@ -6,14 +6,14 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 export const syncGroupHandler: ApiHandler = defineHandler(syncGroupApi, {
   versions: [0, 5],
   waits: true,
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const cancel = call.listener.services.groups.ask(call.caller, 'sync', { request }, (result) =>
-      call.resume(() => answer(result.ok ? result.reply : refused(result.outcome.code))),
+      call.resume(() => respond(result.ok ? result.reply : refused(result.outcome.code))),
     );
     call.whenGone(cancel);
     call.whenEnded(() => {
       cancel();
-      answer(refused(ErrorCode.REBALANCE_IN_PROGRESS));
+      respond(refused(ErrorCode.REBALANCE_IN_PROGRESS));
     });
   },
 });

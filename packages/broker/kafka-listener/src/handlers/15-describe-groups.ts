@@ -12,7 +12,7 @@ import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const describeGroupsHandler: ApiHandler = defineHandler(describeGroupsApi, {
   versions: [0, 6],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const groups: DescribeGroupsResponseDescribedGroupInput[] = [];
     // The coordinator answers immediately.
     for (const groupId of request.groups)
@@ -22,7 +22,7 @@ export const describeGroupsHandler: ApiHandler = defineHandler(describeGroupsApi
           : failed(call, groupId, result.outcome.code);
         groups.push({ ...described, ...operationsOf(call, request, described) });
       });
-    answer({ groups });
+    respond({ groups });
   },
 });
 

@@ -5,7 +5,7 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const listGroupsHandler: ApiHandler = defineHandler(listGroupsApi, {
   versions: [0, 5],
-  handle(call, { statesFilter, typesFilter }, answer) {
+  handle(call, { statesFilter, typesFilter }, respond) {
     const isWanted = { state: matches(statesFilter), type: matches(typesFilter) };
     call.listener.services.groups.list(call.caller, (result) => {
       const listed = result.ok ? result.reply : [];
@@ -17,7 +17,7 @@ export const listGroupsHandler: ApiHandler = defineHandler(listGroupsApi, {
           groupState: state,
           groupType: type,
         }));
-      answer({ errorCode: result.ok ? ErrorCode.NONE : result.outcome.code, groups });
+      respond({ errorCode: result.ok ? ErrorCode.NONE : result.outcome.code, groups });
     });
   },
 });

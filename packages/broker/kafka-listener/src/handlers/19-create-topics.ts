@@ -19,7 +19,7 @@ async function createTopics(call: KafkaCall, request: CreateTopicsRequest): Prom
   return {
     throttleTimeMs: 0,
     topics: [
-      ...created.map((topic, place) => result(call, topic, topics[place]?.configs)),
+      ...created.map((topic, index) => result(call, topic, topics[index]?.configs)),
       ...[...twice].map((name) => result(call, namedTwice(name), undefined)),
     ],
   };

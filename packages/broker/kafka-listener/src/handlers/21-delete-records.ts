@@ -22,13 +22,13 @@ async function deleteRecords(call: KafkaCall, request: DeleteRecordsRequest): Pr
     [...offsets].map(([partition, beforeOffset]) => ({ topic: topicNamed(name), partition, beforeOffset })),
   );
   const { offsets } = call.listener.services;
-  const answers = (await offsets.deleteRecords(call.caller, requested, request.timeoutMs)).values();
+  const results = (await offsets.deleteRecords(call.caller, requested, request.timeoutMs)).values();
   return {
     throttleTimeMs: 0,
     topics: [...wanted].map(([name, offsets]) => ({
       name,
       partitions: [...offsets.keys()].map((partitionIndex) => {
-        const { value } = answers.next();
+        const { value } = results.next();
         return { partitionIndex, lowWatermark: value?.logStartOffset ?? -1, errorCode: value?.error ?? 0 };
       }),
     })),

@@ -16,13 +16,13 @@ function epochEnds(call: KafkaCall, request: OffsetForLeaderEpochRequest): Offse
   const requested = request.topics.flatMap(({ topic, partitions }) =>
     partitions.map((item) => ({ ...item, topic: topicNamed(topic) })),
   );
-  const answers = call.listener.services.offsets.epochEnds(call.caller, requested).values();
+  const results = call.listener.services.offsets.epochEnds(call.caller, requested).values();
   return {
     throttleTimeMs: 0,
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map(({ partition }) => {
-        const { value } = answers.next();
+        const { value } = results.next();
         const { error: errorCode = 0, leaderEpoch = -1, endOffset = -1 } = value ?? {};
         return { errorCode, partition, leaderEpoch, endOffset };
       }),

@@ -11,16 +11,19 @@ import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const alterReplicaLogDirsHandler: ApiHandler = defineHandler(alterReplicaLogDirsApi, {
   versions: [1, 2],
-  respond: place,
+  respond: alterDirectories,
 });
 
 /** If a partition is listed under several directories, the last one counts. */
-function place({ listener, caller }: KafkaCall, { dirs }: AlterReplicaLogDirsRequest): AlterReplicaLogDirsResponse {
+function alterDirectories(
+  { listener, caller }: KafkaCall,
+  { dirs }: AlterReplicaLogDirsRequest,
+): AlterReplicaLogDirsResponse {
   const codes = new Map<string, Map<number, number>>();
   for (const { path, topics } of dirs) {
     for (const { name, partitions } of topics) {
       for (const index of partitions) {
-        const code = listener.services.cluster.placeReplica(caller, { topic: name, index }, path);
+        const code = listener.services.cluster.alterReplicaDirectory(caller, { topic: name, index }, path);
         codes.set(name, (codes.get(name) ?? new Map<number, number>()).set(index, code));
       }
     }

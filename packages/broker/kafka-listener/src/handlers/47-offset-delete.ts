@@ -7,7 +7,7 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 export const offsetDeleteHandler: ApiHandler = defineHandler(offsetDeleteApi, {
   versions: [0, 0],
   exclusive: true,
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const partitions = request.topics.flatMap(({ name, partitions: requested }) => {
       const topic = topicNamed(name);
       return requested.map(({ partitionIndex: partition }) => ({ topic, partition }));
@@ -15,8 +15,8 @@ export const offsetDeleteHandler: ApiHandler = defineHandler(offsetDeleteApi, {
     const deletion = { groupId: request.groupId, partitions };
     const cancel = call.listener.services.groupOffsets.delete(call.caller, deletion, (result) =>
       call.resume(() => {
-        if (result.ok) answer(responseOf(request, result.reply));
-        else answer({ throttleTimeMs: 0, errorCode: result.outcome.code, topics: [] });
+        if (result.ok) respond(responseOf(request, result.reply));
+        else respond({ throttleTimeMs: 0, errorCode: result.outcome.code, topics: [] });
       }),
     );
     call.whenGone(cancel);

@@ -10,15 +10,15 @@ import { type ApiHandler, defineHandler, messageOrNull } from './handler.ts';
 
 export const describeClientQuotasHandler: ApiHandler = defineHandler(describeClientQuotasApi, {
   versions: [0, 1],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const conditions = conditionsOf(request);
     const all = 'code' in conditions ? [] : conditions.all;
     const found = call.listener.services.quotas.describe(call.caller, all, request.strict);
-    if (!found.ok) answer(refused(found.outcome));
-    else if ('code' in conditions) answer(refused(conditions));
+    if (!found.ok) respond(refused(found.outcome));
+    else if ('code' in conditions) respond(refused(conditions));
     else {
       const entries = conditions.ofAddresses ? [] : found.reply.map(entryOf);
-      answer({ throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries });
+      respond({ throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries });
     }
   },
 });

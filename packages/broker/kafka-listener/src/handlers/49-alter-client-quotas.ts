@@ -21,8 +21,8 @@ async function alter(call: KafkaCall, request: AlterClientQuotasRequest): Promis
   const outcomes = await call.listener.services.quotas.alter(call.caller, { entries, validateOnly });
   return {
     throttleTimeMs: 0,
-    entries: request.entries.map(({ entity }, place) => {
-      const { code, message } = outcomes[place] ?? { code: 0, message: '' };
+    entries: request.entries.map(({ entity }, index) => {
+      const { code, message } = outcomes[index] ?? { code: 0, message: '' };
       // Kafka puts the client id before the user, whatever the order of the request.
       const parts = entity.toSorted(
         (one, other) => Number(one.entityType === 'user') - Number(other.entityType === 'user'),

@@ -10,15 +10,15 @@ import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const listTransactionsHandler: ApiHandler = defineHandler(listTransactionsApi, {
   versions: [0, 2],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const refusal = { throttleTimeMs: 0, unknownStateFilters: [], transactionStates: [] };
     const result = call.listener.services.transactionAdmin.list(call.caller);
     const listed = result.ok ? filtered(call, request, result.reply) : undefined;
     if (listed === undefined) {
-      answer({ ...refusal, errorCode: result.ok ? ErrorCode.INVALID_REGULAR_EXPRESSION : result.outcome.code });
+      respond({ ...refusal, errorCode: result.ok ? ErrorCode.INVALID_REGULAR_EXPRESSION : result.outcome.code });
       return;
     }
-    answer({
+    respond({
       throttleTimeMs: 0,
       errorCode: ErrorCode.NONE,
       unknownStateFilters: request.stateFilters.filter((name) => !stateNames.has(name)),

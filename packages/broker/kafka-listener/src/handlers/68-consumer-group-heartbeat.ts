@@ -8,15 +8,15 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const consumerGroupHeartbeatHandler: ApiHandler = defineHandler(consumerGroupHeartbeatApi, {
   versions: [0, 1],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     if (call.version >= 1 && request.memberId === '') {
-      answer(refused(ErrorCode.INVALID_REQUEST, 'The client must choose a member id.'));
+      respond(refused(ErrorCode.INVALID_REQUEST, 'The client must choose a member id.'));
       return;
     }
     const { clientId, host } = call.caller;
     const input = { request, clientId: clientId ?? '', clientHost: `/${host}` };
     const cancel = call.listener.services.groups.heartbeat(call.caller, input, (result) =>
-      call.resume(() => answer(result.ok ? result.reply : refused(asInKafka(result.outcome.code)))),
+      call.resume(() => respond(result.ok ? result.reply : refused(asInKafka(result.outcome.code)))),
     );
     call.whenGone(cancel);
   },

@@ -5,7 +5,7 @@ import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const consumerGroupDescribeHandler: ApiHandler = defineHandler(consumerGroupDescribeApi, {
   versions: [0, 1],
-  handle(call, { groupIds, includeAuthorizedOperations }, answer) {
+  handle(call, { groupIds, includeAuthorizedOperations }, respond) {
     const { groups } = call.listener.services;
     const described: ConsumerGroupDescribeResponseDescribedGroupInput[] = [];
     // The coordinator answers immediately.
@@ -20,7 +20,7 @@ export const consumerGroupDescribeHandler: ApiHandler = defineHandler(consumerGr
             authorizedOperations: groups.authorizedOperations(call.caller, groupId),
           });
       });
-    answer({ throttleTimeMs: 0, groups: described });
+    respond({ throttleTimeMs: 0, groups: described });
   },
 });
 

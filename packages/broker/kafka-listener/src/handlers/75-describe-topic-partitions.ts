@@ -22,7 +22,7 @@ export const describeTopicPartitionsHandler: ApiHandler = defineHandler(describe
 
 function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): DescribeTopicPartitionsResponseInput {
   const names = [...new Set(request.topics.map(({ name }) => name))].sort();
-  if (!isPlace(request.cursor, names)) return refusedOf(names);
+  if (!isValidCursor(request.cursor, names)) return refusedOf(names);
   const { topics } = call.listener.services;
   const from = request.cursor?.topicName ?? '';
   const described =
@@ -30,7 +30,7 @@ function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): Des
   let left = Math.min(Math.max(request.responsePartitionLimit, 1), describedPartitionsMax);
   const wanted = described.filter(({ name }) => (name ?? '') >= from);
   // Refused topics take no room, so each page has all of them.
-  const answered = wanted.filter(isRefused).map((topic) => topicResponse(topic, []));
+  const included = wanted.filter(isRefused).map((topic) => topicResponse(topic, []));
   let nextCursor: DescribeTopicPartitionsResponseCursor | null = null;
   for (const topic of wanted.filter((one) => !isRefused(one))) {
     const first = topic.name === from ? Math.max(request.cursor?.partitionIndex ?? 0, 0) : 0;
@@ -39,7 +39,7 @@ function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): Des
       break;
     }
     const partitions = topic.partitions.slice(first, first + left);
-    answered.push({
+    included.push({
       ...topicResponse(topic, partitions),
       topicAuthorizedOperations: topics.authorizedOperations(call.caller, topic.name ?? ''),
     });
@@ -49,7 +49,7 @@ function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): Des
       break;
     }
   }
-  return { throttleTimeMs: 0, topics: answered, nextCursor };
+  return { throttleTimeMs: 0, topics: included, nextCursor };
 }
 
 function isRefused({ outcome }: TopicDescription): boolean {
@@ -57,7 +57,7 @@ function isRefused({ outcome }: TopicDescription): boolean {
 }
 
 /** Whether the cursor is valid: it must name a partition of a requested topic. */
-function isPlace(cursor: DescribeTopicPartitionsRequest['cursor'], names: readonly string[]): boolean {
+function isValidCursor(cursor: DescribeTopicPartitionsRequest['cursor'], names: readonly string[]): boolean {
   if (cursor === null) return true;
   return cursor.partitionIndex >= 0 && (names.length === 0 || names.includes(cursor.topicName));
 }

@@ -1,7 +1,7 @@
 /** ShareAcknowledge (79), versions 1 and 2: accepts, releases, rejects or renews records of a share group. */
 import { ErrorCode, outcome } from '@ottla/base';
 import { shareAcknowledgeApi } from '@ottla/kafka-protocol';
-import { type ApiHandler, answerLater, defineHandler } from './handler.ts';
+import { type ApiHandler, defineHandler, respondLater } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
 import { acknowledge, byTopic, leaderOf, sentenceOrNull, sessionOf } from './share-requests.ts';
 
@@ -9,12 +9,12 @@ const cannotOpen = outcome(ErrorCode.INVALID_SHARE_SESSION_EPOCH, 'Only ShareFet
 
 export const shareAcknowledgeHandler: ApiHandler = defineHandler(shareAcknowledgeApi, {
   versions: [1, 2],
-  handle(call, request, answer) {
+  handle(call, request, respond) {
     const { services, shareSessions } = call.listener;
     const session = request.shareSessionEpoch === 0 ? cannotOpen : sessionOf(call, request);
     const empty = { throttleTimeMs: 0, acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] };
     if ('code' in session) {
-      answer({ ...empty, errorCode: session.code, errorMessage: session.message });
+      respond({ ...empty, errorCode: session.code, errorMessage: session.message });
       return;
     }
     const response = acknowledge(call, session, request).then((results) => ({
@@ -37,6 +37,6 @@ export const shareAcknowledgeHandler: ApiHandler = defineHandler(shareAcknowledg
       ),
     }));
     if (request.shareSessionEpoch === -1) shareSessions.close(session, 'closed');
-    answerLater(call, response, answer);
+    respondLater(call, response, respond);
   },
 });

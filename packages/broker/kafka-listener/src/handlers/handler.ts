@@ -56,7 +56,7 @@ export interface KafkaCall {
   /** Registers what to cancel if the client disconnects before the response. */
   whenGone(cancel: () => void): void;
   /** Registers what to call when the client closes its write side. It is called immediately if that has happened. */
-  whenEnded(answerNow: () => void): void;
+  whenEnded(respondNow: () => void): void;
   /**
    * The pooled memory of the request's frame, if it has any. The caller takes over the connection's reference, which
    * would otherwise be released with the response.
@@ -132,7 +132,7 @@ type Respond<Request, Response> = (call: KafkaCall, request: Request) => Respons
 type Handle<Request, Response> = (
   call: KafkaCall,
   request: Request,
-  answer: (response: Response | undefined) => void,
+  respond: (response: Response | undefined) => void,
 ) => void;
 
 /** Writes the body of a response. `throttleMs` is the throttle time to report to the client. */
@@ -187,10 +187,10 @@ export function defineHandler<Request, Response>(
 }
 
 function withCallback<Request, Response>(respond: Respond<Request, Response>): Handle<Request, Response> {
-  return (call, request, answer) => {
+  return (call, request, send) => {
     const response = respond(call, request);
-    if (isPromise(response)) answerLater(call, response, answer);
-    else answer(response);
+    if (isPromise(response)) respondLater(call, response, send);
+    else send(response);
   };
 }
 
@@ -208,12 +208,12 @@ function throttled<Response>(response: Response, throttleTimeMs: number): Respon
  * Responds with the result of a promise. A rejection is a bug in the broker: the connection is closed, and the error is
  * logged.
  */
-export function answerLater<Response>(
+export function respondLater<Response>(
   call: KafkaCall,
   response: Promise<Response>,
-  answer: (response: Response) => void,
+  respond: (response: Response) => void,
 ): void {
-  response.then(answer).catch((error: unknown) => {
+  response.then(respond).catch((error: unknown) => {
     call.closeConnection(error instanceof Error ? (error.stack ?? error.message) : String(error));
   });
 }

@@ -29,13 +29,13 @@ export interface SessionRequest {
 export interface SessionFetch {
   readonly partitions: readonly SessionPartition[];
   /** Selects the results for the response. Called once. */
-  readonly finish: (results: readonly FetchResult[]) => SessionAnswer;
+  readonly finish: (results: readonly FetchResult[]) => SessionResponse;
   /** Called instead of `finish` for an empty response. No new session begins; an existing one continues. */
-  readonly withhold: () => SessionAnswer;
+  readonly withhold: () => SessionResponse;
 }
 
 /** The session fields of a response. `told` contains the indexes of the partitions to include. */
-export interface SessionAnswer {
+export interface SessionResponse {
   readonly error: ErrorCode;
   readonly sessionId: number;
   readonly reported: readonly number[];
@@ -86,13 +86,13 @@ export class FetchSessions {
 
   #full(request: SessionRequest): SessionFetch {
     const { partitions } = request;
-    const all = partitions.map((_, place) => place);
+    const all = partitions.map((_, index) => index);
     return {
       partitions,
       withhold: () => ({ error: ErrorCode.NONE, sessionId: noSession, reported: [] }),
       finish: (results) => {
         const session = request.epoch === initialEpoch ? this.#create(request) : undefined;
-        if (session !== undefined) partitions.forEach(({ key }, place) => notifyOne(session, key, results[place]));
+        if (session !== undefined) partitions.forEach(({ key }, index) => notifyOne(session, key, results[index]));
         return { error: ErrorCode.NONE, sessionId: session?.id ?? noSession, reported: all };
       },
     };
@@ -115,8 +115,8 @@ export class FetchSessions {
         const nothing = this.#nothingReported(session, epoch);
         if (nothing.error !== ErrorCode.NONE) return nothing;
         const reported: number[] = [];
-        partitions.forEach(({ key }, place) => {
-          if (notifyOne(session, key, results[place])) reported.push(place);
+        partitions.forEach(({ key }, index) => {
+          if (notifyOne(session, key, results[index])) reported.push(index);
         });
         return { ...nothing, reported };
       },
@@ -127,7 +127,7 @@ export class FetchSessions {
    * A response without partitions. If another request used the session while this fetch waited, the result would not
    * match the state that the client knows.
    */
-  #nothingReported(session: FetchSession, epoch: number): SessionAnswer {
+  #nothingReported(session: FetchSession, epoch: number): SessionResponse {
     if (session.epoch !== epoch)
       return { error: ErrorCode.INVALID_FETCH_SESSION_EPOCH, sessionId: noSession, reported: [] };
     return { error: ErrorCode.NONE, sessionId: session.size === 0 ? noSession : session.id, reported: [] };

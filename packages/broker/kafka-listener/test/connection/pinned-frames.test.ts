@@ -93,9 +93,9 @@ test('a client that reads its responses slowly cannot keep the memory longer', a
 
 test('a client that ends in the middle of a frame holds no memory for it, and still gets its earlier responses', async () => {
   const node = await startSmallNode();
-  const answers: Promise<{ readonly errorCode: number }>[] = [];
+  const responses: Promise<{ readonly errorCode: number }>[] = [];
   const clients = await pin(node, (client) => {
-    answers.push(client.fetch([{ topic: 't', offset: 0 }], { maxWaitMs: 300_000 }));
+    responses.push(client.fetch([{ topic: 't', offset: 0 }], { maxWaitMs: 300_000 }));
   });
   await node.time.advance(1000);
   const pinned = node.broker.admission.requestMemory.usedBytes;
@@ -104,11 +104,11 @@ test('a client that ends in the middle of a frame holds no memory for it, and st
   await node.time.advance(10);
   const left = node.broker.admission.requestMemory.usedBytes;
   const waitedMs = await producedAfterMs(node);
-  const answered = await node.settle(Promise.all(answers));
+  const received = await node.settle(Promise.all(responses));
 
   expect([pinned, left]).toEqual([2 * pinnedBytes, 0]);
   expect(waitedMs).toBeLessThan(500);
-  expect(answered.map(({ errorCode }) => errorCode)).toEqual([0, 0]);
+  expect(received.map(({ errorCode }) => errorCode)).toEqual([0, 0]);
   await node.time.advance(10);
   expect(node.broker.admission.requestMemory.usedBytes).toBe(0);
   await node.stop();

@@ -20,7 +20,7 @@ test('a client that ends while its requests are pending gets its responses, and 
   expect(waiting).toBeGreaterThan(0);
   expect(node.broker.waiting).toBe(0);
   expect(client.isClosed).toBe(true);
-  expect(client.answered).toEqual(numbers(30));
+  expect(client.respondedIds).toEqual(numbers(30));
   expect((await Promise.all(fetched)).every(({ errorCode }) => errorCode === 0)).toBe(true);
   expect(node.broker.admission.readAheadMemory.usedBytes).toBe(0);
   await node.stop();
@@ -41,7 +41,7 @@ test('only a little is read ahead from a connection with waiting requests, and a
 
   expect(heldBytes).toBeGreaterThan(0);
   expect(heldBytes).toBeLessThan(2 * readAheadBytesMax);
-  expect(client.answered).toEqual(numbers(count));
+  expect(client.respondedIds).toEqual(numbers(count));
   expect(readAheadMemory.usedBytes).toBe(0);
   await node.stop();
 });

@@ -114,11 +114,11 @@ test('an incremental response has exactly the differences between two full respo
           // A partition that was forgotten and asked for again between two requests stays in the session.
           for (const partition of forgotten) known.delete(partition);
           const asks = [...changed].map((partition) => ({ partition, offset: requested.get(partition) ?? 0 }));
-          const answer = await ask(node, client, request(asks, session, [...forgotten]));
+          const response = await ask(node, client, request(asks, session, [...forgotten]));
           const everything = [...requested].map(([partition, offset]) => ({ partition, offset }));
           const truth = reportedBy(await ask(node, full, request(everything, { id: 0, epoch: -1 })));
-          expect(answer.errorCode).toBe(ErrorCode.NONE);
-          const reported = reportedBy(answer);
+          expect(response.errorCode).toBe(ErrorCode.NONE);
+          const reported = reportedBy(response);
           for (const partition of reported.keys()) expect(requested.has(partition)).toBe(true);
           for (const [partition, wanted] of truth) {
             const incremental = reported.get(partition);

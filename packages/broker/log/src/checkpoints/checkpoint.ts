@@ -6,13 +6,13 @@
  */
 import { FileSystemError, messageOf } from '@ottla/base';
 import { epochFileName, partitionFileName } from '../files/paths.ts';
-import { type SideFilePlace, writeSideFile } from '../files/side-file.ts';
+import { type SideFileLocation, writeSideFile } from '../files/side-file.ts';
 import { SNAPSHOTS_KEPT } from '../limits.ts';
 import type { Checkpoint, LogCore } from '../log-core.ts';
 import type { ProducerSnapshot } from '../producers/producer-states.ts';
 import { segmentRow } from '../segments/segment.ts';
-import { indexPlace } from './load-index.ts';
-import { snapshotOffsets, snapshotPlace } from './load-producers.ts';
+import { indexLocation } from './load-index.ts';
+import { snapshotLocation, snapshotOffsets } from './load-producers.ts';
 import { epochFormat, type PartitionFile, partitionFormat, snapshotFormat } from './side-files.ts';
 import { persistAborted } from './transaction-index.ts';
 
@@ -23,17 +23,17 @@ interface Captured {
 }
 
 /** The location of the partition file. */
-export function partitionFilePlace(core: LogCore): SideFilePlace {
-  return sidePlace(core, partitionFileName);
+export function partitionFileLocation(core: LogCore): SideFileLocation {
+  return sideFileLocation(core, partitionFileName);
 }
 
-export function epochFilePlace(core: LogCore): SideFilePlace {
-  return sidePlace(core, epochFileName);
+export function epochFileLocation(core: LogCore): SideFileLocation {
+  return sideFileLocation(core, epochFileName);
 }
 
-function sidePlace(core: LogCore, name: string): SideFilePlace {
+function sideFileLocation(core: LogCore, name: string): SideFileLocation {
   const { files, crc32c } = core.shared.ports;
-  const { directory } = core.place;
+  const { directory } = core.location;
   return { files, crc32c, directory, path: `${directory}/${name}` };
 }
 
@@ -41,8 +41,8 @@ function sidePlace(core: LogCore, name: string): SideFilePlace {
 export async function writePartitionFile(core: LogCore, checkpoint: Checkpoint, startOffset: number): Promise<void> {
   const live = new Set(core.segments.all.map((segment) => segment.baseOffset));
   const content: PartitionFile = {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     startOffset,
     recoveryOffset: checkpoint.offset,
     recoverySegment: checkpoint.segment,
@@ -56,7 +56,7 @@ export async function writePartitionFile(core: LogCore, checkpoint: Checkpoint, 
     highWatermark: Math.min(core.offsets.highWatermark, checkpoint.offset),
     segments: checkpoint.rows.filter(([baseOffset = -1]) => live.has(baseOffset)),
   };
-  await writeSideFile(partitionFilePlace(core), partitionFormat, content);
+  await writeSideFile(partitionFileLocation(core), partitionFormat, content);
   core.noteCheckpoint(checkpoint);
 }
 
@@ -95,10 +95,10 @@ export async function makeCheckpoint(core: LogCore, writer: { flush(): Promise<v
   const captured = capture(core);
   await writer.flush();
   await persistIndexes(core);
-  await writeSideFile(epochFilePlace(core), epochFormat, captured.epochs);
+  await writeSideFile(epochFileLocation(core), epochFormat, captured.epochs);
   if (captured.producers !== undefined) {
-    const place = snapshotPlace(core, captured.checkpoint.offset);
-    await writeSideFile(place, snapshotFormat, captured.producers);
+    const location = snapshotLocation(core, captured.checkpoint.offset);
+    await writeSideFile(location, snapshotFormat, captured.producers);
   }
   await writePartitionFile(core, captured.checkpoint, core.offsets.start);
   await closeDone(core);
@@ -110,7 +110,7 @@ async function persistIndexes(core: LogCore): Promise<void> {
     // The file of a segment after the last checkpoint may be closed for a while. Such a segment still needs a
     // checkpoint.
     if (segment.file === undefined && segment.baseOffset < core.checkpoint.segment) continue;
-    if (segment.index?.isDirty === true) await segment.index.persist(indexPlace(core, segment));
+    if (segment.index?.isDirty === true) await segment.index.persist(indexLocation(core, segment));
     if (segment.aborted !== undefined && segment.aborted.length > 0) await persistAborted(core, segment);
   }
 }
@@ -137,7 +137,7 @@ async function removeOldSnapshots(core: LogCore): Promise<void> {
     const offsets = await snapshotOffsets(core);
     const committed = offsets.find((offset) => offset <= core.settledEnd);
     const old = offsets.slice(SNAPSHOTS_KEPT).filter((offset) => offset !== committed);
-    for (const offset of old) await core.shared.ports.files.remove(snapshotPlace(core, offset).path);
+    for (const offset of old) await core.shared.ports.files.remove(snapshotLocation(core, offset).path);
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
     core.shared.ports.logger.warn('producers.snapshot_not_removed', { reason: messageOf(error) });

@@ -2,16 +2,16 @@
 import { FileSystemError, messageOf } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
 import { noteRebuilt } from '../damage/damage-file.ts';
-import { type IndexPlace, SegmentIndex } from '../indexes/segment-index.ts';
+import { type IndexLocation, SegmentIndex } from '../indexes/segment-index.ts';
 import type { LogCore } from '../log-core.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
 import type { Segment } from '../segments/segment.ts';
 
 /** The location of a segment's index files. */
-export function indexPlace(core: LogCore, segment: Segment): IndexPlace {
+export function indexLocation(core: LogCore, segment: Segment): IndexLocation {
   const { baseOffset, generation } = segment;
-  return { ports: core.shared.ports, directory: core.place.directory, baseOffset, generation };
+  return { ports: core.shared.ports, directory: core.location.directory, baseOffset, generation };
 }
 
 /** The index of a segment. It is loaded if it is not in memory. */
@@ -45,7 +45,7 @@ export async function rebuildIndex(core: LogCore, segment: Segment): Promise<Seg
  */
 export async function loadIndex(core: LogCore, segment: Segment, to: number, mayBeTorn = false): Promise<SegmentIndex> {
   const short: string[] = [];
-  const index = await SegmentIndex.load(indexPlace(core, segment), to, (path) => short.push(path));
+  const index = await SegmentIndex.load(indexLocation(core, segment), to, (path) => short.push(path));
   index.truncateAt(to);
   await coverRest(core, segment, { index, to });
   // The files of a deleted or compacted segment are gone for a good reason.
@@ -63,8 +63,8 @@ export async function coverRest(
   const { index, to } = what;
   if (index.covered >= to) return;
   core.shared.ports.logger.debug('index.rebuilt', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     baseOffset: segment.baseOffset,
     fromPosition: index.covered,
     toPosition: to,
@@ -97,7 +97,7 @@ function noteInto(core: LogCore, index: SegmentIndex, segment: Segment): (batch:
 
 async function persistQuietly(core: LogCore, segment: Segment, index: SegmentIndex): Promise<void> {
   try {
-    await index.persist(indexPlace(core, segment));
+    await index.persist(indexLocation(core, segment));
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
     // The index in memory is correct. If the file is missing, the next start must only build the index again.

@@ -6,7 +6,7 @@ import { FileSystemError, messageOf } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
 import { noteRebuilt } from '../damage/damage-file.ts';
 import { offsetFile, offsetOfName, snapshotSuffix } from '../files/paths.ts';
-import { readSideFile, type SideFilePlace } from '../files/side-file.ts';
+import { readSideFile, type SideFileLocation } from '../files/side-file.ts';
 import type { LogCore } from '../log-core.ts';
 import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 import { ProducerStates } from '../producers/producer-states.ts';
@@ -24,7 +24,7 @@ export interface ScannedStates {
 
 /** Offsets of the snapshots of a log, newest first. */
 export async function snapshotOffsets(core: LogCore): Promise<number[]> {
-  const entries = await core.shared.ports.files.list(core.place.directory);
+  const entries = await core.shared.ports.files.list(core.location.directory);
   return snapshotOffsetsIn(entries.map(({ name }) => name));
 }
 
@@ -34,9 +34,9 @@ export function snapshotOffsetsIn(names: readonly string[]): number[] {
   return offsets.sort((left, right) => right - left);
 }
 
-export function snapshotPlace(core: LogCore, offset: number): SideFilePlace {
+export function snapshotLocation(core: LogCore, offset: number): SideFileLocation {
   const { files, crc32c } = core.shared.ports;
-  const { directory } = core.place;
+  const { directory } = core.location;
   return { files, crc32c, directory, path: offsetFile(directory, offset, snapshotSuffix) };
 }
 
@@ -44,8 +44,8 @@ export function snapshotPlace(core: LogCore, offset: number): SideFilePlace {
 export async function removeSnapshotsAbove(core: LogCore, offset: number, known?: readonly number[]): Promise<void> {
   const { files } = core.shared.ports;
   const above = (known ?? (await snapshotOffsets(core))).filter((snapshot) => snapshot > offset);
-  for (const snapshot of above) await files.remove(snapshotPlace(core, snapshot).path);
-  if (above.length > 0) await files.syncDirectory(core.place.directory);
+  for (const snapshot of above) await files.remove(snapshotLocation(core, snapshot).path);
+  if (above.length > 0) await files.syncDirectory(core.location.directory);
 }
 
 /**
@@ -57,10 +57,14 @@ export async function loadProducers(core: LogCore, offset: number, snapshotOffse
   if (snapshotOffset === -1) return new ProducerStates();
   for (const at of await snapshotOffsets(core)) {
     if (at > offset) continue;
-    const read = await readSideFile(snapshotPlace(core, at), snapshotFormat);
+    const read = await readSideFile(snapshotLocation(core, at), snapshotFormat);
     if (read.kind === 'content') return scanStates(core, read.content, { from: at, to: offset });
-    core.shared.ports.logger.warn('producers.snapshot_damaged', { topicId: core.place.topicId, offset: at, ...read });
-    if (read.kind === 'damaged') noteRebuilt(core, snapshotPlace(core, at).path);
+    core.shared.ports.logger.warn('producers.snapshot_damaged', {
+      topicId: core.location.topicId,
+      offset: at,
+      ...read,
+    });
+    if (read.kind === 'damaged') noteRebuilt(core, snapshotLocation(core, at).path);
   }
   return scanStates(core, new ProducerStates(), { from: 0, to: offset });
 }
@@ -106,7 +110,7 @@ export async function scanInto(
       // their repeated batches would be stored twice.
       if (!(error instanceof FileSystemError) || error.code !== 'notFound') throw error;
       core.shared.ports.logger.error('producers.segment_unread', {
-        topicId: core.place.topicId,
+        topicId: core.location.topicId,
         baseOffset: segment.baseOffset,
         reason: messageOf(error),
       });

@@ -20,7 +20,7 @@ import type { Segment } from '../segments/segment.ts';
 const width = 4;
 
 function pathOf(core: LogCore, segment: Segment): string {
-  return segmentFile(core.place.directory, segment, SegmentSuffix.transactions);
+  return segmentFile(core.location.directory, segment, SegmentSuffix.transactions);
 }
 
 /**
@@ -142,12 +142,12 @@ async function rebuild(core: LogCore, segment: Segment): Promise<readonly Aborte
  */
 async function scanAborted(core: LogCore, segment: Segment): Promise<AbortedTransaction[] | undefined> {
   const states = { epochs: new EpochCache(), producers: new ProducerStates() };
-  const place = { previousEnd: Number.POSITIVE_INFINITY, nowMs: core.shared.ports.clock.wallMs() };
+  const position = { previousEnd: Number.POSITIVE_INFINITY, nowMs: core.shared.ports.clock.wallMs() };
   const { writtenBytes } = segment;
   const found: AbortedTransaction[] = [];
   for (const one of core.segments.all.slice(0, core.segments.all.indexOf(segment) + 1)) {
     const result = await checkSegment(core, one, ({ bytes, at }) => {
-      const aborted = noteBatch(states, bytes, at, place);
+      const aborted = noteBatch(states, bytes, at, position);
       if (aborted !== undefined && one === segment) found.push(aborted);
       return undefined;
     });

@@ -74,9 +74,9 @@ export async function faultOf(
     const { bytes, at, sizeBytes, position } = batch;
     const baseOffset = batchBaseOffset(bytes, at);
     const mayHaveGap = position === 0 || segment.hasGaps || core.settings.compacted;
-    const isInPlace = mayHaveGap ? baseOffset >= expected : baseOffset === expected;
+    const isInOrder = mayHaveGap ? baseOffset >= expected : baseOffset === expected;
     fault = validateBatch(bytes, at, at + sizeBytes, rules)?.text;
-    if (!isInPlace || batchEndOffset(bytes, at) > segment.endOffset)
+    if (!isInOrder || batchEndOffset(bytes, at) > segment.endOffset)
       fault ??= `a batch states offset ${baseOffset} where ${expected} should be`;
     fault ??= visit(batch);
     expected = batchEndOffset(bytes, at);

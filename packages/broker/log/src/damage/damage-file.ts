@@ -9,7 +9,7 @@ import {
   isInteger,
   readSideFile,
   type SideFileFormat,
-  type SideFilePlace,
+  type SideFileLocation,
   writeSideFile,
 } from '../files/side-file.ts';
 import type { LogCore } from '../log-core.ts';
@@ -36,7 +36,7 @@ export function noteDamage(core: LogCore, found: FoundDamage): void {
   const { file, reason, foundMs } = known ?? { ...found, foundMs: Math.floor(clock.wallMs()) };
   const endOffset = Math.max(found.endOffset, known?.endOffset ?? 0);
   core.damage.noteDamage({ file, reason, foundMs, mayLackRecords, endOffset });
-  const { topicId, partition, directory } = core.place;
+  const { topicId, partition, directory } = core.location;
   logger.error('log.damage_found', { topicId, partition, path: `${directory}/${found.file}`, reason: found.reason });
   void saveDamage(core);
 }
@@ -44,7 +44,7 @@ export function noteDamage(core: LogCore, found: FoundDamage): void {
 /** A missing or damaged file was built again from the segments. The next checkpoint writes it. */
 export function noteRebuilt(core: LogCore, path: string): void {
   if (core.status.state === 'closed') return;
-  const { topicId, partition } = core.place;
+  const { topicId, partition } = core.location;
   core.shared.ports.logger.warn('log.file_rebuilt', { topicId, partition, path });
   core.damage.noteRebuiltFile();
   noteRepair(core, fileNameOf(path));
@@ -91,7 +91,7 @@ export class DamageRecorder implements LogListener {
 
 /** Reads the file. If it is damaged itself, it is unknown what it said, so the log counts as damaged. */
 export async function loadDamage(core: LogCore): Promise<void> {
-  const read = await readSideFile(placeOf(core), damageFormat);
+  const read = await readSideFile(locationOf(core), damageFormat);
   if (read.kind === 'content') core.damage.restore(read.content);
   else if (read.kind === 'damaged')
     noteDamage(core, { file: damageFileName, reason: read.why, endOffset: Number.MAX_SAFE_INTEGER });
@@ -104,17 +104,17 @@ export async function saveDamage(core: LogCore): Promise<void> {
     if (!core.damage.isUnsaved) return;
     const { content } = core.damage;
     try {
-      await writeSideFile(placeOf(core), damageFormat, content);
+      await writeSideFile(locationOf(core), damageFormat, content);
       core.damage.noteSaved(content);
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
-      const { topicId, partition } = core.place;
+      const { topicId, partition } = core.location;
       core.shared.ports.logger.warn('log.damage_not_saved', { topicId, partition, reason: messageOf(error) });
     }
   });
 }
 
-function placeOf({ shared, place: { directory } }: LogCore): SideFilePlace {
+function locationOf({ shared, location: { directory } }: LogCore): SideFileLocation {
   return { files: shared.ports.files, crc32c: shared.ports.crc32c, directory, path: `${directory}/${damageFileName}` };
 }
 

@@ -45,7 +45,7 @@ export function reportFlaw(core: LogCore, batch: FlawedBatch): void {
   const { flaw, ...fields } = batch;
   core.shared.metrics.flawedBatches.with({ flaw: flawLabels[flaw] }).add(1);
   if (outcome === 'overLimit') return;
-  const { topicId, partition } = core.place;
+  const { topicId, partition } = core.location;
   const topic = core.marks.owner?.topicName ?? '';
   core.shared.ports.logger.warn(events[flaw], { topic, topicId, partition, ...fields });
 }

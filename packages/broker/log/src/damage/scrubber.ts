@@ -69,7 +69,7 @@ export class Scrubber {
         for (const segment of this.#rotated(core.segments.all.filter(({ writtenBytes }) => writtenBytes > 0)))
           await core.shared.filePool.closingAfter(core.pathOf(segment), () => this.#scrub(core, segment));
       } catch (error) {
-        const { topicId, partition } = core.place;
+        const { topicId, partition } = core.location;
         ports.logger.warn('log.scrub_failed', { topicId, partition, reason: messageOf(error) });
       }
       if (this.#stop.signal.aborted) return;

@@ -49,7 +49,7 @@ export class SegmentInspection {
     } catch (error) {
       if (!(error instanceof WorkerError)) throw error;
       this.#endOffset = 0;
-      const { topicId, partition } = this.#core.place;
+      const { topicId, partition } = this.#core.location;
       this.#core.shared.ports.logger.warn('log.scrub_failed', { topicId, partition, reason: messageOf(error) });
     }
   }

@@ -25,7 +25,7 @@ export interface SideFileFormat<Content> extends SideFileKind {
 }
 
 /** The location of a side file. */
-export interface SideFilePlace {
+export interface SideFileLocation {
   readonly files: FileSystem;
   readonly crc32c: Crc32c;
   readonly directory: string;
@@ -33,16 +33,16 @@ export interface SideFilePlace {
 }
 
 /** Replaces the file durably. */
-export function writeSideFile(place: SideFilePlace, format: SideFileKind, content: unknown): Promise<void> {
-  return writeHeaded(place, format, new TextEncoder().encode(JSON.stringify(content)));
+export function writeSideFile(location: SideFileLocation, format: SideFileKind, content: unknown): Promise<void> {
+  return writeHeaded(location, format, new TextEncoder().encode(JSON.stringify(content)));
 }
 
 /** The same for a body of arbitrary bytes. */
-export async function writeHeaded(place: SideFilePlace, format: SideFileKind, body: Uint8Array): Promise<void> {
-  const { files, path } = place;
-  const head = new TextEncoder().encode(`${format.name} ${format.version} ${crcText(place.crc32c(body))}\n`);
+export async function writeHeaded(location: SideFileLocation, format: SideFileKind, body: Uint8Array): Promise<void> {
+  const { files, path } = location;
+  const head = new TextEncoder().encode(`${format.name} ${format.version} ${crcText(location.crc32c(body))}\n`);
   await replaceFile(files, path, [head, body]);
-  await files.syncDirectory(place.directory);
+  await files.syncDirectory(location.directory);
 }
 
 /**
@@ -73,17 +73,17 @@ export async function removeIfPresent(files: FileSystem, path: string): Promise<
 
 /** Reads the file. Damage is a result; a disk error is thrown. */
 export async function readSideFile<Content>(
-  place: SideFilePlace,
+  location: SideFileLocation,
   format: SideFileFormat<Content>,
 ): Promise<SideFile<Content>> {
   let bytes: Uint8Array;
   try {
-    bytes = await place.files.readFile(place.path);
+    bytes = await location.files.readFile(location.path);
   } catch (error) {
     if (error instanceof FileSystemError && error.code === 'notFound') return { kind: 'absent' };
     throw error;
   }
-  return parseSideFile(bytes, format, place.crc32c);
+  return parseSideFile(bytes, format, location.crc32c);
 }
 
 /** The body after the first line, if that line is valid. */

@@ -51,7 +51,7 @@ export class WriteFiles {
    */
   async open(path: string, writer: FileUser): Promise<FileHandle> {
     if (this.#writers.has(writer)) this.#opening += 1;
-    else await this.#takePlace();
+    else await this.#takeSlot();
     try {
       const file = await this.#openFile(path);
       this.used(writer);
@@ -108,7 +108,7 @@ export class WriteFiles {
     });
   }
 
-  async #takePlace(): Promise<void> {
+  async #takeSlot(): Promise<void> {
     while (this.openCount >= this.#filesMax) {
       this.#askOldest();
       await this.wait();

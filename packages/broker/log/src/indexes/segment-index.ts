@@ -34,7 +34,7 @@ interface Persisted {
 }
 
 /** The location of an index. */
-export interface IndexPlace extends SegmentName {
+export interface IndexLocation extends SegmentName {
   readonly ports: LogPorts;
   readonly directory: string;
 }
@@ -121,12 +121,12 @@ export class SegmentIndex {
   }
 
   /** Appends new entries to the files and syncs them. Entries that are added meanwhile are written the next time. */
-  async persist(place: IndexPlace): Promise<void> {
+  async persist(location: IndexLocation): Promise<void> {
     const covered = this.covered;
-    const offsets = nextBlock(place, this.offsets, this.#persistedOffsets, covered);
-    const times = nextBlock(place, this.times, this.#persistedTimes, covered);
-    await appendBlock(place, SegmentSuffix.offsets, offsets, this.#persistedOffsets);
-    await appendBlock(place, SegmentSuffix.times, times, this.#persistedTimes);
+    const offsets = nextBlock(location, this.offsets, this.#persistedOffsets, covered);
+    const times = nextBlock(location, this.times, this.#persistedTimes, covered);
+    await appendBlock(location, SegmentSuffix.offsets, offsets, this.#persistedOffsets);
+    await appendBlock(location, SegmentSuffix.times, times, this.#persistedTimes);
     this.#persistedCovered = covered;
   }
 
@@ -149,11 +149,11 @@ export class SegmentIndex {
    * Reads the valid part of the files. The caller scans the segment from `covered` on. `onShort` gets the path of each file that is not
    * valid up to the position `to`.
    */
-  static async load(place: IndexPlace, to: number, onShort: (path: string) => void): Promise<SegmentIndex> {
-    const offsets = await readRows(place, SegmentSuffix.offsets);
-    const times = await readRows(place, SegmentSuffix.times);
-    if (offsets.covered < to) onShort(segmentFile(place.directory, place, SegmentSuffix.offsets));
-    if (times.covered < to) onShort(segmentFile(place.directory, place, SegmentSuffix.times));
+  static async load(location: IndexLocation, to: number, onShort: (path: string) => void): Promise<SegmentIndex> {
+    const offsets = await readRows(location, SegmentSuffix.offsets);
+    const times = await readRows(location, SegmentSuffix.times);
+    if (offsets.covered < to) onShort(segmentFile(location.directory, location, SegmentSuffix.offsets));
+    if (times.covered < to) onShort(segmentFile(location.directory, location, SegmentSuffix.times));
     const index = new SegmentIndex();
     if (!fill(index.offsets, offsets.cells) || !fill(index.times, times.cells)) return new SegmentIndex();
     index.covered = Math.max(offsets.covered, times.covered);
@@ -195,14 +195,14 @@ interface Block {
   readonly rows: number;
 }
 
-function nextBlock(place: IndexPlace, index: SparseIndex, persisted: Persisted, covered: number): Block {
-  const segment = { baseOffset: place.baseOffset, crc32c: place.ports.crc32c };
+function nextBlock(location: IndexLocation, index: SparseIndex, persisted: Persisted, covered: number): Block {
+  const segment = { baseOffset: location.baseOffset, crc32c: location.ports.crc32c };
   const bytes = encodeRows(segment, { width, cells: index.rows(persisted.rows), covered });
   return { bytes, rows: index.count };
 }
 
-async function appendBlock(place: IndexPlace, suffix: string, block: Block, persisted: Persisted): Promise<void> {
-  const file = await place.ports.files.open(segmentFile(place.directory, place, suffix), 'write');
+async function appendBlock(location: IndexLocation, suffix: string, block: Block, persisted: Persisted): Promise<void> {
+  const file = await location.ports.files.open(segmentFile(location.directory, location, suffix), 'write');
   try {
     if ((await file.size()) !== persisted.bytes) await file.truncate(persisted.bytes);
     await file.write([block.bytes], persisted.bytes);
@@ -214,9 +214,9 @@ async function appendBlock(place: IndexPlace, suffix: string, block: Block, pers
   persisted.bytes += block.bytes.length;
 }
 
-async function readRows(place: IndexPlace, suffix: string): Promise<RowFile> {
-  const bytes = await readIfPresent(place.ports.files, segmentFile(place.directory, place, suffix));
-  return decodeRows(bytes, { baseOffset: place.baseOffset, crc32c: place.ports.crc32c }, width);
+async function readRows(location: IndexLocation, suffix: string): Promise<RowFile> {
+  const bytes = await readIfPresent(location.ports.files, segmentFile(location.directory, location, suffix));
+  return decodeRows(bytes, { baseOffset: location.baseOffset, crc32c: location.ports.crc32c }, width);
 }
 
 /** The content of a file; empty if the file is missing. */

@@ -152,7 +152,7 @@ export class JournalCore<Segment extends JournalSegment> {
         break;
       case 'release':
         this.#releases.push(input);
-        this.#answerReleases();
+        this.#resolveReleases();
         break;
       case 'close':
         this.#end();
@@ -225,7 +225,7 @@ export class JournalCore<Segment extends JournalSegment> {
     else if (task.kind === 'settle') this.#older.noteSettled();
     else if (task.kind === 'clearFile') this.#older.noteCleared(task.clearing);
     else if (task.kind === 'removeFile') this.#older.noteRemoved();
-    this.#answerReleases();
+    this.#resolveReleases();
   }
 
   #taskFailed({ task: { kind }, isOwn, releases }: Running, failure: Failure): void {
@@ -243,7 +243,7 @@ export class JournalCore<Segment extends JournalSegment> {
     }
   }
 
-  #answerReleases(): void {
+  #resolveReleases(): void {
     this.#releases = this.#releases.filter(({ id, path, position }) => {
       const waits = this.#active.hasBytes(path, position) || this.#older.hasBytes(path, position);
       if (!waits) this.#effects.push({ kind: 'released', id, failure: undefined });

@@ -10,7 +10,7 @@ import { type LinkPorts, removeJournalFile, writeLink } from './journal-link.ts'
 import type { Clearing } from './journal-steps.ts';
 
 /** The ports and the directory of a journal. */
-export interface JournalPlace extends LinkPorts {
+export interface JournalLocation extends LinkPorts {
   readonly randomness: Randomness;
   readonly directory: string;
 }
@@ -21,25 +21,25 @@ export function journalPaths(directory: string): readonly [string, string] {
 }
 
 export class JournalFile {
-  readonly #place: JournalPlace;
+  readonly #location: JournalLocation;
   readonly #path: string;
   #sizeBytes = 0;
   #isLink = false;
   #file: FileHandle | undefined;
   readonly marker: Uint8Array = new Uint8Array(markerBytes);
 
-  constructor(place: JournalPlace, index: 0 | 1) {
-    this.#place = place;
-    this.#path = journalPaths(place.directory)[index];
+  constructor(location: JournalLocation, index: 0 | 1) {
+    this.#location = location;
+    this.#path = journalPaths(location.directory)[index];
   }
 
   async create(generation: number, sizeBytes: number, ownDirectory: string | undefined): Promise<void> {
-    const { files, directory } = this.#place;
+    const { files, directory } = this.#location;
     const temporary = this.#path + temporarySuffix;
     const target = ownDirectory === undefined ? undefined : `${ownDirectory}/journal-${this.#randomName()}`;
     this.#sizeBytes = sizeBytes;
     this.#isLink = target !== undefined;
-    if (target !== undefined) await writeLink(this.#place, temporary, target);
+    if (target !== undefined) await writeLink(this.#location, temporary, target);
     const file = await files.open(target ?? temporary, 'write');
     try {
       await file.write([this.#newHeader(generation)], 0);
@@ -75,7 +75,7 @@ export class JournalFile {
   /** Removes the file durably, also if it is incomplete or has failed. */
   async remove(): Promise<void> {
     await this.close();
-    await removeJournalFile(this.#place, this.#path, this.#isLink);
+    await removeJournalFile(this.#location, this.#path, this.#isLink);
   }
 
   async close(): Promise<void> {
@@ -86,15 +86,15 @@ export class JournalFile {
 
   #randomName(): string {
     const bytes = new Uint8Array(8);
-    this.#place.randomness.fill(bytes);
+    this.#location.randomness.fill(bytes);
     return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
   }
 
   #newHeader(generation: number): Uint8Array {
-    this.#place.randomness.fill(this.marker);
+    this.#location.randomness.fill(this.marker);
     // The search for damage looks for the first byte, and a new file consists of zeros.
     this.marker[0] = (this.marker[0] ?? 0) | 0x80;
-    return encodeHeader({ generation, sizeBytes: this.#sizeBytes, marker: this.marker }, this.#place.crc32c);
+    return encodeHeader({ generation, sizeBytes: this.#sizeBytes, marker: this.marker }, this.#location.crc32c);
   }
 }
 

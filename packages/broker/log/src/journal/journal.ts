@@ -28,12 +28,12 @@ import type { JournalOptions, JournalProblem } from '../settings.ts';
 import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalCore } from './journal-core.ts';
-import { JournalFile, type JournalPlace, journalPaths } from './journal-file.ts';
+import { JournalFile, type JournalLocation, journalPaths } from './journal-file.ts';
 import { lockJournalDirectory } from './journal-link.ts';
 import type { Admission, Failure, JournalEffect, JournalInput, JournalTask } from './journal-steps.ts';
 import type { SegmentHandle, SegmentJournal } from './segment-handle.ts';
 
-export interface JournalParts extends JournalPlace, JournalOptions {
+export interface JournalParts extends JournalLocation, JournalOptions {
   readonly clock: Clock;
   readonly metrics: LogMetrics;
 }

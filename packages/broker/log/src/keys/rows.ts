@@ -2,13 +2,13 @@
 import type { Platform } from '@ottla/base';
 import {
   DECOMPRESSION_LIMITS,
-  IN_PLACE_OPENED_BYTES_MAX,
   type IndexKeysOutput,
   indexKeysTask,
   indexRowBytes,
   type KeyHash,
+  MAIN_THREAD_OPENED_BYTES_MAX,
 } from '@ottla/record-batch';
-import { KEY_SCAN_IN_PLACE_BYTES_MAX } from '../limits.ts';
+import { KEY_SCAN_MAIN_THREAD_BYTES_MAX } from '../limits.ts';
 
 /** A record that had the hash of a key. It may have another key, be aborted, or have been removed since. */
 export interface KeyRow {
@@ -64,8 +64,8 @@ export function keyRowsOf(
 ): IndexKeysOutput | Promise<IndexKeysOutput> {
   const batches = chunks.length === 1 ? (chunks[0] as Uint8Array) : joined(chunks);
   const input = { batches, ...bounds, ...DECOMPRESSION_LIMITS };
-  if (batches.length <= KEY_SCAN_IN_PLACE_BYTES_MAX) {
-    const found = indexKeysTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, ports);
+  if (batches.length <= KEY_SCAN_MAIN_THREAD_BYTES_MAX) {
+    const found = indexKeysTask.run({ ...input, outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX }, ports);
     if (found.unreadable.length === 0) return found;
   }
   return ports.workerPool.run(indexKeysTask, input);

@@ -180,22 +180,22 @@ export class ProducerStates {
   /** Updates the state with a batch at these offsets. */
   note(
     batch: ProducerBatch,
-    place: { readonly startOffset: number; readonly endOffset: number; readonly nowMs: number },
+    position: { readonly startOffset: number; readonly endOffset: number; readonly nowMs: number },
   ): void {
-    const entry = this.#touch(batch.producerId, batch.producerEpoch, place.nowMs);
+    const entry = this.#touch(batch.producerId, batch.producerEpoch, position.nowMs);
     if (batch.isTransactional && entry.transactionStart < 0) {
-      entry.transactionStart = place.startOffset;
-      entry.transactionStartMs = place.nowMs;
+      entry.transactionStart = position.startOffset;
+      entry.transactionStartMs = position.nowMs;
       if (this.#open === noneOpen) this.#open = new Map();
-      this.#open.set(batch.producerId, place.startOffset);
+      this.#open.set(batch.producerId, position.startOffset);
     }
     if (batch.baseSequence < 0) return;
     const { baseSequence, lastSequence, timestampMs } = batch;
     entry.batches.push({
       baseSequence,
       lastSequence,
-      startOffset: place.startOffset,
-      endOffset: place.endOffset,
+      startOffset: position.startOffset,
+      endOffset: position.endOffset,
       timestampMs,
     });
     if (entry.batches.length > PRODUCER_WINDOW_BATCHES) entry.batches.shift();

@@ -218,7 +218,7 @@ function damaged(
   segment: Segment,
   what: { readonly offset: number; readonly position: number; readonly why: string },
 ): ReadDamaged {
-  const { topicId, partition } = core.place;
+  const { topicId, partition } = core.location;
   core.shared.trusted?.at(core.pathOf(segment))?.withdraw();
   core.shared.ports.logger.error('log.damaged', {
     topicId,

@@ -138,10 +138,10 @@ function unreadable(core: LogCore, { startOffset }: ReadRequest, error: FileSyst
 }
 
 function storageError(core: LogCore, request: ReadRequest, error: FileSystemError): ReadDamaged {
-  const message = `offset ${request.startOffset} of ${core.place.topicId}-${core.place.partition} cannot be read: ${messageOf(error)}`;
+  const message = `offset ${request.startOffset} of ${core.location.topicId}-${core.location.partition} cannot be read: ${messageOf(error)}`;
   core.shared.ports.logger.error('log.read_failed', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     offset: request.startOffset,
     reason: messageOf(error),
   });

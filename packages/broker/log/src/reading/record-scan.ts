@@ -11,8 +11,8 @@ import {
   type FindRecordOutput,
   findRecordTask,
   forEachBatch,
-  IN_PLACE_BATCH_BYTES_MAX,
-  IN_PLACE_OPENED_BYTES_MAX,
+  MAIN_THREAD_BATCH_BYTES_MAX,
+  MAIN_THREAD_OPENED_BYTES_MAX,
 } from '@ottla/record-batch';
 import { SCAN_CHUNK_BYTES, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
@@ -61,8 +61,8 @@ export function findRecord(
 ): FindRecordOutput | Promise<FindRecordOutput> {
   const input: FindRecordInput = { batch, ...query, ...DECOMPRESSION_LIMITS };
   const isCompressed = batchCodec(batch, 0) !== 0;
-  if (batch.length <= (isCompressed ? IN_PLACE_BATCH_BYTES_MAX : SCAN_CHUNK_BYTES)) {
-    const found = findRecordTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, ports);
+  if (batch.length <= (isCompressed ? MAIN_THREAD_BATCH_BYTES_MAX : SCAN_CHUNK_BYTES)) {
+    const found = findRecordTask.run({ ...input, outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX }, ports);
     if (!found.isUnreadable || !isCompressed) return found;
   }
   return ports.workerPool.run(findRecordTask, input);

@@ -9,8 +9,8 @@
  * INV-PLOG-9: an entry is written only for a closed log whose every byte and file name is on stable storage.
  */
 
-import { partitionFilePlace } from '../checkpoints/checkpoint.ts';
-import { snapshotPlace } from '../checkpoints/load-producers.ts';
+import { partitionFileLocation } from '../checkpoints/checkpoint.ts';
+import { snapshotLocation } from '../checkpoints/load-producers.ts';
 import { type PartitionFile, parseSnapshot, segmentColumns } from '../checkpoints/side-files.ts';
 import type { SegmentName } from '../files/paths.ts';
 import { asObject, isInteger, isIntegerRows } from '../files/side-file.ts';
@@ -76,18 +76,18 @@ export interface FoundSegment extends SegmentName {
  * entry; the caller must then make a checkpoint first.
  */
 export async function cleanStopEntry(core: LogCore): Promise<CleanStopEntry | undefined> {
-  const { checkpoint, place } = core;
+  const { checkpoint, location } = core;
   const { active } = core.segments;
   const tail = (await isAtCheckpoint(core)) ? null : storedTail(core);
   if (tail === undefined) return undefined;
   return {
-    topicId: place.topicId,
-    partition: place.partition,
+    topicId: location.topicId,
+    partition: location.partition,
     startOffset: core.offsets.start,
     recoveryOffset: checkpoint.offset,
     recoverySegment: checkpoint.segment,
     recoveryPosition: checkpoint.position,
-    partitionFile: await identityOf(core, partitionFilePlace(core).path),
+    partitionFile: await identityOf(core, partitionFileLocation(core).path),
     baseOffset: active.baseOffset,
     sizeBytes: active.sizeBytes,
     segmentFile: await identityOf(core, core.pathOf(active)),
@@ -113,7 +113,7 @@ async function isAtCheckpoint(core: LogCore): Promise<boolean> {
     checkpoint.segment === active.baseOffset &&
     checkpoint.position === active.sizeBytes;
   if (!isAtEnd || checkpoint.snapshotOffset < 0) return isAtEnd;
-  return (await identityOf(core, snapshotPlace(core, checkpoint.snapshotOffset).path)) !== '';
+  return (await identityOf(core, snapshotLocation(core, checkpoint.snapshotOffset).path)) !== '';
 }
 
 function storedTail(core: LogCore): StoredTail | undefined {

@@ -15,7 +15,7 @@ export async function removeLeftovers(
   names: readonly string[],
 ): Promise<readonly string[]> {
   const { files, clock } = core.shared.ports;
-  const { directory } = core.place;
+  const { directory } = core.location;
   const isReplaced = file === undefined ? () => false : replacedIn(file);
   const replaced = names.filter(isReplaced);
   // The partition file that names their successors must be durable first.

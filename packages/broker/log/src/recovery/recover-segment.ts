@@ -206,17 +206,20 @@ async function findBatch(core: LogCore, segment: Segment, at: Break): Promise<nu
     const chunk = new Uint8Array(Math.min(SCAN_CHUNK_BYTES, at.tail.sizeBytes - from));
     const got = await at.file.read(chunk, from);
     if (got < batchHeaderBytes) return undefined;
-    for (let place = 0; place + batchHeaderBytes <= got; place += 1) {
-      if (!looksLikeBatch(chunk, place, { least: segment.endOffset, bytesLeft: at.tail.sizeBytes - from - place }))
+    for (let candidate = 0; candidate + batchHeaderBytes <= got; candidate += 1) {
+      if (
+        !resemblesBatch(chunk, candidate, { least: segment.endOffset, bytesLeft: at.tail.sizeBytes - from - candidate })
+      )
         continue;
-      if (await isRightBatch(at.file, from + place, { size: batchSizeBytes(chunk, place), rules })) return from + place;
+      if (await isRightBatch(at.file, from + candidate, { size: batchSizeBytes(chunk, candidate), rules }))
+        return from + candidate;
     }
     from += got - batchHeaderBytes + 1;
   }
   return undefined;
 }
 
-function looksLikeBatch(
+function resemblesBatch(
   bytes: Uint8Array,
   at: number,
   bounds: { readonly least: number; readonly bytesLeft: number },
@@ -244,8 +247,8 @@ async function cutTorn(
   at: { readonly file: FileHandle; readonly position: number; readonly sizeBytes: number },
 ): Promise<void> {
   core.shared.ports.logger.warn('log.torn_tail_cut', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     segment: segment.baseOffset,
     endOffset: segment.endOffset,
     position: at.position,
@@ -260,8 +263,8 @@ function reportDamage(
   at: { readonly position: number; readonly resume: number },
 ): void {
   core.shared.ports.logger.error('log.damaged_behind_checkpoint', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     segment: segment.baseOffset,
     offset: segment.endOffset,
     position: at.position,

@@ -1,6 +1,6 @@
 /** The damage that recovery can see without reading a batch: files that are missing, or shorter than they were. */
 import { FileSystemError, fileNameOf } from '@ottla/base';
-import { partitionFilePlace } from '../checkpoints/checkpoint.ts';
+import { partitionFileLocation } from '../checkpoints/checkpoint.ts';
 import { noteDamage } from '../damage/damage-file.ts';
 import { partitionFileName, type SegmentName } from '../files/paths.ts';
 import type { LogCore } from '../log-core.ts';
@@ -48,7 +48,10 @@ export async function noteLostTail(
 ): Promise<void> {
   const { baseOffset } = entry;
   const sizeBytes = found.find((segment) => segment.baseOffset === baseOffset)?.sizeBytes ?? 0;
-  if (sizeBytes >= entry.sizeBytes || entry.partitionFile !== (await identityOf(core, partitionFilePlace(core).path)))
+  if (
+    sizeBytes >= entry.sizeBytes ||
+    entry.partitionFile !== (await identityOf(core, partitionFileLocation(core).path))
+  )
     return;
   const reason = `it has ${sizeBytes} bytes, and had ${entry.sizeBytes} when the node stopped`;
   noteLostRecords(core, { baseOffset, generation: 0 }, core.offsets.end, reason);

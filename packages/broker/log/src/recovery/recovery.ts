@@ -15,7 +15,7 @@
  * INV-PLOG-7: recovery never makes the log end below the recovery offset.
  */
 import { FileSystemError } from '@ottla/base';
-import { partitionFilePlace, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { partitionFileLocation, writePartitionFile } from '../checkpoints/checkpoint.ts';
 import { loadIndex } from '../checkpoints/load-index.ts';
 import { removeSnapshotsAbove, snapshotOffsetsIn } from '../checkpoints/load-producers.ts';
 import { type PartitionFile, partitionFormat } from '../checkpoints/side-files.ts';
@@ -81,7 +81,7 @@ export async function recoverLog(core: LogCore, lastStop: LastStop): Promise<boo
   // A killed process may have left file names that are not durable yet. They must be, before new changes depend on
   // them.
   if (!isUnchanged || (tail === undefined && entry.tail !== null))
-    await core.shared.ports.files.syncDirectory(core.place.directory);
+    await core.shared.ports.files.syncDirectory(core.location.directory);
   if (names.includes(gapsFileName)) core.marks.noteGapsFile();
   restoreCheckpoint(core, file);
   if (names.includes(damageFileName)) await loadDamage(core);
@@ -111,7 +111,7 @@ export async function recoverLog(core: LogCore, lastStop: LastStop): Promise<boo
 async function syncCopiedFiles(core: LogCore, names: readonly string[]): Promise<void> {
   for (const name of names)
     await quietly(core, 'log.copy_sync_failed', async () => {
-      const file = await core.shared.ports.files.open(`${core.place.directory}/${name}`, 'write');
+      const file = await core.shared.ports.files.open(`${core.location.directory}/${name}`, 'write');
       await file.sync().finally(() => file.close());
     });
 }
@@ -133,7 +133,7 @@ async function isOf(
   segments: readonly FoundSegment[],
 ): Promise<boolean> {
   if (file === undefined) return false;
-  return belongsTo(entry, { file, identity: await identityOf(core, partitionFilePlace(core).path), segments });
+  return belongsTo(entry, { file, identity: await identityOf(core, partitionFileLocation(core).path), segments });
 }
 
 /** Restores the state from the entry of the clean shutdown. The checkpoint remains the one in the log's own files. */
@@ -160,7 +160,7 @@ export async function beginLog(core: LogCore): Promise<void> {
 /** The file names in the directory. Creates the directory if it is missing. */
 async function namesIn(core: LogCore): Promise<readonly string[]> {
   const { files } = core.shared.ports;
-  const { directory } = core.place;
+  const { directory } = core.location;
   try {
     const names = (await files.list(directory)).map(({ name }) => name);
     core.marks.hadKeyIndex = names.includes(keysDirectoryName);
@@ -173,8 +173,8 @@ async function namesIn(core: LogCore): Promise<readonly string[]> {
 }
 
 async function readPartitionFile(core: LogCore): Promise<PartitionFile | undefined> {
-  const { topicId, partition, directory } = core.place;
-  const read = await readSideFile(partitionFilePlace(core), partitionFormat);
+  const { topicId, partition, directory } = core.location;
+  const read = await readSideFile(partitionFileLocation(core), partitionFormat);
   if (read.kind === 'damaged')
     core.shared.ports.logger.error('log.partition_file_damaged', { topicId, partition, why: read.why });
   if (read.kind !== 'content') return undefined;
@@ -192,7 +192,7 @@ async function findSegments(core: LogCore, names: readonly string[]): Promise<Fo
   for (const name of names) {
     const named = name.endsWith(SegmentSuffix.log) ? segmentOfName(name, SegmentSuffix.log) : undefined;
     if (named === undefined) continue;
-    const stat = await files.stat(`${core.place.directory}/${name}`);
+    const stat = await files.stat(`${core.location.directory}/${name}`);
     found.push({ ...named, sizeBytes: stat?.size ?? 0, identity: stat?.identity ?? '' });
   }
   found.sort((left, right) => left.baseOffset - right.baseOffset || right.generation - left.generation);
@@ -226,8 +226,8 @@ function restoreClosedSegments(core: LogCore, file: PartitionFile | undefined, f
     if (size < segment.sizeBytes) {
       noteUnreadable(core, segment, `it has ${size} bytes instead of ${segment.sizeBytes}`);
       core.shared.ports.logger.error('log.segment_short', {
-        topicId: core.place.topicId,
-        partition: core.place.partition,
+        topicId: core.location.topicId,
+        partition: core.location.partition,
         baseOffset: segment.baseOffset,
         sizeBytes: size,
         expectedBytes: segment.sizeBytes,
@@ -272,7 +272,7 @@ async function recoverTail(
     const flushPolicy = file?.flushPolicy ?? 'group';
     isTorn = await recoverSegment(core, segment, { sizeBytes, laterSegments, flushPolicy, wasSynced });
   }
-  if (isTorn || changed) await core.shared.ports.files.syncDirectory(core.place.directory);
+  if (isTorn || changed) await core.shared.ports.files.syncDirectory(core.location.directory);
   endLog(core);
 }
 
@@ -299,8 +299,8 @@ function addLostSegment(core: LogCore, file: PartitionFile | undefined, rest: re
   if (rest[0]?.baseOffset !== offset) core.segments.restore(newSegment(offset));
   noteLostRecords(core, lost, offset, 'it is missing');
   core.shared.ports.logger.error('log.segment_lost', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     baseOffset: segment,
     endOffset: offset,
   });
@@ -313,7 +313,7 @@ function addLostSegment(core: LogCore, file: PartitionFile | undefined, rest: re
 function isBehindHole(core: LogCore, file: PartitionFile | undefined, baseOffset: number): boolean {
   const last = core.segments.all.at(-1);
   if (last === undefined || baseOffset === last.endOffset) return false;
-  const { topicId, partition, directory } = core.place;
+  const { topicId, partition, directory } = core.location;
   if (baseOffset < last.endOffset)
     throw new LogOverlapError(
       `${directory} has a segment that starts at ${baseOffset} while the one before ends at ${last.endOffset}; ` +
@@ -362,8 +362,8 @@ function endLog(core: LogCore): void {
     if (last !== undefined && last.endOffset < core.checkpoint.offset) {
       noteLostRecords(core, last, least, `the log ends at ${last.endOffset} instead of ${least} or later`);
       core.shared.ports.logger.error('log.end_lost', {
-        topicId: core.place.topicId,
-        partition: core.place.partition,
+        topicId: core.location.topicId,
+        partition: core.location.partition,
         foundEndOffset: last.endOffset,
         recoveryOffset: least,
       });

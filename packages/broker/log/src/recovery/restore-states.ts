@@ -1,6 +1,6 @@
 /** Restores what a log knows about its batches: leader epochs, producer states and aborted transactions. */
 import { fileNameOf, messageOf } from '@ottla/base';
-import { epochFilePlace } from '../checkpoints/checkpoint.ts';
+import { epochFileLocation } from '../checkpoints/checkpoint.ts';
 import { loadProducers, removeSnapshotsAbove, scanInto, snapshotOffsetsIn } from '../checkpoints/load-producers.ts';
 import { epochFormat, type PartitionFile } from '../checkpoints/side-files.ts';
 import { abortedOf } from '../checkpoints/transaction-index.ts';
@@ -30,7 +30,7 @@ export async function restoreStates(
   if (!isKnown && (offset > 0 || file === undefined)) {
     core.epochs.replaceBy(new EpochCache());
     await scanInto(core, { epochs: core.epochs, producers: new ProducerStates() }, { from: 0, to: offset });
-    if (file !== undefined) noteRebuilt(core, epochFilePlace(core).path);
+    if (file !== undefined) noteRebuilt(core, epochFileLocation(core).path);
   }
   core.replaceProducers(
     await loadProducers(core, offset, file === undefined ? offset : core.checkpoint.snapshotOffset),
@@ -51,7 +51,7 @@ export async function restoreStates(
 /** A checkpoint at offset 0 has no epochs, whatever the file contains. */
 function readEpochs(core: LogCore): Promise<SideFile<EpochCache>> {
   if (core.checkpoint.offset === 0) return Promise.resolve({ kind: 'content', content: new EpochCache() });
-  return readSideFile(epochFilePlace(core), epochFormat);
+  return readSideFile(epochFileLocation(core), epochFormat);
 }
 
 /**
@@ -70,7 +70,7 @@ async function abortedCollector(core: LogCore): Promise<(aborted: AbortedTransac
     } catch (error) {
       if (isOutOfFiles(error)) throw error;
       core.shared.ports.logger.error('log.transaction_index_damaged', { reason: messageOf(error) });
-      const file = fileNameOf(segmentFile(core.place.directory, segment, SegmentSuffix.transactions));
+      const file = fileNameOf(segmentFile(core.location.directory, segment, SegmentSuffix.transactions));
       noteDamage(core, { file, reason: messageOf(error), endOffset: segment.endOffset });
     }
   }

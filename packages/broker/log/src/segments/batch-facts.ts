@@ -45,8 +45,8 @@ export function noteBatch(
   if (startOffset > previousEnd) states.producers.noteMissingBatches();
   if (batchProducerId(bytes, at) < 0) return undefined;
   if (batchIsControl(bytes, at)) return noteMarkerBatch(states.producers, bytes, at, nowMs);
-  const place = { startOffset, endOffset: batchEndOffset(bytes, at), nowMs };
-  states.producers.note(producerFields(bytes, at), place);
+  const position = { startOffset, endOffset: batchEndOffset(bytes, at), nowMs };
+  states.producers.note(producerFields(bytes, at), position);
   return undefined;
 }
 

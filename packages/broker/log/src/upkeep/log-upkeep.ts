@@ -184,7 +184,7 @@ export async function quietly(core: LogCore, event: string, work: () => Promise<
     return true;
   } catch (error) {
     if (error instanceof CheckpointPostponed) return false;
-    const { topicId, partition } = core.place;
+    const { topicId, partition } = core.location;
     const isKnown = error instanceof FileSystemError;
     const fields = { topicId, partition, reason: messageOf(error) };
     if (isKnown) core.shared.ports.logger.warn(event, fields);

@@ -93,7 +93,7 @@ export function reportAdvance(
   advance: Advance,
   segments: readonly StoredSegment[],
 ): void {
-  const { topicId, partition } = core.place;
+  const { topicId, partition } = core.location;
   const { metrics, ports } = core.shared;
   const topic = core.marks.owner?.topicName ?? '';
   metrics.deletedOffsets.with({ start, reason: advance.reason }).add(advance.to - advance.from);
@@ -116,7 +116,7 @@ async function readTimesOrWarn(core: LogCore, unknown: Segment, isStopped: () =>
   } catch (error) {
     if (!(error instanceof FileSystemError || error instanceof WorkerError)) throw error;
     // Such a segment is not deleted because of its age, but `retention.bytes` still applies.
-    core.shared.ports.logger.warn('log.times_not_read', { topicId: core.place.topicId, reason: messageOf(error) });
+    core.shared.ports.logger.warn('log.times_not_read', { topicId: core.location.topicId, reason: messageOf(error) });
   }
 }
 
@@ -181,8 +181,8 @@ export async function dropBelowLocalStart(core: LogCore): Promise<void> {
   if (gone.length === 0) return;
   for (const segment of gone) await renameSegment(core, segment);
   core.shared.ports.logger.info('log.segments_deleted', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     segments: gone.length,
     startOffset: core.offsets.start,
   });

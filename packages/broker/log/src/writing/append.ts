@@ -195,9 +195,9 @@ function checkReplica(core: LogCore, bytes: Uint8Array): RefusedAppend | undefin
     const fault = validateBatch(bytes, at, bytes.length, rules);
     if (fault !== undefined) return refused('invalid', fault.code, fault.text);
     const baseOffset = batchBaseOffset(bytes, at);
-    if (baseOffset < expected) return outOfPlace(`a batch starts at ${baseOffset}, this log has all below ${expected}`);
+    if (baseOffset < expected) return outOfRange(`a batch starts at ${baseOffset}, this log has all below ${expected}`);
     if (batchLeaderEpoch(bytes, at) < epoch)
-      return outOfPlace(`the epoch of a batch is behind epoch ${epoch} of this log`);
+      return outOfRange(`the epoch of a batch is behind epoch ${epoch} of this log`);
     epoch = batchLeaderEpoch(bytes, at);
     expected = batchEndOffset(bytes, at);
     at += batchSizeBytes(bytes, at);
@@ -208,11 +208,11 @@ function checkReplica(core: LogCore, bytes: Uint8Array): RefusedAppend | undefin
 function beginsBeforeStart(core: LogCore, bytes: Uint8Array): boolean {
   if (!core.isUnwritten || bytes.length < batchHeaderBytes) return false;
   const { baseOffset, nameIsDurable } = core.segments.active;
-  const hasPlace = !nameIsDurable || batchBaseOffset(bytes, 0) >= baseOffset;
-  return hasPlace && batchEndOffset(bytes, 0) > core.offsets.end;
+  const fitsSegment = !nameIsDurable || batchBaseOffset(bytes, 0) >= baseOffset;
+  return fitsSegment && batchEndOffset(bytes, 0) > core.offsets.end;
 }
 
-function outOfPlace(message: string): RefusedAppend {
+function outOfRange(message: string): RefusedAppend {
   return refused('invalid', ErrorCode.OFFSET_OUT_OF_RANGE, message);
 }
 

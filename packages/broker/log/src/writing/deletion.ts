@@ -16,7 +16,7 @@ export async function renameSegment(core: LogCore, segment: Segment): Promise<vo
   segment.file = undefined;
   const dueMs = clock.monotonicMs() + core.settings.fileDeleteDelayMs;
   for (const suffix of Object.values(SegmentSuffix)) {
-    const path = segmentFile(core.place.directory, segment, suffix);
+    const path = segmentFile(core.location.directory, segment, suffix);
     if (await quietly(core, () => files.rename(path, path + deletedSuffix)))
       core.deletedFiles.add({ path: path + deletedSuffix, dueMs });
   }
@@ -37,7 +37,7 @@ export async function makingRoom(core: LogCore, gone: readonly Segment[], work: 
     await core.shared.volume?.makeRoom();
     for (const segment of gone)
       for (const suffix of [SegmentSuffix.offsets, SegmentSuffix.times])
-        await removeIfPresent(core.shared.ports.files, segmentFile(core.place.directory, segment, suffix));
+        await removeIfPresent(core.shared.ports.files, segmentFile(core.location.directory, segment, suffix));
     await work();
   }
 }

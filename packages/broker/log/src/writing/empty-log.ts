@@ -8,8 +8,8 @@
  * 3. The partition file gets the recovery position of a new log, so that a segment may begin at any offset.
  */
 
-import { epochFilePlace, writePartitionFile } from '../checkpoints/checkpoint.ts';
-import { snapshotPlace } from '../checkpoints/load-producers.ts';
+import { epochFileLocation, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { snapshotLocation } from '../checkpoints/load-producers.ts';
 import { epochFormat, type PartitionFile, snapshotFormat } from '../checkpoints/side-files.ts';
 import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import { deletedSuffix, keysDirectoryName, partitionFileName, temporarySuffix } from '../files/paths.ts';
@@ -56,8 +56,8 @@ function beginAt(core: LogCore, offset: number): void {
 export async function takeHistory(core: LogCore, history: LogHistory): Promise<void> {
   const offset = core.offsets.end;
   const { epochs, producers } = new HistoryScan(offset, history);
-  await writeSideFile(epochFilePlace(core), epochFormat, epochs.rows());
-  await writeSideFile(snapshotPlace(core, offset), snapshotFormat, history.producers);
+  await writeSideFile(epochFileLocation(core), epochFormat, epochs.rows());
+  await writeSideFile(snapshotLocation(core, offset), snapshotFormat, history.producers);
   const rows = [segmentRow(core.segments.active)];
   await writePartitionFile(core, { offset, segment: offset, position: 0, snapshotOffset: offset, rows }, offset);
   core.epochs.replaceBy(epochs);
@@ -78,7 +78,7 @@ export async function finishEmptying(core: LogCore, offset: number): Promise<voi
 /** Removes all files except the partition file, durably. Unfinished files of a compaction are left to that compaction. */
 async function removeFiles(core: LogCore): Promise<void> {
   const { files, clock } = core.shared.ports;
-  const { directory } = core.place;
+  const { directory } = core.location;
   const dueMs = clock.monotonicMs() + core.settings.fileDeleteDelayMs;
   for (const { name } of await files.list(directory)) {
     if (name === partitionFileName || name.endsWith(deletedSuffix) || name.endsWith(temporarySuffix)) continue;

@@ -25,8 +25,8 @@ export function failLog(core: LogCore, writer: GroupWriter, thrown: unknown): vo
   writer.drop();
   dropUndurable(core);
   core.shared.ports.logger.error('log.failed', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     durableEndOffset: core.offsets.durableEnd,
     reason: error.message,
   });
@@ -58,8 +58,8 @@ export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thr
   writer.drop();
   moveEnd(core, end);
   core.shared.ports.logger.error('log.no_space', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     endOffset: end,
     reason: error.message,
   });
@@ -80,12 +80,12 @@ export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thr
 /** Accepts appends again when the volume has space. */
 export async function probeSpace(core: LogCore): Promise<void> {
   if (!waitsForSpace(core)) return;
-  const free = await core.shared.ports.files.freeBytes(core.place.directory);
+  const free = await core.shared.ports.files.freeBytes(core.location.directory);
   if (free < SPACE_RESUME_BYTES || !waitsForSpace(core)) return;
   core.status.resume();
   core.shared.ports.logger.info('log.space_again', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     freeBytes: free,
   });
 }

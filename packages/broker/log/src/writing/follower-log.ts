@@ -97,7 +97,7 @@ async function truncateOrFail(core: LogCore, writer: GroupWriter, work: () => Pr
   core.status.noteTruncation();
   try {
     const end = await work();
-    const { topicId, partition } = core.place;
+    const { topicId, partition } = core.location;
     core.shared.ports.logger.info('log.truncated', { topicId, partition, startOffset, endOffset, newEndOffset: end });
     core.listener.onRolledBack(end as Offset, new Error(`the log was truncated to offset ${end}`));
     return end;

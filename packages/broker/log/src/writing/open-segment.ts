@@ -13,13 +13,13 @@ export function readyFile(core: LogCore, segment: Segment): FileHandle | undefin
 
 /** The file of the segment. If no file descriptor is free, the queued bytes wait; nothing is lost. */
 export async function openForWriting(core: LogCore, segment: Segment, user: FileUser): Promise<FileHandle> {
-  const { place, shared } = core;
+  const { location, shared } = core;
   for (let attempt = 0; ; attempt += 1) {
     try {
       return await shared.writeFiles.inTurn(user, () => fileOf(core, segment, user));
     } catch (error) {
       if (!isOutOfFiles(error) || core.status.state !== 'open') throw error;
-      const { topicId, partition } = place;
+      const { topicId, partition } = location;
       if (attempt === 0)
         shared.ports.logger.warn('log.waits_for_file', { topicId, partition, reason: messageOf(error) });
       await shared.writeFiles.wait();
@@ -29,13 +29,13 @@ export async function openForWriting(core: LogCore, segment: Segment, user: File
 
 /** Opens the file of the segment. Its name is made durable before any of its content counts as durable. */
 async function fileOf(core: LogCore, segment: Segment, user: FileUser): Promise<FileHandle> {
-  const { place, shared } = core;
+  const { location, shared } = core;
   if (segment.file === undefined) {
     segment.file = await shared.writeFiles.open(core.pathOf(segment), user);
     if (!segment.nameIsDurable) await segment.file.truncate(0);
   }
   if (!segment.nameIsDurable) {
-    await shared.ports.files.syncDirectory(place.directory);
+    await shared.ports.files.syncDirectory(location.directory);
     segment.nameIsDurable = true;
   }
   if (segment.hasGaps && !core.marks.gapsAreNoted) await noteGaps(core);
@@ -45,9 +45,9 @@ async function fileOf(core: LogCore, segment: Segment, user: FileUser): Promise<
 
 /** Creates the file durably, before a batch after a gap is written. */
 async function noteGaps(core: LogCore): Promise<void> {
-  const { place, shared } = core;
-  const file = await shared.ports.files.open(`${place.directory}/${gapsFileName}`, 'write');
+  const { location, shared } = core;
+  const file = await shared.ports.files.open(`${location.directory}/${gapsFileName}`, 'write');
   await file.close();
-  await shared.ports.files.syncDirectory(place.directory);
+  await shared.ports.files.syncDirectory(location.directory);
   core.marks.noteGapsFile();
 }

@@ -11,7 +11,7 @@ export function refusal(core: LogCore, bytes: number): RefusedAppend | undefined
     if (pendingBytes === 0 || pendingBytes + bytes <= PENDING_BYTES_MAX) return undefined;
     return refused('busy', ErrorCode.KAFKA_STORAGE_ERROR, `${pendingBytes} bytes wait for the disk, try again`);
   }
-  const where = `the log of ${core.place.topicId}-${core.place.partition}`;
+  const where = `the log of ${core.location.topicId}-${core.location.partition}`;
   const why = core.status.fault === undefined ? '' : `: ${core.status.fault.message}`;
   if (core.status.state === 'noSpace')
     return refused('noSpace', ErrorCode.KAFKA_STORAGE_ERROR, `${where} has no space on its volume${why}`);

@@ -23,14 +23,14 @@ export async function replaceByStart(core: LogCore, segment: Segment): Promise<b
   segment.file = undefined;
   await ports.files.rename(path + temporarySuffix, path);
   await filePool.forget(path);
-  await ports.files.syncDirectory(core.place.directory);
+  await ports.files.syncDirectory(core.location.directory);
   segment.lentBytes = 0;
   return true;
 }
 
 async function isCopied(core: LogCore, path: string, sizeBytes: number): Promise<boolean> {
   const { files } = core.shared.ports;
-  if ((await files.freeBytes(core.place.directory)) < sizeBytes + COPY_FREE_BYTES_MIN) return false;
+  if ((await files.freeBytes(core.location.directory)) < sizeBytes + COPY_FREE_BYTES_MIN) return false;
   try {
     await copyStart(core, path, sizeBytes);
     return true;

@@ -47,8 +47,8 @@ export function rollSegment(core: LogCore, writer: GroupWriter, startOffset: num
   core.segments.roll(startOffset);
   writer.wantCheckpoint();
   core.shared.ports.logger.debug('segment.rolled', {
-    topicId: core.place.topicId,
-    partition: core.place.partition,
+    topicId: core.location.topicId,
+    partition: core.location.partition,
     baseOffset: startOffset,
   });
 }

@@ -34,7 +34,7 @@ export async function truncateFilesAt(core: LogCore, end: number): Promise<void>
   }
   await removeSnapshotsAbove(core, end);
   await removeAfter(core, last);
-  await core.shared.ports.files.syncDirectory(core.place.directory);
+  await core.shared.ports.files.syncDirectory(core.location.directory);
   await cutFile(core, last);
   await syncRest(core);
   // A failure of the log may have lowered its end further meanwhile.
@@ -82,7 +82,7 @@ async function lastEndBelow(
 async function removeAfter(core: LogCore, last: Segment): Promise<void> {
   while (core.segments.active !== last) {
     await removeSegmentFiles(core, core.segments.active);
-    await core.shared.ports.files.syncDirectory(core.place.directory);
+    await core.shared.ports.files.syncDirectory(core.location.directory);
     core.segments.removeActive();
   }
 }
@@ -158,7 +158,7 @@ export async function removeSegmentFiles(core: LogCore, segment: Segment): Promi
   await segment.file?.close();
   segment.file = undefined;
   for (const suffix of Object.values(SegmentSuffix))
-    await removeIfPresent(files, segmentFile(core.place.directory, segment, suffix));
+    await removeIfPresent(files, segmentFile(core.location.directory, segment, suffix));
   // Only now can no read open the file again. The next segment may get the same path.
   await core.shared.filePool.forget(core.pathOf(segment));
 }

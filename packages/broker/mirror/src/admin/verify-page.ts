@@ -14,7 +14,7 @@ import {
   schemaIdOf,
 } from '@ottla/record-batch';
 import type { VerifyMirrorRequest, VerifyMirrorResponse } from '@ottla/rpc';
-import type { FetchAnswer } from '@ottla/services';
+import type { FetchReply } from '@ottla/services';
 import { compareBatches } from '../plans/compare-batches.ts';
 import { namesShownMax, verifyPageBytes, verifyWaitMsMax } from '../plans/limits.ts';
 import { MirrorError } from '../plans/notices.ts';
@@ -133,7 +133,7 @@ async function readCopy(
   const partitions = [
     { topic, partition, fetchOffset: startOffset, bytesMax, currentLeaderEpoch: -1, lastFetchedEpoch: -1 },
   ];
-  const { results, heldBytes, bufferRefs } = await new Promise<FetchAnswer>((resolve) => {
+  const { results, heldBytes, bufferRefs } = await new Promise<FetchReply>((resolve) => {
     services.fetch.fetch(
       nodeCaller,
       { maxWaitMs: verifyWaitMsMax, minBytes: 1, bytesMax, isolation: 'readUncommitted', partitions },

@@ -3,7 +3,7 @@ import type { FetchRequestInput, FetchResponse } from '@ottla/kafka-protocol';
 import type { SourceClient } from '@ottla/kafka-source';
 import type { RateLimit } from '../core/pacing.ts';
 import { fetchOffsetOf } from '../core/position.ts';
-import { type CopiedPlace, forcedPromotionOf } from '../core/stop-reasons.ts';
+import { type CopiedPartition, forcedPromotionOf } from '../core/stop-reasons.ts';
 import { busyWaitMs, fetchWaitMs, partitionsPerPauseMs, retryMsMin } from '../limits.ts';
 import type { CopyContext, Cursor, PartitionCopier } from './partition-copier.ts';
 
@@ -126,7 +126,8 @@ export class FetchLoop {
           if (requested === undefined || !this.#copiers.has(requested.copier)) continue;
           const { copier, cursor } = requested;
           if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.set(key, requested);
-          else if (fetched.errorCode !== ErrorCode.NONE) this.#lose(copier, refusalOf(fetched.errorCode, copier.place));
+          else if (fetched.errorCode !== ErrorCode.NONE)
+            this.#lose(copier, refusalOf(fetched.errorCode, copier.copiedPartition));
           else {
             this.#noteReceived(copier, fetched.records?.length ?? 0);
             const written = copier.take(cursor, fetched, buffer);
@@ -167,7 +168,7 @@ export class FetchLoop {
         const requested = request.get(keyOf(name, partitionIndex));
         if (requested === undefined) continue;
         if (errorCode === ErrorCode.NONE) requested.copier.outOfRange(requested.cursor, offset);
-        else this.#lose(requested.copier, refusalOf(errorCode, requested.copier.place));
+        else this.#lose(requested.copier, refusalOf(errorCode, requested.copier.copiedPartition));
       }
   }
 
@@ -177,11 +178,11 @@ export class FetchLoop {
 }
 
 /** The sentence for an error code of the source. */
-export function refusalOf(code: number, place?: CopiedPlace): string {
+export function refusalOf(code: number, copied?: CopiedPartition): string {
   if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return 'The user of the mirror may not read this topic; allow it Read and Describe on the source.';
-  if (place !== undefined && (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID))
-    return `The source does not have this partition. If its topic was deleted, delete the mirror too, or keep it with ${forcedPromotionOf(place)}.`;
+  if (copied !== undefined && (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID))
+    return `The source does not have this partition. If its topic was deleted, delete the mirror too, or keep it with ${forcedPromotionOf(copied)}.`;
   const { name, sentence } = describeError(code as ErrorCode);
   return `The source responds with ${name} (${code}): ${sentence}`;
 }

@@ -102,7 +102,7 @@ export class LinkFetcher {
     const ids = [copier.sourceTopicId, topic?.topicId ?? noTopicId];
     if (!ids.includes(noTopicId) && ids[0] !== ids[1]) {
       this.#unroute(copier);
-      copier.stop(stopReason('recreated', copier.place));
+      copier.stop(stopReason('recreated', copier.copiedPartition));
       return;
     }
     const found = topic?.partitions[copier.partition.index];
@@ -110,7 +110,10 @@ export class LinkFetcher {
       const missing = found === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;
       this.#lostRoute(
         copier,
-        refusalOf(topic === undefined || topic.errorCode === ErrorCode.NONE ? missing : topic.errorCode, copier.place),
+        refusalOf(
+          topic === undefined || topic.errorCode === ErrorCode.NONE ? missing : topic.errorCode,
+          copier.copiedPartition,
+        ),
       );
       return;
     }

@@ -32,7 +32,7 @@ import { Lag } from '../core/lag.ts';
 import { type Append, type Decision, type Position, positionAtStart } from '../core/position.ts';
 import type { MirrorRules } from '../core/rules.ts';
 import { producerReset } from '../core/sealing.ts';
-import { type CopiedPlace, shorterReason, stopReason } from '../core/stop-reasons.ts';
+import { type CopiedPartition, shorterReason, stopReason } from '../core/stop-reasons.ts';
 import { retryMsMax, retryMsMin, uncommittedBytesMax } from '../limits.ts';
 import { appendAbort, appendCopied, readLastHeader } from './mirror-log.ts';
 
@@ -207,7 +207,7 @@ export class PartitionCopier {
     this.#failure = { problem, count, retryAtMs: clock.monotonicMs() + pauseMs };
     this.#sourceStableOffset = -1;
     if (doubledMs(retryMsMin, retryMsMax, count) === retryMsMax)
-      problems.warn(this.link, 'mirror.stalled', { ...this.place, reason: problem });
+      problems.warn(this.link, 'mirror.stalled', { ...this.copiedPartition, reason: problem });
   }
 
   clearFailure(): void {
@@ -217,7 +217,7 @@ export class PartitionCopier {
   stop(reason: string, warnsOfTombstones = false): void {
     this.#pendingStop = { reason, warnsOfTombstones };
     this.#cursor = undefined;
-    this.#context.logger.error('mirror.stopped', { ...this.place, reason });
+    this.#context.logger.error('mirror.stopped', { ...this.copiedPartition, reason });
   }
 
   stopWasStored(): void {
@@ -255,7 +255,10 @@ export class PartitionCopier {
       await this.partition.tiers?.prepareDeletion(offset);
       if (this.partition.isLeader) await this.partition.deleteRecordsBefore(offset);
     } catch (error) {
-      problems.warn(`${this.link} start`, 'mirror.deletion.failed', { ...this.place, reason: messageOf(error) });
+      problems.warn(`${this.link} start`, 'mirror.deletion.failed', {
+        ...this.copiedPartition,
+        reason: messageOf(error),
+      });
     } finally {
       this.#isDeleting = false;
     }
@@ -264,7 +267,7 @@ export class PartitionCopier {
   #noteDecision(decision: Decision, { highWatermark, logStartOffset }: FetchedPartition): void {
     const { log } = this.partition;
     if (decision.kind === 'stop')
-      this.stop(stopReason(decision.cause, this.place, decision.offset), decision.cause === 'tombstones');
+      this.stop(stopReason(decision.cause, this.copiedPartition, decision.offset), decision.cause === 'tombstones');
     else if (decision.kind === 'sourceIsShorter') this.#failAsShorter();
     else this.lag.noteSourceEnd(highWatermark, this.#context.clock.monotonicMs());
     if (decision.kind !== 'resetIsEarly') return;
@@ -295,7 +298,7 @@ export class PartitionCopier {
     this.#counters.skippedOffsets.add(to - from);
     const hint =
       'the source deleted these records before they were copied; raise its retention or the rate of the mirror';
-    this.#context.logger.warn('mirror.records.skipped', { ...this.place, from, to, hint });
+    this.#context.logger.warn('mirror.records.skipped', { ...this.copiedPartition, from, to, hint });
   }
 
   /**
@@ -308,7 +311,7 @@ export class PartitionCopier {
     if (log.endOffset >= highWatermark) {
       const open = log.producers.firstOpenTransaction ?? Infinity;
       if (open >= this.#sourceStart && open < this.#sourceStableOffset)
-        this.stop(stopReason('markerMissed', this.place, open));
+        this.stop(stopReason('markerMissed', this.copiedPartition, open));
     }
     this.#sourceStableOffset = lastStableOffset;
   }
@@ -353,7 +356,7 @@ export class PartitionCopier {
   #failAsShorter(): void {
     // The source may grow beyond the copy with other records, and only the last batch shows that.
     this.forgetPosition();
-    this.fail(shorterReason(this.place, this.partition.log.endOffset));
+    this.fail(shorterReason(this.copiedPartition, this.partition.log.endOffset));
   }
 
   #isCurrent(cursor: Cursor): boolean {
@@ -364,7 +367,7 @@ export class PartitionCopier {
     return endOffset === this.partition.log.endOffset && leaderEpoch === this.partition.leaderEpoch;
   }
 
-  get place(): CopiedPlace {
+  get copiedPartition(): CopiedPartition {
     return { link: this.link, topic: this.partition.topicName, partition: this.partition.index };
   }
 }

@@ -2,13 +2,13 @@
 import type { StopCause } from './position.ts';
 
 /** Each command names the link and the topic, because a promotion without a topic ends the copies of all. */
-export interface CopiedPlace {
+export interface CopiedPartition {
   readonly link: string;
   readonly topic: string;
   readonly partition: number;
 }
 
-export function forcedPromotionOf({ link, topic }: CopiedPlace): string {
+export function forcedPromotionOf({ link, topic }: CopiedPartition): string {
   return `"ottla mirror promote ${link} ${topic} --force"`;
 }
 
@@ -19,18 +19,22 @@ export function hasDiverged(reason: string): boolean {
   return reason.startsWith(divergedStart);
 }
 
-function bothWaysOut(place: CopiedPlace): string {
-  return `Delete the mirror topic to copy it anew, or keep its records with ${forcedPromotionOf(place)}.`;
+function bothWaysOut(copied: CopiedPartition): string {
+  return `Delete the mirror topic to copy it anew, or keep its records with ${forcedPromotionOf(copied)}.`;
 }
 
 /** It does not stop the topic, because a new leader of the source may only be catching up with its high watermark. */
-export function shorterReason(place: CopiedPlace, endOffset: number): string {
-  return `The source ends before offset ${endOffset}, where the copy ends. If that lasts, the source has lost records or was reverted. ${bothWaysOut(place)}`;
+export function shorterReason(copied: CopiedPartition, endOffset: number): string {
+  return `The source ends before offset ${endOffset}, where the copy ends. If that lasts, the source has lost records or was reverted. ${bothWaysOut(copied)}`;
 }
 
-export function stopReason(cause: StopCause | 'markerMissed' | 'recreated', place: CopiedPlace, offset = 0): string {
-  const { link, partition } = place;
-  const advice = bothWaysOut(place);
+export function stopReason(
+  cause: StopCause | 'markerMissed' | 'recreated',
+  copied: CopiedPartition,
+  offset = 0,
+): string {
+  const { link, partition } = copied;
+  const advice = bothWaysOut(copied);
   return {
     recreated: `The source topic was deleted and created again. ${advice}`,
     diverged: `${divergedStart} of partition ${partition} at offset ${offset}, as after an unclean election or a reverted snapshot. ${advice}`,

@@ -19,7 +19,7 @@ export class Readiness {
     return new Promise((resolve) => {
       const waiter: ReadyWaiter = {
         atMs: this.#waiting.after(waitMs),
-        place: -1,
+        heapIndex: -1,
         resolve,
         expire: () => {
           this.#remove(topicId, waiter);

@@ -5,7 +5,7 @@ export interface Deadline {
   /** On the monotonic clock, milliseconds. */
   readonly atMs: number;
   /** The index in the heap; -1 while it is in none. */
-  place: number;
+  heapIndex: number;
   /** Called at that moment, after the entry was removed from the heap. */
   expire(): void;
   /** Only a read has it. The read is repeated, and continues to wait if it still finds too little. */
@@ -33,36 +33,36 @@ export class Deadlines {
   }
 
   add(deadline: Deadline): void {
-    assert(deadline.place < 0, 'a deadline is in at most one heap, and only once');
+    assert(deadline.heapIndex < 0, 'a deadline is in at most one heap, and only once');
     this.#heap.push(deadline);
-    deadline.place = this.#heap.length - 1;
-    this.#rise(deadline.place);
+    deadline.heapIndex = this.#heap.length - 1;
+    this.#rise(deadline.heapIndex);
     this.#arm();
   }
 
   /** Removes a deadline. Has no effect if it is not in the heap. */
   remove(deadline: Deadline): void {
-    const place = deadline.place;
-    if (place < 0) return;
-    assert(this.#heap[place] === deadline, 'the index of a deadline points to itself');
-    deadline.place = -1;
+    const index = deadline.heapIndex;
+    if (index < 0) return;
+    assert(this.#heap[index] === deadline, 'the index of a deadline points to itself');
+    deadline.heapIndex = -1;
     const last = this.#heap.pop();
     if (last === undefined || last === deadline) return;
-    this.#put(last, place);
-    this.#rise(place);
-    this.#sink(last.place);
+    this.#put(last, index);
+    this.#rise(index);
+    this.#sink(last.heapIndex);
   }
 
   /** Repeats all waiting reads. */
   wakeAll(): void {
-    for (const deadline of [...this.#heap]) if (deadline.place >= 0) deadline.wakeNow?.();
+    for (const deadline of [...this.#heap]) if (deadline.heapIndex >= 0) deadline.wakeNow?.();
   }
 
   /** Expires the deadlines that `which` selects; the others continue. */
   expireThose(which: (deadline: Deadline) => boolean): void {
     for (const deadline of this.#heap.filter(which)) {
       // An earlier callback may have removed this one.
-      if (deadline.place < 0) continue;
+      if (deadline.heapIndex < 0) continue;
       this.remove(deadline);
       deadline.expire();
     }
@@ -102,42 +102,42 @@ export class Deadlines {
     this.#arm();
   }
 
-  #put(deadline: Deadline, place: number): void {
-    this.#heap[place] = deadline;
-    deadline.place = place;
+  #put(deadline: Deadline, index: number): void {
+    this.#heap[index] = deadline;
+    deadline.heapIndex = index;
   }
 
   #rise(from: number): void {
-    let place = from;
-    const moving = this.#heap[place];
+    let index = from;
+    const moving = this.#heap[index];
     if (moving === undefined) return;
-    while (place > 0) {
-      const above = (place - 1) >> 1;
+    while (index > 0) {
+      const above = (index - 1) >> 1;
       const parent = this.#heap[above];
       if (parent === undefined || parent.atMs <= moving.atMs) break;
-      this.#put(parent, place);
-      place = above;
+      this.#put(parent, index);
+      index = above;
     }
-    this.#put(moving, place);
+    this.#put(moving, index);
   }
 
   #sink(from: number): void {
-    let place = from;
-    const moving = this.#heap[place];
+    let index = from;
+    const moving = this.#heap[index];
     if (moving === undefined) return;
     for (;;) {
-      const below = this.#smallerChild(place);
+      const below = this.#smallerChild(index);
       if (below === undefined || below.atMs >= moving.atMs) break;
-      const next = below.place;
-      this.#put(below, place);
-      place = next;
+      const next = below.heapIndex;
+      this.#put(below, index);
+      index = next;
     }
-    this.#put(moving, place);
+    this.#put(moving, index);
   }
 
-  #smallerChild(place: number): Deadline | undefined {
-    const left = this.#heap[2 * place + 1];
-    const right = this.#heap[2 * place + 2];
+  #smallerChild(index: number): Deadline | undefined {
+    const left = this.#heap[2 * index + 1];
+    const right = this.#heap[2 * index + 2];
     return right === undefined || (left !== undefined && left.atMs <= right.atMs) ? left : right;
   }
 }

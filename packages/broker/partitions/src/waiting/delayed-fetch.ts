@@ -18,7 +18,7 @@ export interface FetchWake {
  */
 export class DelayedFetch implements ReadWaiter, Deadline {
   readonly atMs: number;
-  place = -1;
+  heapIndex = -1;
   #lackingBytes: number;
   #armed = true;
   #missed = false;

@@ -24,7 +24,7 @@ import { defaultLogSettings } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { buildEndTransactionBatch } from '@ottla/record-batch';
-import { BrokerMetrics, type FetchAnswer, FetchService } from '@ottla/services';
+import { BrokerMetrics, type FetchReply, FetchService } from '@ottla/services';
 import { expect, test } from 'vitest';
 import { Partition, PartitionTable, Purgatory, topicNamed } from '../../src/index.ts';
 
@@ -123,8 +123,8 @@ test('FAULT-130 readers advance past control batches at the end of the log', asy
   });
   const marked = partition.append(control, 0, { writer: 'transactionMarker' });
   await node.time.advance(100);
-  const ask = (fetchOffset: number): FetchAnswer['results'][number] => {
-    let found: FetchAnswer | undefined;
+  const ask = (fetchOffset: number): FetchReply['results'][number] => {
+    let found: FetchReply | undefined;
     const item = {
       topic: topicNamed('p'),
       partition: 0,
@@ -140,7 +140,7 @@ test('FAULT-130 readers advance past control batches at the end of the log', asy
       isolation: 'readUncommitted',
       partitions: [item],
     } as const;
-    fetch.fetch(testCaller, request, (answer) => void (found = answer));
+    fetch.fetch(testCaller, request, (reply) => void (found = reply));
     return found!.results[0]!;
   };
 
@@ -165,8 +165,8 @@ function transact(partition: Partition, step: number | 'commit' | 'abort'): void
 }
 
 /** Begins a read_committed fetch at offset 0. The list gets its result. */
-function fetchCommitted(fetch: FetchService, minBytes: number): FetchAnswer['results'][number][] {
-  const results: FetchAnswer['results'][number][] = [];
+function fetchCommitted(fetch: FetchService, minBytes: number): FetchReply['results'][number][] {
+  const results: FetchReply['results'][number][] = [];
   const limits = { bytesMax: 1 << 20, minBytes, maxWaitMs: 30_000 };
   const item = {
     topic: topicNamed('p'),
@@ -179,7 +179,7 @@ function fetchCommitted(fetch: FetchService, minBytes: number): FetchAnswer['res
   fetch.fetch(
     testCaller,
     { ...limits, isolation: 'readCommitted', partitions: [item] },
-    (answer) => void results.push(...answer.results),
+    (reply) => void results.push(...reply.results),
   );
   return results;
 }

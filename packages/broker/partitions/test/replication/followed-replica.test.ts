@@ -57,8 +57,8 @@ test('FAULT-168: a follower stores no batch of its leader that is cut off or has
   const { replica, retries } = await follow();
   const whole = stored(0);
   // The checksum covers neither the base offset (bytes 0 to 7), which compaction may raise, nor the epoch (12 to 15).
-  const places = [...whole.keys()].filter((at) => (at > 7 && at < 12) || at > 15);
-  const changed = places.map((at) => whole.map((byte, index) => (index === at ? byte ^ 0x55 : byte)));
+  const positions = [...whole.keys()].filter((at) => (at > 7 && at < 12) || at > 15);
+  const changed = positions.map((at) => whole.map((byte, index) => (index === at ? byte ^ 0x55 : byte)));
 
   for (const batch of [...changed, whole.subarray(0, 5), whole.subarray(0, -1)]) {
     replica.take({ ...message(0), batches: [batch] }, undefined);

@@ -12,7 +12,7 @@ test('after any additions and removals, the remaining deadlines expire in order 
       const all = wanted.map(
         ([atMs]): Deadline => ({
           atMs,
-          place: -1,
+          heapIndex: -1,
           expire: () => void expired.push([atMs, time.elapsedMs]),
         }),
       );
@@ -20,7 +20,7 @@ test('after any additions and removals, the remaining deadlines expire in order 
       all.forEach((deadline, index) => {
         if (wanted[index]![1]) deadlines.remove(deadline);
       });
-      deadlines.remove({ atMs: 5, place: -1, expire: () => undefined });
+      deadlines.remove({ atMs: 5, heapIndex: -1, expire: () => undefined });
 
       await time.advance(1001);
 

@@ -250,13 +250,13 @@ test('INV-HW-1 to INV-HW-5 hold after every input, and each wait gets at most on
         checkWatermark(state, before);
         for (const effect of effects) {
           if (effect.kind === 'advanceHighWatermark') continue;
-          const answered = open.get(effect.wait);
-          expect(answered).toBeDefined();
+          const acknowledged = open.get(effect.wait);
+          expect(acknowledged).toBeDefined();
           open.delete(effect.wait);
-          if (answered?.acks === 'all') expect(effect.kind === 'acknowledge').toBe(canCommit(state));
+          if (acknowledged?.acks === 'all') expect(effect.kind === 'acknowledge').toBe(canCommit(state));
           if (effect.kind === 'reject') continue;
-          const reached = answered?.acks === 'all' ? state.highWatermark : state.ownDurable;
-          expect(answered?.end).toBeLessThanOrEqual(reached);
+          const reached = acknowledged?.acks === 'all' ? state.highWatermark : state.ownDurable;
+          expect(acknowledged?.end).toBeLessThanOrEqual(reached);
         }
         for (const { end, acks } of open.values())
           expect(end).toBeGreaterThan(acks === 'all' ? state.highWatermark : state.ownDurable);

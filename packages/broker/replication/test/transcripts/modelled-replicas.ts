@@ -104,9 +104,9 @@ export class ModelledReplicas {
       member === id ? brokerEpoch : (contacts.contacts.get(member)?.brokerEpoch ?? (-1 as BrokerEpoch));
     const { leaderEpoch, partitionEpoch } = known;
     const members = isr.map((member) => ({ brokerId: member, brokerEpoch: epochOf(member) }));
-    const place = { topicId, partition: 0 as PartitionIndex };
+    const topicPartition = { topicId, partition: 0 as PartitionIndex };
     const sender = { brokerId: id, brokerEpoch, leaderEpoch, partitionEpoch, recovering: false };
-    this.#proposal = { from, command: { kind: 'changePartition', ...place, ...sender, isr: members } };
+    this.#proposal = { from, command: { kind: 'changePartition', ...topicPartition, ...sender, isr: members } };
     from.step({ kind: 'isrProposed', isr: new Set(isr) });
     return `wants isr ${isr.join(' ')}`;
   }

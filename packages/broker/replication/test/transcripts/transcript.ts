@@ -67,7 +67,7 @@ export function act(
       replicas.broker(id).isDeaf = true;
     }),
     listen: silent(() => replicas.listen(id)),
-    reader: () => answerTo(replicas.broker(id), text),
+    reader: () => responseTo(replicas.broker(id), text),
     elect: silent(() => replicas.elect()),
   };
   const done = verbs[verb];
@@ -98,7 +98,7 @@ function give(broker: ModelledBroker, records: readonly string[]): undefined {
 }
 
 /** As `OffsetForLeaderEpoch` (KIP-320). */
-function answerTo(broker: ModelledBroker, position: string): string {
+function responseTo(broker: ModelledBroker, position: string): string {
   const [epoch = 0, offset = 0] = position.split('@').map(Number);
   const end = broker.endOffsetForEpoch(epoch as LeaderEpoch);
   const isSame = end.leaderEpoch === epoch && offset <= end.endOffset;

@@ -115,7 +115,7 @@ export class ClusterService {
    * Confirms that a replica is in a log directory. Tools repeat the request after REPLICA_NOT_AVAILABLE, until a
    * reassignment has created the replica.
    */
-  placeReplica(
+  alterReplicaDirectory(
     caller: Caller,
     { topic, index }: { readonly topic: string; readonly index: number },
     path: string,

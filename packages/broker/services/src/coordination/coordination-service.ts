@@ -172,12 +172,12 @@ export class CoordinationService {
     caller: Caller,
     { stale }: Read,
     rights: readonly Right[],
-    look: (image: MetadataImage) => Value,
+    read: (image: MetadataImage) => Value,
   ): Promise<Found<Value>> {
     if (!stale && !(await this.#metadata.caughtUp())) return failure(noLeader);
     const image = this.#metadata.image();
     const refusal = this.#refusal(caller, rights);
-    return refusal === undefined ? { ok: true, reply: { image, value: look(image) } } : failure(refusal);
+    return refusal === undefined ? { ok: true, reply: { image, value: read(image) } } : failure(refusal);
   }
 
   #refusal(caller: Caller, rights: readonly Right[]): ProtocolOutcome | undefined {

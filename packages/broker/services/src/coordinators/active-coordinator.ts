@@ -175,7 +175,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     const ready = first < 0 ? this.#held : this.#held.slice(0, first);
     this.#held = first < 0 ? [] : this.#held.slice(first);
     this.#sendCommitted();
-    for (const { to, reply } of ready) this.#answer(to, reply);
+    for (const { to, reply } of ready) this.#respond(to, reply);
   }
 
   rejected(append: number, code: ErrorCode): void {
@@ -208,7 +208,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     const atMs = first.untilMs;
     this.#heldCheck = {
       atMs,
-      place: -1,
+      heapIndex: -1,
       expire: () => {
         this.#heldCheck = undefined;
         this.#failHeld(({ untilMs }) => untilMs <= atMs);
@@ -259,7 +259,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     }
     this.#checkHeldLater();
     this.#sendCommitted();
-    for (const { to, reply } of ready) this.#answer(to, reply);
+    for (const { to, reply } of ready) this.#respond(to, reply);
   }
 
   /** The number of the append that contains the last record so far. */
@@ -277,7 +277,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     });
   }
 
-  #answer(to: RequestId, reply: Reply): void {
+  #respond(to: RequestId, reply: Reply): void {
     const receiver = this.#receivers.get(to);
     this.#receivers.delete(to);
     receiver?.replied(reply);
@@ -315,7 +315,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     }
     const deadline: Deadline = {
       atMs,
-      place: -1,
+      heapIndex: -1,
       expire: () => {
         this.#timers.delete(key);
         this.#perform(this.#machine.expired(key, this.#now()));

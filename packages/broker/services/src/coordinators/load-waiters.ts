@@ -31,7 +31,7 @@ export class LoadWaiters {
     const waiter: Waiter = {
       partition,
       atMs: this.#clock.monotonicMs() + this.#waitMsMax,
-      place: -1,
+      heapIndex: -1,
       expire: () => {
         this.#waiters.delete(waiter);
         proceed();

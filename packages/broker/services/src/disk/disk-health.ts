@@ -41,7 +41,7 @@ export function openDiskHealth(timeoutMs: number): DiskHealth {
 /** Handles one event. The caller acts on a change of the phase. */
 export function stepDiskHealth(state: DiskHealth, input: DiskInput): void {
   if (input.kind === 'ticked') ticked(state, input.elapsedMs, input.waitedMs);
-  else if (input.kind === 'answered') answered(state);
+  else if (input.kind === 'answered') onResponse(state);
   else compared(state, input.waitsMs);
   assert(state.peak.waitMs >= state.waitMs, 'the peak includes the open wait');
   assert(state.phase !== 'working' || state.waitMs < state.timeoutMs, 'a working disk answers within the timeout');
@@ -64,7 +64,7 @@ function ticked(state: DiskHealth, elapsedMs: number, waitedMs: number): void {
   else if (state.calmMs >= diskHangsForgottenMs) state.withdrawals = 0;
 }
 
-function answered(state: DiskHealth): void {
+function onResponse(state: DiskHealth): void {
   state.waitMs = 0;
   if (state.calmMs >= calmMsWanted(state)) state.phase = 'working';
 }

@@ -95,7 +95,7 @@ export interface DivergingEpoch {
 }
 
 /** The answer to a fetch. The results have the order of the request. */
-export interface FetchAnswer {
+export interface FetchReply {
   /** Batches were found, but the client may not receive them: the answer is empty, without results. */
   readonly isWithheld: boolean;
   /**

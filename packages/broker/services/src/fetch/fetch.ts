@@ -14,17 +14,17 @@ import { type RightsLost, StreamRights } from '../stream-rights.ts';
 import { FetchMemory, memoryOfResponse, type ReadRoom } from './fetch-memory.ts';
 import { type ReadContext, readPartition } from './fetch-partition.ts';
 import { failedFetch, withoutLeader } from './fetch-results.ts';
-import type { FetchAnswer, FetchRequest, FetchResult } from './fetch-types.ts';
+import type { FetchReply, FetchRequest, FetchResult } from './fetch-types.ts';
 
 /** A fetch that may still wait. After its answer neither function has an effect. */
 export interface OpenFetch {
   readonly cancel: Cancel;
   /** Ends the wait: the fetch returns the available records, as at the end of its wait time. */
-  readonly answerNow: () => void;
+  readonly respondNow: () => void;
 }
 
 const noRoom: ReadRoom = Object.freeze({ bytesMax: 0, rangeBytesMax: 0, minOneBatch: false });
-const answeredFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, answerNow: () => undefined });
+const finishedFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, respondNow: () => undefined });
 
 /** The collaborators and settings of the service. */
 export interface FetchContext extends ReadContext {
@@ -50,8 +50,8 @@ export class FetchService {
   }
 
   /** Calls `answer` once, possibly before this returns, and never after a cancel. */
-  fetch(caller: Caller, request: FetchRequest, answer: (answer: FetchAnswer) => void): OpenFetch {
-    return new Fetch(this.#context, { caller, request, answer }).begin();
+  fetch(caller: Caller, request: FetchRequest, respond: (respond: FetchReply) => void): OpenFetch {
+    return new Fetch(this.#context, { caller, request, respond }).begin();
   }
 
   /** Begins a call that follows one topic, or returns the refusal. The call is ended when its caller loses the right. */
@@ -71,7 +71,7 @@ export class FetchService {
     return new StreamRights(this.#context, caller, 'read', onLost);
   }
 
-  /** Returns the response memory of an answer (`FetchAnswer.heldBytes`). */
+  /** Returns the response memory of an answer (`FetchReply.heldBytes`). */
   release(heldBytes: number): void {
     this.#context.admission.responseMemory.give(heldBytes);
   }
@@ -93,7 +93,7 @@ export function deadlineOf(
 interface FetchCall {
   readonly caller: Caller;
   readonly request: FetchRequest;
-  readonly answer: (answer: FetchAnswer) => void;
+  readonly respond: (respond: FetchReply) => void;
 }
 
 /**
@@ -136,10 +136,10 @@ class Fetch {
 
   begin(): OpenFetch {
     this.#read(false);
-    if (this.#over) return answeredFetch;
+    if (this.#over) return finishedFetch;
     return {
       cancel: () => this.#cancel(),
-      answerNow: () => {
+      respondNow: () => {
         if (!this.#over) this.#expired();
       },
     };
@@ -270,7 +270,7 @@ class Fetch {
     this.#measure();
     const bufferRefs = this.#bufferRefs;
     this.#bufferRefs = [];
-    this.#call.answer({
+    this.#call.respond({
       isWithheld: false,
       hadNoRoom: this.#hadNoRoom,
       results: this.#results,
@@ -285,7 +285,7 @@ class Fetch {
     this.#unpark();
     this.#memory.giveBack();
     this.#drop();
-    this.#call.answer({ isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] });
+    this.#call.respond({ isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] });
   }
 
   #measure(): void {

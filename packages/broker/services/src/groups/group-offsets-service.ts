@@ -41,7 +41,7 @@ export class GroupOffsetsService {
   }
 
   /** A busy node handles thousands of small commits a second, so this path copies no object. */
-  commit(caller: Caller, request: CommitRequest, answer: (result: Submitted<readonly ErrorCode[]>) => void): Cancel {
+  commit(caller: Caller, request: CommitRequest, respond: (result: Submitted<readonly ErrorCode[]>) => void): Cancel {
     const found = this.#findAll(caller, 'read', request.offsets, 'must exist');
     const offsets: OffsetToCommit[] = [];
     request.offsets.forEach(({ partition, offset, leaderEpoch, metadata }, index) => {
@@ -50,7 +50,7 @@ export class GroupOffsetsService {
     });
     if (offsets.length === 0 && found.length > 0) {
       const mayRead = this.#context.admission.authorize(caller, 'read', { kind: 'group', name: request.groupId });
-      answer(
+      respond(
         mayRead ? { ok: true, reply: found.map(({ error }) => error) } : failure(ErrorCode.GROUP_AUTHORIZATION_FAILED),
       );
       return nothingToCancel;
@@ -60,7 +60,7 @@ export class GroupOffsetsService {
       return { kind: 'commitOffsets', to, groupId, memberId, instanceId, generation, retentionMs, offsets, producer };
     };
     return this.#context.groups.askWith(caller, { kind: 'commitOffsets', groupId, input }, (result) =>
-      answer(result.ok ? { ok: true, reply: merged(found, result.reply) } : result),
+      respond(result.ok ? { ok: true, reply: merged(found, result.reply) } : result),
     );
   }
 
@@ -68,13 +68,13 @@ export class GroupOffsetsService {
   set(
     caller: Caller,
     request: Pick<CommitRequest, 'groupId' | 'offsets'>,
-    answer: (result: Submitted<readonly ErrorCode[]>) => void,
+    respond: (result: Submitted<readonly ErrorCode[]>) => void,
   ): Cancel {
     const withoutMembership = { memberId: '', instanceId: null, generation: -1, retentionMs: -1 };
     return this.commit(caller, { ...withoutMembership, ...request }, (result) => {
       if (result.ok && result.reply.includes(ErrorCode.NONE))
         this.#context.admission.audit.changed(caller, 'group.offsets.set', { group: request.groupId });
-      answer(result);
+      respond(result);
     });
   }
 
@@ -89,22 +89,22 @@ export class GroupOffsetsService {
   fetch(
     caller: Caller,
     request: FetchOffsetsRequest,
-    answer: (result: Submitted<readonly OffsetResult[]>) => void,
+    respond: (result: Submitted<readonly OffsetResult[]>) => void,
   ): Cancel {
     const { groupId, partitions, requireStable } = request;
     const error = this.#reasonAgainstMember(caller, request);
     if (error !== ErrorCode.NONE) {
-      answer(failure(error));
+      respond(failure(error));
       return nothingToCancel;
     }
     if (partitions === 'all') {
       return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions, requireStable }, (result) =>
-        answer(result.ok ? { ok: true, reply: this.#visible(caller, result.reply) } : result),
+        respond(result.ok ? { ok: true, reply: this.#visible(caller, result.reply) } : result),
       );
     }
     const found = this.#findAll(caller, 'describe', partitions, 'may be missing');
     if (this.#awaitsRestore(groupId, found)) {
-      answer(failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+      respond(failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
       return nothingToCancel;
     }
     const wanted = partitions.map(({ partition }, index) => {
@@ -112,7 +112,7 @@ export class GroupOffsetsService {
       return { topic, topicId, partition };
     });
     return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions: wanted, requireStable }, (result) =>
-      answer(
+      respond(
         result.ok ? { ok: true, reply: result.reply.map((offset, index) => evaluated(offset, found[index])) } : result,
       ),
     );
@@ -121,7 +121,7 @@ export class GroupOffsetsService {
   delete(
     caller: Caller,
     request: DeleteOffsetsRequest,
-    answer: (result: Submitted<readonly ErrorCode[]>) => void,
+    respond: (result: Submitted<readonly ErrorCode[]>) => void,
   ): Cancel {
     const { groupId } = request;
     const found = this.#findAll(caller, 'read', request.partitions, 'must exist');
@@ -130,12 +130,12 @@ export class GroupOffsetsService {
       return error === ErrorCode.NONE ? [{ topic, topicId, partition }] : [];
     });
     return this.#context.groups.ask(caller, 'deleteOffsets', { groupId, partitions }, (result) => {
-      if (!result.ok) answer(result);
-      else if (result.reply.error !== ErrorCode.NONE) answer(failure(result.reply.error));
+      if (!result.ok) respond(result);
+      else if (result.reply.error !== ErrorCode.NONE) respond(failure(result.reply.error));
       else {
         if (result.reply.partitions.includes(ErrorCode.NONE))
           this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
-        answer({ ok: true, reply: merged(found, result.reply.partitions) });
+        respond({ ok: true, reply: merged(found, result.reply.partitions) });
       }
     });
   }

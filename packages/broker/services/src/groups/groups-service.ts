@@ -169,28 +169,28 @@ export class GroupsService implements HostedCoordinator {
     caller: Caller,
     kind: Kind,
     request: GroupRequest<Kind>,
-    answer: (result: Submitted<GroupReplies[Kind]>) => void,
+    respond: (result: Submitted<GroupReplies[Kind]>) => void,
   ): Cancel {
     const groupId = groupOf(request as unknown as AnyRequest);
     // The group stores the name, and a coordinator of an earlier version fails at one that it does not know.
     const { serverAssignor } = (request as { request?: { serverAssignor?: unknown } }).request ?? {};
     if (serverAssignor === 'copartitioned' && !hasCapability(this.#context.metadata.image(), 'copartitioning')) {
-      answer(failure(ErrorCode.UNSUPPORTED_ASSIGNOR));
+      respond(failure(ErrorCode.UNSUPPORTED_ASSIGNOR));
       return nothingToCancel;
     }
     const input = (to: RequestId): GroupInput => ({ ...request, kind, to }) as unknown as GroupInput;
-    return this.askWith(caller, { kind, groupId, input }, answer);
+    return this.askWith(caller, { kind, groupId, input }, respond);
   }
 
   /** The same for a caller that creates the input itself: a copy of the request would be a large part of a small commit. */
   askWith<Kind extends GroupRequestKind>(
     caller: Caller,
     { kind, groupId, input }: GroupQuestion<Kind>,
-    answer: (result: Submitted<GroupReplies[Kind]>) => void,
+    respond: (result: Submitted<GroupReplies[Kind]>) => void,
   ): Cancel {
     const error = this.#reasonAgainst(caller, kind, groupId);
     if (error !== ErrorCode.NONE) {
-      answer(failure(error));
+      respond(failure(error));
       return nothingToCancel;
     }
     const { usedBytes, bytesMax } = this.#memory;
@@ -199,8 +199,8 @@ export class GroupsService implements HostedCoordinator {
     const partition = partitionOfGroup(groupId, this.#topic.partitions.length);
     const receiver: ReplyReceiver<GroupReply> = {
       // The coordinator answers each kind of request with its own kind of reply.
-      replied: (reply) => answer({ ok: true, reply: reply as GroupReplies[Kind] }),
-      failed: (code) => answer(failure(code)),
+      replied: (reply) => respond({ ok: true, reply: reply as GroupReplies[Kind] }),
+      failed: (code) => respond(failure(code)),
     };
     // Some clients give up after a few errors at the start. Later requests must not hold back the responses behind them.
     return kind === 'join' || kind === 'loadShare'
@@ -209,12 +209,12 @@ export class GroupsService implements HostedCoordinator {
   }
 
   /** Deletes a group without members. The configs of a queue are deleted too, also if only they are left of it. */
-  delete(caller: Caller, groupId: string, answer: (result: Submitted<ErrorCode>) => void): Cancel {
+  delete(caller: Caller, groupId: string, respond: (result: Submitted<ErrorCode>) => void): Cancel {
     const { metadata } = this.#context;
-    const finish: typeof answer = (result) => {
+    const finish: typeof respond = (result) => {
       if (result.ok && result.reply === ErrorCode.NONE)
         this.#context.admission.audit.changed(caller, 'group.delete', { group: groupId });
-      answer(result);
+      respond(result);
     };
     return this.ask(caller, 'delete', { groupId }, (result) => {
       const isGone = result.ok && (result.reply === ErrorCode.NONE || result.reply === ErrorCode.GROUP_ID_NOT_FOUND);
@@ -228,7 +228,7 @@ export class GroupsService implements HostedCoordinator {
   heartbeat(
     caller: Caller,
     heartbeat: Omit<GroupRequest<'consumerHeartbeat'>, 'maySee'>,
-    answer: (result: Submitted<GroupReplies['consumerHeartbeat']>) => void,
+    respond: (result: Submitted<GroupReplies['consumerHeartbeat']>) => void,
   ): Cancel {
     const { admission } = this.#context;
     const { groupId, subscribedTopicNames } = heartbeat.request;
@@ -236,9 +236,9 @@ export class GroupsService implements HostedCoordinator {
     for (const name of subscribedTopicNames ?? [])
       refusal ??= admission.refusal(caller, 'describe', { kind: 'topic', name });
     const maySee = (name: string): boolean => admission.permits(caller, 'describe', { kind: 'topic', name });
-    if (refusal === undefined) return this.ask(caller, 'consumerHeartbeat', { ...heartbeat, maySee }, answer);
+    if (refusal === undefined) return this.ask(caller, 'consumerHeartbeat', { ...heartbeat, maySee }, respond);
     const nothing = { throttleTimeMs: 0, memberEpoch: 0, heartbeatIntervalMs: 0 };
-    answer({ ok: true, reply: { ...nothing, errorCode: refusal.code, errorMessage: refusal.message } });
+    respond({ ok: true, reply: { ...nothing, errorCode: refusal.code, errorMessage: refusal.message } });
     return nothingToCancel;
   }
 
@@ -246,7 +246,7 @@ export class GroupsService implements HostedCoordinator {
   describeConsumers(
     caller: Caller,
     groupId: string,
-    answer: (result: Submitted<GroupReplies['describeConsumers']>) => void,
+    respond: (result: Submitted<GroupReplies['describeConsumers']>) => void,
   ): Cancel {
     return this.ask(caller, 'describeConsumers', { groupId }, (result) => {
       const isHidden = (result.ok ? (result.reply?.members ?? []) : [])
@@ -255,7 +255,7 @@ export class GroupsService implements HostedCoordinator {
           ...targetAssignment.topicPartitions,
         ])
         .some(({ topicName: name }) => !this.#context.admission.authorize(caller, 'describe', { kind: 'topic', name }));
-      answer(isHidden ? failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED) : result);
+      respond(isHidden ? failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED) : result);
     });
   }
 
@@ -280,7 +280,7 @@ export class GroupsService implements HostedCoordinator {
   }
 
   /** The groups of this node that the caller may see. */
-  list(caller: Caller, answer: (result: Submitted<readonly ListedGroup[]>) => void): void {
+  list(caller: Caller, respond: (result: Submitted<readonly ListedGroup[]>) => void): void {
     const { admission } = this.#context;
     const seesAll = admission.permits(caller, 'describe', clusterResource);
     const groups: ListedGroup[] = [];
@@ -299,7 +299,7 @@ export class GroupsService implements HostedCoordinator {
       });
     }
     const [error] = errors;
-    answer(error === undefined ? { ok: true, reply: groups } : failure(error));
+    respond(error === undefined ? { ok: true, reply: groups } : failure(error));
   }
 
   /** The leaders of the partitions of `__consumer_offsets`; none before the first group. */

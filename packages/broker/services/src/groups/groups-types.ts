@@ -63,7 +63,7 @@ export interface GroupCoordinatorNode {
 
 /** The result of a request as a promise. If the client disconnects meanwhile, the result is dropped. */
 export function resultOf<Reply>(
-  ask: (answer: (result: Submitted<Reply>) => void) => unknown,
+  ask: (respond: (result: Submitted<Reply>) => void) => unknown,
 ): Promise<Submitted<Reply>> {
   return new Promise((resolve) => void ask(resolve));
 }

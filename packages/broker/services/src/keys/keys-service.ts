@@ -210,7 +210,7 @@ export class KeysService {
         signal?.removeEventListener('abort', wake);
         resolve();
       };
-      const deadline = { atMs, place: -1, expire: wake, wakeNow: wake };
+      const deadline = { atMs, heapIndex: -1, expire: wake, wakeNow: wake };
       const unsubscribe = subscribe(wake);
       waiting.enter(deadline);
       signal?.addEventListener('abort', wake);

@@ -14,7 +14,7 @@ import type { GroupsService } from '../groups/groups-service.ts';
 import { type OffsetResult, resultOf } from '../groups/groups-types.ts';
 import { groupLagCallMs, groupLagPartitionsMax, groupLagWaitMs } from '../limits.ts';
 import type { OffsetsService } from '../offsets/offsets-service.ts';
-import type { OffsetAnswer } from '../offsets/offsets-types.ts';
+import type { ListOffsetResult } from '../offsets/offsets-types.ts';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 
@@ -149,7 +149,7 @@ export class GroupLagMetrics {
   /** The committed offsets of the most active groups, up to the limit. Groups without offsets count too, as one each. */
   async #committed(): Promise<readonly Committed[]> {
     const { groups, groupOffsets } = this.#context.services;
-    const listed = await resultOf<readonly ListedGroup[]>((answer) => groups.list(caller, answer));
+    const listed = await resultOf<readonly ListedGroup[]>((respond) => groups.list(caller, respond));
     const all = listed.ok ? listed.reply.filter(({ type }) => type !== 'share').sort(liveFirst) : [];
     if (!listed.ok) this.#failures += 1;
     const found: Committed[] = [];
@@ -157,8 +157,8 @@ export class GroupLagMetrics {
     let measured = 0;
     for (const { groupId } of all) {
       if (left <= 0) break;
-      const offsets = await resultOf<readonly OffsetResult[]>((answer) =>
-        groupOffsets.fetch(caller, { groupId, partitions: 'all' }, answer),
+      const offsets = await resultOf<readonly OffsetResult[]>((respond) =>
+        groupOffsets.fetch(caller, { groupId, partitions: 'all' }, respond),
       );
       const committed = offsets.ok ? offsets.reply : [];
       if (!offsets.ok) this.#failures += 1;
@@ -180,15 +180,15 @@ export class GroupLagMetrics {
 
   async #lagsHere(offsets: readonly LagPosition[], offsetsOnly: boolean): Promise<readonly MeasuredLag[]> {
     const requested = offsets.flatMap(({ topic, partition, offset }) => {
-      const place = { topic: topicNamed(topic), partition, currentLeaderEpoch: -1 };
+      const topicPartition = { topic: topicNamed(topic), partition, currentLeaderEpoch: -1 };
       return [
-        { ...place, at: { kind: 'latest' as const } },
-        { ...place, at: offsetsOnly ? { kind: 'earliest' as const } : { kind: 'offset' as const, offset } },
+        { ...topicPartition, at: { kind: 'latest' as const } },
+        { ...topicPartition, at: offsetsOnly ? { kind: 'earliest' as const } : { kind: 'offset' as const, offset } },
       ];
     });
-    const answers = await this.#context.services.offsets.listOffsets(caller, 'readUncommitted', requested);
+    const results = await this.#context.services.offsets.listOffsets(caller, 'readUncommitted', requested);
     return offsets.map(({ offset }, index) => {
-      const [end, next] = [answers[2 * index], answers[2 * index + 1]];
+      const [end, next] = [results[2 * index], results[2 * index + 1]];
       return lagOf(end, offsetsOnly && next ? { ...next, offset: Math.max(offset, next.offset) } : next);
     });
   }
@@ -216,7 +216,7 @@ function liveFirst(one: ListedGroup, other: ListedGroup): number {
   return activeMs(other) - activeMs(one);
 }
 
-function lagOf(end: OffsetAnswer | undefined, next: OffsetAnswer | undefined): MeasuredLag {
+function lagOf(end: ListOffsetResult | undefined, next: ListOffsetResult | undefined): MeasuredLag {
   if (end?.error !== ErrorCode.NONE || next?.error !== ErrorCode.NONE) return unknownLag;
   const lag = next.offset < 0 ? 0 : Math.max(0, end.offset - next.offset);
   return { lag, nextMs: lag === 0 ? -1 : next.timestampMs };

@@ -100,7 +100,7 @@ export class RequestTiming {
   readonly #begunMs: number;
   readonly #arrivedMs: number;
   #handledMs = -1;
-  #answeredMs = -1;
+  #respondedMs = -1;
 
   constructor(clock: Clock, meter: ApiMeter, begunMs: number, arrivedMs: number) {
     this.#clock = clock;
@@ -112,14 +112,14 @@ export class RequestTiming {
 
   /** The handler has returned. */
   handled(): void {
-    this.#handledMs = this.#answeredMs >= 0 ? this.#answeredMs : this.#clock.monotonicMs();
+    this.#handledMs = this.#respondedMs >= 0 ? this.#respondedMs : this.#clock.monotonicMs();
     this.#meter.stations.handle.observe((this.#handledMs - this.#begunMs) / 1000);
   }
 
   /** The response is complete, or none is needed. */
-  answered(): void {
+  responded(): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#answeredMs = nowMs;
+    this.#respondedMs = nowMs;
     this.#meter.requests.add(1);
     this.#meter.latency.observe((nowMs - this.#arrivedMs) / 1000);
     if (this.#handledMs >= 0) this.#meter.stations.wait.observe((nowMs - this.#handledMs) / 1000);
@@ -127,6 +127,6 @@ export class RequestTiming {
 
   /** The socket has sent the response. */
   sent(nowMs: number): void {
-    if (this.#answeredMs >= 0) this.#meter.stations.send.observe((nowMs - this.#answeredMs) / 1000);
+    if (this.#respondedMs >= 0) this.#meter.stations.send.observe((nowMs - this.#respondedMs) / 1000);
   }
 }

@@ -39,14 +39,14 @@ function resultOf({ partition, before }: WantedDeletion): DeletedRecords | undef
 
 class DelayedDeletion implements ReadWaiter, Deadline {
   readonly atMs: number;
-  place = -1;
+  heapIndex = -1;
   readonly #wanted: WantedDeletion;
-  readonly #answer: (result?: DeletedRecords) => void;
+  readonly #respond: (result?: DeletedRecords) => void;
 
-  constructor(wanted: WantedDeletion, atMs: number, answer: (result?: DeletedRecords) => void) {
+  constructor(wanted: WantedDeletion, atMs: number, respond: (result?: DeletedRecords) => void) {
     this.#wanted = wanted;
     this.atMs = atMs;
-    this.#answer = answer;
+    this.#respond = respond;
   }
 
   /** New records change nothing for those that are deleted. */
@@ -65,6 +65,6 @@ class DelayedDeletion implements ReadWaiter, Deadline {
 
   #end(result?: DeletedRecords): void {
     this.#wanted.partition.unwatch(this);
-    this.#answer(result);
+    this.#respond(result);
   }
 }

@@ -21,9 +21,9 @@ import { deletedEverywhere } from './delayed-deletion.ts';
 import type {
   DeletedRecords,
   DeleteRecordsPartition,
-  EpochAnswer,
-  EpochQuestion,
-  OffsetAnswer,
+  EpochEndQuery,
+  EpochEndResult,
+  ListOffsetResult,
   OffsetsPartition,
 } from './offsets-types.ts';
 
@@ -54,22 +54,22 @@ export class OffsetsService {
     caller: Caller,
     isolation: IsolationLevel,
     requested: readonly OffsetsPartition[],
-  ): Promise<OffsetAnswer[]> {
-    const answers: OffsetAnswer[] = [];
+  ): Promise<ListOffsetResult[]> {
+    const results: ListOffsetResult[] = [];
     for (const item of requested) {
-      if (answers.length % partitionsReadPerTurnMax === partitionsReadPerTurnMax - 1) await nextTurn(this.#context);
+      if (results.length % partitionsReadPerTurnMax === partitionsReadPerTurnMax - 1) await nextTurn(this.#context);
       const found = this.#led(caller, 'describe', item);
-      answers.push(
+      results.push(
         'error' in found
           ? { ...noOffset, error: found.error }
           : await offsetOf(found.partition, isolation, item).catch(failedLookup),
       );
     }
-    return answers;
+    return results;
   }
 
   /** Returns the end offsets of leader epochs (KIP-320). With these a reader detects that the log was truncated. */
-  epochEnds(caller: Caller, requested: readonly EpochQuestion[]): EpochAnswer[] {
+  epochEnds(caller: Caller, requested: readonly EpochEndQuery[]): EpochEndResult[] {
     // As in Kafka, where followers send this request.
     const asker = this.#context.admission.permits(caller, 'clusterAction', clusterResource) ? nodeCaller : caller;
     return requested.map((item) => {
@@ -151,16 +151,21 @@ interface Requested {
   readonly currentLeaderEpoch: number;
 }
 
-const noOffset: OffsetAnswer = Object.freeze({ error: ErrorCode.NONE, offset: -1, timestampMs: -1, leaderEpoch: -1 });
+const noOffset: ListOffsetResult = Object.freeze({
+  error: ErrorCode.NONE,
+  offset: -1,
+  timestampMs: -1,
+  leaderEpoch: -1,
+});
 
 async function offsetOf(
   partition: Partition,
   isolation: IsolationLevel,
   item: OffsetsPartition,
-): Promise<OffsetAnswer> {
+): Promise<ListOffsetResult> {
   const { log, records } = partition;
   const uploadedEnd = partition.tiers?.uploadedEndOffset;
-  const at = (offset: number): OffsetAnswer => ({
+  const at = (offset: number): ListOffsetResult => ({
     ...noOffset,
     offset,
     leaderEpoch: log.epochOfOffset(offset as Offset),
@@ -191,13 +196,13 @@ async function offsetOf(
 }
 
 /** One partition that cannot be read, or a worker pool without room, must not fail the lookups of the others. */
-function failedLookup(error: unknown): OffsetAnswer {
+function failedLookup(error: unknown): ListOffsetResult {
   if (!(error instanceof FileSystemError || error instanceof WorkerError || error instanceof ObjectStoreError))
     throw error;
   return { ...noOffset, error: ErrorCode.KAFKA_STORAGE_ERROR };
 }
 
-function recordAt(found: TimestampedOffset | undefined): OffsetAnswer {
+function recordAt(found: TimestampedOffset | undefined): ListOffsetResult {
   if (found === undefined) return noOffset;
   return {
     error: ErrorCode.NONE,

@@ -27,7 +27,7 @@ export interface OffsetsPartition {
 }
 
 /** The offset is -1 if there is no such record. */
-export interface OffsetAnswer {
+export interface ListOffsetResult {
   readonly error: ErrorCode;
   readonly offset: number;
   readonly timestampMs: number;
@@ -35,7 +35,7 @@ export interface OffsetAnswer {
 }
 
 /** The leader epoch whose end offset is requested. */
-export interface EpochQuestion {
+export interface EpochEndQuery {
   readonly topic: TopicReference;
   readonly partition: number;
   readonly currentLeaderEpoch: number;
@@ -43,7 +43,7 @@ export interface EpochQuestion {
 }
 
 /** -1 if unknown. */
-export interface EpochAnswer {
+export interface EpochEndResult {
   readonly error: ErrorCode;
   readonly leaderEpoch: number;
   readonly endOffset: number;

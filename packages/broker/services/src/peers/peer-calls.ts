@@ -90,7 +90,7 @@ export class PeerCalls {
     return new Promise((resolve) => {
       const call: PendingCall = {
         atMs: clock.monotonicMs() + peerCallMsMax,
-        place: -1,
+        heapIndex: -1,
         finish: (response) => {
           link.pending.delete(id);
           deadlines.remove(call);

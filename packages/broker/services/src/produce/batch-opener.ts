@@ -10,8 +10,8 @@ import { ErrorCode, WorkerError } from '@ottla/base';
 import {
   batchCodec,
   DECOMPRESSION_LIMITS,
-  IN_PLACE_BATCH_BYTES_MAX,
-  IN_PLACE_OPENED_BYTES_MAX,
+  MAIN_THREAD_BATCH_BYTES_MAX,
+  MAIN_THREAD_OPENED_BYTES_MAX,
   type PrepareBatchInput,
   prepareBatchTask,
   type ReadTimesOutput,
@@ -47,7 +47,7 @@ export class BatchOpener {
     this.#context = context;
     this.#shared = new SharedOpening(context, (toOpen) => {
       try {
-        return this.#openInPlace(toOpen);
+        return this.#openInMainThread(toOpen);
       } catch {
         // No connection is on the stack that could be closed instead of the process. A worker reports the error to the producer.
         return this.#openAlone(toOpen);
@@ -57,8 +57,8 @@ export class BatchOpener {
 
   /** A promise never rejects. */
   open(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
-    if (toOpen.batch.length > IN_PLACE_BATCH_BYTES_MAX) return this.#openInWorker(toOpen);
-    return this.#shared.offer(toOpen) ?? this.#openInPlace(toOpen);
+    if (toOpen.batch.length > MAIN_THREAD_BATCH_BYTES_MAX) return this.#openInWorker(toOpen);
+    return this.#shared.offer(toOpen) ?? this.#openInMainThread(toOpen);
   }
 
   /** The small batches do not wait for the end of the turn. */
@@ -66,8 +66,8 @@ export class BatchOpener {
     this.#shared.resolveAll();
   }
 
-  #openInPlace(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
-    const prepared = prepareBatchTask.run(inputOf(toOpen, IN_PLACE_OPENED_BYTES_MAX), this.#context);
+  #openInMainThread(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
+    const prepared = prepareBatchTask.run(inputOf(toOpen, MAIN_THREAD_OPENED_BYTES_MAX), this.#context);
     return prepared.isTooLargeToOpen ? this.#openInWorker(toOpen) : prepared;
   }
 

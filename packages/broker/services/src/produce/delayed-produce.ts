@@ -10,16 +10,16 @@ import type { ProduceResult } from './produce-types.ts';
 export class DelayedProduce implements AppendWaiter, Deadline {
   #atMs = Number.POSITIVE_INFINITY;
   #awaitsFollowers = false;
-  place = -1;
+  heapIndex = -1;
   readonly results: ProduceResult[];
   readonly #open: ({ readonly partition: Partition; wait: WaitId | undefined } | undefined)[] = [];
   #openCount = 0;
   #sealed = false;
-  readonly #answer: (delayed: DelayedProduce) => void;
+  readonly #respond: (delayed: DelayedProduce) => void;
 
-  constructor(results: ProduceResult[], answer: (delayed: DelayedProduce) => void) {
+  constructor(results: ProduceResult[], respond: (delayed: DelayedProduce) => void) {
     this.results = results;
-    this.#answer = answer;
+    this.#respond = respond;
   }
 
   get atMs(): number {
@@ -89,7 +89,7 @@ export class DelayedProduce implements AppendWaiter, Deadline {
       if (this.#open[slot] !== undefined) this.#fail(slot, Code.REQUEST_TIMED_OUT);
     }
     this.abandon();
-    this.#answer(this);
+    this.#respond(this);
   }
 
   /** Stops waiting without an answer. */
@@ -108,7 +108,7 @@ export class DelayedProduce implements AppendWaiter, Deadline {
     this.#openCount -= 1;
     if (this.#sealed && this.#openCount === 0) {
       this.#sealed = false;
-      this.#answer(this);
+      this.#respond(this);
     }
   }
 

@@ -36,7 +36,7 @@ import type { ProducePartition, ProduceRequest, ProduceResult } from './produce-
 import type { ValidationContext } from './record-validation.ts';
 import { WideRequests } from './wide-requests.ts';
 
-type Answer = (results: readonly ProduceResult[]) => void;
+type Respond = (results: readonly ProduceResult[]) => void;
 
 /** The collaborators of the service. */
 export interface ProduceContext extends OpenerContext, ValidationContext {
@@ -68,19 +68,20 @@ export class ProduceService {
   }
 
   /** The results have the order of the request. `answer` may be called before this returns. */
-  produce(caller: Caller, request: ProduceRequest, answer: Answer): Cancel {
-    if (request.guard === undefined && this.#wide.takes(request)) return this.#produceInSlices(caller, request, answer);
+  produce(caller: Caller, request: ProduceRequest, respond: Respond): Cancel {
+    if (request.guard === undefined && this.#wide.takes(request))
+      return this.#produceInSlices(caller, request, respond);
     let isOpen = true;
     const ended = (): void => {
       if (isOpen) this.#wide.smallEnded();
       isOpen = false;
     };
     const delayed = new DelayedProduce([], (done) => {
-      this.#answer(done, answer);
+      this.#respond(done, respond);
       ended();
     });
     this.#produceSlots({ caller, request, delayed }, 0, request.partitions.length);
-    if (!this.#await(request, delayed, answer)) return nothingToCancel;
+    if (!this.#await(request, delayed, respond)) return nothingToCancel;
     this.#wide.smallBegan();
     return () => {
       this.#abandon(delayed);
@@ -99,8 +100,8 @@ export class ProduceService {
     this.#context.opener.hurry();
   }
 
-  #produceInSlices(caller: Caller, request: ProduceRequest, answer: Answer): Cancel {
-    const delayed = new DelayedProduce([], (done) => this.#answer(done, answer));
+  #produceInSlices(caller: Caller, request: ProduceRequest, respond: Respond): Cancel {
+    const delayed = new DelayedProduce([], (done) => this.#respond(done, respond));
     let isCancelled = false;
     request.bufferRef?.retain();
     this.#wide.add(request, (from, to) => {
@@ -114,7 +115,7 @@ export class ProduceService {
       if (to < request.partitions.length) return;
       request.bufferRef?.release();
       if (isCancelled) delayed.abandon();
-      else this.#await(request, delayed, answer);
+      else this.#await(request, delayed, respond);
     });
     return () => {
       isCancelled = true;
@@ -136,10 +137,10 @@ export class ProduceService {
   }
 
   /** After the last slot has begun. Returns false if the request was answered at once. */
-  #await(request: ProduceRequest, delayed: DelayedProduce, answer: Answer): boolean {
+  #await(request: ProduceRequest, delayed: DelayedProduce, respond: Respond): boolean {
     const { waiting } = this.#context;
     if (!delayed.isOpen) {
-      this.#answer(delayed, answer);
+      this.#respond(delayed, respond);
       return false;
     }
     delayed.seal(waiting.after(waitMsOf(request, delayed.awaitsFollowers)));
@@ -147,10 +148,10 @@ export class ProduceService {
     return true;
   }
 
-  #answer(delayed: DelayedProduce, answer: Answer): void {
+  #respond(delayed: DelayedProduce, respond: Respond): void {
     this.#context.waiting.leave(delayed);
     this.#measure(delayed.results);
-    answer(delayed.results);
+    respond(delayed.results);
   }
 
   #abandon(delayed: DelayedProduce): void {

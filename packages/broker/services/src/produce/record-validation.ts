@@ -8,15 +8,15 @@ import type { SchemaRule } from '@ottla/partitions';
 import {
   batchCodec,
   DECOMPRESSION_LIMITS,
-  IN_PLACE_BATCH_BYTES_MAX,
-  IN_PLACE_OPENED_BYTES_MAX,
   type ListedSchemaId,
   type ListSchemaIdsOutput,
   listSchemaIdsTask,
+  MAIN_THREAD_BATCH_BYTES_MAX,
+  MAIN_THREAD_OPENED_BYTES_MAX,
   type RecordPart,
 } from '@ottla/record-batch';
 import { type RecordFault, RegistryError, SchemaResolver, type SchemaWorkers, type ValidateJob } from '@ottla/registry';
-import { inPlaceScanBytesMax, recordFaultsMax, schemasPerBatchMax } from '../limits.ts';
+import { mainThreadScanBytesMax, recordFaultsMax, schemasPerBatchMax } from '../limits.ts';
 
 /** Why a batch is refused. */
 export interface SchemaFault extends ProtocolOutcome {
@@ -46,9 +46,9 @@ export function validateRecords(
     ...DECOMPRESSION_LIMITS,
   };
   const isSmall =
-    batch.length <= (batchCodec(batch, 0) === CodecId.none ? inPlaceScanBytesMax : IN_PLACE_BATCH_BYTES_MAX);
+    batch.length <= (batchCodec(batch, 0) === CodecId.none ? mainThreadScanBytesMax : MAIN_THREAD_BATCH_BYTES_MAX);
   const listed = isSmall
-    ? listSchemaIdsTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, context)
+    ? listSchemaIdsTask.run({ ...input, outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX }, context)
     : undefined;
   if (listed?.faultCode === ErrorCode.NONE && rule.key !== 'full' && rule.value !== 'full') {
     const { faults } = resolveIds(context.metadata.image().registry, rule, idsOf(listed));

@@ -8,7 +8,7 @@
 import { assert, CodecId, WorkerError } from '@ottla/base';
 import { BATCH_RING_SLOTS, BatchRing, batchCodec, serveRingTask } from '@ottla/record-batch';
 import {
-  inPlaceBatchesPerTurn,
+  mainThreadBatchesPerTurn,
   ringBatchesPerTask,
   ringIdleMsMax,
   ringWaitsPerTask,
@@ -29,7 +29,7 @@ interface Member {
 
 export class SharedOpening {
   readonly #context: OpenerContext;
-  readonly #openInPlace: (toOpen: BatchToOpen) => Opened;
+  readonly #openInMainThread: (toOpen: BatchToOpen) => Opened;
   #shared: { readonly ring: BatchRing; readonly bytes: Buffer } | undefined;
   readonly #members: Member[] = [];
   /** Tasks that serve the ring, or wait for a thread. */
@@ -38,18 +38,18 @@ export class SharedOpening {
   #wasBusy = false;
   #hasWarned = false;
 
-  constructor(context: OpenerContext, openInPlace: (toOpen: BatchToOpen) => Opened) {
+  constructor(context: OpenerContext, openInMainThread: (toOpen: BatchToOpen) => Opened) {
     this.#context = context;
-    this.#openInPlace = openInPlace;
+    this.#openInMainThread = openInMainThread;
   }
 
-  /** For a batch of at most `IN_PLACE_BATCH_BYTES_MAX`. Undefined if the caller should open it at once. */
+  /** For a batch of at most `MAIN_THREAD_BATCH_BYTES_MAX`. Undefined if the caller should open it at once. */
   offer(toOpen: BatchToOpen): Promise<PreparedBatch> | undefined {
     const { batch, codec, keylessMax } = toOpen;
     if (this.#workersMax < 1 || codec === CodecId.none || codec !== batchCodec(batch, 0)) return undefined;
     if (this.#offersInTurn === 0) this.#watchTurn();
     this.#offersInTurn += 1;
-    if (this.#offersInTurn <= inPlaceBatchesPerTurn && !this.#wasBusy) return undefined;
+    if (this.#offersInTurn <= mainThreadBatchesPerTurn && !this.#wasBusy) return undefined;
     const { ring, bytes } = this.#usableRing();
     if (!ring.hasFreeSlot || this.#members.length === BATCH_RING_SLOTS) return undefined;
     const number = ring.next;
@@ -72,7 +72,7 @@ export class SharedOpening {
       const member = this.#members[(number - first) | 0];
       assert(member?.number === number, 'each unclaimed batch is a member');
       ring.finish(number);
-      member.opened = this.#openInPlace(member.toOpen);
+      member.opened = this.#openInMainThread(member.toOpen);
     }
     this.#resolve(ring, this.#members.length);
   }
@@ -126,7 +126,7 @@ export class SharedOpening {
       if (this.#shared !== undefined) this.#resolveFinished(this.#shared.ring);
     });
     this.#context.timers.soon(() => {
-      this.#wasBusy = this.#offersInTurn > inPlaceBatchesPerTurn;
+      this.#wasBusy = this.#offersInTurn > mainThreadBatchesPerTurn;
       this.#offersInTurn = 0;
       this.resolveAll();
     });
@@ -141,7 +141,7 @@ export class SharedOpening {
     for (const { number, toOpen, resolve, opened } of this.#members.splice(0, count)) {
       const times = ring.timesOf(number);
       resolve(
-        times === undefined ? (opened ?? this.#openInPlace(toOpen)) : withTimes(times.earliestMs, times.latestMs),
+        times === undefined ? (opened ?? this.#openInMainThread(toOpen)) : withTimes(times.earliestMs, times.latestMs),
       );
     }
   }

@@ -109,7 +109,7 @@ export function serveStore({ server, groups }: QueuesContext): void {
     kind: Kind,
     request: GroupRequest<Kind>,
   ): Promise<GroupReplies[Kind] | ErrorCode> => {
-    const result = await resultOf<GroupReplies[Kind]>((answer) => groups.ask(nodeCaller, kind, request, answer));
+    const result = await resultOf<GroupReplies[Kind]>((respond) => groups.ask(nodeCaller, kind, request, respond));
     return result.ok ? result.reply : result.outcome.code;
   };
   server.handle(service.loadShare, async ({ address, leaderEpoch, fromPage }): Promise<LoadShareResponse> => {

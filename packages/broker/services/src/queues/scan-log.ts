@@ -16,9 +16,9 @@ import {
   DECOMPRESSION_LIMITS,
   forEachBatch,
   hashKey,
-  IN_PLACE_BATCH_BYTES_MAX,
-  IN_PLACE_OPENED_BYTES_MAX,
   keyHashWords,
+  MAIN_THREAD_BATCH_BYTES_MAX,
+  MAIN_THREAD_OPENED_BYTES_MAX,
   openRecordsTask,
   RecordBatchError,
   RecordCursor,
@@ -100,9 +100,11 @@ export async function openBatch(context: QueuesContext, batch: Uint8Array): Prom
   const { compression } = context;
   if (batchCodec(batch, 0) === CodecId.none) return new RecordCursor(batch, 0, { compression });
   const input = { batch, ...DECOMPRESSION_LIMITS };
-  const isSmall = batch.length <= IN_PLACE_BATCH_BYTES_MAX;
-  const inPlace = isSmall ? openRecordsTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, context) : {};
-  const output = inPlace.records === undefined ? await context.workerPool.run(openRecordsTask, input) : inPlace;
+  const isSmall = batch.length <= MAIN_THREAD_BATCH_BYTES_MAX;
+  const openedHere = isSmall
+    ? openRecordsTask.run({ ...input, outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX }, context)
+    : {};
+  const output = openedHere.records === undefined ? await context.workerPool.run(openRecordsTask, input) : openedHere;
   if (output.records !== undefined) return new RecordCursor(batch, 0, { compression, opened: output.records });
   throw new RecordBatchError(output.faultCode ?? 'tooLarge', output.faultMessage ?? '');
 }

@@ -292,7 +292,7 @@ export class ShareGroupsService {
     kind: Kind,
     request: GroupRequest<Kind>,
   ): Promise<Submitted<GroupReplies[Kind]>> {
-    return resultOf((answer) => this.#context.groups.ask(caller, kind, request, answer));
+    return resultOf((respond) => this.#context.groups.ask(caller, kind, request, respond));
   }
 }
 

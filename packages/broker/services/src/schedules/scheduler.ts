@@ -8,7 +8,7 @@ import { WallClockTimers } from '../wall-clock-timers.ts';
 import { dueRun, nextRunMs } from './planned-times.ts';
 import { isUndone, scheduleFor } from './restored-schedules.ts';
 import {
-  placeOf,
+  destinationOf,
   readSchedule,
   type StoredSchedule,
   scheduleKeys,
@@ -115,7 +115,7 @@ export class Scheduler implements HostedCoordinator {
       return (await storeSchedule(metadata, entry.path, key, afterDeletion(image, schedule))) === true
         ? 0
         : scheduleRetryMs;
-    const { partition: index } = placeOf(schedule);
+    const { partition: index } = destinationOf(schedule);
     if (topic.partitions[index]?.leader !== nodeId) return untilWoken;
     const partition = partitions.get(schedule.topicId, index);
     if (partition?.isLeader !== true || !partition.knowsCommitted || isHidden(partition)) return scheduleRetryMs;

@@ -69,7 +69,7 @@ export class SchedulesService {
     const { nextMs, runsPerSecond } = hasSameTimes ? before : plan;
     const record = { key: toBase64(schedule.key), value: toBase64(schedule.value), options: storedOptions(schedule) };
     const times = { name, cron, timeZone, everyMs, nextMs, runsPerSecond };
-    const after = { ...times, topicId: topic.id, ...record, ...placeAfter(before, schedule, topic) };
+    const after = { ...times, topicId: topic.id, ...record, ...partitionAfterChange(before, schedule, topic) };
     const refusal =
       recordProblem(image, defaults, topic.name, after) ?? (hasSameTimes ? undefined : limitProblem(image, after));
     if (refusal !== undefined) return failure(refusal);
@@ -170,7 +170,7 @@ async function planOf(schedule: Schedule, nowMs: number): Promise<Pick<StoredSch
 }
 
 /** The last run may be claimed and not written yet, so it keeps its place when the key changes. */
-function placeAfter(
+function partitionAfterChange(
   before: StoredSchedule | undefined,
   { key, name }: Schedule,
   topic: TopicState,

@@ -40,7 +40,7 @@ export interface StoredSchedule extends Times {
 }
 
 /** The partition and the key of the next record, which may be that of the last claim. */
-export function placeOf(schedule: StoredSchedule): Pick<StoredSchedule, 'partition' | 'key'> {
+export function destinationOf(schedule: StoredSchedule): Pick<StoredSchedule, 'partition' | 'key'> {
   const before = schedule.last?.isWritten === true ? undefined : schedule.last?.before;
   // The topic may have begun to demand a key.
   return { partition: (before ?? schedule).partition, key: before?.key ?? schedule.key };

@@ -7,7 +7,7 @@ import { coordinatorCommitMsMax, queueScanBytesMax } from '../limits.ts';
 import type { QueuesContext } from '../queues/context.ts';
 import { customIdHeader } from '../queues/job-headers.ts';
 import { batchesIn, openBatch } from '../queues/scan-log.ts';
-import { type ClaimedRun, fromBase64, placeOf, type StoredSchedule } from './stored-schedule.ts';
+import { type ClaimedRun, destinationOf, fromBase64, type StoredSchedule } from './stored-schedule.ts';
 
 /** A claimed run, and how far this node has searched for it. So a repeated attempt reads only newer records. */
 export interface RunSearch extends ClaimedRun {
@@ -29,7 +29,7 @@ export async function writeRun(
   if (!partition.isLeader || partition.leaderEpoch !== leaderEpoch) throw new Error('the partition has another leader');
   if (endOffset === undefined) {
     run.searched = searched;
-    return append(context, { ...schedule, ...placeOf(schedule) }, run);
+    return append(context, { ...schedule, ...destinationOf(schedule) }, run);
   }
   if (partition.highWatermark < endOffset) throw new Error('the record of the run is not replicated yet');
 }

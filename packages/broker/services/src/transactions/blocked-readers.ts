@@ -45,7 +45,7 @@ export class BlockedReaders {
     this.#phase = 'watching';
     const check = (): void => {
       if (this.#phase === 'watching')
-        this.#context.deadlines.add({ atMs: this.#observe() + blockedReadersCheckMs, place: -1, expire: check });
+        this.#context.deadlines.add({ atMs: this.#observe() + blockedReadersCheckMs, heapIndex: -1, expire: check });
     };
     check();
   }
@@ -72,8 +72,8 @@ export class BlockedReaders {
     const nowMs = this.#context.clock.monotonicMs();
     const blocks = new Map<Partition, Block>();
     for (const partition of this.#context.partitions) {
-      const isFirstLook = !this.#observed.has(partition);
-      if (isFirstLook) this.#observed.add(partition);
+      const isFirstCheck = !this.#observed.has(partition);
+      if (isFirstCheck) this.#observed.add(partition);
       const offset = partition.log.firstUnstableOffset;
       // No coordinator here knows the transactions of a mirror, so they would count as hanging. Only the source can end them.
       if (offset === undefined || partition.mode.kind === 'mirror' || partition.mode.kind === 'standby') continue;
@@ -81,7 +81,7 @@ export class BlockedReaders {
       const isSame = known !== undefined && Math.max(known.offset, partition.log.startOffset) === offset;
       blocks.set(partition, {
         offset,
-        sinceMs: isSame ? known.sinceMs : nowMs - (isFirstLook ? this.#openMs(partition) : 0),
+        sinceMs: isSame ? known.sinceMs : nowMs - (isFirstCheck ? this.#openMs(partition) : 0),
       });
     }
     this.#blocks = blocks;

@@ -59,7 +59,7 @@ export async function sendMarkers(
       });
     partitions = unwritten;
     const pauseMs = backoffMs({ firstMs: markerRetryMsMin, maxMs: markerRetryMsMax }, attempts, chanceOf(randomness));
-    await new Promise<void>((expire) => deadlines.add({ atMs: clock.monotonicMs() + pauseMs, place: -1, expire }));
+    await new Promise<void>((expire) => deadlines.add({ atMs: clock.monotonicMs() + pauseMs, heapIndex: -1, expire }));
   }
 }
 

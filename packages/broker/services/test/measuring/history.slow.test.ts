@@ -26,13 +26,13 @@ async function furnished() {
     ['a', ['1', '2', '3'], 'g', 1],
     ['b', ['1'], 'h', 0],
   ] as const) {
-    const place = { topic: topicNamed(name), partition: 0 };
-    const partitions = [{ ...place, batches: batchOf([...values]) }];
+    const topicPartition = { topic: topicNamed(name), partition: 0 };
+    const partitions = [{ ...topicPartition, batches: batchOf([...values]) }];
     const request = { acks: 'all', timeoutMs: 100, transactionalId: undefined, partitions } as const;
     await node.settle(new Promise((resolve) => produce.produce(nodeCaller, request, resolve)));
-    const offsets = [{ ...place, offset, leaderEpoch: -1, metadata: '' }];
+    const offsets = [{ ...topicPartition, offset, leaderEpoch: -1, metadata: '' }];
     const commit = { groupId, memberId: '', instanceId: null, generation: -1, retentionMs: -1, offsets };
-    await node.settle(resultOf((answer) => groupOffsets.commit(nodeCaller, commit, answer)));
+    await node.settle(resultOf((respond) => groupOffsets.commit(nodeCaller, commit, respond)));
   }
   await node.time.advance(10_000);
   return { rig, describe };

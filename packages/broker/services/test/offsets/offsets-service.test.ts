@@ -18,9 +18,9 @@ test('a partition with unreadable records does not fail the timestamp lookups of
 
   const at = { kind: 'timestamp', timestampMs: 0 } as const;
   const requested = [0, 1].map((partition) => ({ topic: topicNamed('t'), partition, currentLeaderEpoch: -1, at }));
-  const answers = await node.settle(node.broker.services.offsets.listOffsets(testCaller, 'readUncommitted', requested));
+  const results = await node.settle(node.broker.services.offsets.listOffsets(testCaller, 'readUncommitted', requested));
 
-  expect(answers.map(({ error, offset }) => [error, offset])).toEqual([
+  expect(results.map(({ error, offset }) => [error, offset])).toEqual([
     [ErrorCode.KAFKA_STORAGE_ERROR, -1],
     [ErrorCode.NONE, 0],
   ]);
@@ -61,8 +61,8 @@ test('a new leader lets the client repeat a deletion of records that may be comm
   });
 
   const requested = [1, 2].map((beforeOffset) => ({ topic: topicNamed('t'), partition: 0, beforeOffset }));
-  const answers = await node.settle(offsets.deleteRecords(testCaller, requested));
+  const results = await node.settle(offsets.deleteRecords(testCaller, requested));
 
-  expect(answers.map(({ error }) => error)).toEqual([ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.OFFSET_OUT_OF_RANGE]);
+  expect(results.map(({ error }) => error)).toEqual([ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.OFFSET_OUT_OF_RANGE]);
   await node.stop();
 });

@@ -12,13 +12,13 @@ import { createNodeCompression, nodeCrc32c, nodeTimers } from '@ottla/platform-n
 import {
   BATCH_RING_SLOTS,
   BatchRing,
-  IN_PLACE_OPENED_BYTES_MAX,
+  MAIN_THREAD_OPENED_BYTES_MAX,
   RecordBatchBuilder,
   setBatchCrc,
 } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { awaitingGroupBytesMax, groupedOpenedBytesMax, inPlaceBatchesPerTurn } from '../../src/limits.ts';
+import { awaitingGroupBytesMax, groupedOpenedBytesMax, mainThreadBatchesPerTurn } from '../../src/limits.ts';
 import { BatchOpener } from '../../src/produce/batch-opener.ts';
 import type { BatchToOpen, PreparedBatch } from '../../src/produce/prepared-batch.ts';
 
@@ -40,7 +40,7 @@ test('a long turn shares its later batches, and so does the next one, but not th
 
   const results = times.map((timeMs) => opener.open(batchOf(timeMs)));
 
-  expect(results.filter((result) => !(result instanceof Promise))).toHaveLength(inPlaceBatchesPerTurn);
+  expect(results.filter((result) => !(result instanceof Promise))).toHaveLength(mainThreadBatchesPerTurn);
   expect(await settled(results)).toMatchObject(times.map((timeMs) => ({ earliestMs: timeMs, latestMs: timeMs + 1 })));
   expect(tasks).toEqual(['record-batch.serve-ring']);
   await endOfTurn();
@@ -87,7 +87,7 @@ test('before a stop, shared batches are opened without the end of the turn', asy
 
 test('a shared batch that is too large for the ring when it is opened goes to a group', async () => {
   const { opener } = openerWith(2, early);
-  const large = batchOf(7000, new Uint8Array(IN_PLACE_OPENED_BYTES_MAX));
+  const large = batchOf(7000, new Uint8Array(MAIN_THREAD_OPENED_BYTES_MAX));
 
   const results = [...Array.from({ length: 20 }, () => batchOf(1000)), large].map((one) => opener.open(one));
 
@@ -116,7 +116,7 @@ test('a worker that dies with a claimed batch delays nothing, and later batches 
 
   expect(deaths).toBe(1);
   expect(warnings).toEqual(['produce.worker.failed']);
-  expect(shared).toEqual([BATCH_RING_SLOTS - inPlaceBatchesPerTurn, inPlaceBatchesPerTurn, BATCH_RING_SLOTS]);
+  expect(shared).toEqual([BATCH_RING_SLOTS - mainThreadBatchesPerTurn, mainThreadBatchesPerTurn, BATCH_RING_SLOTS]);
 });
 
 test('with one core, only large batches go to the worker', async () => {

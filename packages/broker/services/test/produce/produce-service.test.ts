@@ -19,13 +19,13 @@ test.each([
   await node.time.advance(100);
   const item = { topic: topicNamed('t'), partition: 0, batches: batchOf(['a']) };
   const request = { acks: 'all', timeoutMs: 1000, transactionalId: undefined, partitions: [item] } as const;
-  const answers: (readonly ProduceResult[])[] = [];
+  const responses: (readonly ProduceResult[])[] = [];
 
-  node.broker.services.produce.produce(testCaller, request, (results) => void answers.push(results));
+  node.broker.services.produce.produce(testCaller, request, (results) => void responses.push(results));
   await node.time.advance(2000);
 
   const error = written === 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE;
-  expect(answers).toMatchObject([[{ error, baseOffset: written - 1 }]]);
+  expect(responses).toMatchObject([[{ error, baseOffset: written - 1 }]]);
   expect([...node.logManager.logs.values()].map((log) => log.endOffset)).toEqual([written]);
   await node.stop();
 });
@@ -83,9 +83,9 @@ test('it does not wait for a slow acknowledgement, and appends everything after 
 test('only a bounded number of such requests waits', async () => {
   const { node, produce, written } = await withWideTopic(0);
 
-  const answers = Array.from({ length: 120 }, () => produce('wide', all));
+  const results = Array.from({ length: 120 }, () => produce('wide', all));
 
   expect(written()).toBe(300);
-  expect(await node.settle(Promise.all(answers))).toEqual(answers.map((_, offset) => all.map(() => offset)));
+  expect(await node.settle(Promise.all(results))).toEqual(results.map((_, offset) => all.map(() => offset)));
   await node.stop();
 });

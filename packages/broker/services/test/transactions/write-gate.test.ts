@@ -39,7 +39,7 @@ function enter(partition: Partition, bytes = 100): Promise<WritePass> {
 }
 
 /** Lets the coordinator respond, in its epoch 5. */
-async function answer(...codes: ErrorCode[]): Promise<void> {
+async function respondWith(...codes: ErrorCode[]): Promise<void> {
   await turn();
   respond({ codes, coordinatorEpoch: 5 });
 }
@@ -48,7 +48,7 @@ test('the first writes of a transaction share one request to the coordinator, an
   const first = partitionOf();
   const passes = Promise.all([enter(first), enter(partitionOf(undefined, 1)), enter(first)]);
 
-  await answer(ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
+  await respondWith(ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
 
   expect((await passes).map((pass) => pass.use())).toEqual([
     ErrorCode.NONE,
@@ -87,7 +87,7 @@ test.each([
   const pass = enter(partition);
 
   gate.markerWritten(partition, { producerId: 7, ...marker });
-  await answer(ErrorCode.NONE);
+  await respondWith(ErrorCode.NONE);
 
   expect((await pass).use()).toBe(code);
 });
@@ -97,7 +97,7 @@ test('a response does not count in a later leader epoch', async () => {
   const pass = enter(partition);
 
   Object.assign(partition, { leaderEpoch: 2 });
-  await answer(ErrorCode.NONE);
+  await respondWith(ErrorCode.NONE);
 
   expect((await pass).use()).toBe(tryAgain);
 });
@@ -105,7 +105,7 @@ test('a response does not count in a later leader epoch', async () => {
 test('the response of a replaced coordinator does not count', async () => {
   const pass = enter(partitionOf({ producerEpoch: 3, transactionStartOffset: -1, coordinatorEpoch: 6 }));
 
-  await answer(ErrorCode.NONE);
+  await respondWith(ErrorCode.NONE);
 
   expect((await pass).use()).toBe(tryAgain);
 });
@@ -117,7 +117,7 @@ test.each([
 ] as const)('%s of the coordinator reaches the producer as %s', async (given, expected) => {
   const pass = enter(partitionOf());
 
-  await answer(ErrorCode[given]);
+  await respondWith(ErrorCode[given]);
 
   expect((await pass).use()).toBe(ErrorCode[expected]);
 });
@@ -126,6 +126,6 @@ test('a write is refused at once if too many bytes wait for the coordinator', as
   const waiting = enter(partitionOf(), unverifiedBytesMax);
 
   expect((await enter(partitionOf(undefined, 1))).use()).toBe(tryAgain);
-  await answer(ErrorCode.NONE);
+  await respondWith(ErrorCode.NONE);
   expect((await waiting).use()).toBe(ErrorCode.NONE);
 });

@@ -15,7 +15,7 @@ import {
 } from './manifest.ts';
 
 /** The objects of one partition. */
-export interface ArchivePlace {
+export interface ArchiveLocation {
   readonly bucket: Bucket;
   readonly folder: string;
 }
@@ -28,16 +28,16 @@ export interface Commit extends Pick<ArchivePointer, 'version' | 'era' | 'isTier
 
 /** One version of a partition's archive. It never changes; the methods that add or remove segments return another one. */
 export class Archive {
-  readonly place: ArchivePlace;
+  readonly location: ArchiveLocation;
   readonly manifest: Manifest;
 
-  constructor(place: ArchivePlace, manifest: Manifest) {
-    this.place = place;
+  constructor(location: ArchiveLocation, manifest: Manifest) {
+    this.location = location;
     this.manifest = manifest;
   }
 
   /** An archive whose first segment will begin at `offset`. */
-  static empty(place: ArchivePlace, offset: number, removedTombstonesEnd = 0): Archive {
+  static empty(location: ArchiveLocation, offset: number, removedTombstonesEnd = 0): Archive {
     const offsets = {
       startOffset: offset,
       firstOffset: offset,
@@ -46,29 +46,29 @@ export class Archive {
       removedTombstonesEnd,
     };
     const content = { bytes: 0, segmentCount: 0, epochs: [], pages: [], segments: [] };
-    return new Archive(place, { topic: '', isTiered: false, isCompacted: false, ...offsets, ...content });
+    return new Archive(location, { topic: '', isTiered: false, isCompacted: false, ...offsets, ...content });
   }
 
   static async open(
-    place: ArchivePlace,
+    location: ArchiveLocation,
     { manifest, endOffset }: Pick<ArchivePointer, 'manifest' | 'endOffset'>,
   ): Promise<Archive> {
-    if (manifest === '') return Archive.empty(place, endOffset);
-    return new Archive(place, await place.bucket.cached<Manifest>(`${place.folder}manifests/${manifest}`));
+    if (manifest === '') return Archive.empty(location, endOffset);
+    return new Archive(location, await location.bucket.cached<Manifest>(`${location.folder}manifests/${manifest}`));
   }
 
   /**
    * What can be continued of an archive; undefined if its manifest is lost. That is not taken from the cache, because another owner may
    * have deleted it. Lost segments at the end are left out: a manifest may arrive after the sweep of its commit.
    */
-  static async salvage(place: ArchivePlace, name: string): Promise<Archive | undefined> {
+  static async salvage(location: ArchiveLocation, name: string): Promise<Archive | undefined> {
     const lost = (error: unknown): undefined => {
       if (!isLost(error)) throw error;
       return undefined;
     };
     const manifest =
-      name === '' ? undefined : await place.bucket.read<Manifest>(`${place.folder}manifests/${name}`).catch(lost);
-    let archive = manifest && new Archive(place, manifest);
+      name === '' ? undefined : await location.bucket.read<Manifest>(`${location.folder}manifests/${name}`).catch(lost);
+    let archive = manifest && new Archive(location, manifest);
     for (let left = segmentsPerCommitMax; left >= 0 && archive?.isEmpty === false; left -= 1) {
       const { endOffset } = archive.manifest;
       if ((await archive.historyAt(endOffset).catch(lost)) !== undefined) return archive;
@@ -82,7 +82,7 @@ export class Archive {
   }
 
   keyOf(kind: PartitionObjectKind, name: string): string {
-    return `${this.place.folder}${kind}/${name}`;
+    return `${this.location.folder}${kind}/${name}`;
   }
 
   /** The segments that end above an offset, in order. Pages and segments that are not `wanted` are skipped without a download. */
@@ -97,15 +97,15 @@ export class Archive {
   /** The segment with this offset, or the first one. */
   async segmentAt(offset: number): Promise<SegmentEntry> {
     for await (const segment of this.segments(offset)) return segment;
-    throw new ObjectStoreError('notFound', `${this.place.folder} has no segment with offset ${offset}`);
+    throw new ObjectStoreError('notFound', `${this.location.folder} has no segment with offset ${offset}`);
   }
 
   page({ name }: PageEntry): Promise<readonly SegmentEntry[]> {
-    return this.place.bucket.cached(this.keyOf('pages', name));
+    return this.location.bucket.cached(this.keyOf('pages', name));
   }
 
   index(segment: SegmentEntry): Promise<SegmentIndex> {
-    return this.place.bucket.cached(this.keyOf('segments', segment.name), indexRangeOf(segment));
+    return this.location.bucket.cached(this.keyOf('segments', segment.name), indexRangeOf(segment));
   }
 
   /** The chunks that end above an offset, in order. */
@@ -115,7 +115,7 @@ export class Archive {
   }
 
   batches({ name }: SegmentEntry, { crc, position, length }: ChunkEntry): Promise<Uint8Array> {
-    return this.place.bucket.get(this.keyOf('segments', name), crc, { position, length });
+    return this.location.bucket.get(this.keyOf('segments', name), crc, { position, length });
   }
 
   /** The rows of the index by key for the chunk with this offset; undefined if it was uploaded without them. */
@@ -124,7 +124,7 @@ export class Archive {
       if (keys === undefined || startOffset > offset) return undefined;
       if (keys.length === 0) return { rows: new Uint8Array(0), endOffset };
       const range = { position: batchBytes + keys.position, length: keys.length };
-      return { rows: await this.place.bucket.get(this.keyOf('segments', name), keys.crc, range), endOffset };
+      return { rows: await this.location.bucket.get(this.keyOf('segments', name), keys.crc, range), endOffset };
     }
     return undefined;
   }
@@ -136,7 +136,7 @@ export class Archive {
     const { name, endOffset } = segment;
     assert(endOffset === offset, 'producer states are known at the ends of segments');
     const range = producersRangeOf(segment);
-    const producers = await this.place.bucket.cached<LogHistory['producers']>(this.keyOf('segments', name), range);
+    const producers = await this.location.bucket.cached<LogHistory['producers']>(this.keyOf('segments', name), range);
     return { epochs: this.manifest.epochs, producers };
   }
 
@@ -183,7 +183,7 @@ export class Archive {
   /** Without the segments that end at or below an offset. */
   async from(offset: number): Promise<Archive> {
     const { pages, segments, epochs, endOffset } = this.manifest;
-    if (offset >= endOffset) return Archive.empty(this.place, offset);
+    if (offset >= endOffset) return Archive.empty(this.location, offset);
     let { bytes, segmentCount, firstOffset } = this.manifest;
     for await (const segment of this.segments(firstOffset, (span) => span.startOffset < offset)) {
       if (segment.endOffset > offset) break;
@@ -217,13 +217,13 @@ export class Archive {
       }
     }
     const endOffset = (segments.at(-1) ?? pages.at(-1))?.endOffset ?? Math.min(offset, this.manifest.firstOffset);
-    if (segmentCount === 0) return Archive.empty(this.place, endOffset);
+    if (segmentCount === 0) return Archive.empty(this.location, endOffset);
     const epochs = this.manifest.epochs.filter(([, startOffset = 0]) => startOffset < endOffset);
     return this.with({ pages, segments, bytes, segmentCount, endOffset, epochs });
   }
 
   with(changes: Partial<Manifest>): Archive {
-    return new Archive(this.place, { ...this.manifest, ...changes });
+    return new Archive(this.location, { ...this.manifest, ...changes });
   }
 
   /** Uploads the manifest, and returns the pointer to commit. An empty archive needs no request. */
@@ -251,7 +251,7 @@ export class Archive {
   }
 
   async #upload(kind: PartitionObjectKind, name: string, content: object): Promise<string> {
-    const { bucket } = this.place;
+    const { bucket } = this.location;
     const bytes = bucket.encode(content);
     await bucket.put(this.keyOf(kind, name), [bytes]);
     bucket.remember(this.keyOf(kind, name), { position: 0, length: bytes.length }, content);

@@ -3,7 +3,7 @@ import { forEachParallel, messageOf, ObjectStoreError } from '@ottla/base';
 import { batchBaseOffset } from '@ottla/record-batch';
 import { isLost } from '../bucket/bucket.ts';
 import { nonceOf } from '../bucket/layout.ts';
-import { Archive, type ArchivePlace } from './archive.ts';
+import { Archive, type ArchiveLocation } from './archive.ts';
 import {
   indexRangeOf,
   type Manifest,
@@ -38,13 +38,13 @@ export interface CheckOptions {
 
 /** A segment that several manifests share is read once. Errors other than losses are thrown. */
 export class ArchiveCheck {
-  readonly #place: ArchivePlace;
+  readonly #location: ArchiveLocation;
   readonly #options: CheckOptions;
   /** The first loss of each segment that was read, by nonce. */
   readonly #segments = new Map<number, Loss | undefined>();
 
-  constructor(place: ArchivePlace, options: CheckOptions) {
-    this.#place = place;
+  constructor(location: ArchiveLocation, options: CheckOptions) {
+    this.#location = location;
     this.#options = options;
   }
 
@@ -57,8 +57,8 @@ export class ArchiveCheck {
     if (manifest === undefined) return losses;
     const { firstOffset, endOffset } = manifest;
     if (wanted.endOffset !== Infinity && (firstOffset > wanted.startOffset || endOffset < wanted.endOffset)) {
-      const key = `${this.#place.folder}manifests/${name}`;
-      const reason = `${this.#place.bucket.url}/${key} lists only the offsets from ${firstOffset} to ${endOffset - 1}`;
+      const key = `${this.#location.folder}manifests/${name}`;
+      const reason = `${this.#location.bucket.url}/${key} lists only the offsets from ${firstOffset} to ${endOffset - 1}`;
       return [{ key, part: 'list', startOffset: wanted.startOffset, endOffset: wanted.endOffset, reason }];
     }
     const from = Math.max(wanted.startOffset, manifest.firstOffset);
@@ -88,7 +88,7 @@ export class ArchiveCheck {
   async gap(name: string, wanted: Offsets): Promise<Loss | undefined> {
     const { reads = () => true } = this.#options;
     try {
-      const archive = await Archive.open(this.#place, { manifest: name, endOffset: wanted.endOffset });
+      const archive = await Archive.open(this.#location, { manifest: name, endOffset: wanted.endOffset });
       const deletedEnd = Math.min(archive.manifest.startOffset, wanted.endOffset);
       if (archive.manifest.isCompacted || deletedEnd <= wanted.startOffset) return undefined;
       for await (const segment of archive.segments(wanted.startOffset, ({ startOffset }) => startOffset < deletedEnd)) {
@@ -97,7 +97,7 @@ export class ArchiveCheck {
         const { startOffset, endOffset } = segment;
         if (firstOffset <= Math.max(startOffset, wanted.startOffset)) continue;
         const key = archive.keyOf('segments', segment.name);
-        const reason = `${this.#place.bucket.url}/${key} lacks the offsets from ${startOffset} to ${firstOffset - 1}, which were deleted before their upload`;
+        const reason = `${this.#location.bucket.url}/${key} lacks the offsets from ${startOffset} to ${firstOffset - 1}, which were deleted before their upload`;
         return { key, part: 'records', startOffset, endOffset, reason };
       }
     } catch (error) {
@@ -111,9 +111,9 @@ export class ArchiveCheck {
     { startOffset, endOffset }: Offsets,
     losses: Loss[],
   ): Promise<Content | undefined> {
-    const key = this.#place.folder + path;
+    const key = this.#location.folder + path;
     try {
-      return await this.#place.bucket.read<Content>(key);
+      return await this.#location.bucket.read<Content>(key);
     } catch (error) {
       if (!isLost(error)) throw error;
       losses.push({ key, part: 'list', startOffset, endOffset, reason: messageOf(error) });
@@ -122,7 +122,7 @@ export class ArchiveCheck {
   }
 
   async #firstLoss(segment: SegmentEntry): Promise<Loss | undefined> {
-    const { bucket, folder } = this.#place;
+    const { bucket, folder } = this.#location;
     const { name, startOffset, endOffset } = segment;
     const key = `${folder}segments/${name}`;
     let wholeEnd = startOffset;

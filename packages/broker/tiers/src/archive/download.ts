@@ -48,7 +48,7 @@ export async function continueDownload(
   }
   await log.sync();
   if (log.endOffset !== endOffset)
-    throw new Error(`the copy of ${archive.place.folder} ends at offset ${log.endOffset} instead of ${endOffset}`);
+    throw new Error(`the copy of ${archive.location.folder} ends at offset ${log.endOffset} instead of ${endOffset}`);
   log.noteHighWatermark(endOffset as Offset);
 }
 

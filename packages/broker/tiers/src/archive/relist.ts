@@ -5,7 +5,7 @@ import type { ArchivePointer } from '@ottla/metadata-core';
 import { forEachBatch } from '@ottla/record-batch';
 import { unlessLost } from '../bucket/catalog.ts';
 import { parsePartitionKey } from '../bucket/layout.ts';
-import { Archive, type ArchivePlace } from './archive.ts';
+import { Archive, type ArchiveLocation } from './archive.ts';
 import type { Manifest, SegmentEntry, SegmentIndex } from './manifest.ts';
 
 interface Listed {
@@ -21,7 +21,7 @@ type Times = Pick<SegmentEntry, 'uploadedAtMs' | 'arrivedMs'>;
  * readable manifest does not list are downloaded. Throws `notFound` unless the result has exactly the committed offsets and bytes.
  */
 export async function relist(
-  place: ArchivePlace,
+  location: ArchiveLocation,
   pointer: ArchivePointer,
   keys: readonly string[],
   times: Times,
@@ -29,11 +29,11 @@ export async function relist(
   const { era, version, firstOffset, endOffset, completeOffset, bytes } = pointer;
   const newestFirst = (kind: string): { readonly name: string; readonly era: number }[] =>
     keys
-      .flatMap((key) => (key.startsWith(`${place.folder}${kind}/`) ? (parsePartitionKey(key) ?? []) : []))
+      .flatMap((key) => (key.startsWith(`${location.folder}${kind}/`) ? (parsePartitionKey(key) ?? []) : []))
       .filter((object) => object.era < era || (object.era === era && object.version <= version))
       .reverse();
   const known = await knownSegments(
-    place,
+    location,
     newestFirst('manifests').filter((one) => one.era === era),
   );
   // Failed uploads and earlier eras have left segments with the same offsets. The newest one was committed last.
@@ -42,7 +42,7 @@ export async function relist(
   let reached = endOffset;
   for (const { name } of newestFirst('segments')) {
     if (reached <= firstOffset) break;
-    const listed = known.get(name) ?? (await unlessLost(readSegment(place, name, times)));
+    const listed = known.get(name) ?? (await unlessLost(readSegment(location, name, times)));
     if (listed !== undefined && !byEnd.has(listed.entry.endOffset)) byEnd.set(listed.entry.endOffset, listed);
     for (let next = byEnd.get(reached); next !== undefined && reached > firstOffset; next = byEnd.get(reached)) {
       chain.push(next);
@@ -53,13 +53,13 @@ export async function relist(
   if (reached !== firstOffset || segments.reduce((sum, one) => sum + one.batchBytes, 0) !== bytes)
     throw new ObjectStoreError(
       'notFound',
-      `${place.bucket.url}/${place.folder}manifests/${pointer.manifest} or one of its pages is lost, and the segments that are left do not replace it`,
+      `${location.bucket.url}/${location.folder}manifests/${pointer.manifest} or one of its pages is lost, and the segments that are left do not replace it`,
     );
   const epochs: (readonly number[])[] = [];
   for (const listed of chain)
     for (const [epoch = -1, startOffset = 0] of listed.epochs)
       if (epoch > (epochs.at(-1)?.[0] ?? -1) && startOffset < listed.entry.endOffset) epochs.push([epoch, startOffset]);
-  return Archive.empty(place, firstOffset).with({
+  return Archive.empty(location, firstOffset).with({
     endOffset,
     completeOffset,
     bytes,
@@ -71,7 +71,7 @@ export async function relist(
 
 /** By name. */
 async function knownSegments(
-  { bucket, folder }: ArchivePlace,
+  { bucket, folder }: ArchiveLocation,
   manifests: readonly { readonly name: string }[],
 ): Promise<Map<string, Listed>> {
   for (const { name } of manifests) {
@@ -85,7 +85,11 @@ async function knownSegments(
   return new Map();
 }
 
-async function readSegment({ bucket, folder }: ArchivePlace, name: string, times: Times): Promise<Listed | undefined> {
+async function readSegment(
+  { bucket, folder }: ArchiveLocation,
+  name: string,
+  times: Times,
+): Promise<Listed | undefined> {
   const key = `${folder}segments/${name}`;
   const bytes = await bucket.whole(key);
   const producersAt = lastDocumentAt(bytes, bytes.length);

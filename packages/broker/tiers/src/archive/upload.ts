@@ -43,7 +43,7 @@ export class UploadOutdated extends Error {
 /** The archive with further segments, which are in the bucket. They are read one after another, and uploaded at the same time. */
 export async function uploadSegments(archive: Archive, upload: Upload): Promise<Archive> {
   const { log, segmentBytes } = upload;
-  const { bucket } = archive.place;
+  const { bucket } = archive.location;
   const reader = new SegmentReader(archive, upload, await scanAfter(archive, log));
   const entries: SegmentEntry[] = [];
   const puts: Promise<void>[] = [];
@@ -126,7 +126,7 @@ class SegmentReader {
 
   async read(bytesMax: number): Promise<ReadSegment> {
     const { log, clock, newName } = this.#upload;
-    const { bucket } = this.#archive.place;
+    const { bucket } = this.#archive.location;
     const startOffset = this.nextOffset;
     const chunks: ChunkEntry[] = [];
     const found: Found = { parts: [], bufferRefs: [], aborted: [], keyParts: [], keyBytes: 0 };

@@ -102,7 +102,7 @@ export class Ownership {
   }
 
   /** Lets a starting node learn of a successor before it takes a write. Never rejects, and gives up on a bucket that does not respond. */
-  lookForSuccessor(): Promise<void> {
+  checkForSuccessor(): Promise<void> {
     const { bucket, timers } = this.#context;
     return new Promise((resolve) => {
       const timer = timers.after(claimsAtStartMsMax, resolve);

@@ -72,7 +72,7 @@ export class Archiver {
     if (of.isTiered && contradicts(of.log, of.pointer))
       throw new Error('the log contradicts its archive; elect another leader, or restart this node');
     const change = { ...of.beginChange(), wantsTiers: of.wantsTiers };
-    if (round === 'rewrite') return this.#extend(change, Archive.empty(of.place, 0), true);
+    if (round === 'rewrite') return this.#extend(change, Archive.empty(of.location, 0), true);
     if (!of.isTiered) return this.#extend(change, await this.#continuedBackup(), false);
     try {
       await (round === 'mend' ? this.#mendReported(change) : this.#extendTiered(change));
@@ -84,12 +84,12 @@ export class Archiver {
   }
 
   #facts(): RoundFacts {
-    const { pointer, context, wantsTiers, log, partition, startOffset, place } = this.#of;
+    const { pointer, context, wantsTiers, log, partition, startOffset, location } = this.#of;
     const { era, points } = context.metadata.image().bucket;
     const { pendingOffset, isWanted } = this;
     const config = context.config();
     const pin = this.#pin()?.cut;
-    const report = context.lostObjects(place.folder)?.join();
+    const report = context.lostObjects(location.folder)?.join();
     return {
       pointer,
       era,
@@ -114,7 +114,7 @@ export class Archiver {
 
   /** A loss that cannot be mended must not stop the uploads. The coordinator goes on reporting it. */
   async #mendReported(change: Change): Promise<void> {
-    const reported = this.#of.context.lostObjects(this.#of.place.folder) ?? [];
+    const reported = this.#of.context.lostObjects(this.#of.location.folder) ?? [];
     await unlessLost(mend(this.#of, change, reported));
     this.#mendedReport = reported.join();
   }
@@ -146,7 +146,7 @@ export class Archiver {
     const isPinLost = context.rules.losesPin(continued.manifest.endOffset, logStart);
     const kept = keptOffset({ startOffset, pin: isPinLost ? undefined : facts.pin });
     let archive = await continued.from(kept);
-    if (archive.isEmpty) archive = Archive.empty(of.place, Math.max(kept, logStart), log.removedTombstonesEnd);
+    if (archive.isEmpty) archive = Archive.empty(of.location, Math.max(kept, logStart), log.removedTombstonesEnd);
     const trimmed = archive;
     const hasGap = archive.manifest.endOffset < logStart;
     const compactedOffset = Math.min(
@@ -198,11 +198,11 @@ export class Archiver {
 
   /** The archive to which a round adds. The backup of a partition that is not tiered can always begin again with the log. */
   async #continuedBackup(): Promise<Archive> {
-    const { log, pointer, wantsTiers, place } = this.#of;
+    const { log, pointer, wantsTiers, location } = this.#of;
     const isUsable = this.isWanted && !contradicts(log, pointer) && pointer.endOffset >= log.startOffset;
     const archive = isUsable ? await unlessLost(this.#openBackup()) : undefined;
     if (archive === undefined || lacksTombstones(archive, log) || (wantsTiers && archive.manifest.isCompacted))
-      return Archive.empty(place, 0);
+      return Archive.empty(location, 0);
     return archive;
   }
 

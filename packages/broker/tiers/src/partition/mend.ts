@@ -14,14 +14,14 @@ import type { Change, PartitionArchive } from './partition-archive.ts';
 
 /** `reported` has the nonces of objects with a wrong checksum; missing and short ones are found here. Resolves with whether it has committed. */
 export async function mend(of: PartitionArchive, change: Change, reported: readonly number[]): Promise<boolean> {
-  const { place, context, partition } = of;
+  const { location, context, partition } = of;
   const { before } = change;
   const sizes = new Map<string, number>();
-  for await (const { key, bytes } of place.bucket.objects(place.folder)) sizes.set(key, bytes);
+  for await (const { key, bytes } of location.bucket.objects(location.folder)) sizes.set(key, bytes);
   const isLost = (path: string, bytes = 1): boolean =>
-    reported.includes(nonceOf(path)) || (sizes.get(place.folder + path) ?? 0) < bytes;
+    reported.includes(nonceOf(path)) || (sizes.get(location.folder + path) ?? 0) < bytes;
   // This node may still have lost lists in its cache.
-  const committed = await unlessLost(Archive.open(place, before));
+  const committed = await unlessLost(Archive.open(location, before));
   const listed = committed && (await unlessLost(withoutPages(committed)));
   const lists = [
     `manifests/${before.manifest}`,
@@ -30,7 +30,7 @@ export async function mend(of: PartitionArchive, change: Change, reported: reado
   const hasLostList = listed === undefined || lists.some((path) => isLost(path));
   const nowMs = context.clock.wallMs();
   const arrivedMs = hasCapability(context.metadata.image(), 'arrivalTimes') ? nowMs : undefined;
-  let archive = listed ?? (await relist(place, before, [...sizes.keys()], { uploadedAtMs: nowMs, arrivedMs }));
+  let archive = listed ?? (await relist(location, before, [...sizes.keys()], { uploadedAtMs: nowMs, arrivedMs }));
   let segments = 0;
   for (const lost of archive.manifest.segments.filter((one) => isLost(`segments/${one.name}`, objectBytesOf(one)))) {
     const replaced = await unlessLost(replace(of, change, archive, lost));
@@ -62,11 +62,11 @@ async function replace(
   archive: Archive,
   lost: SegmentEntry,
 ): Promise<Archive | undefined> {
-  const { log, context, place } = of;
+  const { log, context, location } = of;
   const { endOffset, uploadedAtMs } = lost;
   const from = Math.max(lost.startOffset, before.startOffset);
   if (from < log.startOffset || from >= endOffset) return undefined;
-  const kept = from > lost.startOffset ? Archive.empty(place, from) : await archive.upTo(from);
+  const kept = from > lost.startOffset ? Archive.empty(location, from) : await archive.upTo(from);
   const { segmentBytes } = context.config();
   const upload = {
     ...context,

@@ -2,7 +2,7 @@ import { type Offset, randomHex, succeeded } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { type ArchivePointer, archiveOf, type MetadataImage, noArchive } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
-import { Archive, type ArchivePlace } from '../archive/archive.ts';
+import { Archive, type ArchiveLocation } from '../archive/archive.ts';
 import { UploadOutdated } from '../archive/upload.ts';
 import { objectName, partitionFolder } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
@@ -19,7 +19,7 @@ export class PartitionArchive {
   readonly context: StorageContext;
   readonly partition: Partition;
   readonly log: PartitionLog;
-  readonly place: ArchivePlace;
+  readonly location: ArchiveLocation;
   #archives: MetadataImage['archives'] | undefined;
   #pointer = noArchive;
 
@@ -27,7 +27,7 @@ export class PartitionArchive {
     this.context = context;
     this.partition = partition;
     this.log = partition.log;
-    this.place = { bucket: context.bucket, folder: partitionFolder(partition.topicId, partition.index) };
+    this.location = { bucket: context.bucket, folder: partitionFolder(partition.topicId, partition.index) };
   }
 
   get pointer(): ArchivePointer {
@@ -62,7 +62,7 @@ export class PartitionArchive {
   }
 
   open(): Promise<Archive> {
-    return Archive.open(this.place, this.pointer);
+    return Archive.open(this.location, this.pointer);
   }
 
   beginChange(): Change {

@@ -10,45 +10,45 @@ import type { PartitionArchive } from './partition-archive.ts';
 
 /** The commit is refused if the pointer, the era or the leader has changed since the call. */
 export async function reattach(of: PartitionArchive): Promise<void> {
-  const { partition, place, context } = of;
+  const { partition, location, context } = of;
   const change = of.beginChange();
-  const mark = keptMarkKey(place.folder, context.metadata.image().bucket.era);
+  const mark = keptMarkKey(location.folder, context.metadata.image().bucket.era);
   const { candidate, startOffset, endOffset, isTiered, needsMark } = await choose(
     of,
     await findArchives(of, change.before),
   );
   const archive =
     candidate === undefined
-      ? Archive.empty(place, endOffset)
-      : await new Archive(place, candidate.manifest).upTo(endOffset);
+      ? Archive.empty(location, endOffset)
+      : await new Archive(location, candidate.manifest).upTo(endOffset);
   const fields = { topic: partition.topicName, partition: partition.index, endOffset };
-  if (needsMark) await place.bucket.put(mark, [place.bucket.encode(fields)]);
+  if (needsMark) await location.bucket.put(mark, [location.bucket.encode(fields)]);
   await change.commit(archive, { isTiered, startOffset, uploadedAtMs: 0 });
-  const hint = `the bucket has further records, which stay until you delete ${place.bucket.url}/${mark}`;
+  const hint = `the bucket has further records, which stay until you delete ${location.bucket.url}/${mark}`;
   if (needsMark) context.logger.warn('remote.archive.truncated', { ...fields, hint });
   else if (candidate !== undefined) context.logger.info('remote.archive.found', fields);
 }
 
 /** Each repetition has one more page of the two manifests. */
 async function choose(of: PartitionArchive, found: FoundArchives): Promise<ChosenArchive> {
-  const { log, pointer, startOffset, wantsTiers, partition, place } = of;
+  const { log, pointer, startOffset, wantsTiers, partition, location } = of;
   const choice = chooseArchive(found, { log, pointer, startOffset, wantsTiers, isLeader: partition.isLeader });
   if (choice.kind === 'chosen') return choice;
   if (choice.kind === 'refused') throw new Error(choice.reason);
-  const segments = await new Archive(place, choice.candidate.manifest).page(choice.page);
+  const segments = await new Archive(location, choice.candidate.manifest).page(choice.page);
   return choose(of, { ...found, pages: new Map(found.pages).set(choice.page.name, segments) });
 }
 
 async function findArchives(of: PartitionArchive, pointer: ArchivePointer): Promise<FoundArchives> {
-  const { place, context } = of;
+  const { location, context } = of;
   const { bucket } = context.metadata.image();
-  const committed = await Archive.salvage(place, pointer.manifest);
+  const committed = await Archive.salvage(location, pointer.manifest);
   const own = committed && { manifest: committed.manifest, era: pointer.era };
   const isOwnLost = own === undefined && pointer.manifest !== '';
   const isLater = ({ era, version }: PartitionObject): boolean =>
     era > pointer.era || (era === pointer.era && version > pointer.version);
   const objects: PartitionObject[] = [];
-  for await (const key of place.bucket.keys(`${place.folder}manifests/`)) {
+  for await (const key of location.bucket.keys(`${location.folder}manifests/`)) {
     const object = parsePartitionKey(key);
     // Those of the new era are from earlier attempts at this choice. Those from before a restore may have records after its point.
     if (object === undefined || object.era >= bucket.era || object.era < (bucket.restored?.era ?? 0)) continue;
@@ -57,7 +57,7 @@ async function findArchives(of: PartitionArchive, pointer: ArchivePointer): Prom
   let hasBranches = new Set(objects.filter(isLater).map(({ era }) => era)).size > 1;
   let givenUpEra: number | undefined;
   for (const { name, era } of objects) {
-    const manifest = era === givenUpEra ? undefined : (await Archive.salvage(place, name))?.manifest;
+    const manifest = era === givenUpEra ? undefined : (await Archive.salvage(location, name))?.manifest;
     if (manifest === undefined) continue;
     if (!isGivenUpArchive(manifest, era, bucket.restored))
       return { own, other: { manifest, era }, hasBranches, pages: new Map() };
@@ -68,22 +68,22 @@ async function findArchives(of: PartitionArchive, pointer: ArchivePointer): Prom
   const needsArchive = isOwnLost && of.isTiered;
   const other = needsArchive ? await unlessLost(archiveAtRestore(of)) : undefined;
   if (needsArchive && other === undefined)
-    for await (const key of place.bucket.keys(`${place.folder}segments/`))
+    for await (const key of location.bucket.keys(`${location.folder}segments/`))
       throw new Error(
-        `no manifest that lists objects such as ${key} can be read; put ${place.folder}manifests/${pointer.manifest} back, or switch tiering off to delete them`,
+        `no manifest that lists objects such as ${key} can be read; put ${location.folder}manifests/${pointer.manifest} back, or switch tiering off to delete them`,
       );
   return { own, other, hasBranches, pages: new Map() };
 }
 
 /** The partition as it was in the point from which the cluster was restored, while that point is kept. */
-async function archiveAtRestore({ place, partition, context }: PartitionArchive): Promise<Candidate | undefined> {
+async function archiveAtRestore({ location, partition, context }: PartitionArchive): Promise<Candidate | undefined> {
   const { restored, points } = context.metadata.image().bucket;
   const point = points.find(({ id }) => id === restored?.pointId);
   if (restored === undefined || point === undefined) return undefined;
-  const { partitions } = await readPointContent(place.bucket, point.snapshot);
+  const { partitions } = await readPointContent(location.bucket, point.snapshot);
   const part = partitions.find((one) => one.topicId === partition.topicId && one.partition === partition.index);
   if (part === undefined) return undefined;
-  const archive = await (await Archive.salvage(place, part.manifest))?.upTo(part.endOffset);
+  const archive = await (await Archive.salvage(location, part.manifest))?.upTo(part.endOffset);
   if (archive === undefined || archive.isEmpty) return undefined;
   return { manifest: { ...archive.manifest, isTiered: true, startOffset: part.startOffset }, era: restored.era };
 }

@@ -85,7 +85,7 @@ export class TieredPartition implements PartitionTiers {
   }
 
   /** Periodic work, and the work after each event that may have made a round due. */
-  look(): void {
+  runDueWork(): void {
     const of = this.#of;
     const { partition } = this;
     if (partition.isLeader && of.isVerified && of.isTiered && lacksArchived(of.log, of.pointer))
@@ -136,7 +136,7 @@ export class TieredPartition implements PartitionTiers {
     const pending = (problem: string): CollectedPartition => ({ manifest: '', isLost: false, problem });
     if (!this.partition.isLeader) return pending(this.#state.failure?.reason ?? 'its leader is not ready');
     this.#step({ kind: 'pinned', attempt, cut });
-    this.look();
+    this.runDueWork();
     return this.#state.pin?.result ?? pending(this.#state.failure?.reason ?? '');
   }
 
@@ -197,7 +197,7 @@ export class TieredPartition implements PartitionTiers {
       this.#step({ kind: 'roundFailed', reason, chance: chanceOf(this.#context.randomness) });
     }
     giveBack();
-    if (this.#of.pointer !== before && !this.#context.bucket.isClosed) this.look();
+    if (this.#of.pointer !== before && !this.#context.bucket.isClosed) this.runDueWork();
   }
 
   async #checkRetention(): Promise<void> {
@@ -232,7 +232,7 @@ export class TieredPartition implements PartitionTiers {
       };
       this.#waitingDeletions.add(release);
       void this.#context.bucket.pause(deletionDelayMsMax).then(release);
-      this.look();
+      this.runDueWork();
       // A deletion that waits for this upload cannot wait for those of all other partitions too.
       this.#hurry?.abort();
     });

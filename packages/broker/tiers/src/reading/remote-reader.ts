@@ -86,7 +86,7 @@ export class RemoteReader {
     for await (const [segment, entry] of archive.chunks(offset))
       if (entry.startOffset <= offset) return this.#load(archive, segment, entry);
       else break;
-    throw new ObjectStoreError('notFound', `offset ${offset} has left ${archive.place.folder} meanwhile`);
+    throw new ObjectStoreError('notFound', `offset ${offset} has left ${archive.location.folder} meanwhile`);
   }
 
   #load(archive: Archive, segment: SegmentEntry, entry: ChunkEntry): Chunk {

@@ -40,11 +40,11 @@ export async function searchArchive(
       : best === undefined && span.maxTimestampMs >= timestampMs;
   const visit = async <Part extends Span>(
     spans: readonly Part[],
-    look: (span: Part) => Promise<void>,
+    scan: (span: Part) => Promise<void>,
   ): Promise<void> => {
     const inRange = spans.filter((span) => span.endOffset > startOffset && span.startOffset < endOffset);
     if (timestampMs === undefined) inRange.sort((left, right) => right.maxTimestampMs - left.maxTimestampMs);
-    for (const span of inRange) if (mayHave(span)) await look(span);
+    for (const span of inRange) if (mayHave(span)) await scan(span);
   };
   const inChunk = async (segment: SegmentEntry, chunk: ChunkEntry): Promise<void> => {
     const { batches, aborted } = await reader.contentOf(archive, segment, chunk);

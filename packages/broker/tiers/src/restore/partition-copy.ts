@@ -1,6 +1,6 @@
 import { assert, type Clock, messageOf, ObjectStoreError, type Offset } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
-import { Archive, type ArchivePlace } from '../archive/archive.ts';
+import { Archive, type ArchiveLocation } from '../archive/archive.ts';
 import { ArchiveCheck } from '../archive/check.ts';
 import { continueDownload } from '../archive/download.ts';
 import { objectBytesOf, type Span } from '../archive/manifest.ts';
@@ -29,7 +29,7 @@ export class PartitionCopy {
   /** One sentence for each lost object that was found. */
   readonly losses: Set<string> = new Set();
   readonly #options: CopyOptions;
-  readonly #place: ArchivePlace;
+  readonly #location: ArchiveLocation;
   /** Whether the records stay in the bucket, except those from the oldest open transaction on. */
   readonly #staysTiered: boolean;
   /** part.startOffset <= #startOffset <= part.endOffset, and it only grows. */
@@ -38,7 +38,7 @@ export class PartitionCopy {
   constructor(part: Part, options: CopyOptions) {
     this.part = part;
     this.#options = options;
-    this.#place = { bucket: options.bucket, folder: partitionFolder(part.topicId, part.partition) };
+    this.#location = { bucket: options.bucket, folder: partitionFolder(part.topicId, part.partition) };
     this.#staysTiered = part.isTiered && options.takesOver;
     this.#startOffset = part.startOffset;
   }
@@ -51,7 +51,7 @@ export class PartitionCopy {
   /** The segments from `startOffset` on. */
   async archive(): Promise<Archive> {
     const { startOffset, endOffset } = this.part;
-    if (this.#startOffset >= endOffset) return Archive.empty(this.#place, endOffset);
+    if (this.#startOffset >= endOffset) return Archive.empty(this.#location, endOffset);
     const whole = await this.#whole();
     return this.#startOffset === startOffset ? whole.from(startOffset) : archiveAfter(whole, this.#startOffset);
   }
@@ -90,7 +90,7 @@ export class PartitionCopy {
    */
   async lossesInBucket(log: PartitionLog): Promise<string[]> {
     if (!this.#staysTiered) return [];
-    const { bucket, folder } = this.#place;
+    const { bucket, folder } = this.#location;
     const sizes = new Map<string, number>();
     for await (const { key, bytes } of bucket.objects(`${folder}segments/`)) sizes.set(key, bytes);
     const archive = await this.archive();
@@ -111,7 +111,7 @@ export class PartitionCopy {
   async #beginsAfterLoss(log: PartitionLog): Promise<boolean> {
     if (!hasRecords(log) || log.startOffset <= this.#startOffset) return false;
     const before = { startOffset: log.startOffset - 1, endOffset: log.startOffset };
-    const losses = await new ArchiveCheck(this.#place, {}).losses(this.part.manifest, before);
+    const losses = await new ArchiveCheck(this.#location, {}).losses(this.part.manifest, before);
     return losses.some(({ part, endOffset }) => part !== 'producers' && endOffset === log.startOffset);
   }
 
@@ -125,7 +125,7 @@ export class PartitionCopy {
       // A take-over needs the first page after it has claimed the bucket, which is too late for a failure.
       if (!archive.isEmpty) await archive.segmentAt(0);
       const wanted = { startOffset: this.#startOffset, endOffset };
-      const gap = await new ArchiveCheck(this.#place, {}).gap(this.part.manifest, wanted);
+      const gap = await new ArchiveCheck(this.#location, {}).gap(this.part.manifest, wanted);
       if (gap !== undefined) {
         readOffset = () => gap.startOffset;
         throw new ObjectStoreError('damaged', gap.reason);
@@ -188,7 +188,7 @@ export class PartitionCopy {
   }
 
   #whole(): Promise<Archive> {
-    return Archive.open(this.#place, this.part);
+    return Archive.open(this.#location, this.part);
   }
 
   /** The log must have every transaction that the part in the bucket does not end. */

@@ -176,7 +176,9 @@ export class Backup {
       const { topic, isTiered } = part;
       const archive = await copy.archive();
       const kept =
-        startOffset < part.endOffset ? await archive.upTo(part.endOffset) : Archive.empty(archive.place, startOffset);
+        startOffset < part.endOffset
+          ? await archive.upTo(part.endOffset)
+          : Archive.empty(archive.location, startOffset);
       const pointer = await kept.save({ topic, era, version: 1, isTiered, startOffset, uploadedAtMs: 0, newName });
       pointers.set(archiveKey(part.topicId as TopicId, part.partition), pointer);
     });

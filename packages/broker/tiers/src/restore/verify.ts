@@ -1,6 +1,6 @@
 /** Reads all that a restore of a point would read, as a copy or as a take-over, and writes nothing. */
 import { forEachParallel, ObjectStoreError } from '@ottla/base';
-import { Archive, type ArchivePlace } from '../archive/archive.ts';
+import { Archive, type ArchiveLocation } from '../archive/archive.ts';
 import { ArchiveCheck, type Loss } from '../archive/check.ts';
 import type { Bucket } from '../bucket/bucket.ts';
 import { claimLoss, readClaims, readPoint, unlessLost } from '../bucket/catalog.ts';
@@ -29,13 +29,13 @@ export async function verifyPoint(
   progressed?: (bytes: number, allBytes: number) => void,
 ): Promise<Verification> {
   const parts = partsOf(open).filter(({ startOffset, endOffset }) => startOffset < endOffset);
-  const placeOf = ({ topicId, partition }: Part): ArchivePlace => ({
+  const locationOf = ({ topicId, partition }: Part): ArchiveLocation => ({
     bucket,
     folder: partitionFolder(topicId, partition),
   });
   let allBytes = 0;
   await forEachParallel(parts, restoredPartitionsMax, async (part) => {
-    const archive = await unlessLost(Archive.open(placeOf(part), part));
+    const archive = await unlessLost(Archive.open(locationOf(part), part));
     allBytes += archive?.manifest.bytes ?? 0;
   });
   let bytes = 0;
@@ -46,7 +46,7 @@ export async function verifyPoint(
   const lost: LostObject[] = [];
   await forEachParallel(parts, restoredPartitionsMax, async (part) => {
     const { topic, partition, manifest } = part;
-    for (const loss of await new ArchiveCheck(placeOf(part), { parallel: copiedChunksMax, downloaded }).losses(
+    for (const loss of await new ArchiveCheck(locationOf(part), { parallel: copiedChunksMax, downloaded }).losses(
       manifest,
       part,
     )) {
@@ -56,7 +56,7 @@ export async function verifyPoint(
         startOffset: Math.max(loss.startOffset, part.startOffset),
         endOffset: Math.min(loss.endOffset, part.endOffset),
       };
-      const stopsRestore = (await unlessLost(isNeeded(loss, part, placeOf(part)))) ?? true;
+      const stopsRestore = (await unlessLost(isNeeded(loss, part, locationOf(part)))) ?? true;
       lost.push({ key: loss.key, reason: loss.reason, offsets, stopsRestore });
     }
   });
@@ -71,8 +71,8 @@ export async function verifyPoint(
 }
 
 /** A copy computes the producer states from the batches. A take-over reads those at the offset where the log of a tiered partition begins. */
-async function isNeeded(loss: Loss, part: Part, place: ArchivePlace): Promise<boolean> {
+async function isNeeded(loss: Loss, part: Part, location: ArchiveLocation): Promise<boolean> {
   if (loss.part !== 'producers') return true;
-  const archive = await (await Archive.open(place, part)).upTo(part.endOffset);
+  const archive = await (await Archive.open(location, part)).upTo(part.endOffset);
   return part.isTiered && loss.endOffset === (await archive.stableOffset());
 }

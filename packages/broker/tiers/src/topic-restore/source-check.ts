@@ -1,5 +1,5 @@
 import { ObjectStoreError } from '@ottla/base';
-import { Archive, type ArchivePlace } from '../archive/archive.ts';
+import { Archive, type ArchiveLocation } from '../archive/archive.ts';
 import { ArchiveCheck, type Loss } from '../archive/check.ts';
 import { unlessLost } from '../bucket/catalog.ts';
 import { partitionFolder } from '../bucket/layout.ts';
@@ -88,12 +88,12 @@ export class SourceCheck {
   }
 
   #open(part: Part): Promise<Archive | undefined> {
-    return this.#throughOutages(() => unlessLost(Archive.open(this.#placeOf(part), part)));
+    return this.#throughOutages(() => unlessLost(Archive.open(this.#locationOf(part), part)));
   }
 
   /** The check remembers the segments that it has finished, so a repetition continues after them. */
   #read(part: Part, readsSegments: boolean): Promise<Loss[]> {
-    const check = new ArchiveCheck(this.#placeOf(part), {
+    const check = new ArchiveCheck(this.#locationOf(part), {
       reads: (_, kind) => readsSegments || kind === 'pages',
       parallel: filledChunksMax,
       downloaded: (bytes): undefined => {
@@ -122,7 +122,7 @@ export class SourceCheck {
     }
   }
 
-  #placeOf({ topicId, partition }: Part): ArchivePlace {
+  #locationOf({ topicId, partition }: Part): ArchiveLocation {
     return { bucket: this.#context.bucket, folder: partitionFolder(topicId, partition) };
   }
 }

@@ -120,7 +120,7 @@ test('a Produce request of version 3 has its records as a view', () => {
 
 test('a value that the version does not support is refused, unless the schema allows it to be ignored', () => {
   const response = { throttleTimeMs: 0, responses: [], sessionId: 7 };
-  const answer = { name: 't', partitionResponses: [] };
+  const result = { name: 't', partitionResponses: [] };
 
   expect(codeOf(() => encodeFetchResponse(new Writer(), response, 6))).toBe('unrepresentable');
   expect(codeOf(() => encodeFetchResponse(new Writer(), response, 7))).toBeUndefined();
@@ -128,7 +128,7 @@ test('a value that the version does not support is refused, unless the schema al
     codeOf(() => encodeListOffsetsRequest(new Writer(), { replicaId: -1, isolationLevel: 1, topics: [] }, 1)),
   ).toBe('unrepresentable');
   expect(
-    codeOf(() => encodeProduceResponse(new Writer(), { responses: [answer], throttleTimeMs: 0 }, 3)),
+    codeOf(() => encodeProduceResponse(new Writer(), { responses: [result], throttleTimeMs: 0 }, 3)),
   ).toBeUndefined();
   expect(
     codeOf(() => encodeOffsetForLeaderEpochRequest(new Writer(), { replicaId: 5, topics: [] }, 2)),

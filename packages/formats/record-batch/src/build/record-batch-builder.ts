@@ -71,10 +71,10 @@ export class RecordBatchBuilder {
     assert(!this.#built, 'records are appended before the batch is built');
     assert(isTimestamp(record.timestampMs), 'a timestamp is an integer of milliseconds from -1 to TIMESTAMP_MS_MAX');
     const base = this.#baseTimestampMs ?? record.timestampMs;
-    const placed = { record, offsetDelta: this.#count, timestampDelta: record.timestampMs - base };
-    const bodyBytes = recordBodyBytes(placed);
+    const positioned = { record, offsetDelta: this.#count, timestampDelta: record.timestampMs - base };
+    const bodyBytes = recordBodyBytes(positioned);
     if (!this.#hasRoom(varintBytes(bodyBytes) + bodyBytes)) return false;
-    writeRecord(this.#target, placed, bodyBytes);
+    writeRecord(this.#target, positioned, bodyBytes);
     this.#baseTimestampMs = base;
     this.#maxTimestampMs = Math.max(this.#maxTimestampMs, record.timestampMs);
     this.#count += 1;

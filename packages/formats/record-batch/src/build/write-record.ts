@@ -5,14 +5,14 @@ import { type NewRecord, noHeaders, type RecordHeader } from '../record.ts';
 import type { GrowableBytes } from './growable-bytes.ts';
 
 /** A record with its position in the batch. */
-export interface PlacedRecord {
+export interface PositionedRecord {
   readonly record: NewRecord;
   readonly offsetDelta: number;
   readonly timestampDelta: number;
 }
 
 /** The size of a record without its length field. */
-export function recordBodyBytes({ record, offsetDelta, timestampDelta }: PlacedRecord): number {
+export function recordBodyBytes({ record, offsetDelta, timestampDelta }: PositionedRecord): number {
   const headers = record.headers ?? noHeaders;
   let bytes = 1 + varintBytes(timestampDelta) + varintBytes(offsetDelta) + varintBytes(headers.length);
   bytes += nullableBytes(record.key) + nullableBytes(record.value);
@@ -21,9 +21,9 @@ export function recordBodyBytes({ record, offsetDelta, timestampDelta }: PlacedR
 }
 
 /** Appends a record and copies its content. `bodyBytes` is the result of `recordBodyBytes`. */
-export function writeRecord(target: GrowableBytes, placed: PlacedRecord, bodyBytes: number): void {
+export function writeRecord(target: GrowableBytes, positioned: PositionedRecord, bodyBytes: number): void {
   target.reserve(varintBytes(bodyBytes) + bodyBytes);
-  const { record, offsetDelta, timestampDelta } = placed;
+  const { record, offsetDelta, timestampDelta } = positioned;
   const { bytes } = target;
   const headers = record.headers ?? noHeaders;
   let at = writeVarint(bytes, target.length, bodyBytes);

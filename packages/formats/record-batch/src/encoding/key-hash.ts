@@ -18,18 +18,18 @@ export function hashKey(bytes: Uint8Array, from: number, to: number, target: Uin
   let h2 = 0;
   let h3 = 0;
   let h4 = 0;
-  let place = from;
-  for (; place + blockBytes <= to; place += blockBytes) {
-    h1 = mix(h1 ^ scramble(word(bytes, place), c1, 15, c2), 19, h2, 0x561c_cd1b);
-    h2 = mix(h2 ^ scramble(word(bytes, place + 4), c2, 16, c3), 17, h3, 0x0bca_a747);
-    h3 = mix(h3 ^ scramble(word(bytes, place + 8), c3, 17, c4), 15, h4, 0x96cd_1c35);
-    h4 = mix(h4 ^ scramble(word(bytes, place + 12), c4, 18, c1), 13, h1, 0x32ac_3b17);
+  let position = from;
+  for (; position + blockBytes <= to; position += blockBytes) {
+    h1 = mix(h1 ^ scramble(word(bytes, position), c1, 15, c2), 19, h2, 0x561c_cd1b);
+    h2 = mix(h2 ^ scramble(word(bytes, position + 4), c2, 16, c3), 17, h3, 0x0bca_a747);
+    h3 = mix(h3 ^ scramble(word(bytes, position + 8), c3, 17, c4), 15, h4, 0x96cd_1c35);
+    h4 = mix(h4 ^ scramble(word(bytes, position + 12), c4, 18, c1), 13, h1, 0x32ac_3b17);
   }
   const length = to - from;
-  h1 ^= scramble(rest(bytes, place, to), c1, 15, c2) ^ length;
-  h2 ^= scramble(rest(bytes, place + 4, to), c2, 16, c3) ^ length;
-  h3 ^= scramble(rest(bytes, place + 8, to), c3, 17, c4) ^ length;
-  h4 ^= scramble(rest(bytes, place + 12, to), c4, 18, c1) ^ length;
+  h1 ^= scramble(rest(bytes, position, to), c1, 15, c2) ^ length;
+  h2 ^= scramble(rest(bytes, position + 4, to), c2, 16, c3) ^ length;
+  h3 ^= scramble(rest(bytes, position + 8, to), c3, 17, c4) ^ length;
+  h4 ^= scramble(rest(bytes, position + 12, to), c4, 18, c1) ^ length;
   h1 = (h1 + h2 + h3 + h4) | 0;
   h2 = finish((h2 + h1) | 0);
   h3 = finish((h3 + h1) | 0);

@@ -68,7 +68,7 @@ export class RecordCursor {
     const length = reader.length();
     this.#endsAt = reader.at + length;
     reader.skipByte();
-    this.#readPlace(reader.varlong(), reader.varint());
+    this.#setOffsetAndTimestamp(reader.varlong(), reader.varint());
     this.#readKeyAndValue();
     return true;
   }
@@ -148,7 +148,7 @@ export class RecordCursor {
     return new Uint8Array(this.#buffer, this.#byteOffset + at, length);
   }
 
-  #readPlace(timestampDelta: number, offsetDelta: number): void {
+  #setOffsetAndTimestamp(timestampDelta: number, offsetDelta: number): void {
     const offset = this.#baseOffset + offsetDelta;
     const timestampMs = this.#appendTimeMs ?? this.#baseTimestampMs + timestampDelta;
     if (offset <= this.offset || offset > this.#lastOffset) throw malformed('an offset is out of its order or range');

@@ -20,7 +20,7 @@ export function sliceBatch(bytes: Uint8Array, at: number, ranges: readonly Offse
   const baseOffset = batchBaseOffset(bytes, at);
   const spans = [{ from: at, to: reader.at }];
   let count = 0;
-  for (let place = 0; place < ranges.length && reader.at < reader.endsAt; ) {
+  for (let index = 0; index < ranges.length && reader.at < reader.endsAt; ) {
     const from = reader.at;
     const length = reader.length();
     const to = reader.at + length;
@@ -28,8 +28,8 @@ export function sliceBatch(bytes: Uint8Array, at: number, ranges: readonly Offse
     reader.varlong();
     const offset = baseOffset + reader.varint();
     reader.at = to;
-    while ((ranges[place]?.endOffset ?? Infinity) <= offset) place += 1;
-    if (offset < (ranges[place]?.startOffset ?? Infinity)) continue;
+    while ((ranges[index]?.endOffset ?? Infinity) <= offset) index += 1;
+    if (offset < (ranges[index]?.startOffset ?? Infinity)) continue;
     count += 1;
     const last = spans[spans.length - 1];
     if (last?.to === from) last.to = to;

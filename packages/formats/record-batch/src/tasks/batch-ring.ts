@@ -4,7 +4,7 @@
  *
  * Batches are numbered in 32 bits, which wrap. A slot is used again only when the thread that claimed its batch has finished it.
  */
-import { BATCH_RING_SLOTS, IN_PLACE_BATCH_BYTES_MAX } from '../limits.ts';
+import { BATCH_RING_SLOTS, MAIN_THREAD_BATCH_BYTES_MAX } from '../limits.ts';
 import type { RecordTimes } from '../read/record-times.ts';
 
 /** Positions of 32-bit words. The two counters have a cache line each, and so has each slot. */
@@ -22,7 +22,7 @@ export class BatchRing {
   /** Without `memory`, the ring is new and empty. */
   constructor(memory?: Uint8Array) {
     this.memory =
-      memory ?? new Uint8Array(new SharedArrayBuffer(headerBytes + BATCH_RING_SLOTS * IN_PLACE_BATCH_BYTES_MAX));
+      memory ?? new Uint8Array(new SharedArrayBuffer(headerBytes + BATCH_RING_SLOTS * MAIN_THREAD_BATCH_BYTES_MAX));
     this.#words = new Int32Array(this.memory.buffer, 0, headerWords);
     this.#doubles = new Float64Array(this.memory.buffer, 0, headerWords / 2);
     if (memory === undefined) for (let number = -BATCH_RING_SLOTS; number < 0; number += 1) this.finish(number);
@@ -43,7 +43,7 @@ export class BatchRing {
 
   /** The position in `memory` of the bytes of a batch. */
   startOf(number: number): number {
-    return headerBytes + (number & (BATCH_RING_SLOTS - 1)) * IN_PLACE_BATCH_BYTES_MAX;
+    return headerBytes + (number & (BATCH_RING_SLOTS - 1)) * MAIN_THREAD_BATCH_BYTES_MAX;
   }
 
   /** Publishes the batch that was copied to `startOf(next)`. Only one thread may add. */

@@ -1,6 +1,6 @@
 /** Decompresses batches in a broker: small ones immediately, large ones in the worker pool. */
 import { CodecId, type Platform } from '@ottla/base';
-import { DECOMPRESSION_LIMITS, IN_PLACE_BATCH_BYTES_MAX, IN_PLACE_OPENED_BYTES_MAX } from '../limits.ts';
+import { DECOMPRESSION_LIMITS, MAIN_THREAD_BATCH_BYTES_MAX, MAIN_THREAD_OPENED_BYTES_MAX } from '../limits.ts';
 import { RecordBatchError } from '../record-batch-error.ts';
 import { batchCodec } from '../view/batch-view.ts';
 import { type OpenRecordsOutput, openRecordsTask } from './open-records-task.ts';
@@ -11,8 +11,8 @@ export function openBatch(
   batch: Uint8Array,
 ): Uint8Array | Promise<Uint8Array> {
   const input = { batch, ...DECOMPRESSION_LIMITS };
-  if (batchCodec(batch, 0) === CodecId.none || batch.length <= IN_PLACE_BATCH_BYTES_MAX) {
-    const opened = openRecordsTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, ports);
+  if (batchCodec(batch, 0) === CodecId.none || batch.length <= MAIN_THREAD_BATCH_BYTES_MAX) {
+    const opened = openRecordsTask.run({ ...input, outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX }, ports);
     if (opened.faultCode !== 'tooLarge') return recordsOf(opened);
   }
   return ports.workerPool.run(openRecordsTask, input).then(recordsOf);

@@ -1,6 +1,6 @@
 /** Opens the batches of a `BatchRing` in a worker thread. A batch with any fault gets no timestamps, and the event loop then names the fault. */
 import type { WorkerTask } from '@ottla/base';
-import { DECOMPRESSION_LIMITS, IN_PLACE_OPENED_BYTES_MAX } from '../limits.ts';
+import { DECOMPRESSION_LIMITS, MAIN_THREAD_OPENED_BYTES_MAX } from '../limits.ts';
 import { BatchRing } from './batch-ring.ts';
 import { timesIfValid } from './read-times-task.ts';
 
@@ -13,7 +13,7 @@ export interface ServeRingInput {
   readonly batchesMax: number;
 }
 
-const limits = { outputBytesMax: IN_PLACE_OPENED_BYTES_MAX, ratioMax: DECOMPRESSION_LIMITS.ratioMax };
+const limits = { outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX, ratioMax: DECOMPRESSION_LIMITS.ratioMax };
 
 export const serveRingTask: WorkerTask<ServeRingInput, { readonly batches: number }> = {
   name: 'record-batch.serve-ring',

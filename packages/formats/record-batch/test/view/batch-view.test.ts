@@ -11,14 +11,14 @@ const producer = { producerId: 2 ** 40 + 7, producerEpoch: 12, baseSequence: 0x7
 const records = [plain('a', 5000), plain('b', 4000), plain('c', 9000)];
 
 /** The batch after 13 other bytes and before 9 more. */
-function placed(bytes: Uint8Array): Uint8Array {
+function padded(bytes: Uint8Array): Uint8Array {
   const whole = new Uint8Array(bytes.length + 22).fill(0xee);
   whole.set(bytes, 13);
   return whole;
 }
 
 describe('the header of a batch', () => {
-  const bytes = placed(batchOf(records, { codec: CodecId.gzip, producer, transactional: true }));
+  const bytes = padded(batchOf(records, { codec: CodecId.gzip, producer, transactional: true }));
 
   it('is read field by field', () => {
     expect(batch.batchBaseOffset(bytes, 13)).toBe(0);

@@ -209,7 +209,7 @@ export interface RaftMessage {
   readonly term: number;
   readonly content?:
     /** The last entry of the sender's log. */
-    | { readonly kind: 'preVote'; readonly value: RaftPlace }
+    | { readonly kind: 'preVote'; readonly value: RaftEntryId }
     /** Whether the pre-vote is granted. */
     | { readonly kind: 'preVoteReply'; readonly value: boolean }
     | { readonly kind: 'vote'; readonly value: RaftVote }
@@ -318,7 +318,7 @@ export function writeRaftMessage(writer: ProtoWriter, message: RaftMessage): voi
   }
   if (message.content?.kind === 'preVote') {
     const mark4 = writer.written;
-    writeRaftPlace(writer, message.content.value);
+    writeRaftEntryId(writer, message.content.value);
     writer.lengthSince(mark4);
     writer.tag(34);
   }
@@ -355,7 +355,7 @@ export function readRaftMessage(reader: ProtoReader): RaftMessage {
         break;
       case 34: {
         const outer = reader.enter();
-        content = { kind: 'preVote', value: readRaftPlace(reader) };
+        content = { kind: 'preVote', value: readRaftEntryId(reader) };
         reader.leave(outer);
         break;
       }
@@ -444,18 +444,18 @@ export function readRaftMessage(reader: ProtoReader): RaftMessage {
 }
 
 /** An index and its term. */
-export interface RaftPlace {
+export interface RaftEntryId {
   readonly index: number;
   readonly term: number;
 }
 
-/** Encodes and decodes {@link RaftPlace}. */
-export const RaftPlace: MessageCodec<RaftPlace> = {
-  encode: (message) => encodeWith(message, writeRaftPlace, 0),
-  decode: (bytes) => readRaftPlace(new ProtoReader(bytes)),
+/** Encodes and decodes {@link RaftEntryId}. */
+export const RaftEntryId: MessageCodec<RaftEntryId> = {
+  encode: (message) => encodeWith(message, writeRaftEntryId, 0),
+  decode: (bytes) => readRaftEntryId(new ProtoReader(bytes)),
 };
 
-export function writeRaftPlace(writer: ProtoWriter, message: RaftPlace): void {
+export function writeRaftEntryId(writer: ProtoWriter, message: RaftEntryId): void {
   if (message.term !== 0) {
     writer.int64(message.term);
     writer.tag(16);
@@ -466,7 +466,7 @@ export function writeRaftPlace(writer: ProtoWriter, message: RaftPlace): void {
   }
 }
 
-export function readRaftPlace(reader: ProtoReader): RaftPlace {
+export function readRaftEntryId(reader: ProtoReader): RaftEntryId {
   let index: number = 0;
   let term: number = 0;
   while (reader.more()) {
@@ -487,7 +487,7 @@ export function readRaftPlace(reader: ProtoReader): RaftPlace {
 
 /** The message RaftVote. */
 export interface RaftVote {
-  readonly last?: RaftPlace | undefined;
+  readonly last?: RaftEntryId | undefined;
   /** The campaign is a leadership transfer, which the leader requested. */
   readonly transfer: boolean;
 }
@@ -505,21 +505,21 @@ export function writeRaftVote(writer: ProtoWriter, message: RaftVote): void {
   }
   if (message.last !== undefined) {
     const mark1 = writer.written;
-    writeRaftPlace(writer, message.last);
+    writeRaftEntryId(writer, message.last);
     writer.lengthSince(mark1);
     writer.tag(10);
   }
 }
 
 export function readRaftVote(reader: ProtoReader): RaftVote {
-  let last: RaftPlace | undefined;
+  let last: RaftEntryId | undefined;
   let transfer: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 10: {
         const outer = reader.enter();
-        last = readRaftPlace(reader);
+        last = readRaftEntryId(reader);
         reader.leave(outer);
         break;
       }
@@ -536,7 +536,7 @@ export function readRaftVote(reader: ProtoReader): RaftVote {
 /** The message RaftAppend. */
 export interface RaftAppend {
   /** The entry before the first one. The entries follow it without a gap. */
-  readonly previous?: RaftPlace | undefined;
+  readonly previous?: RaftEntryId | undefined;
   readonly entries: readonly RaftEntry[];
   readonly commit: number;
 }
@@ -560,14 +560,14 @@ export function writeRaftAppend(writer: ProtoWriter, message: RaftAppend): void 
   }
   if (message.previous !== undefined) {
     const mark1 = writer.written;
-    writeRaftPlace(writer, message.previous);
+    writeRaftEntryId(writer, message.previous);
     writer.lengthSince(mark1);
     writer.tag(10);
   }
 }
 
 export function readRaftAppend(reader: ProtoReader): RaftAppend {
-  let previous: RaftPlace | undefined;
+  let previous: RaftEntryId | undefined;
   const entries: RaftEntry[] = [];
   let commit: number = 0;
   while (reader.more()) {
@@ -575,7 +575,7 @@ export function readRaftAppend(reader: ProtoReader): RaftAppend {
     switch (tag) {
       case 10: {
         const outer = reader.enter();
-        previous = readRaftPlace(reader);
+        previous = readRaftEntryId(reader);
         reader.leave(outer);
         break;
       }
@@ -852,7 +852,7 @@ export function readRaftLabel(reader: ProtoReader): RaftLabel {
 /** The message RaftAppendRejected. */
 export interface RaftAppendRejected {
   readonly rejected: number;
-  readonly hint?: RaftPlace | undefined;
+  readonly hint?: RaftEntryId | undefined;
 }
 
 /** Encodes and decodes {@link RaftAppendRejected}. */
@@ -864,7 +864,7 @@ export const RaftAppendRejected: MessageCodec<RaftAppendRejected> = {
 export function writeRaftAppendRejected(writer: ProtoWriter, message: RaftAppendRejected): void {
   if (message.hint !== undefined) {
     const mark2 = writer.written;
-    writeRaftPlace(writer, message.hint);
+    writeRaftEntryId(writer, message.hint);
     writer.lengthSince(mark2);
     writer.tag(18);
   }
@@ -876,7 +876,7 @@ export function writeRaftAppendRejected(writer: ProtoWriter, message: RaftAppend
 
 export function readRaftAppendRejected(reader: ProtoReader): RaftAppendRejected {
   let rejected: number = 0;
-  let hint: RaftPlace | undefined;
+  let hint: RaftEntryId | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -885,7 +885,7 @@ export function readRaftAppendRejected(reader: ProtoReader): RaftAppendRejected 
         break;
       case 18: {
         const outer = reader.enter();
-        hint = readRaftPlace(reader);
+        hint = readRaftEntryId(reader);
         reader.leave(outer);
         break;
       }
@@ -940,7 +940,7 @@ export function readRaftHeartbeat(reader: ProtoReader): RaftHeartbeat {
 
 /** The message RaftSnapshot. */
 export interface RaftSnapshot {
-  readonly place?: RaftPlace | undefined;
+  readonly last?: RaftEntryId | undefined;
   /** The size in bytes. */
   readonly length: number;
   readonly membership?: RaftMembership | undefined;
@@ -963,16 +963,16 @@ export function writeRaftSnapshot(writer: ProtoWriter, message: RaftSnapshot): v
     writer.int64(message.length);
     writer.tag(16);
   }
-  if (message.place !== undefined) {
+  if (message.last !== undefined) {
     const mark1 = writer.written;
-    writeRaftPlace(writer, message.place);
+    writeRaftEntryId(writer, message.last);
     writer.lengthSince(mark1);
     writer.tag(10);
   }
 }
 
 export function readRaftSnapshot(reader: ProtoReader): RaftSnapshot {
-  let place: RaftPlace | undefined;
+  let last: RaftEntryId | undefined;
   let length: number = 0;
   let membership: RaftMembership | undefined;
   while (reader.more()) {
@@ -980,7 +980,7 @@ export function readRaftSnapshot(reader: ProtoReader): RaftSnapshot {
     switch (tag) {
       case 10: {
         const outer = reader.enter();
-        place = readRaftPlace(reader);
+        last = readRaftEntryId(reader);
         reader.leave(outer);
         break;
       }
@@ -997,7 +997,7 @@ export function readRaftSnapshot(reader: ProtoReader): RaftSnapshot {
         reader.skip(tag);
     }
   }
-  return { place, length, membership };
+  return { last, length, membership };
 }
 
 /** The message RaftSnapshotChunk. */

@@ -14,8 +14,8 @@ import {
 } from '@ottla/base';
 import {
   flowControlWindowBytes,
-  keepaliveAnswerMsMax,
   keepaliveIntervalMs,
+  keepaliveResponseMsMax,
   nameResolutionIntervalMs,
   pingsPerSilence,
   reconnectBackoffMs,
@@ -189,7 +189,7 @@ function settings(options: RpcChannelOptions): ChannelOptions {
     'grpc.use_local_subchannel_pool': 1,
     'grpc.keepalive_time_ms': silenceMsMax === undefined ? keepaliveIntervalMs : silenceMsMax / pingsPerSilence,
     // A ping response may wait behind much other data, so this limit is longer than the allowed silence.
-    'grpc.keepalive_timeout_ms': keepaliveAnswerMsMax + (silenceMsMax === undefined ? 0 : keepaliveIntervalMs),
+    'grpc.keepalive_timeout_ms': keepaliveResponseMsMax + (silenceMsMax === undefined ? 0 : keepaliveIntervalMs),
     'grpc.dns_min_time_between_resolutions_ms': nameResolutionIntervalMs,
     'grpc.initial_reconnect_backoff_ms': reconnectBackoffMs.first,
     'grpc.max_reconnect_backoff_ms': reconnectBackoffMs.most,

@@ -170,11 +170,11 @@ export class MonitoredConnections {
 }
 
 function drop(socket: Socket, silenceMs: number): void {
-  const place = `${socket.remoteAddress ?? 'the server'}:${socket.remotePort ?? ''}`;
+  const address = `${socket.remoteAddress ?? 'the server'}:${socket.remotePort ?? ''}`;
   const error = new Error(
     socket.bytesRead === 0
-      ? `${place} accepted the connection, but sent nothing for ${silenceMs} ms`
-      : `${place} sent nothing for ${silenceMs} ms, so the connection was closed. Whether the request took effect is unknown.`,
+      ? `${address} accepted the connection, but sent nothing for ${silenceMs} ms`
+      : `${address} sent nothing for ${silenceMs} ms, so the connection was closed. Whether the request took effect is unknown.`,
   );
   // With this code the library treats the error as a lost connection, not as a bug.
   socket.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));

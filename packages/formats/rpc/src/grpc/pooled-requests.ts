@@ -24,14 +24,14 @@ export function poolRequests(
   bufferRefs: MessageBufferRefs,
 ): ServerInterceptor {
   const interceptor = ({ path }: { readonly path: string }, call: LibraryCall): LibraryCall => {
-    if (paths.has(path) && looksAsTested(call))
+    if (paths.has(path) && hasTestedShape(call))
       call.decoder = new PooledDecoder(buffers, bufferRefs, call.maxReceiveMessageSize);
     return call;
   };
   return interceptor as unknown as ServerInterceptor;
 }
 
-function looksAsTested(call: Partial<LibraryCall>): boolean {
+function hasTestedShape(call: Partial<LibraryCall>): boolean {
   return typeof call.decoder?.write === 'function' && typeof call.maxReceiveMessageSize === 'number';
 }
 

@@ -23,7 +23,7 @@ interface LibraryCall {
 /** Lets a call accept messages in parts, in addition to contiguous ones. */
 export const acceptResponseParts = ((_method: unknown, call: LibraryCall): LibraryCall => {
   const sendWhole = call.sendMessage.bind(call);
-  const isAsTested = looksAsTested(call);
+  const isAsTested = hasTestedShape(call);
   call.sendMessage = (message, sent) => {
     if (!(message instanceof MessageParts)) sendWhole(message, sent);
     else if (isAsTested && fits(call, message)) sendInParts(call, message, sent);
@@ -32,7 +32,7 @@ export const acceptResponseParts = ((_method: unknown, call: LibraryCall): Libra
   return call;
 }) as unknown as ServerInterceptor;
 
-function looksAsTested(call: Partial<LibraryCall>): boolean {
+function hasTestedShape(call: Partial<LibraryCall>): boolean {
   return (
     typeof call.stream?.cork === 'function' &&
     typeof call.maxSendMessageSize === 'number' &&

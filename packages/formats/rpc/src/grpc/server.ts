@@ -15,8 +15,8 @@ import {
 } from '@ottla/base';
 import {
   connectionIdleMsMax,
-  keepaliveAnswerMsMax,
   keepaliveIntervalMs,
+  keepaliveResponseMsMax,
   lastStatusMs,
   streamsPerOpenCall,
 } from '../limits.ts';
@@ -175,6 +175,6 @@ function settings(options: RpcServerOptions): ServerOptions {
     'grpc.enable_channelz': 0,
     'grpc.max_connection_idle_ms': connectionIdleMsMax,
     'grpc.keepalive_time_ms': keepaliveIntervalMs,
-    'grpc.keepalive_timeout_ms': keepaliveAnswerMsMax,
+    'grpc.keepalive_timeout_ms': keepaliveResponseMsMax,
   };
 }

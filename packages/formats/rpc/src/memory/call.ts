@@ -117,10 +117,10 @@ export class MemoryCall<Request, Response> {
         }
         const codec = registration.method.response;
         if (released !== undefined && codec.encodeInParts !== undefined)
-          return this.#answer(new MessageParts(codec.encodeInParts(response)), released);
+          return this.#respond(new MessageParts(codec.encodeInParts(response)), released);
         const bytes = codec.encode(response);
         released?.();
-        return this.#answer(bytes);
+        return this.#respond(bytes);
       },
       pause: () => this.#up.pause(),
       resume: () => this.#up.resume(),
@@ -137,7 +137,7 @@ export class MemoryCall<Request, Response> {
     return false;
   }
 
-  #answer(message: Uint8Array | MessageParts, released?: () => void): boolean {
+  #respond(message: Uint8Array | MessageParts, released?: () => void): boolean {
     const { responseBytesMax } = this.#setting;
     if (message.byteLength <= responseBytesMax) return this.#down.write(message, released);
     released?.();
@@ -180,7 +180,7 @@ export class MemoryCall<Request, Response> {
     if (this.#over) return;
     if (this.#server !== undefined && !this.#serverDone)
       this.#up.pump({ message: (bytes) => this.#requested(bytes), ended: () => this.#server?.ended() });
-    this.#down.pump({ message: (bytes) => this.#answered(bytes), ended: () => this.#conclude() });
+    this.#down.pump({ message: (bytes) => this.#onResponse(bytes), ended: () => this.#conclude() });
   }
 
   #requested(bytes: Uint8Array): void {
@@ -193,7 +193,7 @@ export class MemoryCall<Request, Response> {
     this.#server?.failed(decoded.error);
   }
 
-  #answered(bytes: Uint8Array): void {
+  #onResponse(bytes: Uint8Array): void {
     const decoded = decode(this.#method.response, bytes);
     if (decoded.error === undefined) this.#client.message(decoded.message);
     else

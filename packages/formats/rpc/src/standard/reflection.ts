@@ -8,7 +8,7 @@ import {
 import { DescriptorIndex } from './descriptor-index.ts';
 
 type ReflectionMethod = RpcMethod<ServerReflectionRequest, ServerReflectionResponse>;
-type Answer = ServerReflectionResponse['messageResponse'];
+type MessageResponse = ServerReflectionResponse['messageResponse'];
 
 const versions: readonly ReflectionMethod[] = [
   serverReflectionService.serverReflectionInfo,
@@ -24,11 +24,15 @@ export function reflection(services: readonly string[]): RpcRegistration[] {
   // The older version is served but not listed, because tools request the descriptor of everything that is listed, and
   // it has none.
   const names = [...services, serviceOf(serverReflectionService.serverReflectionInfo.path)].sort();
-  const answer = (request: ServerReflectionRequest): ServerReflectionResponse => {
+  const responseTo = (request: ServerReflectionRequest): ServerReflectionResponse => {
     index ??= new DescriptorIndex();
-    return { validHost: request.host, originalRequest: request, messageResponse: answerTo(request, index, names) };
+    return {
+      validHost: request.host,
+      originalRequest: request,
+      messageResponse: messageResponseTo(request, index, names),
+    };
   };
-  return versions.map((method) => serve(method, (stream) => reflectionHandler(stream, answer)));
+  return versions.map((method) => serve(method, (stream) => reflectionHandler(stream, responseTo)));
 }
 
 /** `/a.b.Service/Method` → `a.b.Service`. */
@@ -38,11 +42,11 @@ export function serviceOf(path: string): string {
 
 function reflectionHandler(
   stream: RpcStream<ServerReflectionResponse>,
-  answer: (request: ServerReflectionRequest) => ServerReflectionResponse,
+  response: (request: ServerReflectionRequest) => ServerReflectionResponse,
 ): ReturnType<Parameters<typeof serve<ServerReflectionRequest, ServerReflectionResponse>>[1]> {
   return {
     message: (request) => {
-      if (!stream.write(answer(request))) stream.pause();
+      if (!stream.write(response(request))) stream.pause();
     },
     drained: () => stream.resume(),
     ended: () => stream.end(),
@@ -50,11 +54,11 @@ function reflectionHandler(
   };
 }
 
-function answerTo(
+function messageResponseTo(
   { messageRequest }: ServerReflectionRequest,
   index: DescriptorIndex,
   names: readonly string[],
-): Answer {
+): MessageResponse {
   switch (messageRequest?.kind) {
     case 'listServices':
       return { kind: 'listServicesResponse', value: { service: names.map((name) => ({ name })) } };
@@ -70,11 +74,11 @@ function answerTo(
   }
 }
 
-function filesOr(files: Uint8Array[] | undefined, what: string): Answer {
+function filesOr(files: Uint8Array[] | undefined, what: string): MessageResponse {
   if (files === undefined) return failure('notFound', `This server does not have the ${what}.`);
   return { kind: 'fileDescriptorResponse', value: { fileDescriptorProto: files } };
 }
 
-function failure(code: 'notFound' | 'invalidArgument', errorMessage: string): Answer {
+function failure(code: 'notFound' | 'invalidArgument', errorMessage: string): MessageResponse {
   return { kind: 'errorResponse', value: { errorCode: RpcStatus[code], errorMessage } };
 }

@@ -42,7 +42,7 @@ class UnaryServing<Request, Response> implements RpcStreamHandler<Request> {
       return;
     }
     this.#requested = true;
-    void this.#answer(request);
+    void this.#respond(request);
   }
 
   drained(): void {
@@ -57,7 +57,7 @@ class UnaryServing<Request, Response> implements RpcStreamHandler<Request> {
     this.#over = true;
   }
 
-  async #answer(request: Request): Promise<void> {
+  async #respond(request: Request): Promise<void> {
     try {
       const response = await this.#handle(request);
       if (this.#over) return;

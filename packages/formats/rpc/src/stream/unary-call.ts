@@ -15,20 +15,20 @@ export function unaryCall<Request, Response>(
       forgetSignal();
       reject(error);
     };
-    let answers = 0;
-    let answer: Response;
+    let responseCount = 0;
+    let result: Response;
     const stream = channel.open(
       method,
       {
         message: (response) => {
-          answers += 1;
-          answer = response;
+          responseCount += 1;
+          result = response;
         },
         drained: () => undefined,
         ended: () => {
           forgetSignal();
-          if (answers === 1) resolve(answer);
-          else reject(new RpcError('internal', `${method.path} received ${answers} responses instead of one`));
+          if (responseCount === 1) resolve(result);
+          else reject(new RpcError('internal', `${method.path} received ${responseCount} responses instead of one`));
         },
         failed: fail,
       },

@@ -22,9 +22,9 @@ test('a call with a deadline in 30 days succeeds', async () => {
     await listener.close(0);
   });
 
-  const answer = await channel.unary(healthService.check, { service: '' }, { deadlineMs: 30 * dayMs });
+  const response = await channel.unary(healthService.check, { service: '' }, { deadlineMs: 30 * dayMs });
 
-  expect(answer.status).toBe(1);
+  expect(response.status).toBe(1);
 });
 
 test.each([

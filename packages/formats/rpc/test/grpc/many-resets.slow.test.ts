@@ -43,7 +43,7 @@ test('2,700 calls that are cancelled at the same time affect neither an open cal
   });
   const errors: RpcError[] = [];
   /** Opens a call and waits for its first response. */
-  const answered = () =>
+  const responds = () =>
     new Promise<{ readonly abort: () => void; readonly again: () => Promise<void> }>((resolve) => {
       let heard = (): void => {
         resolve({
@@ -64,10 +64,10 @@ test('2,700 calls that are cancelled at the same time affect neither an open cal
       });
       stream.write(Uint8Array.of(1));
     });
-  const open = await answered();
+  const open = await responds();
 
   for (let round = 0; round < rounds && errors.length === 0; round += 1)
-    for (const call of await Promise.all(Array.from({ length: together }, answered))) call.abort();
+    for (const call of await Promise.all(Array.from({ length: together }, responds))) call.abort();
 
   expect(errors).toEqual([]);
   await open.again();

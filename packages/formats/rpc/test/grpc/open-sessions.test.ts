@@ -8,7 +8,7 @@ import { compiled } from '../../../../foundation/testing/test/support/compiled.t
 
 const rounds = 12;
 /** The settings frame of the server, and its acknowledgement of ours. */
-const answeredPrefaceBytes = 18;
+const serverPrefaceBytes = 18;
 const preface = Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frameOf(4, 0, 0, [])]);
 const request = headersOf([
   [':method', 'POST'],
@@ -27,23 +27,23 @@ test('a session that is destroyed during refused headers does not crash the proc
   for (let round = 0; round < rounds; round += 1) {
     const client = await open(server.http2);
     client.write(preface);
-    for (let bytes = 0; bytes < answeredPrefaceBytes; ) bytes += ((await once(client, 'data')) as [Buffer])[0].length;
+    for (let bytes = 0; bytes < serverPrefaceBytes; ) bytes += ((await once(client, 'data')) as [Buffer])[0].length;
     // All bytes that arrive while the server is busy are handled in one turn: invalid headers, the request that ends the
     // session, and the garbage collection.
-    await answered(busy, 'wait', server.gone);
+    await responded(busy, 'wait', server.gone);
     client.write(
       Buffer.concat([frameOf(1, 4, 1, wrongRequest), frameOf(3, 0, 1, cancelled), frameOf(1, 5, 3, request)]),
     );
-    await answered(collecting, 'collect', server.gone);
+    await responded(collecting, 'collect', server.gone);
     client.destroy();
   }
   expect(server.exit()).toBeUndefined();
 });
 
-async function answered(control: Socket, question: string, gone: Promise<void>): Promise<void> {
-  const answer = once(control, 'data');
+async function responded(control: Socket, question: string, gone: Promise<void>): Promise<void> {
+  const response = once(control, 'data');
   control.write(question);
-  await Promise.race([answer, gone]);
+  await Promise.race([response, gone]);
 }
 
 async function destroyer(): Promise<{

@@ -81,7 +81,7 @@ async function loggedIn(): Promise<ClientHttp2Session> {
 }
 
 const isClosed = (session: ClientHttp2Session): boolean => session.closed || session.destroyed;
-const answersPing = (session: ClientHttp2Session): Promise<boolean> =>
+const respondsToPing = (session: ClientHttp2Session): Promise<boolean> =>
   new Promise((resolve) => session.ping((error) => resolve(error === null)));
 
 it('gives a call 64 KiB before the login of its connection, and the whole window after it', async () => {
@@ -101,7 +101,7 @@ it('gives an upload its larger window only after the login', async () => {
 
   call(session, { [uploadKey]: '1' });
   await expect.poll(() => calls).toBe(1);
-  await answersPing(session);
+  await respondsToPing(session);
   expect(session.remoteSettings.initialWindowSize).toBe(65_536);
 
   call(session, { [uploadKey]: '1', authorization: 'yes' });
@@ -117,7 +117,7 @@ it('passes the only large window on when its connection closes', async () => {
 
   call(second, { [uploadKey]: '1' });
   await expect.poll(() => calls).toBe(4);
-  await answersPing(second);
+  await respondsToPing(second);
   expect(second.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
   first.destroy();
 
@@ -132,7 +132,7 @@ it('closes silent connections and those that only watch the health at the deadli
   for (const fire of [...deadlines]) fire();
 
   await expect.poll(() => [isClosed(silent), isClosed(watching), listener.connections]).toEqual([true, true, 1]);
-  expect(await answersPing(user)).toBe(true);
+  expect(await respondsToPing(user)).toBe(true);
 });
 
 it('does not let a header name another connection', async () => {
@@ -144,7 +144,7 @@ it('does not let a header name another connection', async () => {
   for (const fire of [...deadlines]) fire();
 
   await expect.poll(() => isClosed(first)).toBe(true);
-  expect(await answersPing(second)).toBe(true);
+  expect(await respondsToPing(second)).toBe(true);
 });
 
 // Only Linux has several loopback addresses by default.
@@ -163,7 +163,7 @@ it.runIf(process.platform === 'linux')(
     }
 
     await expect.poll(() => many.map(isClosed)).toEqual(many.map((_, index) => index === 0));
-    expect([await answersPing(neighbour), await answersPing(user)]).toEqual([true, true]);
+    expect([await respondsToPing(neighbour), await respondsToPing(user)]).toEqual([true, true]);
   },
 );
 
@@ -176,5 +176,5 @@ it('keeps room for a new client on a port that is full of connections without a 
   const newcomer = await loggedIn();
 
   await expect.poll(() => strangers.map(isClosed)).toEqual([true, true, false]);
-  expect([await answersPing(user), await answersPing(newcomer)]).toEqual([true, true]);
+  expect([await respondsToPing(user), await respondsToPing(newcomer)]).toEqual([true, true]);
 });

@@ -119,13 +119,13 @@ it('an open stream fails if its server stops responding, and the next call opens
     fail = resolve;
   });
   let heard: () => void = () => undefined;
-  const answered = new Promise<void>((resolve) => {
+  const responded = new Promise<void>((resolve) => {
     heard = resolve;
   });
   const nothing = (): void => undefined;
   const stream = channel.open(echo, { message: () => heard(), drained: nothing, ended: nothing, failed: fail });
   stream.write(Uint8Array.of(1));
-  await answered;
+  await responded;
   relay.silence();
 
   const error = await failed;

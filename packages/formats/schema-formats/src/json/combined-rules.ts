@@ -79,18 +79,18 @@ function match(
     owners.set(reader, writer);
     return true;
   };
-  const place = (writer: JsonNode, visited: Set<JsonNode>): boolean =>
+  const assign = (writer: JsonNode, visited: Set<JsonNode>): boolean =>
     walk.budget.nested(() => {
       for (const reader of free) if (claim(reader, writer)) return true;
       for (const [reader, owner] of owners) {
         walk.budget.spend();
         if (visited.has(reader) || walk.compare(reader, writer).length > 0) continue;
-        if (place(owner, visited.add(reader))) return claim(reader, writer);
+        if (assign(owner, visited.add(reader))) return claim(reader, writer);
       }
       return false;
     });
   // Unchanged parts go first, so that a long list needs one comparison for each.
   const others = [...written].filter(([key, writer]) => !claim(read.get(key), writer));
-  const unread = others.map(([, writer]) => writer).filter((writer) => free.size === 0 || !place(writer, new Set()));
+  const unread = others.map(([, writer]) => writer).filter((writer) => free.size === 0 || !assign(writer, new Set()));
   return { unread, unused: [...free] };
 }

@@ -34,8 +34,8 @@ function hashOfStripes(view: DataView, startAt: number, endsAt: number): number 
   return (rotated(first, 1) + rotated(second, 7) + rotated(third, 12) + rotated(fourth, 18)) | 0;
 }
 
-function mixed(lane: number, word: number): number {
-  return Math.imul(rotated(lane + Math.imul(word, prime2), 13), prime1);
+function mixed(accumulator: number, word: number): number {
+  return Math.imul(rotated(accumulator + Math.imul(word, prime2), 13), prime1);
 }
 
 function rotated(word: number, bits: number): number {

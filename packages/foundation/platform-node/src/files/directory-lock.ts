@@ -28,16 +28,16 @@ interface Holder {
 
 /** Locks an existing directory. Throws `locked` with the holder, or the error of the disk. */
 export async function lockDirectory(directory: string, allowsNativeCalls: boolean): Promise<DirectoryLock> {
-  const place = await makePlace(directory, `${directory}/lock`);
-  if (heldHere().has(place)) throw await lockedError(directory, place);
-  heldHere().add(place);
+  const lockPath = await makeLockDirectory(directory, `${directory}/lock`);
+  if (heldHere().has(lockPath)) throw await lockedError(directory, lockPath);
+  heldHere().add(lockPath);
   try {
-    if (await isOpenInHolder(place)) throw await lockedError(directory, place);
-    const lock = await takeKernelLock(place, allowsNativeCalls).catch(explainFileError('lock', directory));
-    if (lock === 'busy') throw await lockedError(directory, place);
-    return await hold(lock, directory, place);
+    if (await isOpenInHolder(lockPath)) throw await lockedError(directory, lockPath);
+    const lock = await takeKernelLock(lockPath, allowsNativeCalls).catch(explainFileError('lock', directory));
+    if (lock === 'busy') throw await lockedError(directory, lockPath);
+    return await hold(lock, directory, lockPath);
   } catch (error) {
-    heldHere().delete(place);
+    heldHere().delete(lockPath);
     throw error;
   }
 }
@@ -45,32 +45,32 @@ export async function lockDirectory(directory: string, allowsNativeCalls: boolea
 /** The real paths that this process has locked or is locking. A hot reload loads this module again, and must still find them. */
 function heldHere(): Set<string> {
   const sets = weakMapOfAllCopies<object, Set<string>>('lockedDirectories');
-  const places = sets.get(globalThis) ?? new Set();
-  sets.set(globalThis, places);
-  return places;
+  const lockPaths = sets.get(globalThis) ?? new Set();
+  sets.set(globalThis, lockPaths);
+  return lockPaths;
 }
 
-async function hold(lock: KernelLock, directory: string, place: string): Promise<DirectoryLock> {
+async function hold(lock: KernelLock, directory: string, lockPath: string): Promise<DirectoryLock> {
   const holder: Holder = { pid: process.pid, host: os.hostname() };
-  await fs.rm(stoppingFileIn(place), { force: true }).catch(() => undefined);
+  await fs.rm(stoppingFileIn(lockPath), { force: true }).catch(() => undefined);
   // The kernel's lock works without this file, so a full volume does not prevent a start.
-  await fs.writeFile(holderFileIn(place), JSON.stringify(holder)).catch(() => undefined);
+  await fs.writeFile(holderFileIn(lockPath), JSON.stringify(holder)).catch(() => undefined);
   // Not by the real path: if a link is changed, the holder's own paths lead elsewhere too.
   const isLost = await lossCheckOf(`${directory}/lock`);
   const release = async (): Promise<void> => {
     // A volume that has failed or become read-only keeps the file. The next holder overwrites it.
-    if (!(await isLost())) await fs.rm(holderFileIn(place), { force: true }).catch(() => undefined);
+    if (!(await isLost())) await fs.rm(holderFileIn(lockPath), { force: true }).catch(() => undefined);
     await lock.close();
-    heldHere().delete(place);
+    heldHere().delete(lockPath);
   };
   let released: Promise<void> | undefined;
-  const inode = await inodeOf(lockFileIn(place)).catch(() => undefined);
+  const inode = await inodeOf(lockFileIn(lockPath)).catch(() => undefined);
   // The file stays after the release, so a process that was refused just before it still learns that it may try again.
   const markStopping = (): void => {
     try {
       // Synchronous, so that a start right after the call of `stop` finds it. A copy that has replaced the directory is not ours.
-      if (released === undefined && inodeText(statSync(lockFileIn(place), { bigint: true })) === inode)
-        writeFileSync(stoppingFileIn(place), JSON.stringify(holder));
+      if (released === undefined && inodeText(statSync(lockFileIn(lockPath), { bigint: true })) === inode)
+        writeFileSync(stoppingFileIn(lockPath), JSON.stringify(holder));
     } catch {
       // On a full or lost volume, a successor is refused instead of waiting.
     }
@@ -78,17 +78,17 @@ async function hold(lock: KernelLock, directory: string, place: string): Promise
   return { isLost, markStopping, release: () => (released ??= release()) };
 }
 
-async function lossCheckOf(place: string): Promise<() => Promise<boolean>> {
-  const original = await fingerprintOf(place);
+async function lossCheckOf(lockPath: string): Promise<() => Promise<boolean>> {
+  const original = await fingerprintOf(lockPath);
   let confirmedVersion: string | undefined;
   return async () => {
     // One call to the system is enough while the holder's file is untouched. A `chown` changes its version too, so that alone is no loss.
-    const version = await fs.stat(holderFileIn(place)).then(
+    const version = await fs.stat(holderFileIn(lockPath)).then(
       ({ ino, ctimeMs }) => `${ino}.${ctimeMs}`,
       () => undefined,
     );
     if (version !== undefined && version === confirmedVersion) return false;
-    const current = await fingerprintOf(place);
+    const current = await fingerprintOf(lockPath);
     if (current === original) confirmedVersion = version;
     return original !== undefined && current !== undefined && current !== original;
   };
@@ -98,8 +98,8 @@ async function lossCheckOf(place: string): Promise<() => Promise<boolean>> {
  * Changes if the locked file is deleted or replaced, or if another process names itself as the holder. Undefined after an error that says
  * nothing about that, such as too many open files.
  */
-async function fingerprintOf(place: string): Promise<string | undefined> {
-  const readings = [inodeOf(lockFileIn(place)), fs.readFile(holderFileIn(place), 'utf8')];
+async function fingerprintOf(lockPath: string): Promise<string | undefined> {
+  const readings = [inodeOf(lockFileIn(lockPath)), fs.readFile(holderFileIn(lockPath), 'utf8')];
   const ifMissing = (thrown: unknown): string | undefined =>
     systemCodeOf(thrown) === 'ENOENT' ? 'missing' : undefined;
   const parts = await Promise.all(readings.map((reading) => reading.catch(ifMissing)));
@@ -116,21 +116,21 @@ function inodeText({ dev, ino }: BigIntStats): string {
 }
 
 /** False also if the holder's descriptors are not visible: in another container, for another user, or without /proc. */
-async function isOpenInHolder(place: string): Promise<boolean> {
-  const holder = await holderOf(place);
+async function isOpenInHolder(lockPath: string): Promise<boolean> {
+  const holder = await holderOf(lockPath);
   if (holder === undefined) return false;
   const descriptors = `/proc/${holder.pid}/fd`;
   for (const name of await fs.readdir(descriptors).catch(() => []))
-    if (await writesLockFile(`${descriptors}/${name}`, place)) return true;
+    if (await writesLockFile(`${descriptors}/${name}`, lockPath)) return true;
   return false;
 }
 
-async function writesLockFile(descriptor: string, place: string): Promise<boolean> {
+async function writesLockFile(descriptor: string, lockPath: string): Promise<boolean> {
   try {
     // The name comes first, because the status of another file may wait for a hung volume.
     if (!(await fs.readlink(descriptor)).endsWith('/LOCK')) return false;
     const isForWriting = ((await fs.lstat(descriptor)).mode & fs.constants.S_IWUSR) !== 0;
-    return isForWriting && (await inodeOf(descriptor)) === (await inodeOf(lockFileIn(place)));
+    return isForWriting && (await inodeOf(descriptor)) === (await inodeOf(lockFileIn(lockPath)));
   } catch {
     // The descriptor was closed meanwhile, or the directory has no lock file.
     return false;
@@ -138,23 +138,23 @@ async function writesLockFile(descriptor: string, place: string): Promise<boolea
 }
 
 /** Creates the directory of the lock. Returns its real path. */
-async function makePlace(directory: string, place: string): Promise<string> {
+async function makeLockDirectory(directory: string, lockPath: string): Promise<string> {
   try {
-    await fs.mkdir(place, { recursive: true });
-    await fs.access(place, fs.constants.W_OK);
-    return await fs.realpath(place);
+    await fs.mkdir(lockPath, { recursive: true });
+    await fs.access(lockPath, fs.constants.W_OK);
+    return await fs.realpath(lockPath);
   } catch (thrown) {
     throw fileSystemError('lock', directory, thrown);
   }
 }
 
-async function lockedError(directory: string, place: string): Promise<FileSystemError> {
-  const found = await holderOf(place);
+async function lockedError(directory: string, lockPath: string): Promise<FileSystemError> {
+  const found = await holderOf(lockPath);
   const holder = found && nameOf(found);
   const who = holder ?? 'another process';
   const message = `cannot lock ${directory}: ${who} is using it; stop it or choose another data directory`;
   // Versions up to 0.9.0 leave the file of an earlier holder in place.
-  const stopping = await readHolder(stoppingFileIn(place));
+  const stopping = await readHolder(stoppingFileIn(lockPath));
   const isHolderStopping = stopping !== undefined && (holder === undefined || holder === nameOf(stopping));
   return new FileSystemError('locked', directory, message, {
     ...(holder === undefined ? {} : { holder }),
@@ -166,16 +166,16 @@ function nameOf({ pid, host }: Holder): string {
   return pid === process.pid && host === os.hostname() ? `this process (${pid})` : `process ${pid} on host ${host}`;
 }
 
-function holderFileIn(place: string): string {
-  return `${place}/holder.json`;
+function holderFileIn(lockPath: string): string {
+  return `${lockPath}/holder.json`;
 }
 
-function stoppingFileIn(place: string): string {
-  return `${place}/stopping.json`;
+function stoppingFileIn(lockPath: string): string {
+  return `${lockPath}/stopping.json`;
 }
 
-function holderOf(place: string): Promise<Holder | undefined> {
-  return readHolder(holderFileIn(place));
+function holderOf(lockPath: string): Promise<Holder | undefined> {
+  return readHolder(holderFileIn(lockPath));
 }
 
 async function readHolder(file: string): Promise<Holder | undefined> {

@@ -31,7 +31,7 @@ export interface NodeWorkerPoolOptions {
 const sourceLoader = new URL('./source-loader.mjs', import.meta.url);
 
 /** The response of a worker to a task. */
-export type TaskAnswer = { readonly output: object } | { readonly failure: string };
+export type TaskResult = { readonly output: object } | { readonly failure: string };
 
 /** A thread and its tasks. */
 interface BusyWorker {
@@ -102,9 +102,9 @@ class NodeWorkerPool implements WorkerPool {
     const started: BusyWorker = { worker: startWorker(this.#entry, this.#limits?.heapBytesMax), tasks: [] };
     this.#workers.add(started);
     let reason = 'it ended by itself';
-    started.worker.on('message', (answer: object | 'loaded') => {
-      if (answer === 'loaded') this.#limitTime(started);
-      else if (isAnswer(answer) && started.exceeded === undefined) this.#finish(started, answer);
+    started.worker.on('message', (result: object | 'loaded') => {
+      if (result === 'loaded') this.#limitTime(started);
+      else if (isResult(result) && started.exceeded === undefined) this.#finish(started, result);
     });
     started.worker.on('error', (thrown) => {
       reason = messageOf(thrown);
@@ -122,12 +122,12 @@ class NodeWorkerPool implements WorkerPool {
     }, this.#limits.taskMsMax);
   }
 
-  #finish(worker: BusyWorker, answer: TaskAnswer): void {
+  #finish(worker: BusyWorker, result: TaskResult): void {
     clearTimeout(worker.deadline);
     const current = worker.tasks.shift();
     if (worker.tasks.length === 0) worker.worker.unref();
-    if ('output' in answer) current?.resolve(answer.output as never);
-    else current?.reject(taskFailed(current.task.name, answer.failure));
+    if ('output' in result) current?.resolve(result.output as never);
+    else current?.reject(taskFailed(current.task.name, result.failure));
     this.#assign();
   }
 
@@ -143,7 +143,7 @@ class NodeWorkerPool implements WorkerPool {
 }
 
 /** Under `node --watch`, Node 24 also posts the name of each module that a worker imports. */
-function isAnswer(message: object): message is TaskAnswer {
+function isResult(message: object): message is TaskResult {
   return 'output' in message || 'failure' in message;
 }
 

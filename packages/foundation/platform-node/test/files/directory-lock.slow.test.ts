@@ -27,16 +27,16 @@ afterEach(async () => {
 /** Starts a process that locks the directory. Returns it with its output. */
 async function contender(
   kind: HolderKind = 'with koffi',
-): Promise<{ readonly child: ChildProcess; readonly said: string }> {
+): Promise<{ readonly child: ChildProcess; readonly printed: string }> {
   const child = spawn(process.execPath, [program, root, kind], { stdio: ['pipe', 'pipe', 'inherit'] });
   children.push(child);
-  const [said] = (await once(createInterface(child.stdout), 'line')) as [string];
-  return { child, said };
+  const [printed] = (await once(createInterface(child.stdout), 'line')) as [string];
+  return { child, printed };
 }
 
 async function holderThatReadsItsLock(kind: HolderKind): Promise<ChildProcess> {
-  const { child, said } = await contender(kind);
-  expect(said).toBe('locked');
+  const { child, printed } = await contender(kind);
+  expect(printed).toBe('locked');
   await new Promise((resolve) => {
     child.stdout?.once('data', resolve);
     child.stdin?.write('\n');
@@ -51,8 +51,8 @@ async function killed(child: ChildProcess): Promise<void> {
 }
 
 test('a second process is refused, and the error names the holder of the directory', async () => {
-  const { child, said } = await contender();
-  expect(said).toBe('locked');
+  const { child, printed } = await contender();
+  expect(printed).toBe('locked');
 
   const refused = files.lock(root);
 
@@ -67,7 +67,7 @@ test('a copy of the module, as after a hot reload, is refused without releasing 
 
   await expect(copy.lockDirectory(root)).rejects.toMatchObject({ code: 'locked' });
 
-  expect((await contender()).said).not.toBe('locked');
+  expect((await contender()).printed).not.toBe('locked');
   await lock.release();
 });
 
@@ -82,9 +82,9 @@ test('of many processes that start at the same time after a kill, exactly one ge
   const { child } = await contender();
   await killed(child);
 
-  const answers = await Promise.all([contender(), contender(), contender()]);
+  const results = await Promise.all([contender(), contender(), contender()]);
 
-  expect(answers.filter(({ said }) => said === 'locked').length).toBe(1);
+  expect(results.filter(({ printed }) => printed === 'locked').length).toBe(1);
 });
 
 test('the file of a previous holder has no effect, also if it has our own process id', async () => {
@@ -116,9 +116,9 @@ test('a second holder in the same process is refused under any path, and does no
   for (const name of [root, `${root}/same`])
     await expect(files.lock(name), name).rejects.toMatchObject({ code: 'locked' });
 
-  expect((await contender()).said).toContain('is using it');
+  expect((await contender()).printed).toContain('is using it');
   await lock.release();
-  expect((await contender()).said).toBe('locked');
+  expect((await contender()).printed).toBe('locked');
 });
 
 test('a lock is released also if the file that names its holder cannot be removed', async () => {
@@ -136,10 +136,10 @@ const exceptOnWindows = test.skipIf(process.platform === 'win32');
 async function expectRefusalUntilKill(first: HolderKind, second: HolderKind): Promise<void> {
   const holder = await holderThatReadsItsLock(first);
 
-  expect((await contender(second)).said).not.toBe('locked');
+  expect((await contender(second)).printed).not.toBe('locked');
 
   await killed(holder);
-  expect((await contender(second)).said).toBe('locked');
+  expect((await contender(second)).printed).toBe('locked');
 }
 
 exceptOnWindows.each<[HolderKind, HolderKind]>([

@@ -6,16 +6,16 @@ import { logWaitingBytesMax } from '../../src/limits.ts';
 import { droppedLogLines, type LineCalls, LineWriter } from '../../src/logs/line-writer.ts';
 
 /** The result of one write: the number of accepted bytes, or the code of the error. */
-type Answer = number | 'EAGAIN' | 'EIO' | 'ENOSPC';
+type WriteResult = number | 'EAGAIN' | 'EIO' | 'ENOSPC';
 
 /** A descriptor with the given results, which then accepts everything. */
 class Descriptor implements LineCalls {
   text = '';
   calls = 0;
-  readonly #answers: Answer[];
+  readonly #results: WriteResult[];
 
-  constructor(answers: readonly Answer[]) {
-    this.#answers = [...answers];
+  constructor(results: readonly WriteResult[]) {
+    this.#results = [...results];
   }
 
   write(_descriptor: number, bytes: Uint8Array, done: (error: Error | null, written: number) => void): void {
@@ -30,9 +30,9 @@ class Descriptor implements LineCalls {
 
   writeSync(_descriptor: number, bytes: Uint8Array): number {
     this.calls += 1;
-    const answer = this.#answers.shift() ?? bytes.length;
-    if (typeof answer === 'string') throw Object.assign(new Error(answer), { code: answer });
-    const taken = Math.min(answer, bytes.length);
+    const result = this.#results.shift() ?? bytes.length;
+    if (typeof result === 'string') throw Object.assign(new Error(result), { code: result });
+    const taken = Math.min(result, bytes.length);
     this.text += Buffer.from(bytes.subarray(0, taken)).toString();
     return taken;
   }

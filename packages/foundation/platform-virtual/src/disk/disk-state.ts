@@ -4,7 +4,7 @@
  */
 import { assert, type FileVersion } from '@ottla/base';
 import { type FileCrash, FileState } from './file-state.ts';
-import type { DiskStep, InodeId, Place } from './journal.ts';
+import type { DiskStep, EntryLocation, InodeId } from './journal.ts';
 import { NameTable } from './name-table.ts';
 
 /** The directory `/`, which always exists. */
@@ -81,7 +81,7 @@ export class DiskState {
         this.names.sync(step.directory, step.asOf);
         return;
       case 'remove':
-        this.names.change({ kind: 'unlink', sequence, from: step.place });
+        this.names.change({ kind: 'unlink', sequence, from: step.location });
         return;
       case 'rename':
         this.names.change({ kind: 'rename', sequence, from: step.from, to: step.to, inode: step.inode });
@@ -92,8 +92,8 @@ export class DiskState {
     }
   }
 
-  find(place: Place): InodeId | undefined {
-    return this.names.find(place);
+  find(location: EntryLocation): InodeId | undefined {
+    return this.names.find(location);
   }
 
   namesIn(directory: InodeId): ReadonlyMap<string, InodeId> {
@@ -168,11 +168,14 @@ export class DiskState {
     if (step.kind !== 'rename') this.lastWrites.set(step.inode, this.changes);
   }
 
-  private create(step: Extract<DiskStep, { readonly place: Place; readonly inode: InodeId }>, sequence: number): void {
+  private create(
+    step: Extract<DiskStep, { readonly location: EntryLocation; readonly inode: InodeId }>,
+    sequence: number,
+  ): void {
     if (step.kind === 'createFile') this.files.set(step.inode, new FileState());
     else this.directories.add(step.inode);
     this.nextInode = Math.max(this.nextInode, step.inode + 1);
-    this.names.change({ kind: 'link', sequence, to: step.place, inode: step.inode });
+    this.names.change({ kind: 'link', sequence, to: step.location, inode: step.inode });
   }
 
   private reachable(): Set<InodeId> {

@@ -115,11 +115,11 @@ function subsetCrash(pending: PendingUnits, subset: number): CrashChoice {
 /** Remembers the decisions, so that all disks from the same choice are equal. */
 function repeatable(make: () => CrashChoice): CrashChoice {
   const source = make();
-  const answers = new Map<string, number>();
+  const choices = new Map<string, number>();
   const once = (key: string, draw: () => number): number => {
-    const answer = answers.get(key) ?? draw();
-    answers.set(key, answer);
-    return answer;
+    const choice = choices.get(key) ?? draw();
+    choices.set(key, choice);
+    return choice;
   };
   return {
     name: (index) => once(`name ${index}`, () => Number(source.name(index))) === 1,

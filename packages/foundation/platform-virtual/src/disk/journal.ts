@@ -4,22 +4,22 @@
 export type InodeId = number;
 
 /** A name in a directory. */
-export interface Place {
+export interface EntryLocation {
   readonly directory: InodeId;
   readonly name: string;
 }
 
 /** One step of a disk. `asOf` of a sync is the boundary at which it began; later writes are not covered. */
 export type DiskStep =
-  | { readonly kind: 'createFile'; readonly place: Place; readonly inode: InodeId }
-  | { readonly kind: 'makeDirectory'; readonly place: Place; readonly inode: InodeId }
+  | { readonly kind: 'createFile'; readonly location: EntryLocation; readonly inode: InodeId }
+  | { readonly kind: 'makeDirectory'; readonly location: EntryLocation; readonly inode: InodeId }
   | { readonly kind: 'write'; readonly inode: InodeId; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly inode: InodeId; readonly size: number }
   | { readonly kind: 'sync'; readonly inode: InodeId; readonly asOf: number }
   | { readonly kind: 'failSync'; readonly inode: InodeId; readonly asOf: number }
   | { readonly kind: 'syncDirectory'; readonly directory: InodeId; readonly asOf: number }
-  | { readonly kind: 'remove'; readonly place: Place }
-  | { readonly kind: 'rename'; readonly from: Place; readonly to: Place; readonly inode: InodeId }
+  | { readonly kind: 'remove'; readonly location: EntryLocation }
+  | { readonly kind: 'rename'; readonly from: EntryLocation; readonly to: EntryLocation; readonly inode: InodeId }
   | { readonly kind: 'flipBit'; readonly inode: InodeId; readonly position: number; readonly bit: number };
 
 /** A step with its path, for messages. */

@@ -3,17 +3,17 @@
  * rename) is one unit. A power loss keeps or loses it as a whole, independently of the others, until one of its
  * directories is synced.
  */
-import type { InodeId, Place } from './journal.ts';
+import type { EntryLocation, InodeId } from './journal.ts';
 
 /** A change of a name that may not be durable. */
 export type NameChange =
-  | { readonly sequence: number; readonly kind: 'link'; readonly to: Place; readonly inode: InodeId }
-  | { readonly sequence: number; readonly kind: 'unlink'; readonly from: Place }
+  | { readonly sequence: number; readonly kind: 'link'; readonly to: EntryLocation; readonly inode: InodeId }
+  | { readonly sequence: number; readonly kind: 'unlink'; readonly from: EntryLocation }
   | {
       readonly sequence: number;
       readonly kind: 'rename';
-      readonly from: Place;
-      readonly to: Place;
+      readonly from: EntryLocation;
+      readonly to: EntryLocation;
       readonly inode: InodeId;
     };
 
@@ -30,8 +30,8 @@ export class NameTable {
     this.seen = seen;
   }
 
-  find(place: Place): InodeId | undefined {
-    return this.seen.get(place.directory)?.get(place.name);
+  find(location: EntryLocation): InodeId | undefined {
+    return this.seen.get(location.directory)?.get(location.name);
   }
 
   namesIn(directory: InodeId): ReadonlyMap<string, InodeId> {
@@ -48,14 +48,14 @@ export class NameTable {
    */
   sync(directory: InodeId, asOf: number): void {
     const wanted = new Set<NameChange>();
-    const places = new Set<string>();
+    const locations = new Set<string>();
     for (const change of this.changes.toReversed()) {
-      const touched = placesOf(change);
-      const inDirectory = touched.some((place) => place.directory === directory);
+      const touched = locationsOf(change);
+      const inDirectory = touched.some((location) => location.directory === directory);
       if (change.sequence >= asOf) continue;
-      if (!inDirectory && !touched.some((place) => places.has(keyOf(place)))) continue;
+      if (!inDirectory && !touched.some((location) => locations.has(keyOf(location)))) continue;
       wanted.add(change);
-      for (const place of touched) places.add(keyOf(place));
+      for (const location of touched) locations.add(keyOf(location));
     }
     for (const change of this.changes) if (wanted.has(change)) apply(this.durable, change);
     this.changes = this.changes.filter((change) => !wanted.has(change));
@@ -113,13 +113,13 @@ function forget(names: Names, change: Extract<NameChange, { readonly kind: 'rena
   }
 }
 
-function placesOf(change: NameChange): readonly Place[] {
+function locationsOf(change: NameChange): readonly EntryLocation[] {
   if (change.kind === 'link') return [change.to];
   return change.kind === 'unlink' ? [change.from] : [change.from, change.to];
 }
 
-function keyOf(place: Place): string {
-  return `${place.directory}/${place.name}`;
+function keyOf(location: EntryLocation): string {
+  return `${location.directory}/${location.name}`;
 }
 
 function copyOf(names: Names): Names {

@@ -27,7 +27,7 @@ import type { DiskAccess } from './disk-access.ts';
 import { failure, injected } from './disk-errors.ts';
 import { type DiskFaultEffect, DiskFaults, type DiskOperation } from './disk-faults.ts';
 import { type CrashChoice, DiskState, rootInode } from './disk-state.ts';
-import type { DiskStep, InodeId, JournalEntry, Place } from './journal.ts';
+import type { DiskStep, EntryLocation, InodeId, JournalEntry } from './journal.ts';
 import { normalized, partsOf } from './paths.ts';
 import { VirtualFile } from './virtual-file.ts';
 
@@ -128,12 +128,12 @@ export class VirtualDisk implements FileSystem, DiskAccess {
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {
     await this.begin('open', path);
-    const place = this.placeOf('open', path);
-    const there = this.state.find(place);
+    const location = this.locationOf('open', path);
+    const there = this.state.find(location);
     if (there !== undefined && mode === 'create') throw failure('alreadyExists', 'open', path, 'it exists already');
     if (there !== undefined && this.state.isDirectory(there)) throw failure('io', 'open', path, 'it is a directory');
     if (there === undefined && mode === 'read') throw failure('notFound', 'open', path, 'it does not exist');
-    const inode = there ?? this.create('createFile', place, path);
+    const inode = there ?? this.create('createFile', location, path);
     return new VirtualFile(this, { path, inode, writable: mode !== 'read' });
   }
 
@@ -166,19 +166,19 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     let made = '';
     for (const name of partsOf(path)) {
       made += `/${name}`;
-      const place = { directory, name };
-      const there = this.state.find(place);
+      const location = { directory, name };
+      const there = this.state.find(location);
       if (there !== undefined && !this.state.isDirectory(there)) {
         throw failure('alreadyExists', 'make the directory', path, `${made} is a file`);
       }
-      directory = there ?? this.create('makeDirectory', place, made);
+      directory = there ?? this.create('makeDirectory', location, made);
     }
   }
 
   async remove(path: string): Promise<void> {
     await this.begin('remove', path);
     this.existingFile('remove', path);
-    this.step({ kind: 'remove', place: this.placeOf('remove', path) }, path);
+    this.step({ kind: 'remove', location: this.locationOf('remove', path) }, path);
   }
 
   async removeDirectory(path: string): Promise<void> {
@@ -187,7 +187,7 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     if (inode === undefined) return;
     this.existingDirectory('remove', path);
     this.removeBelow(inode, normalized(path));
-    this.step({ kind: 'remove', place: this.placeOf('remove', path) }, path);
+    this.step({ kind: 'remove', location: this.locationOf('remove', path) }, path);
   }
 
   async rename(from: string, to: string): Promise<void> {
@@ -198,8 +198,8 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     const onDirectory = target !== undefined && target !== inode && this.state.isDirectory(target);
     if (onDirectory) throw failure('alreadyExists', 'rename', from, `${to} is a directory`);
     if (target === inode) return;
-    const places = { from: this.placeOf('rename', from), to: this.placeOf('rename', to) };
-    this.step({ kind: 'rename', ...places, inode }, `${from} to ${to}`);
+    const locations = { from: this.locationOf('rename', from), to: this.locationOf('rename', to) };
+    this.step({ kind: 'rename', ...locations, inode }, `${from} to ${to}`);
   }
 
   async syncDirectory(path: string): Promise<void> {
@@ -273,18 +273,18 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     if (this.dead) throw failure('closed', 'use', path, 'its disk lost power or its process was killed');
   }
 
-  private create(kind: 'createFile' | 'makeDirectory', place: Place, path: string): InodeId {
+  private create(kind: 'createFile' | 'makeDirectory', location: EntryLocation, path: string): InodeId {
     const full = Number.isFinite(this.capacityBytes) && this.state.usedBytes() >= this.capacityBytes;
     if (full) throw failure('noSpace', 'create', path, 'the disk is full');
     const inode = this.state.freeInode;
-    this.step({ kind, place, inode }, path);
+    this.step({ kind, location, inode }, path);
     return inode;
   }
 
   private removeBelow(directory: InodeId, path: string): void {
     for (const [name, inode] of [...this.state.namesIn(directory)]) {
       if (this.state.isDirectory(inode)) this.removeBelow(inode, `${path}/${name}`);
-      this.step({ kind: 'remove', place: { directory, name } }, `${path}/${name}`);
+      this.step({ kind: 'remove', location: { directory, name } }, `${path}/${name}`);
     }
   }
 
@@ -298,7 +298,7 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     return inode;
   }
 
-  private placeOf(action: string, path: string): Place {
+  private locationOf(action: string, path: string): EntryLocation {
     const parts = partsOf(path);
     const name = parts.pop();
     if (name === undefined) throw failure('io', action, path, 'it is the root directory');

@@ -19,7 +19,7 @@ import {
 /** The faults of a connection, and what was written to it. */
 interface Wire {
   readonly isCut: () => boolean;
-  readonly isAnswerCut: () => boolean;
+  readonly isResponseCut: () => boolean;
   readonly isWhole: () => boolean;
   readonly later: (write: () => boolean) => boolean;
   readonly written: () => void;
@@ -89,7 +89,7 @@ export class LossyRpc {
    * that stops this check.
    */
   #listen(
-    { isCut, isAnswerCut }: Wire,
+    { isCut, isResponseCut }: Wire,
     silenceMsMax: number | undefined,
     silent: (error: RpcError) => void,
   ): () => void {
@@ -98,7 +98,7 @@ export class LossyRpc {
     let silentChecks = 0;
     let timer: Timer;
     const check = (): void => {
-      silentChecks = isCut() || isAnswerCut() ? silentChecks + 1 : 0;
+      silentChecks = isCut() || isResponseCut() ? silentChecks + 1 : 0;
       if (silentChecks < checksPerSilence) timer = timers.after(silenceMsMax / checksPerSilence, check);
       else silent(silentError(silenceMsMax));
     };
@@ -117,21 +117,21 @@ export class LossyRpc {
     const isDead = (): boolean => openedAfter < this.#closures;
     const wire = ({ path }: RpcMethod<never, never>): Wire => ({
       isCut: () => this.isCut(from, to) || isDead(),
-      isAnswerCut: () => this.isCut(to, from) || isDead(),
+      isResponseCut: () => this.isCut(to, from) || isDead(),
       isWhole: () => this.leavesNothingOut,
       later: (write) => this.#later(from, to, write),
       written: () => void this.written.set(path, (this.written.get(path) ?? 0) + 1),
     });
     return {
       unary: async (method, request, options) => {
-        const { isCut, isAnswerCut, written } = wire(method as RpcMethod<never, never>);
+        const { isCut, isResponseCut, written } = wire(method as RpcMethod<never, never>);
         const lost = (): Promise<never> => this.#lost(method.path, options?.deadlineMs, silenceMsMax);
         written();
         if (isCut()) return await lost();
         await this.#travel(from, to);
         const response = await channel.unary(method, request, options);
         await this.#travel(to, from);
-        return isAnswerCut() ? await lost() : response;
+        return isResponseCut() ? await lost() : response;
       },
       close: () => channel.close(),
       open: (method, handler, options) => {
@@ -140,7 +140,7 @@ export class LossyRpc {
           stream.abort(error);
           handler.failed(error);
         });
-        const stream = channel.open(method, lossyAnswers(handler, on, letBe), options);
+        const stream = channel.open(method, lossyResponses(handler, on, letBe), options);
         return lossyStream(stream, on, letBe);
       },
     };
@@ -167,7 +167,7 @@ function lossyStream<Message>(stream: RpcStream<Message>, wire: Wire, over: () =
   };
 }
 
-function lossyAnswers<Message>(
+function lossyResponses<Message>(
   handler: RpcStreamHandler<Message>,
   wire: Wire,
   over: () => void,
@@ -175,14 +175,14 @@ function lossyAnswers<Message>(
   let hasLost = false;
   return {
     message: (message) => {
-      const isCut = wire.isAnswerCut() || (hasLost && wire.isWhole());
+      const isCut = wire.isResponseCut() || (hasLost && wire.isWhole());
       hasLost ||= isCut;
       if (!isCut) handler.message(message);
     },
     drained: () => handler.drained(),
     ended: () => {
       over();
-      if (hasLost || wire.isAnswerCut()) handler.failed(new RpcError('unavailable', 'the connection was lost'));
+      if (hasLost || wire.isResponseCut()) handler.failed(new RpcError('unavailable', 'the connection was lost'));
       else handler.ended();
     },
     failed: (error) => {

@@ -74,7 +74,7 @@ export function rpcContract(create: () => RpcSubject): void {
       return { first };
     }
 
-    const answering: RpcServerHandler<Uint8Array, Uint8Array> = (stream) => ({
+    const responding: RpcServerHandler<Uint8Array, Uint8Array> = (stream) => ({
       message: (message) => void stream.write(message),
       drained: () => undefined,
       ended: () => stream.end(),
@@ -82,19 +82,19 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('a unary call gets a response', async () => {
-      await listenWith(answering);
-      const answer = await subject.wait(channel.unary(echo, Uint8Array.of(1, 2, 3)));
-      expect([...answer]).toEqual([1, 2, 3]);
+      await listenWith(responding);
+      const response = await subject.wait(channel.unary(echo, Uint8Array.of(1, 2, 3)));
+      expect([...response]).toEqual([1, 2, 3]);
     });
 
     it('an empty message is valid', async () => {
-      await listenWith(answering);
-      const answer = await subject.wait(channel.unary(echo, new Uint8Array(0)));
-      expect(answer.length).toBe(0);
+      await listenWith(responding);
+      const response = await subject.wait(channel.unary(echo, new Uint8Array(0)));
+      expect(response.length).toBe(0);
     });
 
     it('the messages of a stream arrive in order, followed by its end', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       const recorder = new EventRecorder();
       const stream = channel.open(echo, recorder);
       for (let index = 0; index < 100; index += 1) stream.write(Uint8Array.of(index));
@@ -134,7 +134,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('a call to a port without a listener is unavailable', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       const { port } = listener.address;
       await subject.wait(listener.close(0));
       const nowhere = subject.network.channel({ host, port, messageBytesMax });
@@ -160,7 +160,7 @@ export function rpcContract(create: () => RpcSubject): void {
       const calls: unknown[] = [];
       await listenWith((stream, call) => {
         calls.push(call);
-        return answering(stream, call);
+        return responding(stream, call);
       });
       const metadata = new Map(Object.entries({ 'client-id': 'a', name: 'zoë 名' }));
       await subject.wait(channel.unary(echo, chunk, { deadlineMs: 5_000, metadata }));
@@ -307,7 +307,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('a message above the limit fails the call (FAULT-161)', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       const large = new Uint8Array(messageBytesMax + 1);
       const failure = await subject.wait(channel.unary(echo, large).catch((thrown: unknown) => thrown));
       expect(failure).toMatchObject({ code: 'resourceExhausted' });
@@ -353,7 +353,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('an address can have only one listener', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       const second = subject.network.listen({ host, port: listener.address.port, ...limits }, []);
       const failure = await subject.wait(second.catch((thrown: unknown) => thrown));
       expect(failure).toBeInstanceOf(NetworkError);
@@ -361,28 +361,28 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('a channel connects again after a restart of the server', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       await subject.wait(channel.unary(echo, chunk));
       const { port } = listener.address;
       await subject.wait(listener.close(0));
-      listener = await subject.network.listen({ host, port, ...limits }, [serve(echo, answering)]);
+      listener = await subject.network.listen({ host, port, ...limits }, [serve(echo, responding)]);
 
-      let answer: unknown;
-      for (let attempt = 0; attempt < 200 && !(answer instanceof Uint8Array); attempt += 1)
-        answer = await subject.wait(channel.unary(echo, chunk).catch((thrown: unknown) => thrown));
+      let response: unknown;
+      for (let attempt = 0; attempt < 200 && !(response instanceof Uint8Array); attempt += 1)
+        response = await subject.wait(channel.unary(echo, chunk).catch((thrown: unknown) => thrown));
 
-      expect(answer).toBeInstanceOf(Uint8Array);
+      expect(response).toBeInstanceOf(Uint8Array);
     });
 
     it('a connection above the limit is refused, and a closed one makes room (FAULT-145)', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       const connect = (): RpcChannel => subject.network.channel({ host, port: listener.address.port, messageBytesMax });
       // After a refusal a client waits before it connects again, so each call has a channel of its own.
       const call = async (): Promise<unknown> => {
         const own = connect();
-        const answer = await subject.wait(own.unary(echo, chunk).catch((thrown: unknown) => thrown));
+        const response = await subject.wait(own.unary(echo, chunk).catch((thrown: unknown) => thrown));
         own.close();
-        return answer;
+        return response;
       };
       const open = Array.from({ length: connectionsMax }, connect);
       const streams: RpcStream<Uint8Array>[] = [];
@@ -398,14 +398,14 @@ export function rpcContract(create: () => RpcSubject): void {
 
       streams.pop()?.abort(new RpcError('cancelled', 'no longer wanted'));
       open.pop()?.close();
-      let answer: unknown;
-      for (let attempt = 0; attempt < 200 && !(answer instanceof Uint8Array); attempt += 1) answer = await call();
-      expect(answer).toBeInstanceOf(Uint8Array);
+      let response: unknown;
+      for (let attempt = 0; attempt < 200 && !(response instanceof Uint8Array); attempt += 1) response = await call();
+      expect(response).toBeInstanceOf(Uint8Array);
       for (const each of open) each.close();
     });
 
     it('a closed channel refuses calls', async () => {
-      await listenWith(answering);
+      await listenWith(responding);
       channel.close();
       expect(() => channel.open(echo, new EventRecorder())).toThrow(RpcError);
     });

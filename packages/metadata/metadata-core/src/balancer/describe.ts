@@ -83,17 +83,17 @@ function activityOf({ draft, running, delay }: Outline): Pick<BalancerStatus, 's
 }
 
 function shown(layout: Layout, move: Move, state: BalancerMove['state']): BalancerMove {
-  const { placed, from, to, reason } = move;
+  const { partition, from, to, reason } = move;
   return {
-    topic: placed.spread.topic.name,
-    partition: placed.index,
+    topic: partition.topicPlacement.topic.name,
+    partition: partition.index,
     fromId: from.id,
     toId: to.id,
     reason,
     why: whyText(layout, move),
     state,
-    sizeBytes: placed.bytes,
-    copiedBytes: state === 'planned' ? 0 : (reportedBytes(to, placed) ?? 0),
+    sizeBytes: partition.bytes,
+    copiedBytes: state === 'planned' ? 0 : (reportedBytes(to, partition) ?? 0),
   };
 }
 
@@ -111,10 +111,12 @@ function brokerOf(broker: BrokerLoad): BalancedBroker {
   };
 }
 
-function* manualPlacement({ spreads }: Layout): Steps<Pick<BalancerStatus, 'manualPartitions' | 'manualTopics'>> {
+function* manualPlacement({
+  topicPlacements,
+}: Layout): Steps<Pick<BalancerStatus, 'manualPartitions' | 'manualTopics'>> {
   let manualPartitions = 0;
   const manualTopics: string[] = [];
-  for (const { topic } of spreads) {
+  for (const { topic } of topicPlacements) {
     const count = topic.partitions.filter(({ placedByHand }) => placedByHand === true).length;
     manualPartitions += count;
     if (count > 0 && manualTopics.length < manualTopicsNamedMax) manualTopics.push(topic.name);

@@ -2,11 +2,11 @@
 import { obstaclePartitionsNamedMax, plannedMovesMax } from '../limits.ts';
 import type { PartitionName } from '../partitions/election-commands.ts';
 import type { MoveReason } from '../state/partition.ts';
-import type { BrokerLoad, Layout, Placed } from './layout.ts';
+import type { BrokerLoad, Layout, PartitionPlacement } from './layout.ts';
 
 /** One replica goes to another broker. */
 export interface Move {
-  readonly placed: Placed;
+  readonly partition: PartitionPlacement;
   readonly from: BrokerLoad;
   readonly to: BrokerLoad;
   readonly reason: MoveReason;
@@ -53,20 +53,20 @@ export class Draft {
   }
 
   add(...group: readonly Move[]): void {
-    for (const { placed, from, to } of group) this.layout.move(placed, from, to);
+    for (const { partition, from, to } of group) this.layout.move(partition, from, to);
     this.#count += group.length;
     if (!this.isFull) this.groups.push(group);
   }
 
-  block(given: Cause, { reason, broker }: Pick<Obstacle, 'reason' | 'broker'>, placed?: Placed): void {
+  block(given: Cause, { reason, broker }: Pick<Obstacle, 'reason' | 'broker'>, partition?: PartitionPlacement): void {
     const isOfTarget = given === 'noRoom' && (reason === 'rack' || reason === 'topic');
     const cause = isOfTarget && broker.isSuspect ? 'suspect' : given;
     const key = `${cause} ${reason} ${broker.id}`;
     const obstacle = this.#obstacles.get(key) ?? { cause, reason, broker, count: 0, named: [] };
     this.#obstacles.set(key, obstacle);
-    if (placed === undefined) return;
+    if (partition === undefined) return;
     obstacle.count += 1;
     if (obstacle.named.length < obstaclePartitionsNamedMax)
-      obstacle.named.push({ topic: placed.spread.topic.name, partition: placed.index });
+      obstacle.named.push({ topic: partition.topicPlacement.topic.name, partition: partition.index });
   }
 }

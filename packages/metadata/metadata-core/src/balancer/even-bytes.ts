@@ -4,7 +4,14 @@
  */
 import { loadGapShareMax, loadGapShareMoved, swapGapShareMin } from '../limits.ts';
 import type { Draft, Move } from './draft.ts';
-import { type BrokerLoad, countIn, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
+import {
+  type BrokerLoad,
+  countIn,
+  type Layout,
+  type PartitionPlacement,
+  type Steps,
+  type TopicPlacement,
+} from './layout.ts';
 import { cheapestInSteps, hasRoom, isAtRest, keepsRacks } from './rules.ts';
 
 interface Pair {
@@ -37,46 +44,49 @@ function widestPair({ receivers }: Layout, failed: ReadonlySet<string>): Pair | 
   return undefined;
 }
 
-function mayMove(layout: Layout, placed: Placed, from: BrokerLoad, to: BrokerLoad): boolean {
-  return keepsRacks(placed, from, to) && isAtRest(layout, placed) && hasRoom(layout, to, placed);
+function mayMove(layout: Layout, partition: PartitionPlacement, from: BrokerLoad, to: BrokerLoad): boolean {
+  return keepsRacks(partition, from, to) && isAtRest(layout, partition) && hasRoom(layout, to, partition);
 }
 
 /** Small replicas move only to a broker with fewer. Otherwise one huge partition would drive all others from its broker. */
 function* singleMove(layout: Layout, { heavy, light, gap }: Pair): Steps<readonly Move[] | undefined> {
   const weightMin = heavy.count > light.count + 1 ? 0 : Math.floor(heavy.load / heavy.count);
   const isLeaderWanted = heavy.leaders - light.leaders > 1;
-  const placed = yield* cheapestInSteps(heavy.partitions, (one) => {
+  const partition = yield* cheapestInSteps(heavy.partitions, (one) => {
     const weight = layout.weightOf(one);
     if (weight < weightMin || weight > gap * loadGapShareMoved) return undefined;
-    if (countIn(one.spread, heavy) <= countIn(one.spread, light) || !mayMove(layout, one, heavy, light))
+    if (countIn(one.topicPlacement, heavy) <= countIn(one.topicPlacement, light) || !mayMove(layout, one, heavy, light))
       return undefined;
     return [Math.abs(weight - gap / 2), Number((one.brokers[0] === heavy) !== isLeaderWanted)];
   });
-  return placed === undefined ? undefined : [{ placed, from: heavy, to: light, reason: 'bytes' }];
+  return partition === undefined ? undefined : [{ partition, from: heavy, to: light, reason: 'bytes' }];
 }
 
 /** Exchanges a large and a small replica of one topic. Both are preferred leaders or neither is, so the leaders stay even. */
 function* swap(layout: Layout, { heavy, light, gap }: Pair): Steps<readonly Move[] | undefined> {
   if (layout.input.settings.movesMax < 3) return undefined;
-  const smallest = { leaders: new Map<Spread, Placed>(), followers: new Map<Spread, Placed>() };
-  const alike = ({ brokers }: Placed, broker: BrokerLoad): Map<Spread, Placed> =>
+  const smallest = {
+    leaders: new Map<TopicPlacement, PartitionPlacement>(),
+    followers: new Map<TopicPlacement, PartitionPlacement>(),
+  };
+  const alike = ({ brokers }: PartitionPlacement, broker: BrokerLoad): Map<TopicPlacement, PartitionPlacement> =>
     brokers[0] === broker ? smallest.leaders : smallest.followers;
   for (const one of light.partitions) {
-    const known = alike(one, light).get(one.spread);
+    const known = alike(one, light).get(one.topicPlacement);
     if ((known === undefined || one.usualBytes < known.usualBytes) && mayMove(layout, one, light, heavy))
-      alike(one, light).set(one.spread, one);
+      alike(one, light).set(one.topicPlacement, one);
     yield 1;
   }
   const large = yield* cheapestInSteps(heavy.partitions, (one) => {
-    const { usualBytes: bytes = Number.POSITIVE_INFINITY } = alike(one, heavy).get(one.spread) ?? {};
+    const { usualBytes: bytes = Number.POSITIVE_INFINITY } = alike(one, heavy).get(one.topicPlacement) ?? {};
     const shifted = one.usualBytes - bytes;
     const isWorthIt = shifted >= Math.max(bytes, gap * swapGapShareMin) && shifted <= gap * loadGapShareMoved;
     return isWorthIt && mayMove(layout, one, heavy, light) ? [Math.abs(shifted - gap / 2)] : undefined;
   });
-  const small = large === undefined ? undefined : alike(large, heavy).get(large.spread);
+  const small = large === undefined ? undefined : alike(large, heavy).get(large.topicPlacement);
   if (large === undefined || small === undefined) return undefined;
   return [
-    { placed: large, from: heavy, to: light, reason: 'bytes' },
-    { placed: small, from: light, to: heavy, reason: 'bytes' },
+    { partition: large, from: heavy, to: light, reason: 'bytes' },
+    { partition: small, from: light, to: heavy, reason: 'bytes' },
   ];
 }

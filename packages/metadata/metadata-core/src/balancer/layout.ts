@@ -36,7 +36,7 @@ export type Steps<Result = void> = Generator<number, Result, void>;
 export interface BrokerLoad extends Pick<BalancedBroker, 'state' | 'rack' | 'awayMs'> {
   readonly id: BrokerId;
   readonly hostId: BrokerId;
-  /** Its position in the numbers of a `Spread`. */
+  /** Its position in the numbers of a `TopicPlacement`. */
   readonly slot: number;
   /** Whether the operator has cordoned or unregistered it. */
   readonly isLeaving: boolean;
@@ -45,7 +45,7 @@ export interface BrokerLoad extends Pick<BalancedBroker, 'state' | 'rack' | 'awa
   readonly isSuspect: boolean;
   readonly volume: Volume;
   /** The partitions that it has after the running moves. Planned moves do not change the list. */
-  readonly partitions: Placed[];
+  readonly partitions: PartitionPlacement[];
   /** The replicas that it has now, also those that it is getting or losing. */
   presentCount: number;
   count: number;
@@ -55,16 +55,16 @@ export interface BrokerLoad extends Pick<BalancedBroker, 'state' | 'rack' | 'awa
 }
 
 /** A topic, with its replicas and preferred leaders on each broker. Maps for many thousand topics would occupy the garbage collector. */
-export interface Spread {
+export interface TopicPlacement {
   readonly topic: TopicState;
-  readonly partitions: Placed[];
+  readonly partitions: PartitionPlacement[];
   readonly counts: number[];
   readonly leaders: number[];
 }
 
 /** A partition. */
-export interface Placed {
-  readonly spread: Spread;
+export interface PartitionPlacement {
+  readonly topicPlacement: TopicPlacement;
   readonly index: number;
   readonly state: PartitionState;
   /** Its replicas after the moves. */
@@ -79,9 +79,9 @@ export interface Placed {
 
 export class Layout {
   readonly input: BalancerInput;
-  readonly spreads: Spread[] = [];
+  readonly topicPlacements: TopicPlacement[] = [];
   /** The partitions with a reassignment. */
-  readonly moving: Placed[] = [];
+  readonly moving: PartitionPlacement[] = [];
   /** The brokers that may get replicas now, in the order of their ids. */
   readonly receivers: readonly BrokerLoad[];
   readonly #brokers = new Map<BrokerId, BrokerLoad>();
@@ -119,73 +119,81 @@ export class Layout {
 
   *addTopics(): Steps {
     for (const topic of this.input.image.topics.values()) {
-      const spread: Spread = { topic, partitions: [], counts: [], leaders: [] };
-      this.spreads.push(spread);
+      const topicPlacement: TopicPlacement = { topic, partitions: [], counts: [], leaders: [] };
+      this.topicPlacements.push(topicPlacement);
       for (const [index, state] of topic.partitions.entries()) {
-        this.#add(spread, index, state);
+        this.#add(topicPlacement, index, state);
         yield state.replicas.length;
       }
     }
   }
 
   /** An empty replica has a weight too, so that brokers with little data get equally many. */
-  weightOf({ usualBytes }: Placed): number {
+  weightOf({ usualBytes }: PartitionPlacement): number {
     return usualBytes + this.#emptyWeight;
   }
 
   /** `to` takes the position of `from`. */
-  move(placed: Placed, from: BrokerLoad, to: BrokerLoad): void {
-    this.#count(placed, -1);
-    placed.brokers = placed.brokers.map((broker) => (broker === from ? to : broker));
-    placed.isFree = false;
-    this.#count(placed, 1);
-    from.volume.usedBytes -= bytesOn(from, placed);
-    to.volume.usedBytes += placed.bytes;
-    to.volume.peakBytes += placed.bytes;
+  move(partition: PartitionPlacement, from: BrokerLoad, to: BrokerLoad): void {
+    this.#count(partition, -1);
+    partition.brokers = partition.brokers.map((broker) => (broker === from ? to : broker));
+    partition.isFree = false;
+    this.#count(partition, 1);
+    from.volume.usedBytes -= bytesOn(from, partition);
+    to.volume.usedBytes += partition.bytes;
+    to.volume.peakBytes += partition.bytes;
   }
 
   /** The partition gets further replicas. `brokers` is its whole new list. */
-  grow(placed: Placed, brokers: readonly BrokerLoad[]): void {
-    for (const { volume } of brokers.filter((broker) => !placed.brokers.includes(broker))) {
-      volume.usedBytes += placed.bytes;
-      volume.peakBytes += placed.bytes;
+  grow(partition: PartitionPlacement, brokers: readonly BrokerLoad[]): void {
+    for (const { volume } of brokers.filter((broker) => !partition.brokers.includes(broker))) {
+      volume.usedBytes += partition.bytes;
+      volume.peakBytes += partition.bytes;
     }
-    this.#count(placed, -1);
-    placed.brokers = brokers;
-    placed.isFree = false;
-    this.#count(placed, 1);
+    this.#count(partition, -1);
+    partition.brokers = brokers;
+    partition.isFree = false;
+    this.#count(partition, 1);
   }
 
-  #add(spread: Spread, index: number, state: PartitionState): void {
+  #add(topicPlacement: TopicPlacement, index: number, state: PartitionState): void {
     const { replicas, reassignment } = state;
     const present = replicas.map((id) => this.broker(id));
     let bytes = 0;
-    for (const broker of present) bytes = Math.max(bytes, reportedBytes(broker, { spread, index }) ?? 0);
+    for (const broker of present) bytes = Math.max(bytes, reportedBytes(broker, { topicPlacement, index }) ?? 0);
     const brokers =
       reassignment === undefined ? present : present.filter(({ id }) => !reassignment.removing.includes(id));
-    const usualBytes = Math.max(bytes, this.input.observed.peakBytesOf(spread.topic.id, index));
-    const placed: Placed = { spread, index, state, brokers, bytes, usualBytes, isFree: reassignment === undefined };
+    const usualBytes = Math.max(bytes, this.input.observed.peakBytesOf(topicPlacement.topic.id, index));
+    const partition: PartitionPlacement = {
+      topicPlacement,
+      index,
+      state,
+      brokers,
+      bytes,
+      usualBytes,
+      isFree: reassignment === undefined,
+    };
     for (const broker of present) {
       broker.presentCount += 1;
       broker.volume.peakBytes += bytes;
     }
     for (const broker of brokers) {
-      broker.partitions.push(placed);
-      broker.volume.usedBytes += bytesOn(broker, placed);
+      broker.partitions.push(partition);
+      broker.volume.usedBytes += bytesOn(broker, partition);
     }
-    this.#count(placed, 1);
-    spread.partitions.push(placed);
-    if (reassignment !== undefined) this.moving.push(placed);
+    this.#count(partition, 1);
+    topicPlacement.partitions.push(partition);
+    if (reassignment !== undefined) this.moving.push(partition);
   }
 
-  #count(placed: Placed, by: 1 | -1): void {
-    const { counts, leaders } = placed.spread;
-    for (const broker of placed.brokers) {
+  #count(partition: PartitionPlacement, by: 1 | -1): void {
+    const { counts, leaders } = partition.topicPlacement;
+    for (const broker of partition.brokers) {
       broker.count += by;
-      broker.load += by * this.weightOf(placed);
+      broker.load += by * this.weightOf(partition);
       counts[broker.slot] = (counts[broker.slot] ?? 0) + by;
     }
-    const [first] = placed.brokers;
+    const [first] = partition.brokers;
     if (first === undefined) return;
     first.leaders += by;
     leaders[first.slot] = (leaders[first.slot] ?? 0) + by;
@@ -224,21 +232,21 @@ function newBrokerLoad(
 
 export function reportedBytes(
   { disk }: BrokerLoad,
-  { spread, index }: Pick<Placed, 'spread' | 'index'>,
+  { topicPlacement, index }: Pick<PartitionPlacement, 'topicPlacement' | 'index'>,
 ): number | undefined {
-  return disk?.sizes.get(spread.topic.id)?.[index];
+  return disk?.sizes.get(topicPlacement.topic.id)?.[index];
 }
 
 /** The bytes that a replica takes on its broker, or will take when it is copied. */
-export function bytesOn(broker: BrokerLoad, placed: Placed): number {
-  const isNew = placed.state.reassignment?.adding.includes(broker.id) === true;
-  return isNew ? placed.bytes : (reportedBytes(broker, placed) ?? 0);
+export function bytesOn(broker: BrokerLoad, partition: PartitionPlacement): number {
+  const isNew = partition.state.reassignment?.adding.includes(broker.id) === true;
+  return isNew ? partition.bytes : (reportedBytes(broker, partition) ?? 0);
 }
 
-export function countIn({ counts }: Spread, broker: BrokerLoad): number {
+export function countIn({ counts }: TopicPlacement, broker: BrokerLoad): number {
   return counts[broker.slot] ?? 0;
 }
 
-export function leadersIn({ leaders }: Spread, broker: BrokerLoad): number {
+export function leadersIn({ leaders }: TopicPlacement, broker: BrokerLoad): number {
   return leaders[broker.slot] ?? 0;
 }

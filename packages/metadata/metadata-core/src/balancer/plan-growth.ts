@@ -12,7 +12,15 @@ import type { ReassignedPartition } from '../partitions/reassignment-commands.ts
 import { replicaCountOf } from '../state/partition.ts';
 import { isRestoring } from '../state/topic.ts';
 import { grownFactor } from '../topics/default-replication.ts';
-import { type BalancerInput, type BrokerLoad, countIn, Layout, leadersIn, type Placed, type Steps } from './layout.ts';
+import {
+  type BalancerInput,
+  type BrokerLoad,
+  countIn,
+  Layout,
+  leadersIn,
+  type PartitionPlacement,
+  type Steps,
+} from './layout.ts';
 import { cheapest, fits, isDamagedOn, isInService, leaderOf } from './rules.ts';
 
 /** Whether a partition is still due to get replicas, or is getting them. */
@@ -30,48 +38,62 @@ export function* planGrowth(input: BalancerInput, node: NodeDefaults): Steps<rea
   const factor = grownFactor(input.image, node);
   const layout = new Layout(input);
   yield* layout.addTopics();
-  const copying = layout.moving.filter((placed) => isGrowing(placed) && placed.brokers.every(isInService)).length;
+  const copying = layout.moving.filter(
+    (partition) => isGrowing(partition) && partition.brokers.every(isInService),
+  ).length;
   const changes: ReassignedPartition[] = [];
-  for (const { topic, partitions } of layout.spreads) {
+  for (const { topic, partitions } of layout.topicPlacements) {
     if (topic.replicationSource !== 'default' || isRestoring(topic)) continue;
-    for (const placed of partitions) {
+    for (const partition of partitions) {
       // The limit counts replicas, and a partition copies `factor - 1` of them.
       if ((copying + changes.length) * (factor - 1) >= input.settings.movesMax) return changes;
-      const brokers = grownReplicas(layout, placed, factor);
+      const brokers = grownReplicas(layout, partition, factor);
       yield layout.receivers.length;
       if (brokers === undefined) continue;
-      layout.grow(placed, brokers);
-      const basedOn = { topicId: topic.id, partitionEpoch: placed.state.partitionEpoch };
-      changes.push({ topic: topic.name, partition: placed.index, replicas: brokers.map(({ id }) => id), basedOn });
+      layout.grow(partition, brokers);
+      const basedOn = { topicId: topic.id, partitionEpoch: partition.state.partitionEpoch };
+      changes.push({ topic: topic.name, partition: partition.index, replicas: brokers.map(({ id }) => id), basedOn });
     }
   }
   return changes;
 }
 
-function isGrowing({ state }: Placed): boolean {
+function isGrowing({ state }: PartitionPlacement): boolean {
   return state.reassignment?.origin === 'growth';
 }
 
 /** Undefined if the partition needs no further replica, or cannot get all of them now. */
-function grownReplicas(layout: Layout, placed: Placed, factor: number): readonly BrokerLoad[] | undefined {
-  if (!placed.isFree && !isGrowing(placed)) return undefined;
+function grownReplicas(
+  layout: Layout,
+  partition: PartitionPlacement,
+  factor: number,
+): readonly BrokerLoad[] | undefined {
+  if (!partition.isFree && !isGrowing(partition)) return undefined;
   // A reassignment would wait for ever for a new replica on a lost broker.
-  const adding = placed.state.reassignment?.adding ?? [];
-  const brokers = placed.brokers.filter(({ id, state }) => state !== 'lost' || !adding.includes(id));
-  const leader = leaderOf(layout, placed);
+  const adding = partition.state.reassignment?.adding ?? [];
+  const brokers = partition.brokers.filter(({ id, state }) => state !== 'lost' || !adding.includes(id));
+  const leader = leaderOf(layout, partition);
   // Without the leader's report, the size of the partition is unknown.
-  if (brokers.length >= factor || leader?.disk === undefined || isDamagedOn(leader, placed)) return undefined;
+  if (brokers.length >= factor || leader?.disk === undefined || isDamagedOn(leader, partition)) return undefined;
   const { diskPercentMax } = layout.input.settings;
   while (brokers.length < factor) {
     const added = cheapest(layout.receivers, (to) => {
       if (to.disk === undefined || brokers.some(({ hostId }) => hostId === to.hostId)) return undefined;
       // A copy is worth a fuller disk than the balancer likes, as long as clients can still write to it.
-      if (!fits(to, placed.bytes, 100)) return undefined;
+      if (!fits(to, partition.bytes, 100)) return undefined;
       const sharesRack = to.rack !== undefined && brokers.some(({ rack }) => rack === to.rack);
-      return [Number(!fits(to, placed.bytes, diskPercentMax)), Number(sharesRack), countIn(placed.spread, to), to.load];
+      return [
+        Number(!fits(to, partition.bytes, diskPercentMax)),
+        Number(sharesRack),
+        countIn(partition.topicPlacement, to),
+        to.load,
+      ];
     });
     if (added === undefined) return undefined;
     brokers.push(added);
   }
-  return withGrownLeader(placed.state, brokers, (broker) => [leadersIn(placed.spread, broker), broker.leaders]);
+  return withGrownLeader(partition.state, brokers, (broker) => [
+    leadersIn(partition.topicPlacement, broker),
+    broker.leaders,
+  ]);
 }

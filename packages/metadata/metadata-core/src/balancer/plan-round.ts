@@ -49,7 +49,7 @@ export function* planRound(input: BalancerInput): Steps<Round> {
   const begun = beginning(outline).map((move) =>
     changeOf(
       move,
-      move.placed.brokers.map(({ id }) => id),
+      move.partition.brokers.map(({ id }) => id),
     ),
   );
   const changes = outline.halt === undefined ? [...cancelled, ...begun] : [];
@@ -60,9 +60,9 @@ function isCopy({ stalledBy }: RunningMove): boolean {
   return stalledBy === undefined || stalledBy === 'stuck';
 }
 
-function copyOf({ placed, to, stalledBy }: RunningMove): Copy {
-  const name = { topic: placed.spread.topic.name, partition: placed.index, toId: to.id };
-  return { ...name, copiedBytes: reportedBytes(to, placed) ?? 0, isStuck: stalledBy === 'stuck' };
+function copyOf({ partition, to, stalledBy }: RunningMove): Copy {
+  const name = { topic: partition.topicPlacement.topic.name, partition: partition.index, toId: to.id };
+  return { ...name, copiedBytes: reportedBytes(to, partition) ?? 0, isStuck: stalledBy === 'stuck' };
 }
 
 /**
@@ -84,8 +84,8 @@ function beginning({ draft, running, delay }: Outline): readonly Move[] {
   return busy.slice(before);
 }
 
-function changeOf({ placed, reason }: Move, replicas: ReassignedPartition['replicas']): ReassignedPartition {
-  const { spread, index, state } = placed;
-  const basedOn = { topicId: spread.topic.id, partitionEpoch: state.partitionEpoch };
-  return { topic: spread.topic.name, partition: index, replicas, reason, basedOn };
+function changeOf({ partition, reason }: Move, replicas: ReassignedPartition['replicas']): ReassignedPartition {
+  const { topicPlacement, index, state } = partition;
+  const basedOn = { topicId: topicPlacement.topic.id, partitionEpoch: state.partitionEpoch };
+  return { topic: topicPlacement.topic.name, partition: index, replicas, reason, basedOn };
 }

@@ -1,30 +1,31 @@
 /** The conditions that the goals share: which partitions may move, and which brokers can take them. */
 import { diskMarginPercent, replicasComparedAtOnceMax, reservesKept } from '../limits.ts';
-import { type BrokerLoad, countIn, type Layout, leadersIn, type Placed, type Steps } from './layout.ts';
+import { type BrokerLoad, countIn, type Layout, leadersIn, type PartitionPlacement, type Steps } from './layout.ts';
 
 export function isInService({ awayMs }: BrokerLoad): boolean {
   return awayMs === undefined;
 }
 
 /** Undefined if nothing can be copied, because no replica in service has all records. */
-export function leaderOf(layout: Layout, { state }: Placed): BrokerLoad | undefined {
+export function leaderOf(layout: Layout, { state }: PartitionPlacement): BrokerLoad | undefined {
   const leader = state.leader < 0 ? undefined : layout.broker(state.leader);
   return leader !== undefined && isInService(leader) ? leader : undefined;
 }
 
-export function isDamagedOn({ disk }: BrokerLoad, { spread, index }: Placed): boolean {
-  return disk?.damaged.get(spread.topic.id)?.includes(index) === true;
+export function isDamagedOn({ disk }: BrokerLoad, { topicPlacement, index }: PartitionPlacement): boolean {
+  return disk?.damaged.get(topicPlacement.topic.id)?.includes(index) === true;
 }
 
 /** For all goals but the replacement of lost replicas. A move would delete damaged files that may have the only copy of a batch. */
-export function isMovable(layout: Layout, placed: Placed): boolean {
-  if (!placed.isFree || placed.state.placedByHand === true || leaderOf(layout, placed) === undefined) return false;
-  return !placed.brokers.some((broker) => isDamagedOn(broker, placed));
+export function isMovable(layout: Layout, partition: PartitionPlacement): boolean {
+  if (!partition.isFree || partition.state.placedByHand === true || leaderOf(layout, partition) === undefined)
+    return false;
+  return !partition.brokers.some((broker) => isDamagedOn(broker, partition));
 }
 
 /** A move that is not urgent also waits for followers that catch up, because it would compete with them. */
-export function isAtRest(layout: Layout, placed: Placed): boolean {
-  return placed.state.isr.length === placed.state.replicas.length && isMovable(layout, placed);
+export function isAtRest(layout: Layout, partition: PartitionPlacement): boolean {
+  return partition.state.isr.length === partition.state.replicas.length && isMovable(layout, partition);
 }
 
 /** Whether the volume stays within this share, and clients can still write. True if the volume is unknown. */
@@ -40,31 +41,31 @@ export function fillPercentOf({ input }: Layout): number {
 }
 
 /** With a margin below the limit of disks, so that the replica need not move on soon. A move within a host frees its room again. */
-export function hasRoom(layout: Layout, broker: BrokerLoad, { bytes, brokers }: Placed): boolean {
+export function hasRoom(layout: Layout, broker: BrokerLoad, { bytes, brokers }: PartitionPlacement): boolean {
   const isWithinHost = brokers.some(({ hostId }) => hostId === broker.hostId);
   const percent = isWithinHost ? layout.input.settings.diskPercentMax : fillPercentOf(layout);
   return broker.disk !== undefined && !broker.isSuspect && fits(broker, bytes, percent);
 }
 
 /** Whether another replica than that on `from` is on the rack of `broker`. A broker without a rack shares none. */
-export function sharesRack({ brokers }: Placed, from: BrokerLoad, { rack }: BrokerLoad): boolean {
+export function sharesRack({ brokers }: PartitionPlacement, from: BrokerLoad, { rack }: BrokerLoad): boolean {
   return rack !== undefined && brokers.some((other) => other !== from && other.rack === rack);
 }
 
 /** Whether `to` has no replica yet, and its host has none but that on `from` (INV-HOST-1). No goal overrides this. */
-export function mayReplace({ brokers }: Placed, from: BrokerLoad, to: BrokerLoad): boolean {
+export function mayReplace({ brokers }: PartitionPlacement, from: BrokerLoad, to: BrokerLoad): boolean {
   return to !== from && brokers.every((other) => other === from || other.hostId !== to.hostId);
 }
 
 /** Whether `to` may replace `from`, and the partition would be on as many racks as before. */
-export function keepsRacks(placed: Placed, from: BrokerLoad, to: BrokerLoad): boolean {
-  return mayReplace(placed, from, to) && (!sharesRack(placed, from, to) || sharesRack(placed, from, from));
+export function keepsRacks(partition: PartitionPlacement, from: BrokerLoad, to: BrokerLoad): boolean {
+  return mayReplace(partition, from, to) && (!sharesRack(partition, from, to) || sharesRack(partition, from, from));
 }
 
 /** How well a broker suits as the successor of `from`. It avoids the moves that later goals would make. */
-export function successorCost(placed: Placed, from: BrokerLoad, to: BrokerLoad): readonly number[] {
-  const leaders = placed.brokers[0] === from ? leadersIn(placed.spread, to) : 0;
-  return [Number(sharesRack(placed, from, to)), countIn(placed.spread, to), leaders, to.load];
+export function successorCost(partition: PartitionPlacement, from: BrokerLoad, to: BrokerLoad): readonly number[] {
+  const leaders = partition.brokers[0] === from ? leadersIn(partition.topicPlacement, to) : 0;
+  return [Number(sharesRack(partition, from, to)), countIn(partition.topicPlacement, to), leaders, to.load];
 }
 
 /** The first item with the lowest cost. An earlier number of a cost outweighs all later ones. Undefined excludes an item. */

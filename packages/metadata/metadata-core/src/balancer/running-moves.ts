@@ -1,7 +1,7 @@
 /** Judges the moves that have begun. The metadata says which of them are the balancer's, so a new leader continues them. */
 import type { MoveReason } from '../state/partition.ts';
 import type { Cause, Draft, Move } from './draft.ts';
-import type { Layout, Placed, Steps } from './layout.ts';
+import type { Layout, PartitionPlacement, Steps } from './layout.ts';
 import { isDamagedOn, isInService, leaderOf, mayReplace } from './rules.ts';
 
 export interface RunningMove extends Move {
@@ -14,51 +14,51 @@ export interface RunningMove extends Move {
 /** Returns the moves of the balancer. Those of operators are never changed. */
 export function* runningMoves(draft: Draft): Steps<readonly RunningMove[]> {
   const moves: RunningMove[] = [];
-  for (const placed of draft.layout.moving) {
-    const reason = placed.state.reassignment?.origin;
-    if (reason === undefined || reason === 'hand' || reason === 'growth') noteBlockingMove(draft, placed);
-    else moves.push(...judged(draft, placed, reason));
-    yield placed.brokers.length;
+  for (const partition of draft.layout.moving) {
+    const reason = partition.state.reassignment?.origin;
+    if (reason === undefined || reason === 'hand' || reason === 'growth') noteBlockingMove(draft, partition);
+    else moves.push(...judged(draft, partition, reason));
+    yield partition.brokers.length;
   }
   return moves;
 }
 
 /** An operator's move that waits for a lost broker keeps the partition from being repaired. */
-function noteBlockingMove(draft: Draft, placed: Placed): void {
-  const { adding = [], removing = [] } = placed.state.reassignment ?? {};
-  const awaited = placed.brokers.filter(({ id }) => adding.includes(id) || adding.length < removing.length);
+function noteBlockingMove(draft: Draft, partition: PartitionPlacement): void {
+  const { adding = [], removing = [] } = partition.state.reassignment ?? {};
+  const awaited = partition.brokers.filter(({ id }) => adding.includes(id) || adding.length < removing.length);
   const broker = awaited.find((one) => one.state === 'lost');
-  if (broker !== undefined) draft.block('operatorMove', { reason: 'repair', broker }, placed);
+  if (broker !== undefined) draft.block('operatorMove', { reason: 'repair', broker }, partition);
 }
 
-function judged(draft: Draft, placed: Placed, reason: MoveReason): readonly RunningMove[] {
+function judged(draft: Draft, partition: PartitionPlacement, reason: MoveReason): readonly RunningMove[] {
   const { layout } = draft;
-  const [[toId], [fromId]] = [placed.state.reassignment?.adding ?? [], placed.state.reassignment?.removing ?? []];
+  const [[toId], [fromId]] = [partition.state.reassignment?.adding ?? [], partition.state.reassignment?.removing ?? []];
   if (toId === undefined || fromId === undefined) return [];
-  const move = { placed, from: layout.broker(fromId), to: layout.broker(toId), reason };
+  const move = { partition, from: layout.broker(fromId), to: layout.broker(toId), reason };
   const { to, from } = move;
   const isFull = to.disk !== undefined && to.disk.freeBytes >= 0 && to.disk.freeBytes < to.volume.reserveBytes;
   const cause = causeOfStall(layout, move);
   const hasOtherTarget = layout.receivers.some(
-    (broker) => !broker.isSuspect && broker !== from && mayReplace(placed, to, broker),
+    (broker) => !broker.isSuspect && broker !== from && mayReplace(partition, to, broker),
   );
   const isGivenUp = cause === 'stuck' && (reason !== 'repair' || hasOtherTarget);
   const isUnwanted = to.state === 'lost' || to.state === 'cordoned' || isFull || isGivenUp;
   // After a cancellation, the earlier replicas must be able to serve.
-  const isFutile = isUnwanted && leaderOf(layout, placed) !== undefined;
+  const isFutile = isUnwanted && leaderOf(layout, partition) !== undefined;
   const stalledBy = isFutile && !isGivenUp ? undefined : cause;
   // Any move keeps its partition from being repaired.
-  const delaysRepair = [from, ...placed.brokers].some((broker) => broker !== to && broker.state === 'lost');
+  const delaysRepair = [from, ...partition.brokers].some((broker) => broker !== to && broker.state === 'lost');
   const broker = stalledBy === 'targetAway' || stalledBy === 'stuck' ? to : from;
-  if (stalledBy !== undefined) draft.block(stalledBy, { reason: delaysRepair ? 'repair' : reason, broker }, placed);
+  if (stalledBy !== undefined) draft.block(stalledBy, { reason: delaysRepair ? 'repair' : reason, broker }, partition);
   return [{ ...move, stalledBy, isFutile }];
 }
 
-function causeOfStall(layout: Layout, { placed, to }: Move): Cause | undefined {
-  const leader = leaderOf(layout, placed);
+function causeOfStall(layout: Layout, { partition, to }: Move): Cause | undefined {
+  const leader = leaderOf(layout, partition);
   if (leader === undefined) return 'noSource';
-  if (isDamagedOn(leader, placed)) return 'damagedSource';
+  if (isDamagedOn(leader, partition)) return 'damagedSource';
   if (!isInService(to)) return 'targetAway';
-  const name = { topic: placed.spread.topic.name, partition: placed.index, toId: to.id };
+  const name = { topic: partition.topicPlacement.topic.name, partition: partition.index, toId: to.id };
   return layout.input.observed.isStuck(name) ? 'stuck' : undefined;
 }

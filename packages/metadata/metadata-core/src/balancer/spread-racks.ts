@@ -1,36 +1,36 @@
 /** The third goal: no two replicas of a partition share a rack while another rack has none. */
 import type { Draft } from './draft.ts';
-import { countIn, type Placed, type Steps } from './layout.ts';
+import { countIn, type PartitionPlacement, type Steps } from './layout.ts';
 import { cheapest, hasRoom, isAtRest, mayReplace, sharesRack, successorCost } from './rules.ts';
 
 export function* spreadRacks(draft: Draft): Steps {
-  const { receivers, spreads } = draft.layout;
+  const { receivers, topicPlacements } = draft.layout;
   if (receivers.every(({ rack }) => rack === undefined)) return;
-  for (const { partitions } of spreads) {
-    for (const placed of partitions) {
+  for (const { partitions } of topicPlacements) {
+    for (const partition of partitions) {
       if (draft.isFull) return;
-      spread(draft, placed);
+      spread(draft, partition);
       yield receivers.length;
     }
   }
 }
 
-function spread(draft: Draft, placed: Placed): void {
+function spread(draft: Draft, partition: PartitionPlacement): void {
   const { layout } = draft;
-  const from = cheapest(placed.brokers, (broker) =>
-    sharesRack(placed, broker, broker) ? [-countIn(placed.spread, broker), -broker.load] : undefined,
+  const from = cheapest(partition.brokers, (broker) =>
+    sharesRack(partition, broker, broker) ? [-countIn(partition.topicPlacement, broker), -broker.load] : undefined,
   );
-  if (from === undefined || !isAtRest(layout, placed)) return;
+  if (from === undefined || !isAtRest(layout, partition)) return;
   const elsewhere = layout.receivers.filter(
     (broker) =>
       broker.rack !== undefined &&
-      placed.brokers.every(({ rack }) => rack !== broker.rack) &&
-      mayReplace(placed, from, broker),
+      partition.brokers.every(({ rack }) => rack !== broker.rack) &&
+      mayReplace(partition, from, broker),
   );
   const to = cheapest(elsewhere, (broker) =>
-    hasRoom(layout, broker, placed) ? successorCost(placed, from, broker) : undefined,
+    hasRoom(layout, broker, partition) ? successorCost(partition, from, broker) : undefined,
   );
   const full = elsewhere.find(({ disk }) => disk !== undefined);
-  if (to !== undefined) draft.add({ placed, from, to, reason: 'rack' });
-  else if (full !== undefined) draft.block('noRoom', { reason: 'rack', broker: full }, placed);
+  if (to !== undefined) draft.add({ partition, from, to, reason: 'rack' });
+  else if (full !== undefined) draft.block('noRoom', { reason: 'rack', broker: full }, partition);
 }

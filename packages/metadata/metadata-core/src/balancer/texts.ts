@@ -1,5 +1,5 @@
 /** The sentences with which the balancer explains its moves and obstacles. */
-import { placesText } from '@ottla/base';
+import { partitionsByTopicText } from '@ottla/base';
 import type { BalancerObstacle } from './balancer-access.ts';
 import type { Move, Obstacle } from './draft.ts';
 import type { BrokerLoad, Layout } from './layout.ts';
@@ -27,7 +27,7 @@ export function obstacleText(layout: Layout, obstacle: Obstacle): BalancerObstac
 }
 
 function subjectOf({ cause, reason, broker, count, named }: Obstacle): string {
-  const partitions = `${placesText(named)}${count > named.length ? ` and ${count - named.length} more` : ''}`;
+  const partitions = `${partitionsByTopicText(named)}${count > named.length ? ` and ${count - named.length} more` : ''}`;
   if (cause === 'targetAway' || cause === 'stuck') return `${partitions} cannot be copied to node ${broker.id}`;
   if (reason === 'repair') return `the replicas of ${partitions} on node ${broker.id} cannot be replaced`;
   if (cause === 'noSource' || cause === 'damagedSource') return `${partitions} cannot be moved from node ${broker.id}`;

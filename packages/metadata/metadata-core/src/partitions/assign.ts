@@ -52,9 +52,14 @@ export function assignByPlacement(image: MetadataImage, request: PlacementReques
     );
   const activeHosts = new Set(brokers.map(hostOfBroker));
   const present = Math.min(replicationFactor, activeHosts.size);
-  const placed = placeReplicas({ ...request, replicationFactor: present, brokers, start: context.placementStart() });
+  const assignments = placeReplicas({
+    ...request,
+    replicationFactor: present,
+    brokers,
+    start: context.placementStart(),
+  });
   const away = registered.filter((broker) => !activeHosts.has(hostOfBroker(broker)));
-  const partitions = placed.map((isr, index) => {
+  const partitions = assignments.map((isr, index) => {
     const turn = index % Math.max(1, away.length);
     const missing = onePerHost([...away.slice(turn), ...away.slice(0, turn)]).slice(0, replicationFactor - present);
     return newPartition([...isr, ...missing.map(({ id }) => id)], isr);

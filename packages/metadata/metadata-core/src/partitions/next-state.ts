@@ -77,14 +77,14 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const comparison = wanted.comparison ?? state.comparison;
   const keepsLeader =
     comparison === undefined && rules.awaitsHandOvers && wanted.isHandedOver !== true && canLead(state.leader);
-  const { placed, leader } = afterMove(
+  const { placement, leader } = afterMove(
     requested,
     { ...wanted, leader: state.leader, keepsLeader, isCompared: comparison !== undefined },
     rules,
   );
-  const hasMovedByHand = reassignment?.origin === 'hand' && placed.reassignment === undefined;
+  const hasMovedByHand = reassignment?.origin === 'hand' && placement.reassignment === undefined;
   const placedByHand = hasMovedByHand || (wanted.placedByHand ?? state.placedByHand === true);
-  const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost ?? none });
+  const eligibleLeaders = eligibleAfter(state, placement, { ...rules, lost: wanted.lost ?? none });
   const wantsPreferred = wanted.election === 'preferred' || state.electsPreferred === true;
   const election = wanted.election ?? (wantsPreferred ? 'preferred' : 'online');
   // A preferred election or a new list of replicas cancels the hand-over to a successor.
@@ -94,13 +94,13 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const favourite = keepsLeader ? leader : (successor ?? leader);
   const elected =
     comparison !== undefined
-      ? electByLogs({ ...state, comparison }, { ...placed, eligibleLeaders }, waitOf(wanted, rules), rules)
-      : elect({ ...placed, eligibleLeaders, leader: favourite }, keepsLeader ? 'online' : election, rules);
-  const [preferred = noBroker] = placed.replicas;
+      ? electByLogs({ ...state, comparison }, { ...placement, eligibleLeaders }, waitOf(wanted, rules), rules)
+      : elect({ ...placement, eligibleLeaders, leader: favourite }, keepsLeader ? 'online' : election, rules);
+  const [preferred = noBroker] = placement.replicas;
   const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
   const next = numbered(state, {
-    ...placed,
+    ...placement,
     ...elected,
     recovering,
     placedByHand,
@@ -127,20 +127,20 @@ interface Leadership extends Pick<PartitionChangeWanted, 'isFromLeader'> {
  * all that remain may have lost power and not be fenced yet. So one of them must lead, and show by a proposal that it runs.
  */
 function afterMove(
-  placed: Placement,
+  placement: Placement,
   { leader, keepsLeader, isCompared, isFromLeader }: Leadership,
   { needsConfirmation }: PartitionRules,
-): { readonly placed: Placement; readonly leader: BrokerId } {
-  const { replicas, isr, reassignment } = placed;
-  if (reassignment === undefined || isCompared || !awaitsMoveEnd(placed)) return { placed, leader };
+): { readonly placement: Placement; readonly leader: BrokerId } {
+  const { replicas, isr, reassignment } = placement;
+  if (reassignment === undefined || isCompared || !awaitsMoveEnd(placement)) return { placement, leader };
   const target = replicas.filter((id) => !reassignment.removing.includes(id));
   const isRemoved = reassignment.removing.includes(leader);
-  if (keepsLeader && isRemoved) return { placed, leader };
+  if (keepsLeader && isRemoved) return { placement, leader };
   const ended = { replicas: target, isr: isr.filter((id) => target.includes(id)), reassignment: undefined };
   const isConfirmed = isFromLeader === true && ended.isr.includes(leader);
-  if (isConfirmed || !ended.isr.every(needsConfirmation)) return { placed: ended, leader };
+  if (isConfirmed || !ended.isr.every(needsConfirmation)) return { placement: ended, leader };
   // The replicas that remain are listed first, so one of them is elected.
-  return { placed, leader: isRemoved ? noBroker : leader };
+  return { placement, leader: isRemoved ? noBroker : leader };
 }
 
 /**
@@ -149,12 +149,12 @@ function afterMove(
  */
 function eligibleAfter(
   before: Pick<PartitionState, 'isr' | 'eligibleLeaders'>,
-  placed: Placement,
+  placement: Placement,
   { minInsyncReplicas, hostCountOf, lost }: PartitionRules & { readonly lost: readonly BrokerId[] },
 ): readonly BrokerId[] {
-  const { replicas, isr } = placed;
-  const copies = placed.reassignment === undefined ? isr.length : hostCountOf(isr);
-  if (copies >= Math.min(minInsyncReplicas, replicaCountOf(placed))) return none;
+  const { replicas, isr } = placement;
+  const copies = placement.reassignment === undefined ? isr.length : hostCountOf(isr);
+  if (copies >= Math.min(minInsyncReplicas, replicaCountOf(placement))) return none;
   const wereComplete = completeReplicas(before);
   return replicas.filter((id) => wereComplete.includes(id) && !isr.includes(id) && !lost.includes(id));
 }
@@ -183,18 +183,18 @@ function waitOf({ election, isWaitOver }: PartitionChangeWanted, { allowsUnclean
 
 function electByLogs(
   state: PartitionState,
-  placed: Placement & Pick<Candidates, 'eligibleLeaders'>,
+  placement: Placement & Pick<Candidates, 'eligibleLeaders'>,
   wait: ComparisonWait,
   rules: PartitionRules,
 ): Elected {
-  const { replicas, isr, eligibleLeaders } = placed;
+  const { replicas, isr, eligibleLeaders } = placement;
   const result = comparisonResult({ ...state, replicas, isr, eligibleLeaders }, rules.brokers, wait);
   const forced = wait === 'nobody' ? replicas.filter(rules.isActive) : none;
   const leader = result?.leader ?? forced.find((id) => !isExtraReplica(state, id)) ?? forced[0];
   if (leader === undefined)
     return { leader: noBroker, isr, eligibleLeaders, isUnclean: false, comparison: state.comparison };
   if (result?.isUnclean !== false) return { leader, isr: [leader], eligibleLeaders: none, isUnclean: true };
-  const others = eligibleAfter(placed, { ...placed, isr: [leader] }, { ...rules, lost: result.behind });
+  const others = eligibleAfter(placement, { ...placement, isr: [leader] }, { ...rules, lost: result.behind });
   return { leader, isr: [leader], eligibleLeaders: others, isUnclean: false };
 }
 

@@ -21,15 +21,15 @@ export interface PlacementOptions {
 /** The replicas of each partition, the preferred leader first. */
 export function placeReplicas(options: PlacementOptions): BrokerId[][] {
   const ordered = alternatingRacks(options.brokers);
-  const placed: BrokerId[][] = [];
+  const assignments: BrokerId[][] = [];
   for (let index = 0; index < options.count; index += 1) {
     const partition = options.firstPartition + index;
     const first = (options.start + partition) % ordered.length;
     // Small topics never complete a round. Without `start`, broker 2 would be the first follower of broker 1 in all of them.
     const shift = Math.floor(options.start / ordered.length) + Math.floor(partition / ordered.length);
-    placed.push(pick(rotated(ordered, first, shift), options.replicationFactor));
+    assignments.push(pick(rotated(ordered, first, shift), options.replicationFactor));
   }
-  return placed;
+  return assignments;
 }
 
 /** The brokers from `first` on. Those after the first are rotated by `shift`, so that followers are distributed too. */

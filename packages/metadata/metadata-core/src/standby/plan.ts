@@ -147,7 +147,7 @@ function planStage(image: MetadataImage, site: StandbyState, change: Change<'sta
     }
     if (!working.topics.has(topicId)) step.push({ kind: 'topicCreated', topicId, name });
     const present = working.topics.get(topicId)?.partitions.length ?? 0;
-    const assigned = placed(working, topic, present, context);
+    const assigned = assignReplicas(working, topic, present, context);
     if (!assigned.ok) return refused(`Topic ${name}: ${assigned.outcome.message}`);
     for (const [index, state] of assigned.partitions.entries())
       step.push(partitionRecord(topicId, present + index, { ...state, ...leadership(state.leader, leaderEpoch) }));
@@ -158,7 +158,12 @@ function planStage(image: MetadataImage, site: StandbyState, change: Change<'sta
 }
 
 /** A partition gets the replicas that it has on the primary, or more if that is the default here, as far as this site has hosts. */
-function placed(image: MetadataImage, topic: StagedTopic, firstPartition: number, context: PlanContext): Assigned {
+function assignReplicas(
+  image: MetadataImage,
+  topic: StagedTopic,
+  firstPartition: number,
+  context: PlanContext,
+): Assigned {
   const count = topic.partitions - firstPartition;
   const byDefault = withReplication(
     image,

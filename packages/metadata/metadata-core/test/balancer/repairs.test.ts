@@ -22,7 +22,7 @@ test('the replicas of a broker are replaced after 15 minutes, and not before', (
 
 test('the absences of a broker in a crash loop add up, and it gets no replicas back until it stays', () => {
   const world = new World(4);
-  world.place('t', [
+  world.createTopic('t', [
     [1, 2, 3],
     [2, 3, 1],
     [3, 1, 2],
@@ -66,7 +66,7 @@ test('a broker that serves for five minutes in between begins its time anew', ()
 
 test('a move ends although another replica is lost, and the ISR does not shrink (FAULT-301)', () => {
   const world = new World(5);
-  world.place('t', [[1, 2, 3]]);
+  world.createTopic('t', [[1, 2, 3]]);
   world.lose(2, 3);
 
   world.round();
@@ -107,7 +107,7 @@ test('a repair needs no report, and also replaces a broker that is not registere
 test('partitions with the fewest in-sync replicas come first, and only a few move at a time', () => {
   const world = new World(6);
   world.configure('balancer.moves.max', '2');
-  world.place('t', [
+  world.createTopic('t', [
     [1, 2, 5],
     [1, 2, 5],
     [1, 5, 6],
@@ -126,7 +126,7 @@ test('partitions with the fewest in-sync replicas come first, and only a few mov
 test('a cordoned broker gets nothing, and the drain of a command is left alone (FAULT-304)', () => {
   const world = new World(6);
   world.configure('balancer.mode', 'repair');
-  world.place('t', [
+  world.createTopic('t', [
     [1, 2, 3],
     [1, 2, 4],
   ]);
@@ -150,7 +150,7 @@ test('a cordoned broker gets nothing, and the drain of a command is left alone (
 
 test('a move to a lost broker is cancelled, but only while the earlier replicas can serve (FAULT-305)', () => {
   const world = new World(8);
-  world.place('t', [[1, 2]]);
+  world.createTopic('t', [[1, 2]]);
   world.lose(2);
   world.round();
   world.lose(1, 3);
@@ -168,11 +168,11 @@ test('a move to a lost broker is cancelled, but only while the earlier replicas 
 
 test('the deletion of a topic drops only its moves, also if its name is used again (FAULT-306)', () => {
   const world = new World(4);
-  for (const name of ['a', 'b', 'c']) world.place(name, [[1, 2, 3]]);
+  for (const name of ['a', 'b', 'c']) world.createTopic(name, [[1, 2, 3]]);
   world.lose(3);
   const planned = world.plan();
   for (const name of ['a', 'b']) world.run({ kind: 'deleteTopics', topics: [{ name, topicId: undefined }] });
-  world.place('b', [[1, 2, 3]]);
+  world.createTopic('b', [[1, 2, 3]]);
 
   world.submit(planned);
 
@@ -182,8 +182,8 @@ test('the deletion of a topic drops only its moves, also if its name is used aga
 
 test('preferred leaders are elected during moves, and never a replica that is being copied (FAULT-311)', () => {
   const world = new World(4);
-  world.place('moved', [[3, 1, 2]]);
-  world.place('other', [[2, 4, 1]]);
+  world.createTopic('moved', [[3, 1, 2]]);
+  world.createTopic('other', [[2, 4, 1]]);
   world.fence(2);
   world.fence(2, false);
   world.catchUp();
@@ -236,7 +236,7 @@ test('a copy that does not grow is named if no other broker can take it', () => 
 test('a copy that does not grow is cancelled, and its target is avoided', () => {
   const world = new World(5);
   world.configure('balancer.mode', 'repair');
-  world.place('t', [[1, 2, 3]], { bytes: [gigabyte] });
+  world.createTopic('t', [[1, 2, 3]], { bytes: [gigabyte] });
   world.lose(3);
   world.round();
   const first = world.moving;
@@ -251,7 +251,7 @@ test('a copy that does not grow is cancelled, and its target is avoided', () => 
 
 test('a cancelled move gives the old replica its position back', () => {
   const world = new World(4);
-  world.place('t', [[3, 1, 2]]);
+  world.createTopic('t', [[3, 1, 2]]);
   world.lose(3);
   world.round();
 
@@ -284,7 +284,7 @@ test('a broker that registers again and again without serving becomes lost', () 
 test('a volume that compresses its files takes replicas as long as df shows room', () => {
   const world = fourBrokers();
   world.configure('balancer.mode', 'repair');
-  world.place('large', [[4]], { bytes: [960 * gigabyte] });
+  world.createTopic('large', [[4]], { bytes: [960 * gigabyte] });
   world.disks.set(4, { compression: 3 });
   world.lose(3);
 

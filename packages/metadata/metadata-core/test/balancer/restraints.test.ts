@@ -15,7 +15,7 @@ import { fourBrokers, gigabyte, World } from './world.ts';
 
 test('it stops while many brokers are away, until the operator gives one up', () => {
   const world = new World(6);
-  world.place('t', [
+  world.createTopic('t', [
     [1, 2, 4],
     [1, 2, 5],
     [1, 2, 6],
@@ -87,7 +87,7 @@ test('a cluster of an earlier version stays off until the operator decides', () 
 
 test('a snapshot has the default of the mode, the manual placement and the reasons of moves', () => {
   const world = fourBrokers();
-  world.place(
+  world.createTopic(
     'manual',
     [
       [1, 2],
@@ -109,7 +109,7 @@ test('a snapshot has the default of the mode, the manual placement and the reaso
 
 test('a move by hand marks its partition when it ends, and a cancelled one does not', () => {
   const world = new World(4);
-  world.place('t', [
+  world.createTopic('t', [
     [1, 2],
     [1, 2],
     [1, 2],
@@ -125,7 +125,7 @@ test('a move by hand marks its partition when it ends, and a cancelled one does 
 
 test('only the lost replicas of a manual placement move, and it stays manual', () => {
   const world = new World(['a', 'a', 'b', 'c']);
-  world.place(
+  world.createTopic(
     't',
     [
       [1, 2],
@@ -150,7 +150,7 @@ test('only the lost replicas of a manual placement move, and it stays manual', (
 
 test('a move by hand that a command changes still marks its partition', () => {
   const world = new World(4);
-  world.place('t', [[1, 2]]);
+  world.createTopic('t', [[1, 2]]);
 
   world.moveByHand('t', 0, [1, 3]);
   const partitions = [{ topic: 't', partition: 0, replicas: [1, 4] as BrokerId[] }];

@@ -10,7 +10,7 @@ const widthOf = (numbers: readonly number[]): number => Math.max(...numbers) - M
 function fullDisk(): World {
   const world = new World(3);
   world.configure('balancer.mode', 'repair');
-  world.place('t', [[1], [1], [1], [1], [1]], { bytes: inGigabytes([400, 300, 100, 60, 10]) });
+  world.createTopic('t', [[1], [1], [1], [1], [1]], { bytes: inGigabytes([400, 300, 100, 60, 10]) });
   world.pass();
   return world;
 }
@@ -43,7 +43,7 @@ test('planned moves count, so a disk is not filled beyond the limit by several a
   const world = new World(3);
   world.configure('balancer.mode', 'repair');
   world.disks.set(3, { other: 600 * gigabyte });
-  world.place(
+  world.createTopic(
     't',
     Array.from({ length: 9 }, () => [1, 2]),
     { bytes: inGigabytes(Array.from({ length: 9 }, () => 100)) },
@@ -60,7 +60,7 @@ test('planned moves count, so a disk is not filled beyond the limit by several a
 test('replicas stay on a disk that other files fill (FAULT-313), and where they are damaged', () => {
   const world = fullDisk();
   world.disks.set(2, { other: 950 * gigabyte });
-  world.place('small', [[2], [2]], { bytes: inGigabytes([1, 2]) });
+  world.createTopic('small', [[2], [2]], { bytes: inGigabytes([1, 2]) });
   for (const partition of [0, 1, 2, 3, 4]) world.damaged.add(`t-${partition}@1`);
 
   const { obstacles } = world.rest();
@@ -129,7 +129,7 @@ test.each([0, 5])('a new broker gets its share of topics with one partition of %
 
 test('brokers with equally many replicas exchange large ones for small ones', () => {
   const world = new World(2);
-  world.place('t', [[1], [1], [2], [2]], { bytes: inGigabytes([100, 100, 1, 1]) });
+  world.createTopic('t', [[1], [1], [2], [2]], { bytes: inGigabytes([100, 100, 1, 1]) });
 
   world.rest();
 
@@ -157,8 +157,8 @@ test('sizes that swing with retention cause no moves after their first swing (FA
 
 test('one huge partition does not drive the empty ones from its broker (FAULT-313)', () => {
   const world = new World(2);
-  world.place('huge', [[1]], { bytes: [500 * gigabyte] });
-  for (let topic = 0; topic < 20; topic += 1) world.place(`t${topic}`, [[1 + (topic % 2)]]);
+  world.createTopic('huge', [[1]], { bytes: [500 * gigabyte] });
+  for (let topic = 0; topic < 20; topic += 1) world.createTopic(`t${topic}`, [[1 + (topic % 2)]]);
 
   expect([world.rest().state, world.begun]).toEqual(['idle', 0]);
 });

@@ -67,7 +67,7 @@ export class World {
   }
 
   /** A topic with these replicas, which count as automatic unless `byHand`. */
-  place(
+  createTopic(
     name: string,
     lists: readonly (readonly number[])[],
     { bytes = [] as readonly number[], byHand = false } = {},
@@ -256,6 +256,6 @@ export class World {
 /** One partition of a gigabyte, on the brokers 1 to 3. */
 export function fourBrokers(): World {
   const world = new World(4);
-  world.place('t', [[1, 2, 3]], { bytes: [gigabyte] });
+  world.createTopic('t', [[1, 2, 3]], { bytes: [gigabyte] });
   return world;
 }

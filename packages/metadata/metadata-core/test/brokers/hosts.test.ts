@@ -41,7 +41,7 @@ test('below level 10, only the first broker of a host registers', () => {
 
 test('a host has one name, and takes no broker that would bring a second replica', () => {
   const world = hosts(2, 1, 1);
-  world.place('t', [[11, 2]]);
+  world.createTopic('t', [[11, 2]]);
 
   expect(world.joinHost(21, 11).message).toMatch(/set broker.host.id of broker 21 to 1/);
   expect(world.joinHost(1, 3).message).toMatch(/first node of the host of broker 11/);
@@ -88,7 +88,7 @@ test('hosts that are out of service get one replica each of a new partition', ()
 
 test('a person cannot put two replicas on a host', () => {
   const world = hosts(2, 1);
-  world.place('t', [[1, 2]]);
+  world.createTopic('t', [[1, 2]]);
   const replicas = [1, 11] as BrokerId[];
   const assignments = [{ partition: 0 as PartitionIndex, replicas }];
 
@@ -113,7 +113,7 @@ test('a person cannot put two replicas on a host', () => {
 
 test('the decommission of a broker stays on its host, and that of a host needs another one', () => {
   const world = hosts(2, 2, 1);
-  world.place('t', [
+  world.createTopic('t', [
     [11, 2, 3],
     [1, 2, 3],
   ]);
@@ -147,7 +147,7 @@ test.each([
 test('a full volume is relieved once for all its brokers, and only to another host', () => {
   const world = hosts(4);
   world.configure('balancer.mode', 'repair');
-  world.place('t', [[1], [11], [21]], { bytes: Array(3).fill(280 * gigabyte) });
+  world.createTopic('t', [[1], [11], [21]], { bytes: Array(3).fill(280 * gigabyte) });
 
   expect(world.rest().obstacles.map(({ remedy }) => remedy)).toEqual(['add a host, or enlarge the volume']);
 
@@ -159,7 +159,7 @@ test('a full volume is relieved once for all its brokers, and only to another ho
 test('the brokers of a host do not each promise its free space', () => {
   const world = hosts(1, 1, 3);
   world.disks.set(3, { capacity: 300 * gigabyte });
-  world.place('t', Array(3).fill([1, 2]), { bytes: Array(3).fill(200 * gigabyte) });
+  world.createTopic('t', Array(3).fill([1, 2]), { bytes: Array(3).fill(200 * gigabyte) });
 
   world.lose(2);
   world.round();
@@ -226,7 +226,7 @@ test('the new broker of a cordoned host gets no replicas', () => {
 
 test('a new broker takes the configs on which its host agrees, and a returning one keeps its own', () => {
   const world = hosts(2, 1);
-  world.place('t', [[11]]);
+  world.createTopic('t', [[11]]);
   world.configure('log.retention.ms', '1000', '1');
   world.run({ kind: 'unregisterBroker', brokerId: 11 as BrokerId });
   world.joinHost(11, 1);

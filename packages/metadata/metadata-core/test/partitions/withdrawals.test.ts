@@ -14,10 +14,10 @@ function topicWith(configs: Record<string, string> = {}): MetadataImage {
 }
 
 const stateOf = (image: MetadataImage) => topicByName(image, 't')!.partitions[0]!;
-const placeIn = (image: MetadataImage) => ({ topicId: topicByName(image, 't')!.id, partition });
+const partitionIn = (image: MetadataImage) => ({ topicId: topicByName(image, 't')!.id, partition });
 
 function withdraw(image: MetadataImage, id: number, { partitionEpoch } = stateOf(image)) {
-  return run(image, { kind: 'withdrawReplica', ...placeIn(image), brokerId: id as BrokerId, partitionEpoch });
+  return run(image, { kind: 'withdrawReplica', ...partitionIn(image), brokerId: id as BrokerId, partitionEpoch });
 }
 
 /** Broker 1 proposes an ISR, from the state that it knows. */
@@ -25,7 +25,7 @@ function propose(image: MetadataImage, ids: readonly number[], { leaderEpoch, pa
   const isr = ids.map((id) => ({ brokerId: id as BrokerId, brokerEpoch: -1 as BrokerEpoch }));
   const { id: brokerId, epoch: brokerEpoch } = image.brokers.get(1 as BrokerId)!;
   const epochs = { brokerEpoch, leaderEpoch, partitionEpoch };
-  return run(image, { kind: 'changePartition', ...placeIn(image), brokerId, ...epochs, isr, recovering: false });
+  return run(image, { kind: 'changePartition', ...partitionIn(image), brokerId, ...epochs, isr, recovering: false });
 }
 
 function fence(image: MetadataImage, id: number): MetadataImage {

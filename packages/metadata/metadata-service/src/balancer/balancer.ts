@@ -135,7 +135,7 @@ export class Balancer implements BalancerAccess {
   }
 
   /** Refuses with NOT_CONTROLLER if this node is not the leader; then the current leader is asked. */
-  async answer(command: BalancerCommand): Promise<Result> {
+  async serve(command: BalancerCommand): Promise<Result> {
     const term = this.#term;
     if (term === undefined) return notLeading;
     if (command.kind === 'describeBalancer') {

@@ -4,12 +4,12 @@
  */
 import { alignedTimers, type Platform, type RpcChannel, RpcError, type RpcRegistration, type Timer } from '@ottla/base';
 import { membersOf, type RaftStatus } from '@ottla/raft-core';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import { type CompareMetadataRequest, type CompareMetadataResponse, introductionService, serveUnary } from '@ottla/rpc';
 import {
   comparisonAloneMs,
-  comparisonAnswerMsMax,
   comparisonMs,
+  comparisonResponseMsMax,
   comparisonRetryMs,
   disputesMax,
   introductionBytesMax,
@@ -194,10 +194,10 @@ export class MetadataComparison {
   /** The own feature level does not matter here: a forked node may have missed the entry that raised it. */
   async #ask(address: string, position: number): Promise<PeerView | undefined> {
     const { clusterId, platform } = this.#options;
-    const place = peerPlaceOf(address);
-    if (place === undefined || this.#isStopped) return undefined;
-    const channel = platform.rpc.channel({ ...place, messageBytesMax: introductionBytesMax });
-    const call = { deadlineMs: comparisonAnswerMsMax };
+    const endpoint = peerEndpointOf(address);
+    if (endpoint === undefined || this.#isStopped) return undefined;
+    const channel = platform.rpc.channel({ ...endpoint, messageBytesMax: introductionBytesMax });
+    const call = { deadlineMs: comparisonResponseMsMax };
     this.#channels.add(channel);
     try {
       const peer = await channel.unary(introductionService.introduce, {}, call);

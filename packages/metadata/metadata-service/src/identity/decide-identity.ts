@@ -10,12 +10,12 @@
  */
 import { oldestPeer } from '@ottla/base';
 import {
+  type EntryId,
   isVoter,
   type LogIndex,
   type Membership,
   membersOf,
   type NodeId,
-  type Place,
   type RaftStatus,
   raftRules,
   type Term,
@@ -101,11 +101,14 @@ export function lastingCalls(facts: IdentityFacts): readonly Call[] {
 }
 
 /** Whether its own log has the node where it would ask to be. */
-export function isInPlace({ nodeId, address, joinsAs }: NodeFacts, { voters, learners, labels }: Membership): boolean {
+export function isMemberAsConfigured(
+  { nodeId, address, joinsAs }: NodeFacts,
+  { voters, learners, labels }: Membership,
+): boolean {
   return voters.includes(nodeId) ? joinsAs !== 'broker' : learners.includes(nodeId) && labels.get(nodeId) === address;
 }
 
-export function committedPlaceOf({ commit, commitTerm, lastCommitTerm }: IntroduceResponse): Place {
+export function committedEntryOf({ commit, commitTerm, lastCommitTerm }: IntroduceResponse): EntryId {
   return { index: commit as LogIndex, term: Math.max(commitTerm, lastCommitTerm) as Term };
 }
 
@@ -250,7 +253,7 @@ function decideRunning(facts: IdentityFacts, log: RunningLog): IdentityDecision 
     return { kind: 'wait', reason: reasons.amongOtherCluster(other) };
   if (!mustAskToJoin(node, log) || votes) return { kind: 'resume' };
   if (member === undefined)
-    return log.wasInPlace ? { kind: 'resume' } : { kind: 'wait', reason: reasons.noMemberFound(facts) };
+    return log.wasMember ? { kind: 'resume' } : { kind: 'wait', reason: reasons.noMemberFound(facts) };
   // A member with an empty log has joined as a new one before, or copies its metadata again and still has its replicas.
   const isNew = log.status.membership.voters.length === 0 && !members.some((one) => one.members.includes(node.nodeId));
   return { kind: 'join', member, request: { isNew } };
@@ -326,8 +329,8 @@ function replacementOf(facts: IdentityFacts, { status }: RunningLog): Refusal | 
 }
 
 /** A learner also asks while it hears no leader: a copy of it may have run at another address, and that entry never arrives here. */
-function mustAskToJoin(node: NodeFacts, { status: { membership }, hearsLeader, wasInPlace }: RunningLog): boolean {
-  return node.joinsAs !== undefined && (!wasInPlace || (membership.learners.includes(node.nodeId) && !hearsLeader));
+function mustAskToJoin(node: NodeFacts, { status: { membership }, hearsLeader, wasMember }: RunningLog): boolean {
+  return node.joinsAs !== undefined && (!wasMember || (membership.learners.includes(node.nodeId) && !hearsLeader));
 }
 
 function stillListening({ node, elapsedMs }: IdentityFacts): IdentityDecision | undefined {
@@ -336,13 +339,13 @@ function stillListening({ node, elapsedMs }: IdentityFacts): IdentityDecision | 
 }
 
 function aheadOf({ last }: StoredLog, member: FoundMember | undefined, isOlderCopy: boolean): MemberAhead | undefined {
-  if (member === undefined || raftRules.isUpToDate(last, committedPlaceOf(member))) return undefined;
-  return { member, place: committedPlaceOf(member), isOlderCopy };
+  if (member === undefined || raftRules.isUpToDate(last, committedEntryOf(member))) return undefined;
+  return { member, committed: committedEntryOf(member), isOlderCopy };
 }
 
 function latestOf(members: readonly FoundMember[]): FoundMember | undefined {
   return members.find((one) =>
-    members.every((other) => raftRules.isUpToDate(committedPlaceOf(one), committedPlaceOf(other))),
+    members.every((other) => raftRules.isUpToDate(committedEntryOf(one), committedEntryOf(other))),
   );
 }
 

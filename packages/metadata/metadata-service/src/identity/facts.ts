@@ -1,6 +1,6 @@
 /** The input and the result of `decideIdentity`. */
 import { OttlaError } from '@ottla/base';
-import type { Membership, NodeId, Place, RaftStatus } from '@ottla/raft-core';
+import type { EntryId, Membership, NodeId, RaftStatus } from '@ottla/raft-core';
 import type { InitialVoter } from '@ottla/raft-node';
 import type { IntroduceResponse, ProbeBackResponse, RaftHello } from '@ottla/rpc';
 import type { Removal } from '../probes/removal.ts';
@@ -30,7 +30,7 @@ export interface NodeFacts extends ClusterIds {
   /** Whether the directory had no log before this start. */
   readonly isNew: boolean;
   /** The committed entry at which the node has joined a running cluster. */
-  readonly joinedAt?: Place | undefined;
+  readonly joinedAt?: EntryId | undefined;
   /** Random, and new at every start. It tells this node from a copy of it. */
   readonly processId: string;
   /** The address of its peer port for the other nodes. */
@@ -56,7 +56,7 @@ export type LogFacts = { readonly kind: 'none' } | StoredLog | RunningLog;
 export interface StoredLog {
   readonly kind: 'stored';
   readonly membership: Membership;
-  readonly last: Place;
+  readonly last: EntryId;
   /** Whether the node has bootstrapped this log without other voters. */
   readonly beganAlone: boolean;
 }
@@ -68,7 +68,7 @@ export interface RunningLog {
   /** Whether its start is complete, for which it has caught up with a leader. */
   readonly hasStarted: boolean;
   /** Whether its log has had it as a member at its address since its start. If it is removed after that, it stays out. */
-  readonly wasInPlace: boolean;
+  readonly wasMember: boolean;
 }
 
 export interface Probe {
@@ -122,7 +122,7 @@ export interface Join {
 
 export interface MemberAhead {
   readonly member: FoundMember;
-  readonly place: Place;
+  readonly committed: EntryId;
   /** This node is the only voter of its own log, so it is an older copy. One voter among several may just have been down. */
   readonly isOlderCopy: boolean;
 }

@@ -3,7 +3,7 @@
  * `permitted` if it has no store, and then `checkStored`. After that, `watch` continues until the node stops.
  */
 import { alignedTimers, backoffMs, chanceOf, type Platform, type RpcRegistration, wait } from '@ottla/base';
-import { type NodeId, type Place, raftRules, type StoredState } from '@ottla/raft-core';
+import { type EntryId, type NodeId, raftRules, type StoredState } from '@ottla/raft-core';
 import { BootstrapResponder, type InitialVoter, type KnownDirectories } from '@ottla/raft-node';
 import type { IntroduceRequest, IntroduceResponse } from '@ottla/rpc';
 import {
@@ -14,7 +14,7 @@ import {
   identityRetryMsMax,
   identityRetryMsMin,
   leaderSilenceMsMax,
-  voterAnswerMsMax,
+  voterResponseMsMax,
 } from '../limits.ts';
 import type { BootstrapGate } from '../log/quorum-log.ts';
 import type { LogMember } from '../log/replicated-log.ts';
@@ -22,9 +22,9 @@ import { type Removal, removalInLog } from '../probes/removal.ts';
 import {
   addressesToProbe,
   classifyCaller,
-  committedPlaceOf,
+  committedEntryOf,
   decideIdentity,
-  isInPlace,
+  isMemberAsConfigured,
   lastingCalls,
 } from './decide-identity.ts';
 import {
@@ -72,7 +72,7 @@ export class IdentityLoop implements BootstrapGate {
   /** The log until the node takes part in Raft. */
   #log: LogFacts = { kind: 'none' };
   #beganAlone = false;
-  #wasInPlace = false;
+  #wasMember = false;
   #hasStarted = false;
   #ahead: MemberAhead | undefined;
   #removal: Removal | undefined;
@@ -126,10 +126,12 @@ export class IdentityLoop implements BootstrapGate {
   }
 
   /** The node must neither campaign nor vote for a log without this entry. */
-  get requiredPlace(): Place | undefined {
+  get requiredEntry(): EntryId | undefined {
     const { joinedAt } = this.#options.node();
-    const place = this.#ahead?.place;
-    return place === undefined || (joinedAt !== undefined && raftRules.isUpToDate(joinedAt, place)) ? joinedAt : place;
+    const committed = this.#ahead?.committed;
+    return committed === undefined || (joinedAt !== undefined && raftRules.isUpToDate(joinedAt, committed))
+      ? joinedAt
+      : committed;
   }
 
   /**
@@ -155,7 +157,7 @@ export class IdentityLoop implements BootstrapGate {
     // A new member has no directory ids of the initial voters, so it must confirm none (INV-FOUND-2).
     this.#responder.begin([]);
     const { member } = decision;
-    await this.#options.rememberJoin({ joinedAt: committedPlaceOf(member), bootstrapId: member.bootstrapId });
+    await this.#options.rememberJoin({ joinedAt: committedEntryOf(member), bootstrapId: member.bootstrapId });
   }
 
   /** Resolves when the node may take part in Raft. Rejects with an `IdentityError`. */
@@ -235,7 +237,7 @@ export class IdentityLoop implements BootstrapGate {
   async #keepDeciding(): Promise<void> {
     const { platform, node } = this.#options;
     while (!this.#isClosed) {
-      const isJoining = node().joinsAs !== undefined && !this.#wasInPlace;
+      const isJoining = node().joinsAs !== undefined && !this.#wasMember;
       const pauseMs = this.#probes.length === 0 || isJoining ? identityPollMs : identityRecheckMs;
       await wait(alignedTimers(platform.timers, platform.clock), pauseMs, this.#wake.signal);
       const decision = await this.#round(true);
@@ -273,7 +275,7 @@ export class IdentityLoop implements BootstrapGate {
     const failed = log.kind === 'none' ? await Promise.all(unmet.map((voter) => this.#shakeHands(node, voter))) : [];
     const options =
       log.kind === 'stored'
-        ? { deadlineMs: voterAnswerMsMax }
+        ? { deadlineMs: voterResponseMsMax }
         : { probesBack: log.kind === 'running' && !log.hearsLeader };
     const addresses = [...new Set(addressesToProbe(facts))];
     const probes = await Promise.all(addresses.map((one) => probe(this.#options.platform.rpc, node, one, options)));
@@ -299,9 +301,9 @@ export class IdentityLoop implements BootstrapGate {
     const member = this.#options.member();
     if (member === undefined) return this.#log;
     const status = member.status();
-    this.#wasInPlace ||= isInPlace(node, status.membership);
+    this.#wasMember ||= isMemberAsConfigured(node, status.membership);
     const hearsLeader = status.leader !== undefined && status.electionElapsed * member.tickMs < leaderSilenceMsMax;
-    return { kind: 'running', status, hearsLeader, hasStarted: this.#hasStarted, wasInPlace: this.#wasInPlace };
+    return { kind: 'running', status, hearsLeader, hasStarted: this.#hasStarted, wasMember: this.#wasMember };
   }
 
   #noteCall(call: Call): void {

@@ -5,7 +5,7 @@
 import { type Platform, succeeded, type Timer } from '@ottla/base';
 import type { QuorumAccess } from '@ottla/metadata-core';
 import { type Membership, membersOf } from '@ottla/raft-core';
-import { identityRecheckMs, voterAnswerMsMax } from '../limits.ts';
+import { identityRecheckMs, voterResponseMsMax } from '../limits.ts';
 import type { NodeFacts } from './facts.ts';
 import { probe } from './peer-calls.ts';
 
@@ -80,7 +80,7 @@ export class OwnAddress {
 
   async #leadsHere(address: string): Promise<boolean> {
     const { platform, node } = this.#options;
-    const { found } = await probe(platform.rpc, node(), address, { deadlineMs: voterAnswerMsMax });
+    const { found } = await probe(platform.rpc, node(), address, { deadlineMs: voterResponseMsMax });
     return found?.processId === node().processId;
   }
 

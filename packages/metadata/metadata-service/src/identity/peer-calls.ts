@@ -2,7 +2,7 @@
 import { ErrorCode, type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
 import { unreachedText } from '@ottla/raft-node';
 import { foundingService, introductionService, learnersService, MeetVerdict } from '@ottla/rpc';
-import { bootstrapAnswerMsMax, peerProbeMsMax, quorumJoinAnswerMsMax } from '../limits.ts';
+import { bootstrapResponseMsMax, peerProbeMsMax, quorumJoinResponseMsMax } from '../limits.ts';
 import { withPeer } from '../probes/probe-peer.ts';
 import { isSameCluster } from '../probes/same-cluster.ts';
 import type { FoundMember, Handshake, NodeFacts, Probe } from './facts.ts';
@@ -58,7 +58,7 @@ export function shakeHands(
   return callPeer<Omit<Handshake, 'atMs'>>(rpc, address, async (channel) => {
     try {
       const request = { clusterId, from, to, directoryId, founders };
-      const response = await channel.unary(foundingService.meet, request, { deadlineMs: bootstrapAnswerMsMax });
+      const response = await channel.unary(foundingService.meet, request, { deadlineMs: bootstrapResponseMsMax });
       const verdict = response.hasOtherLog ? 'otherLog' : verdicts.get(response.verdict);
       if (verdict === undefined) throw new RpcError('unavailable', 'this version does not support its response');
       return { verdict, reason: response.reason };
@@ -78,7 +78,7 @@ export async function askToJoin(
 ): Promise<string | undefined> {
   const request = { clusterId, nodeId, address, isNew };
   const response = await callPeer(rpc, member.address, (channel) =>
-    channel.unary(learnersService.joinQuorum, request, { deadlineMs: quorumJoinAnswerMsMax }),
+    channel.unary(learnersService.joinQuorum, request, { deadlineMs: quorumJoinResponseMsMax }),
   );
   if (typeof response === 'string') return response;
   return response.errorCode === ErrorCode.NONE ? undefined : response.message.replace(/\.$/, '');

@@ -61,12 +61,12 @@ export function decodeEntry(bytes: Uint8Array, position: number, crc32c: Crc32c)
 /** Decodes a piece; undefined if it is damaged or belongs to another key. */
 export function decodePiece(
   bytes: Uint8Array,
-  place: { readonly position: number; readonly number: number },
+  location: { readonly position: number; readonly number: number },
   crc32c: Crc32c,
 ): Uint8Array | undefined {
   const opened = open(bytes, 2, crc32c);
   const [position = -1, number = -1] = opened?.fields ?? [];
-  return position === place.position && number === place.number ? opened?.rest : undefined;
+  return position === location.position && number === location.number ? opened?.rest : undefined;
 }
 
 function numbered(prefix: number, position: number, length: number): Uint8Array {

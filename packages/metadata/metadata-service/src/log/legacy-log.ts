@@ -65,9 +65,9 @@ export async function readLegacyLog(
 async function readPieces(reading: Reading, state: LegacyState): Promise<readonly Uint8Array[]> {
   const pieces: Uint8Array[] = [];
   for (let number = 0; number < state.snapshotPieces; number += 1) {
-    const place = { position: state.snapshotPosition, number };
+    const location = { position: state.snapshotPosition, number };
     const bytes = await taken(reading, pieceKey(state.snapshotPosition, number), `piece ${number} of the snapshot`);
-    const piece = decodePiece(bytes, place, reading.crc32c);
+    const piece = decodePiece(bytes, location, reading.crc32c);
     if (piece === undefined) throw damaged(reading.path, `piece ${number} of the snapshot fails its checksum`);
     pieces.push(piece);
   }

@@ -16,11 +16,11 @@ import {
 } from '@ottla/base';
 import {
   type Entry,
+  type EntryId,
   emptyMembership,
   type LogIndex,
   type Membership,
   type NodeId,
-  type Place,
   type Leadership as RaftLeadership,
   type RaftOptions,
   RaftStateError,
@@ -74,7 +74,7 @@ export interface QuorumLogOptions {
   /** Runs when the store is open, before the node takes part in Raft. The start fails if it rejects. */
   readonly checkStored?: (stored: StoredState) => Promise<void>;
   /** `RaftOptions.joinedAt`, read after the gate and `checkStored`. With it, a new store has no initial voters. */
-  readonly joinedAt?: () => Place | undefined;
+  readonly joinedAt?: () => EntryId | undefined;
   readonly transport: PeerTransport;
   readonly directories?: QuorumNodeOptions['directories'];
   readonly raft?: Omit<RaftOptions, 'id' | 'randomness'>;

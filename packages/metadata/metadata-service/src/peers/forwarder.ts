@@ -29,7 +29,7 @@ import {
   type Timers,
 } from '@ottla/base';
 import type { KeepAliveResult, SessionId } from '@ottla/metadata-core';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import {
   forwardBytesOpenMax,
   forwardedBytesMax,
@@ -292,10 +292,10 @@ export class Forwarder {
 
   #connect(leader: number): LeaderLink | undefined {
     const { platform, clusterId, nodeId, addressOf } = this.#options;
-    const place = peerPlaceOf(addressOf(leader) ?? '');
-    if (place === undefined) return undefined;
+    const endpoint = peerEndpointOf(addressOf(leader) ?? '');
+    if (endpoint === undefined) return undefined;
     const link: LeaderLink = new LeaderLink({
-      channel: platform.rpc.channel({ ...place, messageBytesMax: forwardMessageBytesMax }),
+      channel: platform.rpc.channel({ ...endpoint, messageBytesMax: forwardMessageBytesMax }),
       timers: platform.timers,
       hello: { clusterId, from: nodeId, to: leader },
       pingLimit: this.#pingLimit,

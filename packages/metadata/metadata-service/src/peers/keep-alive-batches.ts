@@ -79,9 +79,9 @@ export class KeepAliveBatches {
   /** Settles all keep-alives, because no response will come. */
   close(): void {
     this.retire();
-    const unanswered = [...this.#underWay.values()];
+    const inFlight = [...this.#underWay.values()];
     this.#underWay.clear();
-    giveUp(unanswered);
+    giveUp(inFlight);
   }
 
   /** Completes the current batch. */

@@ -20,8 +20,8 @@ import {
 import {
   forwardFrameBytesMax,
   leaderPingMs,
-  leaderPingsUnansweredMax,
-  leaderPingsUnansweredMost,
+  leaderPingsMissedCeiling,
+  leaderPingsMissedMax,
   retiredLinkMsMax,
 } from '../limits.ts';
 import type { Result } from '../result.ts';
@@ -35,16 +35,16 @@ import { sizeOfWire } from './wire/wire-value.ts';
 export class PingLimit {
   #silentLinks = 0;
 
-  isExceeded(unanswered: number): boolean {
-    const most = Math.min(leaderPingsUnansweredMax * (1 + this.#silentLinks), leaderPingsUnansweredMost);
-    if (unanswered <= most) return false;
+  isExceeded(missedPings: number): boolean {
+    const most = Math.min(leaderPingsMissedMax * (1 + this.#silentLinks), leaderPingsMissedCeiling);
+    if (missedPings <= most) return false;
     this.#silentLinks += 1;
     return true;
   }
 
   /** The leader has answered after this number of pings. */
-  answered(unanswered: number): void {
-    if (unanswered <= leaderPingsUnansweredMax) this.#silentLinks = 0;
+  responded(missedPings: number): void {
+    if (missedPings <= leaderPingsMissedMax) this.#silentLinks = 0;
   }
 }
 
@@ -77,7 +77,7 @@ export class LeaderLink {
   #isFull = false;
   #nextId = 1;
   #pinger: Repeater | undefined;
-  #unanswered = 0;
+  #missedPings = 0;
   #retirement: Timer | undefined;
 
   constructor(options: LeaderLinkOptions) {
@@ -178,8 +178,8 @@ export class LeaderLink {
 
   #onResponse({ welcome, ends, signs }: ForwardResponse): void {
     if (this.#phase === 'closed') return;
-    this.#options.pingLimit.answered(this.#unanswered);
-    this.#unanswered = 0;
+    this.#options.pingLimit.responded(this.#missedPings);
+    this.#missedPings = 0;
     if (welcome !== undefined && this.#phase === 'opening') {
       const { clusterId, to } = this.#options.hello;
       if (welcome.clusterId !== clusterId || welcome.nodeId !== to) {
@@ -222,8 +222,8 @@ export class LeaderLink {
 
   /** Pings the leader also without requests in flight, so that the next request finds a working connection. */
   #ping(): void {
-    this.#unanswered += 1;
-    if (this.#options.pingLimit.isExceeded(this.#unanswered)) {
+    this.#missedPings += 1;
+    if (this.#options.pingLimit.isExceeded(this.#missedPings)) {
       this.#onStreamEnd(new RpcError('unavailable', 'it sends no heartbeat'), false);
       this.#stream.abort(new RpcError('cancelled', 'the leader sends no heartbeat'));
       return;
@@ -234,9 +234,9 @@ export class LeaderLink {
   /** The stream has ended. `inOrder`: the leader ended it normally, after it had answered all commands that it had begun. */
   #onStreamEnd(error: RpcError, inOrder: boolean): void {
     if (this.#phase === 'closed') return;
-    const unanswered = inOrder ? [...this.#inFlight.values()].map(({ request }) => request) : [];
+    const missedPings = inOrder ? [...this.#inFlight.values()].map(({ request }) => request) : [];
     if (inOrder) this.#inFlight.clear();
-    const untouched = [...unanswered, ...this.#takeOutbox()];
+    const untouched = [...missedPings, ...this.#takeOutbox()];
     this.#release(error);
     this.#options.closed(error, untouched, inOrder);
   }

@@ -16,7 +16,7 @@ import {
   repeat,
 } from '@ottla/base';
 import { hasCapability, hostOf, type MetadataImage } from '@ottla/metadata-core';
-import { peerPlaceOf, unreachedText } from '@ottla/raft-node';
+import { peerEndpointOf, unreachedText } from '@ottla/raft-node';
 import { introductionService, serveUnary } from '@ottla/rpc';
 import {
   introductionBytesMax,
@@ -172,10 +172,10 @@ export class PeerChecks {
     { address }: Peer,
     call: (channel: RpcChannel) => Promise<Response>,
   ): Promise<Response | string> {
-    const place = peerPlaceOf(address);
-    if (place === undefined) return `"${address}" is no address`;
+    const endpoint = peerEndpointOf(address);
+    if (endpoint === undefined) return `"${address}" is no address`;
     if (this.#isStopped) return 'the connecting node is stopping';
-    const channel = this.#options.platform.rpc.channel({ ...place, messageBytesMax: introductionBytesMax });
+    const channel = this.#options.platform.rpc.channel({ ...endpoint, messageBytesMax: introductionBytesMax });
     this.#channels.add(channel);
     try {
       return await call(channel);

@@ -1,6 +1,6 @@
 /** Probes new members before a change of members writes anything, so that a wrong address changes nothing. */
 import { type Clock, RpcError, type RpcNetwork, type Timers, wait } from '@ottla/base';
-import { newMemberAnswerMsMax, newMemberProbeMsMax, newMemberRetryMs } from '../limits.ts';
+import { newMemberProbeMsMax, newMemberResponseMsMax, newMemberRetryMs } from '../limits.ts';
 import { probePeer } from './probe-peer.ts';
 import {
   type NewMember,
@@ -32,7 +32,7 @@ export async function probeNewMembers(
 async function probe(newMember: NewMember, untilMs: number, options: ProbeOptions): Promise<NewMemberVerdict> {
   for (;;) {
     const leftMs = untilMs - options.clock.monotonicMs();
-    const verdict = await ask(newMember, Math.max(1, Math.min(newMemberAnswerMsMax, leftMs)), options);
+    const verdict = await ask(newMember, Math.max(1, Math.min(newMemberResponseMsMax, leftMs)), options);
     const isOver = options.isCancelled() || options.clock.monotonicMs() + newMemberRetryMs >= untilMs;
     if (verdict.kind !== 'again' || isOver) return verdict;
     await wait(options.timers, newMemberRetryMs);

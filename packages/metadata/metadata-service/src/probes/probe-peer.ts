@@ -1,6 +1,6 @@
 /** Asks the node at a peer port for its ids and its role in the quorum. */
 import { type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import { type IntroduceRequest, type IntroduceResponse, introductionService } from '@ottla/rpc';
 import { introductionBytesMax } from '../limits.ts';
 
@@ -10,9 +10,9 @@ export async function withPeer<Result>(
   address: string,
   calls: (channel: RpcChannel) => Promise<Result>,
 ): Promise<Result> {
-  const place = peerPlaceOf(address);
-  if (place === undefined) throw new RpcError('invalidArgument', `"${address}" is no address of a peer port`);
-  const channel = rpc.channel({ ...place, messageBytesMax: introductionBytesMax });
+  const endpoint = peerEndpointOf(address);
+  if (endpoint === undefined) throw new RpcError('invalidArgument', `"${address}" is no address of a peer port`);
+  const channel = rpc.channel({ ...endpoint, messageBytesMax: introductionBytesMax });
   try {
     return await calls(channel);
   } finally {

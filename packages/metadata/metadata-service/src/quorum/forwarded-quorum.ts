@@ -62,12 +62,12 @@ export class ForwardedQuorum implements QuorumAccess {
  * tried.
  */
 export async function runQuorumCommand(own: OwnQuorum, command: QuorumCommand): Promise<Result> {
-  const reply = await answerOf(own, command);
+  const reply = await resultOf(own, command);
   if ('code' in reply && reply.code === ErrorCode.NOT_CONTROLLER) return { kind: 'refused', outcome: reply };
   return { kind: 'committed', reply: reply as never, position: -1 as never };
 }
 
-function answerOf(own: OwnQuorum, command: QuorumCommand): Promise<QuorumDescription | ProtocolOutcome> {
+function resultOf(own: OwnQuorum, command: QuorumCommand): Promise<QuorumDescription | ProtocolOutcome> {
   switch (command.kind) {
     case 'describeQuorum':
       return own.describe();

@@ -22,7 +22,7 @@ import type {
   SnapshotTaken,
 } from '@ottla/metadata-core';
 import { membersOf, type NodeId } from '@ottla/raft-core';
-import { memberSilenceMsMax, newMemberAnswerMsMax, transferMsMax, transferPollMs } from '../limits.ts';
+import { memberSilenceMsMax, newMemberResponseMsMax, transferMsMax, transferPollMs } from '../limits.ts';
 import type { LogMember, ReplicatedLog } from '../log/replicated-log.ts';
 import { tryProbePeer } from '../probes/probe-peer.ts';
 import { describeQuorum, localQuorum } from './describe-quorum.ts';
@@ -92,7 +92,7 @@ export class OwnQuorum implements QuorumAccess {
       image,
       unregister,
       probe: async (address) => {
-        const found = peers && (await tryProbePeer(peers.rpc, address, newMemberAnswerMsMax));
+        const found = peers && (await tryProbePeer(peers.rpc, address, newMemberResponseMsMax));
         return found?.clusterId === peers?.clusterId ? found : undefined;
       },
       addLearner: (learner) => this.#changes.addLearner(learner),
@@ -169,7 +169,7 @@ export class OwnQuorum implements QuorumAccess {
 }
 
 async function metadataLevelAt(rpc: RpcNetwork, address: string): Promise<number> {
-  return (await tryProbePeer(rpc, address, newMemberAnswerMsMax))?.metadataLevelMax ?? 0;
+  return (await tryProbePeer(rpc, address, newMemberResponseMsMax))?.metadataLevelMax ?? 0;
 }
 
 const notLeading: ProtocolOutcome = outcome(ErrorCode.NOT_CONTROLLER);

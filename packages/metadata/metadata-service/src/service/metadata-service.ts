@@ -47,7 +47,7 @@ import type { Result } from '../result.ts';
 import { DeadBrokers } from '../sessions/dead-brokers.ts';
 import { SessionKeeper } from '../sessions/session-keeper.ts';
 import { sessionsOfRemovedBrokers } from '../sessions/sessions-of-removed-brokers.ts';
-import { answerTimeLeft, timeLeftIn } from '../sessions/time-left.ts';
+import { timeLeftIn, timeLeftOf } from '../sessions/time-left.ts';
 import { LeaderContact } from '../watch/leader-contact.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { CommandGate } from './command-gate.ts';
@@ -124,7 +124,7 @@ export class MetadataService implements MetadataAccess {
       logger: this.#logger,
       committed,
       submit: (command) => this.#gate.submit(command, undefined) as Promise<SubmitResult<ReplyTo<typeof command>>>,
-      askLeader: (command) => this.#forwarder?.run(command, undefined) ?? this.balancer.answer(command),
+      askLeader: (command) => this.#forwarder?.run(command, undefined) ?? this.balancer.serve(command),
     });
     this.#generations = new GenerationKeeper({
       ...options,
@@ -149,8 +149,8 @@ export class MetadataService implements MetadataAccess {
       unregister: (brokerId) => this.#unregister(brokerId),
     });
     const runAsLeader = (command: LeaderCommand, requestId: string | undefined): Promise<Result> => {
-      if (command.kind === 'timeLeft') return Promise.resolve(answerTimeLeft(this.#sessions, command));
-      if (isBalancerCommand(command)) return this.balancer.answer(command);
+      if (command.kind === 'timeLeft') return Promise.resolve(timeLeftOf(this.#sessions, command));
+      if (isBalancerCommand(command)) return this.balancer.serve(command);
       return isQuorumCommand(command) ? runQuorumCommand(own, command) : this.#gate.submit(command, requestId);
     };
     this.#forwarder = peers === undefined ? undefined : this.#makeForwarder(peers, runAsLeader);
@@ -227,7 +227,7 @@ export class MetadataService implements MetadataAccess {
 
   async timeLeft(sessionIds: readonly SessionId[]): Promise<readonly (number | undefined)[] | undefined> {
     const command = { kind: 'timeLeft', sessionIds } as const;
-    return timeLeftIn(await (this.#forwarder?.run(command, undefined) ?? answerTimeLeft(this.#sessions, command)));
+    return timeLeftIn(await (this.#forwarder?.run(command, undefined) ?? timeLeftOf(this.#sessions, command)));
   }
 
   /** The number of open watches on this node. */

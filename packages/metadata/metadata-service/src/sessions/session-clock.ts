@@ -24,7 +24,7 @@ export class SessionClock {
   readonly #slots = new Map<number, SessionId[]>();
   /** Reported as expired, and not ended yet. */
   readonly #overdue = new Set<SessionId>();
-  #lookedAtSlot = Number.NEGATIVE_INFINITY;
+  #checkedSlot = Number.NEGATIVE_INFINITY;
   #leftInSlots = 0;
 
   get size(): number {
@@ -39,7 +39,7 @@ export class SessionClock {
   /** This node has become the leader: all sessions get their full timeout from now on. */
   begin(sessions: Iterable<SessionState>, nowMs: number): void {
     this.end();
-    this.#lookedAtSlot = slotOf(nowMs);
+    this.#checkedSlot = slotOf(nowMs);
     for (const session of sessions) this.opened(session, nowMs);
   }
 
@@ -94,18 +94,18 @@ export class SessionClock {
     const nowSlot = slotOf(nowMs);
     if (this.#watched.size === 0) this.#slots.clear();
     if (this.#slots.size > 0)
-      for (let slot = this.#firstSlot(nowSlot); slot <= nowSlot; slot += 1) this.#look(slot, nowMs);
-    this.#lookedAtSlot = nowSlot;
+      for (let slot = this.#firstSlot(nowSlot); slot <= nowSlot; slot += 1) this.#checkSlot(slot, nowMs);
+    this.#checkedSlot = nowSlot;
     return [...this.#overdue];
   }
 
   /** After a long pause of the process, the sessions are checked directly if there are fewer of them than slots. */
   #firstSlot(nowSlot: number): number {
-    if (nowSlot - this.#lookedAtSlot <= this.#slots.size) return this.#lookedAtSlot;
+    if (nowSlot - this.#checkedSlot <= this.#slots.size) return this.#checkedSlot;
     return Math.min(...this.#slots.keys());
   }
 
-  #look(slot: number, nowMs: number): void {
+  #checkSlot(slot: number, nowMs: number): void {
     const ids = this.#slots.get(slot);
     if (ids === undefined) return;
     this.#slots.delete(slot);

@@ -10,7 +10,7 @@
 import type { BrokerId } from '@ottla/base';
 import { isActive, type MetadataImage, type SessionId } from '@ottla/metadata-core';
 import type { RaftStatus } from '@ottla/raft-core';
-import { brokerAnswersMs, brokerSilenceMs, brokerSilencePauseMs } from '../limits.ts';
+import { brokerResponsiveMs, brokerSilenceMs, brokerSilencePauseMs } from '../limits.ts';
 
 /** The other nodes as the leader sees them. Silence counts in ticks, so a pause of the leader itself adds nothing. */
 export interface Contacts {
@@ -48,16 +48,16 @@ export class SilentBrokers {
     const silenceMs = new Map(followers.map((one) => [one.id as number, one.ticksSinceContact * tickMs]));
     // The first node stands for its host. Otherwise one dead machine with most of the brokers would look like a busy cluster.
     const hosts = [...silenceMs].filter(([id]) => brokers.get(id as BrokerId)?.hostId === undefined);
-    const answering = hosts.filter(([, ms]) => ms < brokerAnswersMs).length + 1;
+    const responsive = hosts.filter(([, ms]) => ms < brokerResponsiveMs).length + 1;
     // If most nodes are slow, the machines or the network are busy, and another leader would not be faster.
-    const mayBegin = answering > (hosts.length + 1) / 2;
+    const mayBegin = responsive > (hosts.length + 1) / 2;
     const began: BrokerId[] = [];
     const ended: BrokerId[] = [];
     for (const [id, sessionId] of this.#silent) {
-      const hasAnswered = (silenceMs.get(id) ?? 0) < brokerAnswersMs;
+      const hasResponded = (silenceMs.get(id) ?? 0) < brokerResponsiveMs;
       const broker = brokers.get(id);
       const isSame = isActive(broker) && broker.sessionId === sessionId;
-      if (isSame && !hasAnswered) continue;
+      if (isSame && !hasResponded) continue;
       if (isSame) this.#returned.set(id, { sessionId, atMs: nowMs });
       this.#silent.delete(id);
       ended.push(id);

@@ -6,7 +6,7 @@ import type { Result } from '../result.ts';
 import type { SessionKeeper } from './session-keeper.ts';
 
 /** Refuses with NOT_CONTROLLER if this node is not the leader; then the current leader is asked. */
-export function answerTimeLeft(sessions: SessionKeeper, { sessionIds }: TimeLeftQuery): Result {
+export function timeLeftOf(sessions: SessionKeeper, { sessionIds }: TimeLeftQuery): Result {
   const left = sessions.timeLeft(sessionIds);
   if (left === undefined) return { kind: 'refused', outcome: outcome(ErrorCode.NOT_CONTROLLER) };
   const reply: TimeLeftReply = { leftMs: left.map((ms) => (ms === undefined ? -1 : Math.round(ms))) };

@@ -27,7 +27,7 @@ import { type Restart, restartOf } from './restart.ts';
 import { bytesOfEvent, WatchHistory } from './watch-history.ts';
 
 export class WatchHub {
-  readonly #watches = new Set<PlacedWatch>();
+  readonly #watches = new Set<RevisionWatch>();
   #hasLostLeader = false;
   #history: WatchHistory;
   #image: MetadataImage;
@@ -64,12 +64,12 @@ export class WatchHub {
   /** Opens a watch from a revision on; 0 starts with the complete state. Undefined if there are too many watches. */
   open(filter: WatchFilter, afterRevision: Revision, ready: () => void): Watch | undefined {
     if (this.#watches.size >= watchesMax) return undefined;
-    const watch = new PlacedWatch(this, filter, afterRevision, ready);
+    const watch = new RevisionWatch(this, filter, afterRevision, ready);
     this.#watches.add(watch);
     return watch;
   }
 
-  close(watch: PlacedWatch): void {
+  close(watch: RevisionWatch): void {
     this.#watches.delete(watch);
   }
 
@@ -82,12 +82,12 @@ export class WatchHub {
   }
 }
 
-class PlacedWatch implements Watch {
+class RevisionWatch implements Watch {
   readonly #hub: WatchHub;
   readonly #filter: WatchFilter;
   readonly #ready: () => void;
   /** The last revision that was checked, and the last one that was sent. */
-  #place: Revision;
+  #checked: Revision;
   #reported: Revision;
   #restart: Restart | undefined;
   #isAwake = true;
@@ -98,7 +98,7 @@ class PlacedWatch implements Watch {
     this.#hub = hub;
     this.#filter = filter;
     this.#ready = ready;
-    this.#place = after;
+    this.#checked = after;
     this.#reported = after;
     if (after === 0) this.#restart = restartOf(hub.image, filter);
   }
@@ -115,7 +115,8 @@ class PlacedWatch implements Watch {
 
   take(): WatchBatch | undefined {
     const { history, image } = this.#hub;
-    if (this.#restart === undefined && !history.knowsAfter(this.#place)) this.#restart = restartOf(image, this.#filter);
+    if (this.#restart === undefined && !history.knowsAfter(this.#checked))
+      this.#restart = restartOf(image, this.#filter);
     if (this.#restart !== undefined) return this.#takeRestart(this.#restart);
     const batch = this.#takeRevisions();
     if (batch === undefined) this.#isAwake = false;
@@ -131,7 +132,7 @@ class PlacedWatch implements Watch {
     if (batch.more) return batch;
     this.#restart = undefined;
     this.#isNew = false;
-    this.#place = this.#reported = batch.revision;
+    this.#checked = this.#reported = batch.revision;
     return batch;
   }
 
@@ -141,7 +142,7 @@ class PlacedWatch implements Watch {
     const leaders: WatchBatch['leaders'][number][] = [];
     let bytes = 0;
     for (;;) {
-      const changes = this.#hub.history.after(this.#place);
+      const changes = this.#hub.history.after(this.#checked);
       if (changes === undefined) break;
       const watched = changes.keys.filter(({ path }) => isWatched(this.#filter.prefixes, path));
       const watchedBytes = watched.reduce((sum, event) => sum + bytesOfEvent(event), 0);
@@ -151,7 +152,7 @@ class PlacedWatch implements Watch {
         return this.#takeRestart(this.#restart);
       }
       bytes += watchedBytes;
-      this.#place = changes.revision;
+      this.#checked = changes.revision;
       for (const event of watched) keys.push(event);
       leaders.push(...changes.leaders.filter((event) => isAbout(this.#filter.elections, event)));
       if (keys.length + leaders.length >= watchBatchEventsMax) break;
@@ -159,12 +160,12 @@ class PlacedWatch implements Watch {
     const isQuiet = keys.length + leaders.length === 0;
     // A watch that resumes from an old revision restarts, so a watch without events gets its progress from time to time.
     const isDue = this.#isNew
-      ? this.#place <= this.#hub.image.coordination.revision
-      : this.#place - this.#reported >= watchProgressRevisions;
+      ? this.#checked <= this.#hub.image.coordination.revision
+      : this.#checked - this.#reported >= watchProgressRevisions;
     if (isQuiet && !isDue) return undefined;
     this.#isNew = false;
-    this.#reported = this.#place;
-    return { revision: this.#place, restarted: false, more: false, keys, leaders };
+    this.#reported = this.#checked;
+    return { revision: this.#checked, restarted: false, more: false, keys, leaders };
   }
 }
 

@@ -1,5 +1,5 @@
 import { nodeCrc32c } from '@ottla/platform-node';
-import type { NodeId, Place } from '@ottla/raft-core';
+import type { EntryId, NodeId } from '@ottla/raft-core';
 import { resetStore } from '@ottla/raft-node';
 import { expect, test } from 'vitest';
 import { readStoredMetadata } from '../../src/index.ts';
@@ -13,8 +13,8 @@ test('a reset store keeps its voters, uses no term twice, and its old content st
   await cluster.stop(3);
   const owner = { clusterId: 'cluster-a', nodeId: 3 as NodeId };
   const store = { stores: cluster.member(3).stores, crc32c: nodeCrc32c };
-  const remembered: Place[] = [];
-  const rememberLast = (last: Place): Promise<void> => Promise.resolve(void remembered.push(last));
+  const remembered: EntryId[] = [];
+  const rememberLast = (last: EntryId): Promise<void> => Promise.resolve(void remembered.push(last));
 
   await resetStore({ ...store, owner, path: '/metadata', asidePath: '/aside', rememberLast });
   cluster.isolate(3);

@@ -287,9 +287,9 @@ it('FAULT-33: a request without valid ids, or for another node, is refused as th
   ];
 
   for (const part of wrong) {
-    const answer = await ask({ ...sound, ...part });
-    expect(answer, JSON.stringify(part)).toBeInstanceOf(RpcError);
-    expect(answer).toMatchObject({ code: 'failedPrecondition' });
+    const response = await ask({ ...sound, ...part });
+    expect(response, JSON.stringify(part)).toBeInstanceOf(RpcError);
+    expect(response).toMatchObject({ code: 'failedPrecondition' });
   }
   expect(await ask(sound)).toMatchObject({ verdict: MeetVerdict.remembered });
 });

@@ -1,5 +1,5 @@
 /** The table of `decideIdentity`: what the directory, the settings and the peers say, and what the node does. FAULT-27. */
-import { type Membership, membershipOf, type NodeId, type Place, type RaftStatus } from '@ottla/raft-core';
+import { type EntryId, type Membership, membershipOf, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding, type RaftHello } from '@ottla/rpc';
 import { expect, test } from 'vitest';
 import { addressesToProbe, classifyCaller, decideIdentity, lastingCalls } from '../../src/identity/decide-identity.ts';
@@ -39,15 +39,15 @@ function call(from: number, caller: Call['caller'], change: Partial<Call> = {}):
 }
 
 function stored(voters: number[], index = 40): StoredLog {
-  return { kind: 'stored', membership: membership(voters), last: { index, term: 1 } as Place, beganAlone: true };
+  return { kind: 'stored', membership: membership(voters), last: { index, term: 1 } as EntryId, beganAlone: true };
 }
 
 function running(members: Membership, change: Partial<RunningLog> = {}): RunningLog {
   const status = { id: 1, membership: members, commit: 40, commitTerm: 1, isMembershipCommitted: true } as RaftStatus;
-  return { kind: 'running', status, hearsLeader: true, hasStarted: true, wasInPlace: true, ...change };
+  return { kind: 'running', status, hearsLeader: true, hasStarted: true, wasMember: true, ...change };
 }
 
-const answered = (...verdicts: Handshake['verdict'][]) =>
+const withVerdicts = (...verdicts: Handshake['verdict'][]) =>
   new Map(verdicts.map((verdict, index) => [index + 2, { verdict, reason: 'any words', atMs: 0 }]));
 
 const reaching = (processId: string, probe: Probe): Probe => ({
@@ -71,7 +71,7 @@ function decided(situation: Situation): string {
   const decision = decideIdentity(factsOf(situation));
   if (decision.kind === 'refuse') return `refuse: ${decision.code}`;
   if (decision.kind === 'join' && decision.request) return `ask to join ${decision.request.isNew ? 'as new' : 'again'}`;
-  if (decision.kind === 'resume' && decision.ahead) return `resume after entry ${decision.ahead.place.index}`;
+  if (decision.kind === 'resume' && decision.ahead) return `resume after entry ${decision.ahead.committed.index}`;
   return decision.kind;
 }
 
@@ -88,7 +88,7 @@ const withLearner = running(membership([1], [2]));
 const newer = { directoryCreatedAtMs: 3000 };
 const unverified = { isUnverified: true };
 const created = { ...accident, isNew: true };
-const joined = { ...accident, joinedAt: { index: 9, term: 1 } as Place };
+const joined = { ...accident, joinedAt: { index: 9, term: 1 } as EntryId };
 const original = { wasNeverRestored: true };
 const second = { bootstrapId: 'second' };
 
@@ -102,13 +102,13 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['an empty first node during its readmission', 'refuse: called', { node: first, calls: [call(2, 'inviting')] }],
   ['a second machine with the settings of the first', 'refuse: stranger', { node: first, probes: [peer(1, [1])] }],
 
-  ['an initial voter that misses one response', 'wait', { node: founder, handshakes: answered('remembered') }],
-  ['an initial voter that all have stored', 'bootstrap', { node: founder, handshakes: answered('remembered', 'remembered') }],
-  ['a wiped initial voter, while others may need it', 'wait', { node: founder, handshakes: answered('otherDirectory') }],
-  ['a wiped initial voter', 'refuse: otherDirectory', { node: founder, handshakes: answered('otherDirectory'), elapsedMs: 1000 }],
-  ['a wiped initial voter that was removed', 'join', { node: founder, handshakes: answered('otherDirectory'), probes: [peer(2, others)] }],
-  ['an initial voter beside an earlier cluster', 'refuse: otherFounders', { node: founder, handshakes: answered('otherLog'), probes: [peer(2, [2])], elapsedMs: 1000 }],
-  ['the same, while that cluster adds it', 'join', { node: founder, handshakes: answered('otherLog'), probes: [peer(2, [2])], calls: [call(2, 'inviting')] }],
+  ['an initial voter that misses one response', 'wait', { node: founder, handshakes: withVerdicts('remembered') }],
+  ['an initial voter that all have stored', 'bootstrap', { node: founder, handshakes: withVerdicts('remembered', 'remembered') }],
+  ['a wiped initial voter, while others may need it', 'wait', { node: founder, handshakes: withVerdicts('otherDirectory') }],
+  ['a wiped initial voter', 'refuse: otherDirectory', { node: founder, handshakes: withVerdicts('otherDirectory'), elapsedMs: 1000 }],
+  ['a wiped initial voter that was removed', 'join', { node: founder, handshakes: withVerdicts('otherDirectory'), probes: [peer(2, others)] }],
+  ['an initial voter beside an earlier cluster', 'refuse: otherFounders', { node: founder, handshakes: withVerdicts('otherLog'), probes: [peer(2, [2])], elapsedMs: 1000 }],
+  ['the same, while that cluster adds it', 'join', { node: founder, handshakes: withVerdicts('otherLog'), probes: [peer(2, [2])], calls: [call(2, 'inviting')] }],
   ['a slow initial voter that a later member knows', 'wait', { node: founder, probes: [peer(4, [...all, 4])] }],
   ['a wiped initial voter that a later member knows', 'refuse: otherDirectory', { node: founder, probes: [peer(4, [...all, 4], { callerDirectoryId: 'lost' })] }],
   ['a wiped initial voter whose fellows were replaced', 'refuse: otherDirectory', { node: founder, probes: [peer(4, [1, 4, 5])] }],
@@ -179,7 +179,7 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['a node that was removed while it was down', 'refuse: removed', { log: leaderless, probes: [peer(2, others)] }],
   ['a node that only another bootstrap lacks', 'wait', { node: member, log: leaderless, probes: [peer(2, [2], second)] }],
   ['the old disk of a readmitted voter', 'refuse: otherDirectory', { log: leaderless, probes: [peer(2, all, { callerDirectoryId: 'new' })] }],
-  ['a broker at a new address', 'ask to join again', { node: { joinsAs: 'broker' }, log: running(membership(others, [1]), { wasInPlace: false }), probes: [peer(2, others, learnerToo)] }],
+  ['a broker at a new address', 'ask to join again', { node: { joinsAs: 'broker' }, log: running(membership(others, [1]), { wasMember: false }), probes: [peer(2, others, learnerToo)] }],
   ['a learner that has missed its promotion', 'resume', { node: { joinsAs: 'voter' }, log: running(membership(others, [1]), { hearsLeader: false }), probes: [peer(2, all)] }],
 ];
 

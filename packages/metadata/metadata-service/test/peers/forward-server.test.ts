@@ -13,14 +13,14 @@ import {
 } from '@ottla/rpc';
 import { VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { forwardsPerStreamMax, leaderPingMs, leaderPingsUnansweredMax } from '../../src/limits.ts';
+import { forwardsPerStreamMax, leaderPingMs, leaderPingsMissedMax } from '../../src/limits.ts';
 import { forwardServer } from '../../src/peers/forward-server.ts';
 import { LeaderLink, PingLimit } from '../../src/peers/leader-link.ts';
 import type { LeaderRequest } from '../../src/peers/leader-request.ts';
 import { encodeLeaderCommand } from '../../src/peers/wire/leader-command.ts';
 import type { Result } from '../../src/result.ts';
 
-const place = { host: 'leader', port: 1 };
+const endpoint = { host: 'leader', port: 1 };
 const listening = { messageBytesMax: 10_000_000, streamsPerConnectionMax: 8, connectionsMax: 8 };
 const hello = { clusterId: 'c', from: 2, to: 1 };
 const done = { kind: 'committed', reply: { sessions: [] } as never, position: 7 as never } as const;
@@ -50,9 +50,9 @@ async function opened(isMember: () => boolean = () => true) {
         heard = () => resolve(ids.map(() => 'alive'));
       }),
   });
-  const listener = await rpc.listen({ ...place, ...listening, healthAndReflection: false }, [registration]);
+  const listener = await rpc.listen({ ...endpoint, ...listening, healthAndReflection: false }, [registration]);
   const reported: (ForwardResponse | 'ended' | RpcError)[] = [];
-  const stream = rpc.channel({ ...place, messageBytesMax: 10_000_000 }).open(metadataPeersService.forward, {
+  const stream = rpc.channel({ ...endpoint, messageBytesMax: 10_000_000 }).open(metadataPeersService.forward, {
     message: (response) => void reported.push(response),
     drained: () => undefined,
     ended: () => void reported.push('ended'),
@@ -132,7 +132,7 @@ test('a leader that accepts commands but stops responding is abandoned, and the 
     failed: () => undefined,
     closing: () => stream.end(),
   }));
-  await rpc.listen({ ...place, ...listening, healthAndReflection: false }, [silent]);
+  await rpc.listen({ ...endpoint, ...listening, healthAndReflection: false }, [silent]);
   const ends: Result[] = [];
   let over: readonly LeaderRequest[] | undefined;
   const request = (number: number): LeaderRequest => ({
@@ -145,7 +145,7 @@ test('a leader that accepts commands but stops responding is abandoned, and the 
     settle: () => undefined,
   });
   const link: LeaderLink = new LeaderLink({
-    channel: rpc.channel({ ...place, messageBytesMax: 10_000_000 }),
+    channel: rpc.channel({ ...endpoint, messageBytesMax: 10_000_000 }),
     timers: time.timers,
     hello,
     pingLimit: new PingLimit(),
@@ -155,7 +155,7 @@ test('a leader that accepts commands but stops responding is abandoned, and the 
       over = untouched;
     },
   });
-  await time.advance(leaderPingMs * (leaderPingsUnansweredMax + 1) + 100);
+  await time.advance(leaderPingMs * (leaderPingsMissedMax + 1) + 100);
 
   expect(over).toEqual([]);
   expect(ends).toMatchObject([{ kind: 'unknown' }]);

@@ -83,9 +83,9 @@ test('thousands of simultaneous keep-alives are in one message', async () => {
   const signs = Array.from({ length: 5_000 }, (_, at) =>
     cluster.service(other).keepAlive(at % 2 === 0 ? sessionId : ((sessionId + at) as SessionId)),
   );
-  const answers = await cluster.time.settle(Promise.all(signs));
+  const results = await cluster.time.settle(Promise.all(signs));
 
-  expect(answers.map((sign, at) => sign === (at % 2 === 0 ? 'alive' : 'gone'))).not.toContain(false);
+  expect(results.map((sign, at) => sign === (at % 2 === 0 ? 'alive' : 'gone'))).not.toContain(false);
   expect((cluster.wires.written.get(metadataPeersService.forward.path) ?? 0) - before).toBe(1);
 });
 
@@ -292,9 +292,9 @@ test('without a leader, requests about the quorum fail in time', async () => {
   const { cluster, leader, other, third } = await begun();
   await cluster.crash(leader);
   await cluster.crash(third);
-  const answer = await cluster.time.settle(cluster.service(other).quorum.describe());
+  const result = await cluster.time.settle(cluster.service(other).quorum.describe());
 
-  expect(answer).toMatchObject({ code: ErrorCode.NOT_CONTROLLER });
+  expect(result).toMatchObject({ code: ErrorCode.NOT_CONTROLLER });
   expect(cluster.service(other).quorum.local()).toMatchObject({ leaderId: -1 });
 });
 
@@ -304,16 +304,16 @@ test('a sender that is no member, or that requests another node, is refused befo
     const channel = cluster.wires
       .of('stranger')
       .channel({ host: `n${leader}`, port: 9094, messageBytesMax: 1_000_000 });
-    const answers: (ForwardResponse | RpcError)[] = [];
+    const results: (ForwardResponse | RpcError)[] = [];
     const stream = channel.open(metadataPeersService.forward, {
-      message: (answer) => void answers.push(answer),
+      message: (result) => void results.push(result),
       drained: () => undefined,
       ended: () => undefined,
-      failed: (error) => void answers.push(error),
+      failed: (error) => void results.push(error),
     });
     stream.write({ ...(hello === undefined ? {} : { hello }), commands: [], signs: [] });
-    await cluster.until(() => answers.length > 0);
-    const [first] = answers;
+    await cluster.until(() => results.length > 0);
+    const [first] = results;
     return first !== undefined && 'code' in first ? first.code : 'welcome';
   };
   const hello = { clusterId: 'cluster-a', from: other, to: leader };

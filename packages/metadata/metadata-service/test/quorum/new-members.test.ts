@@ -26,7 +26,7 @@ function membersOn(cluster: ServiceCluster, id: number): RaftStatus['membership'
 }
 
 /** A listener at the peer port of `n4` with another identity than the node's. */
-async function otherNode(cluster: ServiceCluster, says: 'nothing' | Parameters<typeof introductionServer>[0]) {
+async function otherNode(cluster: ServiceCluster, response: 'nothing' | Parameters<typeof introductionServer>[0]) {
   return await cluster.wires.of('n4').listen(
     {
       host: 'n4',
@@ -36,7 +36,7 @@ async function otherNode(cluster: ServiceCluster, says: 'nothing' | Parameters<t
       connectionsMax: 8,
       healthAndReflection: false,
     },
-    says === 'nothing' ? [] : [introductionServer(says)],
+    response === 'nothing' ? [] : [introductionServer(response)],
   );
 }
 
@@ -100,8 +100,8 @@ test('the refusal names the node at the address, and is immediate if that is ano
       /has a longer log \(9999 entries\)/,
     ],
   ];
-  for (const [says, sentence] of cases) {
-    const listener = await otherNode(cluster, says);
+  for (const [response, sentence] of cases) {
+    const listener = await otherNode(cluster, response);
     const beganMs = cluster.time.elapsedMs;
     const outcome = await cluster.time.settle(begin(cluster, leader, { add: [at(4)] }));
     expectRefused(outcome, sentence);

@@ -141,10 +141,10 @@ test('a deposed leader that does not know of its successor does not serve its ow
   const second = await cluster.leader(others);
   await cluster.submit(second, { kind: 'deleteTopics', topics: [{ name: 't', topicId: undefined }] });
   const ownRole = cluster.log(1).leadership().kind;
-  const answer = await cluster.submit(1, create('t'));
+  const result = await cluster.submit(1, create('t'));
 
   expect(ownRole).toBe('leader');
-  expect(answer.kind).toBe('refused');
+  expect(result.kind).toBe('refused');
 });
 
 test('a stop at any moment of a start ends the start, and leaves nothing open', async () => {
@@ -247,9 +247,9 @@ test('a leader that already knows of its successor in Raft does not serve its ow
     // Raft has handled its message. The service is notified at the end of the turn.
     await cluster.until(() => cluster.log(1).node.status().leader === second);
     if (cluster.log(1).leadership().kind === 'leader') leaderClaims += 1;
-    const answer = await cluster.submit(1, create('t'));
+    const result = await cluster.submit(1, create('t'));
 
-    expect(answer, `seed ${seed}`).toMatchObject({ kind: 'committed', reply: { topics: [{ outcome: { code: 0 } }] } });
+    expect(result, `seed ${seed}`).toMatchObject({ kind: 'committed', reply: { topics: [{ outcome: { code: 0 } }] } });
   }
   expect(leaderClaims).toBeGreaterThan(0);
 });

@@ -98,20 +98,20 @@ test('the response of a node that may lag behind, or belongs to another cluster,
     processId: '',
     lastCommitTerm: 1,
   };
-  const says = (change: Partial<IntroduceResponse>, of: Partial<RaftStatus> = {}): boolean =>
+  const confirmsRemoval = (change: Partial<IntroduceResponse>, of: Partial<RaftStatus> = {}): boolean =>
     provesRemoval({ ...own, ...of }, 'cluster-a', { ...word, ...change });
 
-  expect(says({})).toBe(true);
+  expect(confirmsRemoval({})).toBe(true);
   // The cluster was restored from a copy that is older than this node.
-  expect(says({ commitTerm: 100_000 })).toBe(false);
-  expect(says({ commit: 89 })).toBe(false);
-  expect(says({}, { isMembershipCommitted: false })).toBe(false);
-  expect(says({ commit: 95 }, { isMembershipCommitted: false })).toBe(true);
-  expect(says({ clusterId: 'cluster-b' })).toBe(false);
-  expect(says({ standing: PeerStanding.left })).toBe(false);
-  expect(says({ settled: false })).toBe(false);
-  expect(says({ leaderId: -1 })).toBe(false);
-  expect(says({ members: [1, 2, 3, 4] })).toBe(false);
+  expect(confirmsRemoval({ commitTerm: 100_000 })).toBe(false);
+  expect(confirmsRemoval({ commit: 89 })).toBe(false);
+  expect(confirmsRemoval({}, { isMembershipCommitted: false })).toBe(false);
+  expect(confirmsRemoval({ commit: 95 }, { isMembershipCommitted: false })).toBe(true);
+  expect(confirmsRemoval({ clusterId: 'cluster-b' })).toBe(false);
+  expect(confirmsRemoval({ standing: PeerStanding.left })).toBe(false);
+  expect(confirmsRemoval({ settled: false })).toBe(false);
+  expect(confirmsRemoval({ leaderId: -1 })).toBe(false);
+  expect(confirmsRemoval({ members: [1, 2, 3, 4] })).toBe(false);
 });
 
 test('a majority of the voters that still has a node outweighs the response of any other', () => {

@@ -98,7 +98,7 @@ test('a new member becomes a broker as soon as it is a member, and remains one w
 });
 
 /** Node 4 checks periodically whether it is still a member. */
-function looking({ cluster, known }: Awaited<ReturnType<typeof begun>>): IdentityLoop {
+function checkingMembership({ cluster, known }: Awaited<ReturnType<typeof begun>>): IdentityLoop {
   const { loop } = watched(cluster);
   known.removal = () => loop.removal;
   return loop;
@@ -107,7 +107,7 @@ function looking({ cluster, known }: Awaited<ReturnType<typeof begun>>): Identit
 test('a removed node refuses commands immediately, with a sentence that names the other nodes', async () => {
   const all = await begun();
   const { cluster, leader } = all;
-  const loop = looking(all);
+  const loop = checkingMembership(all);
   await change(cluster, leader, [4]);
   await cluster.time.advance(1_000);
   const beganMs = cluster.time.elapsedMs;
@@ -129,7 +129,7 @@ test('a removed node refuses commands immediately, with a sentence that names th
 test('commands that wait when a node is removed are refused as soon as the node knows it', async () => {
   const all = await begun();
   const { cluster, leader } = all;
-  const loop = looking(all);
+  const loop = checkingMembership(all);
   const removed = cluster.service(leader).quorum.changeMembers({ add: [], remove: [4] });
   const ends: string[] = [];
   let isOver = false;

@@ -27,7 +27,7 @@ test.each([
   const balancer: Balancer = new Balancer({
     ...{ platform: time, logger: silentLogger, node: { brokerId: 1 as BrokerId, texts: new Map() }, committed },
     submit: () => expect.unreachable(),
-    askLeader: (command) => balancer.answer(command),
+    askLeader: (command) => balancer.serve(command),
   });
   balancer.start();
   committed.apply([registration(1, true)]);

@@ -40,9 +40,9 @@ export function campaign(raft: RaftState): void {
 export function suspectLeader(raft: RaftState, suspected: NodeId): void {
   if (raft.leader !== suspected || !raft.settings.preVote) return;
   becomeFollower(raft, raft.term, undefined);
-  const place = raft.memberships.current.voters.filter((id) => id !== suspected).indexOf(raft.id);
-  if (place < 0) return;
-  const campaignAt = raft.electionElapsed + suspicionTicks + place * campaignSpacingTicks;
+  const rank = raft.memberships.current.voters.filter((id) => id !== suspected).indexOf(raft.id);
+  if (rank < 0) return;
+  const campaignAt = raft.electionElapsed + suspicionTicks + rank * campaignSpacingTicks;
   raft.randomizedElectionTimeout = Math.min(raft.randomizedElectionTimeout, campaignAt);
 }
 

@@ -7,7 +7,7 @@ import type { Membership } from '../membership/membership.ts';
  * Index and term of an entry. If two logs have an entry with the same index and term, they are equal up to it (Raft
  * §5.3).
  */
-export interface Place {
+export interface EntryId {
   readonly index: LogIndex;
   readonly term: Term;
 }
@@ -16,18 +16,18 @@ export interface Place {
 export type Entry = CommandEntry | NoopEntry | MembershipEntry;
 
 /** A proposed command. Only the state machine interprets its bytes. */
-export interface CommandEntry extends Place {
+export interface CommandEntry extends EntryId {
   readonly kind: 'command';
   readonly bytes: Uint8Array;
 }
 
 /** The first entry of each term. When it is committed, all earlier entries are too. The state machine ignores it. */
-export interface NoopEntry extends Place {
+export interface NoopEntry extends EntryId {
   readonly kind: 'noop';
 }
 
 /** A new membership. It applies as soon as the entry is in the log, committed or not (Raft §6). */
-export interface MembershipEntry extends Place {
+export interface MembershipEntry extends EntryId {
   readonly kind: 'membership';
   readonly membership: Membership;
 }

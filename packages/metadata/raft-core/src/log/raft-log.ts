@@ -6,20 +6,20 @@
  */
 import { assert } from '@ottla/base';
 import { type LogIndex, lower, noIndex, noTerm, plus, type Term } from '../ids.ts';
-import { bytesOf, type Entry, type Place, withOwnBytes } from './entry.ts';
+import { bytesOf, type Entry, type EntryId, withOwnBytes } from './entry.ts';
 
 export class RaftLog {
-  #base: Place;
+  #base: EntryId;
   #entries: Entry[] = [];
   #bytes = 0;
 
   /** Creates an empty log. `base` has index and term of the last compacted entry, or 0 and 0. */
-  constructor(base: Place = { index: noIndex, term: noTerm }) {
+  constructor(base: EntryId = { index: noIndex, term: noTerm }) {
     this.#base = base;
   }
 
   /** Index and term of the last entry that was compacted or is replaced by a snapshot. */
-  get base(): Place {
+  get base(): EntryId {
     return this.#base;
   }
 
@@ -31,7 +31,7 @@ export class RaftLog {
     return this.#entries.at(-1)?.term ?? this.#base.term;
   }
 
-  get last(): Place {
+  get last(): EntryId {
     return { index: this.lastIndex, term: this.lastTerm };
   }
 
@@ -51,8 +51,8 @@ export class RaftLog {
   }
 
   /** Whether the log has an entry with this index and term. Then both logs are equal up to it. */
-  holds(place: Place): boolean {
-    return this.termAt(place.index) === place.term;
+  holds(entryId: EntryId): boolean {
+    return this.termAt(entryId.index) === entryId.term;
   }
 
   /** Entries from `from` to before `end`, as many as fit into `bytesMax`, at least one if there is one. */
@@ -107,7 +107,7 @@ export class RaftLog {
   }
 
   /** Replaces the log by an empty one after a snapshot. */
-  reset(base: Place): void {
+  reset(base: EntryId): void {
     this.#base = base;
     this.#entries = [];
     this.#bytes = 0;
@@ -118,7 +118,7 @@ export class RaftLog {
    * cannot match. Both sides skip them, so the search needs at most one message per term. `reject` in `follow.ts` has
    * an example.
    */
-  lastPossibleMatch(index: LogIndex, term: Term): Place {
+  lastPossibleMatch(index: LogIndex, term: Term): EntryId {
     let at = lower(index, this.lastIndex);
     let own = this.termAt(at);
     while (own !== undefined && own > term && at > this.#base.index) {

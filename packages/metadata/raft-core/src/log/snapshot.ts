@@ -1,9 +1,9 @@
 /** Describes a snapshot, which replaces the entries up to `index`. The caller stores its bytes. */
 import { noIndex, noTerm } from '../ids.ts';
 import type { Membership } from '../membership/membership.ts';
-import type { Place } from './entry.ts';
+import type { EntryId } from './entry.ts';
 
-export interface Snapshot extends Place {
+export interface Snapshot extends EntryId {
   /** The membership at `index`. */
   readonly membership: Membership;
   /** The size of the encoded state. */

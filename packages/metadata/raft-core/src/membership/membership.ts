@@ -85,7 +85,7 @@ export function isValidTarget(target: MembershipTarget): boolean {
 }
 
 function sameMembers(one: readonly NodeId[], other: readonly NodeId[]): boolean {
-  return one.length === other.length && one.every((id, place) => id === other[place]);
+  return one.length === other.length && one.every((id, position) => id === other[position]);
 }
 
 /** Keeps only the labels of members and the directories of voters, in the order of their ids. */

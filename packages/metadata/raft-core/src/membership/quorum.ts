@@ -52,12 +52,12 @@ function reachedByMajority<Value extends number>(group: readonly NodeId[], value
   const descending: Value[] = [];
   for (const id of group) {
     const value = valueOf(id);
-    let place = descending.length;
-    while (place > 0 && (descending[place - 1] as Value) < value) {
-      descending[place] = descending[place - 1] as Value;
-      place -= 1;
+    let position = descending.length;
+    while (position > 0 && (descending[position - 1] as Value) < value) {
+      descending[position] = descending[position - 1] as Value;
+      position -= 1;
     }
-    descending[place] = value;
+    descending[position] = value;
   }
   return descending[majorityOf(group.length) - 1] as Value;
 }

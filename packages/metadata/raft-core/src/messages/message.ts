@@ -3,7 +3,7 @@
  * of the sender, except in `PreVote` and `PreVoteReply`.
  */
 import type { LogIndex, NodeId, Term } from '../ids.ts';
-import type { Entry, Place } from '../log/entry.ts';
+import type { Entry, EntryId } from '../log/entry.ts';
 import type { Snapshot } from '../log/snapshot.ts';
 
 interface Envelope {
@@ -35,7 +35,7 @@ export type MessageKind = Message['kind'];
 /** Asks whether the receiver would vote for the sender. `term` is the next term. No node changes its term. */
 export interface PreVote extends Envelope {
   readonly kind: 'preVote';
-  readonly last: Place;
+  readonly last: EntryId;
 }
 
 /** If granted, `term` is that of the request. Otherwise it is the term of the sender. */
@@ -47,7 +47,7 @@ export interface PreVoteReply extends Envelope {
 /** RequestVote of the paper. */
 export interface Vote extends Envelope {
   readonly kind: 'vote';
-  readonly last: Place;
+  readonly last: EntryId;
   /** The leader has requested this election, so the receiver votes although it has a leader. */
   readonly transfer: boolean;
 }
@@ -61,7 +61,7 @@ export interface VoteReply extends Envelope {
 export interface Append extends Envelope {
   readonly kind: 'append';
   /** Index and term of the entry before `entries`. */
-  readonly previous: Place;
+  readonly previous: EntryId;
   readonly entries: readonly Entry[];
   readonly commit: LogIndex;
 }
@@ -79,7 +79,7 @@ export interface AppendAccepted extends Envelope {
 export interface AppendRejected extends Envelope {
   readonly kind: 'appendRejected';
   readonly rejected: LogIndex;
-  readonly hint: Place;
+  readonly hint: EntryId;
 }
 
 /** A heartbeat of the leader. The reply confirms that the follower knew no newer term in this round. */

@@ -1,7 +1,7 @@
 /** The stored state of a node, and the check that it is consistent. */
 import { OttlaError } from '@ottla/base';
 import { plus } from '../ids.ts';
-import type { Entry, Place } from '../log/entry.ts';
+import type { Entry, EntryId } from '../log/entry.ts';
 import type { Snapshot } from '../log/snapshot.ts';
 import type { HardState } from '../state/ready.ts';
 
@@ -21,7 +21,7 @@ export function checkStoredState({ hardState, snapshot, entries }: StoredState):
   const first = entries[0];
   if (first !== undefined && first.index > snapshot.index + 1)
     throw damaged(`the log begins at ${first.index}, behind its snapshot, which ends at ${snapshot.index}`);
-  let last: Place | undefined;
+  let last: EntryId | undefined;
   for (const entry of entries) {
     if (last !== undefined && entry.index !== last.index + 1)
       throw damaged(`entry ${entry.index} follows entry ${last.index}`);
@@ -41,7 +41,7 @@ export function checkStoredState({ hardState, snapshot, entries }: StoredState):
 }
 
 /** The base of the log, and the entries after it. Entries that the snapshot contains are kept for slow followers. */
-export function splitAtBase({ snapshot, entries }: StoredState): { base: Place; rest: readonly Entry[] } {
+export function splitAtBase({ snapshot, entries }: StoredState): { base: EntryId; rest: readonly Entry[] } {
   const first = entries[0];
   const last = entries.at(-1);
   if (

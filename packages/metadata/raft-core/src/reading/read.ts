@@ -69,10 +69,10 @@ export function confirmReads(raft: RaftState, leader: LeaderState): void {
   const reached = reachedByQuorum(raft.rules.groupsOf(raft.memberships.current), (id) =>
     id === raft.id ? leader.round : (leader.progress.get(id)?.round ?? 0),
   );
-  for (const confirmed of leader.reads.confirm(reached ?? 0)) answerRead(raft, confirmed);
+  for (const confirmed of leader.reads.confirm(reached ?? 0)) respondToRead(raft, confirmed);
 }
 
-function answerRead(raft: RaftState, { origin, index }: ConfirmedRead): void {
+function respondToRead(raft: RaftState, { origin, index }: ConfirmedRead): void {
   if (origin.kind === 'own') raft.effects.reads.push({ kind: 'readable', read: origin.read, index });
   else send(raft, origin.from, { kind: 'readReply', life: origin.life, read: origin.read, index });
 }

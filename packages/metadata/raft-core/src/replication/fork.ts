@@ -3,7 +3,7 @@
  * of their disks. The follower cannot undo applied entries, so it confirms nothing to this leader, and its status reports the fork.
  */
 import { type LogIndex, lower, type Term } from '../ids.ts';
-import type { Place } from '../log/entry.ts';
+import type { EntryId } from '../log/entry.ts';
 import { isOfLaterGeneration } from '../log/generation.ts';
 import type { Append } from '../messages/message.ts';
 import type { RaftState } from '../state/raft-state.ts';
@@ -16,7 +16,7 @@ export function detectForkInAppend(raft: RaftState, { previous, entries }: Appen
 }
 
 /** The same for a snapshot. One of a later generation counts as a fork, because nothing shows that it has the follower's entries. */
-export function detectForkInSnapshot(raft: RaftState, snapshot: Place): boolean {
+export function detectForkInSnapshot(raft: RaftState, snapshot: EntryId): boolean {
   const isUnproven =
     raft.commit > 0 && !raft.log.holds(snapshot) && isOfLaterGeneration(snapshot.term, commitTermOf(raft));
   if (isUnproven || contradictsCommitted(raft, snapshot)) raft.forkedInTerm = raft.term;
@@ -36,7 +36,7 @@ export function commitTermOf({ log, commit }: RaftState): Term {
 }
 
 /** Terms never decrease along a log, which also decides about places before and after the entries that the follower has. */
-function contradictsCommitted(raft: RaftState, { index, term }: Place): boolean {
+function contradictsCommitted(raft: RaftState, { index, term }: EntryId): boolean {
   if (index > raft.commit) return term < commitTermOf(raft);
   const own = raft.log.termAt(index);
   return own === undefined ? term > raft.log.base.term : term !== own;

@@ -1,6 +1,6 @@
 /** Sends log entries to the followers, once per turn, up to the limit of entries in flight. */
 import { higher, lower, plus } from '../ids.ts';
-import { bytesOf, type Entry, type Place } from '../log/entry.ts';
+import { bytesOf, type Entry, type EntryId } from '../log/entry.ts';
 import { type Progress, probeFrom, transferSnapshot } from '../state/progress.ts';
 import type { LeaderState, RaftState } from '../state/raft-state.ts';
 import { send } from '../state/send.ts';
@@ -56,7 +56,7 @@ function mustSend(raft: RaftState, progress: Progress): boolean {
   return progress.window.hasRoom && progress.next <= raft.log.lastIndex;
 }
 
-function sendAppend(raft: RaftState, progress: Progress, previous: Place): void {
+function sendAppend(raft: RaftState, progress: Progress, previous: EntryId): void {
   const { log, settings } = raft;
   const mayCarry = progress.mode === 'probe' || progress.window.hasRoom;
   const end = plus(log.lastIndex, 1);

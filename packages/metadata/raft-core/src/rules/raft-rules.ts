@@ -6,14 +6,14 @@
  * "Raft" is the paper (extended version), "dissertation" is Ongaro's.
  */
 import { type LogIndex, lower, type NodeId, type Term } from '../ids.ts';
-import type { Place } from '../log/entry.ts';
+import type { EntryId } from '../log/entry.ts';
 import { type Membership, towards } from '../membership/membership.ts';
 import { voterGroups } from '../membership/quorum.ts';
 import type { MessageKind } from '../messages/message.ts';
 
 export interface RaftRules {
   /** Raft §5.4.1: the log whose last entry has the later term is more up to date; with equal terms the longer one. */
-  readonly isUpToDate: (candidate: Place, own: Place) => boolean;
+  readonly isUpToDate: (candidate: EntryId, own: EntryId) => boolean;
   /** Raft §5.2: one vote per term, first come first served. */
   readonly mayVoteFor: (candidate: NodeId, vote: NodeId | undefined) => boolean;
   /** Dissertation 9.6: a pre-vote must be for a later term than the own one. */
@@ -63,7 +63,7 @@ export interface RaftRules {
    */
   readonly mayChangeMembership: (pending: LogIndex, commit: LogIndex, hasCommittedInOwnTerm: boolean) => boolean;
   /** Raft §7: a snapshot that is not after the commit index is ignored. */
-  readonly isNewSnapshot: (snapshot: Place, commit: LogIndex) => boolean;
+  readonly isNewSnapshot: (snapshot: EntryId, commit: LogIndex) => boolean;
   /** Raft Figure 13, rule 6: if the log contains the last entry of the snapshot, the later entries are kept. */
   readonly keepsLog: (holdsSnapshot: boolean) => boolean;
 }

@@ -2,7 +2,7 @@
 import { assert, type Randomness } from '@ottla/base';
 import type { NodeId } from '../ids.ts';
 import * as defaults from '../limits.ts';
-import type { Place } from '../log/entry.ts';
+import type { EntryId } from '../log/entry.ts';
 
 export interface RaftOptions {
   readonly id: NodeId;
@@ -29,7 +29,7 @@ export interface RaftOptions {
    * campaigns only with a log that is as recent. For a node that has set its log aside, it is the last entry of that log.
    * The option is not stored, so every start must set it.
    */
-  readonly joinedAt?: Place | undefined;
+  readonly joinedAt?: EntryId | undefined;
   /** The generation that this node would begin as the leader (`generation.ts`). Read at each election. Default: 0. */
   readonly generation?: () => number;
   readonly limits?: Partial<RaftLimits>;

@@ -8,7 +8,7 @@
 import type { Randomness } from '@ottla/base';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Durability } from '../log/durability.ts';
-import type { Place } from '../log/entry.ts';
+import type { EntryId } from '../log/entry.ts';
 import type { RaftLog } from '../log/raft-log.ts';
 import type { Snapshot } from '../log/snapshot.ts';
 import type { MembershipHistory } from '../membership/membership-history.ts';
@@ -29,7 +29,7 @@ export interface RaftState {
   readonly life: number;
   readonly abstains: boolean;
   /** `RaftOptions.joinedAt`; index and term are 0 without it. */
-  readonly joinedAt: Place;
+  readonly joinedAt: EntryId;
   readonly log: RaftLog;
   readonly durability: Durability;
   readonly memberships: MembershipHistory;

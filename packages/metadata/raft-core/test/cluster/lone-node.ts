@@ -34,7 +34,7 @@ export interface LoneOptions extends Partial<Omit<RaftOptions, 'id' | 'randomnes
 export const nodeId = (id: number): NodeId => id as NodeId;
 export const termOf = (term: number): Term => term as Term;
 export const indexOf = (index: number): LogIndex => index as LogIndex;
-export const place = (index: number, term: number) => ({ index: indexOf(index), term: termOf(term) });
+export const entryId = (index: number, term: number) => ({ index: indexOf(index), term: termOf(term) });
 
 /** Entries with these terms. The first one has the index `first`. */
 export function entries(first: number, ...terms: readonly number[]): Entry[] {
@@ -46,7 +46,10 @@ export function entries(first: number, ...terms: readonly number[]): Entry[] {
   }));
 }
 
-type Said<Kind extends Message['kind']> = Omit<Extract<Message, { kind: Kind }>, 'from' | 'to' | 'term' | 'kind'>;
+type MessageFields<Kind extends Message['kind']> = Omit<
+  Extract<Message, { kind: Kind }>,
+  'from' | 'to' | 'term' | 'kind'
+>;
 
 export class LoneNode {
   readonly node: RaftNode;
@@ -80,13 +83,23 @@ export class LoneNode {
   }
 
   /** Sends a message to the node in the name of another one. Returns the responses, after all writes are durable. */
-  receive<Kind extends Message['kind']>(from: number, term: number, kind: Kind, rest: Said<Kind>): readonly Message[] {
+  receive<Kind extends Message['kind']>(
+    from: number,
+    term: number,
+    kind: Kind,
+    rest: MessageFields<Kind>,
+  ): readonly Message[] {
     this.node.step({ ...rest, kind, from: nodeId(from), to: this.id, term: termOf(term) } as unknown as Message);
     return this.drain();
   }
 
   /** Like `receive`, but without confirmed writes. */
-  hearWithoutDisk<Kind extends Message['kind']>(from: number, term: number, kind: Kind, rest: Said<Kind>): Ready[] {
+  hearWithoutDisk<Kind extends Message['kind']>(
+    from: number,
+    term: number,
+    kind: Kind,
+    rest: MessageFields<Kind>,
+  ): Ready[] {
     this.node.step({ ...rest, kind, from: nodeId(from), to: this.id, term: termOf(term) } as unknown as Message);
     return this.take();
   }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { RaftRules } from '../../src/index.ts';
 import { campaignSpacingTicks, suspicionTicks } from '../../src/limits.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { indexOf, LoneNode, nodeId, place, termOf } from '../cluster/lone-node.ts';
+import { entryId, indexOf, LoneNode, nodeId, termOf } from '../cluster/lone-node.ts';
 import { withPast } from '../cluster/past.ts';
 
 /** The number of ticks until the newest term has a leader. */
@@ -78,8 +78,8 @@ it('FAULT-4: a leader that stepped down gets pre-votes of followers that still k
     [1, 3].map((candidate) => {
       const lone = new LoneNode({ id: 2, log: [1], rules });
       lone.receive(1, 1, 'heartbeat', { commit: indexOf(0), round: 1 });
-      const [answer] = lone.receive(candidate, 2, 'preVote', { last: place(2, 1) });
-      return answer?.kind === 'preVoteReply' && answer.granted;
+      const [response] = lone.receive(candidate, 2, 'preVote', { last: entryId(2, 1) });
+      return response?.kind === 'preVoteReply' && response.granted;
     });
 
   expect(grants()).toEqual([true, false]);
@@ -172,7 +172,7 @@ it('FAULT-14: after any power loss, a node votes for one candidate in a term', (
         from: nodeId(from),
         to: host.id,
         term: termOf(1),
-        last: place(0, 0),
+        last: entryId(0, 0),
         transfer: false,
       });
     ask(1);

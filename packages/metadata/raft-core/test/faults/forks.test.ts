@@ -1,6 +1,6 @@
 /** Logs that have forked, because voters started from older copies of their disks. */
 import { expect, it } from 'vitest';
-import { entries, indexOf, LoneNode, place } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, LoneNode } from '../cluster/lone-node.ts';
 
 const commit = indexOf(0);
 const intact = (): LoneNode => new LoneNode({ log: [1, 1, 2, 2, 2], commit: 5 });
@@ -16,15 +16,15 @@ it('a restored voter leads in the terms of its generation', () => {
 it('a follower confirms nothing to a leader that lacks its committed entries', () => {
   const node = intact();
 
-  const first = node.receive(2, 100_000, 'append', { previous: place(2, 1), entries: entries(3, 100_000), commit });
-  const later = node.receive(2, 100_000, 'append', { previous: place(2, 1), entries: [], commit });
+  const first = node.receive(2, 100_000, 'append', { previous: entryId(2, 1), entries: entries(3, 100_000), commit });
+  const later = node.receive(2, 100_000, 'append', { previous: entryId(2, 1), entries: [], commit });
 
   expect([...first, ...later]).toEqual([]);
   expect(node.status).toMatchObject({ hasForked: true, lastIndex: 5 });
 });
 
 it('a leader of a later generation gets a confirmation only for the entries that it has sent', () => {
-  const sent = intact().receive(2, 100_000, 'append', { previous: place(1, 1), entries: entries(2, 1), commit });
+  const sent = intact().receive(2, 100_000, 'append', { previous: entryId(1, 1), entries: entries(2, 1), commit });
 
   expect(sent).toMatchObject([{ kind: 'appendAccepted', match: 2 }]);
 });
@@ -32,14 +32,14 @@ it('a leader of a later generation gets a confirmation only for the entries that
 it('a follower whose committed entries the restored leader has follows it into the generation', () => {
   const node = intact();
 
-  node.receive(2, 100_000, 'append', { previous: place(5, 2), entries: entries(6, 100_000), commit: indexOf(6) });
+  node.receive(2, 100_000, 'append', { previous: entryId(5, 2), entries: entries(6, 100_000), commit: indexOf(6) });
 
   expect(node.status).toMatchObject({ hasForked: false, commit: 6 });
 });
 
 it('a snapshot of a later generation does not replace committed entries unnoticed', () => {
   const node = intact();
-  const snapshot = { ...place(9, 100_000), bytes: 1, membership: node.status.membership };
+  const snapshot = { ...entryId(9, 100_000), bytes: 1, membership: node.status.membership };
 
   node.receive(2, 100_000, 'snapshotChunk', { snapshot, offset: 0, bytes: Uint8Array.of(1) });
 
@@ -47,7 +47,7 @@ it('a snapshot of a later generation does not replace committed entries unnotice
 });
 
 it('a voter that has set a long log aside campaigns with a short log of a later term', () => {
-  const joinedAt = place(50, 2);
+  const joinedAt = entryId(50, 2);
 
   expect(new LoneNode({ log: [1, 2], joinedAt }).status.abstains).toBe(true);
   expect(new LoneNode({ log: [1, 3], joinedAt }).status.abstains).toBe(false);

@@ -3,7 +3,7 @@ import { createSeededRandomness } from '@ottla/testing';
 import { expect, it } from 'vitest';
 import { RaftNode, RaftStateError, raftRules } from '../../src/index.ts';
 import { Cluster, target } from '../cluster/cluster.ts';
-import { entries, indexOf, LoneNode, nodeId, place, termOf } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, LoneNode, nodeId, termOf } from '../cluster/lone-node.ts';
 import { withPast } from '../cluster/past.ts';
 
 /** Figure 8 of the paper, from (b) on. Returns index and term of every entry that a node has applied, and `forked` for each fork. */
@@ -118,7 +118,7 @@ it('FAULT-18, FAULT-35: a slow verification of a snapshot is not interrupted by 
   for (const message of cluster.sent) if (message.kind === 'snapshotChunk') offered.add(message.snapshot.index);
   expect(offered.size).toBe(1);
 
-  cluster.host(3).look();
+  cluster.host(3).verifySnapshot();
   cluster.pass(3);
 
   expect(cluster.host(3).commands).toEqual(cluster.host(1).commands);
@@ -146,7 +146,7 @@ it('FAULT-19: an inconsistent stored state is refused, and not treated as an emp
   const start = (log: ReturnType<typeof entries>, term: number) => () => {
     const { membership } = new LoneNode().status;
     const hardState = { term: termOf(term), vote: undefined, commit: indexOf(0) };
-    const snapshot = { ...place(3, 1), membership, bytes: 1 };
+    const snapshot = { ...entryId(3, 1), membership, bytes: 1 };
     return new RaftNode(
       { id: nodeId(1), randomness: createSeededRandomness(1) },
       { hardState, snapshot, entries: log },
@@ -234,8 +234,8 @@ it('FAULT-26: a node with a suspect disk receives the log, but neither votes nor
   const votes = (abstains: boolean) => {
     const lone = new LoneNode({ log: [1, 1], commit: 1, term: 3, abstains });
     return [
-      ...lone.receive(2, 4, 'preVote', { last: place(9, 3) }),
-      ...lone.receive(2, 4, 'vote', { last: place(9, 3), transfer: true }),
+      ...lone.receive(2, 4, 'preVote', { last: entryId(9, 3) }),
+      ...lone.receive(2, 4, 'vote', { last: entryId(9, 3), transfer: true }),
     ].map((message) => 'granted' in message && message.granted);
   };
   expect(votes(false)).toEqual([true, true]);
@@ -244,7 +244,7 @@ it('FAULT-26: a node with a suspect disk receives the log, but neither votes nor
   const lone = new LoneNode({ log: [1, 1], commit: 1, term: 3, abstains: true });
   expect(lone.tick(100)).toEqual([]);
   expect(
-    lone.receive(2, 4, 'append', { previous: place(2, 1), entries: entries(3, 4), commit: indexOf(3) }),
+    lone.receive(2, 4, 'append', { previous: entryId(2, 1), entries: entries(3, 4), commit: indexOf(3) }),
   ).toMatchObject([{ kind: 'appendAccepted', match: 3 }]);
   expect(lone.status.abstains).toBe(true);
 });
@@ -369,24 +369,24 @@ it('FAULT-36: a leader without a quorum accepts a limited number of proposals an
 });
 
 /** An earlier node had the id 1. It was removed at or before entry 5, which was committed in term 3. */
-const readmitted = { id: 1, joinedAt: place(5, 3) };
+const readmitted = { id: 1, joinedAt: entryId(5, 3) };
 
 it('FAULT-27: a readmitted node votes for no log from before its removal, although its own is empty', () => {
-  const grants = (last: ReturnType<typeof place>) => {
+  const grants = (last: ReturnType<typeof entryId>) => {
     const lone = new LoneNode({ ...readmitted, voters: [] });
     return [...lone.receive(2, 4, 'preVote', { last }), ...lone.receive(2, 4, 'vote', { last, transfer: false })].map(
       (message) => 'granted' in message && message.granted,
     );
   };
 
-  expect(grants(place(4, 3))).toEqual([false, false]);
-  expect(grants(place(9, 2))).toEqual([false, false]);
-  expect(grants(place(5, 3))).toEqual([true, true]);
+  expect(grants(entryId(4, 3))).toEqual([false, false]);
+  expect(grants(entryId(9, 2))).toEqual([false, false]);
+  expect(grants(entryId(5, 3))).toEqual([true, true]);
 });
 
 it('FAULT-27: a readmitted node confirms no entries of a deposed leader that still counts it as a voter', () => {
   const lone = new LoneNode({ ...readmitted, voters: [] });
-  const append = { previous: place(0, 0), entries: entries(1, 2), commit: indexOf(0) };
+  const append = { previous: entryId(0, 0), entries: entries(1, 2), commit: indexOf(0) };
 
   expect(lone.receive(2, 2, 'append', append)).toMatchObject([{ kind: 'newerTerm', term: 3 }]);
   expect(lone.receive(3, 3, 'append', append)).toMatchObject([{ kind: 'appendAccepted', match: 1 }]);
@@ -396,7 +396,7 @@ it('FAULT-27: a readmitted node does not campaign with the old part of the log, 
   const lone = new LoneNode({ ...readmitted, log: [1, 1], commit: 2 });
   expect(lone.tick(100)).toEqual([]);
 
-  lone.receive(2, 3, 'append', { previous: place(2, 1), entries: entries(3, 3, 3, 3), commit: indexOf(5) });
+  lone.receive(2, 3, 'append', { previous: entryId(2, 1), entries: entries(3, 3, 3, 3), commit: indexOf(5) });
 
   expect(lone.tick(100)).toContainEqual(expect.objectContaining({ kind: 'preVote' }));
 });

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Entry } from '../../src/index.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { entries, indexOf, LoneNode, nodeId, place } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, LoneNode, nodeId } from '../cluster/lone-node.ts';
 import { withPast } from '../cluster/past.ts';
 
 /** Restarts the node with this log, and without its commit index. */
@@ -54,10 +54,10 @@ it('FAULT-34: a heartbeat does not commit entries that were not compared with th
 
     expect(reported).toMatchObject([
       { kind: 'heartbeatReply', round: 1 },
-      { kind: 'appendRejected', rejected: commit, hint: place(4, 2) },
+      { kind: 'appendRejected', rejected: commit, hint: entryId(4, 2) },
     ]);
     expect(lone.status.commit).toBe(0);
-    lone.receive(2, 3, 'append', { previous: place(4, 2), entries: [], commit: indexOf(0) });
+    lone.receive(2, 3, 'append', { previous: entryId(4, 2), entries: [], commit: indexOf(0) });
     lone.receive(2, 3, 'heartbeat', { commit: indexOf(4), round: 2 });
     expect(lone.status.commit).toBe(4);
   }
@@ -65,11 +65,11 @@ it('FAULT-34: a heartbeat does not commit entries that were not compared with th
 
 it('FAULT-34: a commit notice does not either, and the matches of an earlier leader do not count', () => {
   const lone = new LoneNode({ log: [1, 1, 2, 2] });
-  lone.receive(2, 3, 'append', { previous: place(4, 2), entries: [], commit: indexOf(1) });
+  lone.receive(2, 3, 'append', { previous: entryId(4, 2), entries: [], commit: indexOf(1) });
   expect(lone.receive(3, 4, 'commitNotice', { commit: indexOf(3) })).toEqual([]);
   expect(lone.status.commit).toBe(1);
 
-  lone.receive(3, 4, 'append', { previous: place(2, 1), entries: entries(3, 2), commit: indexOf(1) });
+  lone.receive(3, 4, 'append', { previous: entryId(2, 1), entries: entries(3, 2), commit: indexOf(1) });
   lone.receive(3, 4, 'commitNotice', { commit: indexOf(4) });
 
   expect(lone.status.commit).toBe(3);
@@ -82,12 +82,12 @@ it('FAULT-34: a leader accepts a match index only if its own log has that entry'
   const { term } = lone.status;
   lone.receive(2, term, 'appendAccepted', { match: indexOf(4) });
 
-  lone.receive(2, term, 'appendRejected', { rejected: indexOf(4), hint: place(4, 2) });
+  lone.receive(2, term, 'appendRejected', { rejected: indexOf(4), hint: entryId(4, 2) });
   expect(matchOf(lone)).toBe(0);
   const probes = lone.receive(2, term, 'heartbeatReply', { round: 1 });
 
-  expect(probes).toMatchObject([{ kind: 'append', to: 2, previous: place(2, 1) }]);
+  expect(probes).toMatchObject([{ kind: 'append', to: 2, previous: entryId(2, 1) }]);
   lone.receive(2, term, 'appendAccepted', { match: indexOf(4) });
-  lone.receive(2, term, 'appendRejected', { rejected: indexOf(4), hint: place(3, 3) });
+  lone.receive(2, term, 'appendRejected', { rejected: indexOf(4), hint: entryId(3, 3) });
   expect(matchOf(lone)).toBe(3);
 });

@@ -1,12 +1,12 @@
 /** FAULT-18, FAULT-35: snapshots that arrive late, out of order, damaged or too often. */
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
-import { entries, indexOf, LoneNode, nodeId, place } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, LoneNode, nodeId } from '../cluster/lone-node.ts';
 
 const content = new Uint8Array(4);
 
 const snapshotAt = (lone: LoneNode, index: number, term: number) => ({
-  ...place(index, term),
+  ...entryId(index, term),
   membership: lone.status.membership,
   bytes: content.byteLength,
 });
@@ -15,7 +15,7 @@ const snapshotAt = (lone: LoneNode, index: number, term: number) => ({
  * A node with the log [1, 1] that has received all chunks of a snapshot up to entry 3 of term 1. The snapshot is not
  * checked yet.
  */
-function lookingAtSnapshot(): { lone: LoneNode; snapshot: ReturnType<typeof snapshotAt> } {
+function verifyingSnapshot(): { lone: LoneNode; snapshot: ReturnType<typeof snapshotAt> } {
   const lone = new LoneNode({ log: [1, 1] });
   lone.verifiesSnapshots = false;
   const snapshot = snapshotAt(lone, 3, 1);
@@ -24,10 +24,10 @@ function lookingAtSnapshot(): { lone: LoneNode; snapshot: ReturnType<typeof snap
 }
 
 it('FAULT-18: a snapshot that was verified slowly does not remove entries that were confirmed in the meantime', () => {
-  const { lone, snapshot } = lookingAtSnapshot();
-  const previous = place(2, 1);
-  const answers = lone.receive(3, 2, 'append', { previous, entries: entries(3, 1, 2), commit: indexOf(2) });
-  expect(answers).toMatchObject([{ kind: 'appendAccepted', match: 4 }]);
+  const { lone, snapshot } = verifyingSnapshot();
+  const previous = entryId(2, 1);
+  const responses = lone.receive(3, 2, 'append', { previous, entries: entries(3, 1, 2), commit: indexOf(2) });
+  expect(responses).toMatchObject([{ kind: 'appendAccepted', match: 4 }]);
 
   lone.node.verified(snapshot, true);
   lone.drain();
@@ -37,20 +37,20 @@ it('FAULT-18: a snapshot that was verified slowly does not remove entries that w
 });
 
 it('FAULT-18: it is installed if the log has not reached it in the meantime', () => {
-  const { lone, snapshot } = lookingAtSnapshot();
-  lone.receive(2, 1, 'append', { previous: place(2, 1), entries: [], commit: indexOf(2) });
+  const { lone, snapshot } = verifyingSnapshot();
+  lone.receive(2, 1, 'append', { previous: entryId(2, 1), entries: [], commit: indexOf(2) });
 
   lone.node.verified(snapshot, true);
-  const answers = lone.drain();
+  const responses = lone.drain();
 
   expect(lone.status).toMatchObject({ lastIndex: 3, commit: 3, snapshotIndex: 3 });
   expect(lone.readies.find(({ write }) => write?.install !== undefined)?.write?.install).toEqual(snapshot);
-  expect(answers).toMatchObject([{ kind: 'appendAccepted', to: nodeId(2), match: 3 }]);
+  expect(responses).toMatchObject([{ kind: 'appendAccepted', to: nodeId(2), match: 3 }]);
 });
 
 it('FAULT-18: the completion of a saved snapshot that an installation has overtaken deletes nothing', () => {
-  const { lone, snapshot } = lookingAtSnapshot();
-  lone.receive(2, 1, 'append', { previous: place(2, 1), entries: [], commit: indexOf(2) });
+  const { lone, snapshot } = verifyingSnapshot();
+  lone.receive(2, 1, 'append', { previous: entryId(2, 1), entries: [], commit: indexOf(2) });
   const own = { ...snapshotAt(lone, 2, 1), bytes: 1 };
   lone.node.verified(snapshot, true);
 
@@ -58,7 +58,7 @@ it('FAULT-18: the completion of a saved snapshot that an installation has overta
 });
 
 it('FAULT-18: the verification of a snapshot of one leader does not count for that of another leader', () => {
-  const { lone, snapshot } = lookingAtSnapshot();
+  const { lone, snapshot } = verifyingSnapshot();
   const other = snapshotAt(lone, 3, 1);
   lone.receive(3, 2, 'snapshotChunk', { snapshot: other, offset: 0, bytes: content });
 
@@ -72,14 +72,14 @@ it('FAULT-18: the verification of a snapshot of one leader does not count for th
 });
 
 it('FAULT-18: the first chunk of a newer snapshot arrives in the turn in which the previous one is verified', () => {
-  const { lone, snapshot } = lookingAtSnapshot();
+  const { lone, snapshot } = verifyingSnapshot();
   const newer = snapshotAt(lone, 5, 1);
   lone.node.verified(snapshot, true);
-  const answers = lone.receive(2, 1, 'snapshotChunk', { snapshot: newer, offset: 0, bytes: content.slice(2) });
+  const responses = lone.receive(2, 1, 'snapshotChunk', { snapshot: newer, offset: 0, bytes: content.slice(2) });
 
   const both = lone.readies.find(({ write }) => write?.install !== undefined)?.write;
   expect(both).toMatchObject({ install: snapshot, chunks: [{ snapshot: newer, offset: 0 }] });
-  expect(answers).toContainEqual(expect.objectContaining({ kind: 'snapshotReply', index: 5, received: 2 }));
+  expect(responses).toContainEqual(expect.objectContaining({ kind: 'snapshotReply', index: 5, received: 2 }));
 });
 
 /** A cluster whose node 3 lacks the entries in the snapshot of leader 1. */
@@ -150,16 +150,16 @@ it('FAULT-35: a snapshot that the leader can no longer read is replaced by a new
 it('FAULT-18: a snapshot that the follower cannot read is sent again after a pause, and a newer one immediately', () => {
   for (const chunkBytes of [4, 1_000]) {
     const cluster = withLateFollower(['a', 'b', 'c'], chunkBytes);
-    let looked = 0;
+    let checked = 0;
     cluster.host(3).findsSnapshotsSound = () => {
-      looked += 1;
+      checked += 1;
       return offered(cluster, 3).some((index) => index > 4);
     };
     cluster.pass(35);
     expect(offered(cluster, 3)).toHaveLength(1);
     // At most once per election timeout of ten ticks, but more than once in total.
-    expect(looked).toBeGreaterThanOrEqual(2);
-    expect(looked).toBeLessThanOrEqual(4);
+    expect(checked).toBeGreaterThanOrEqual(2);
+    expect(checked).toBeLessThanOrEqual(4);
 
     cluster.propose(1, 'd');
     cluster.pass(1);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CommandEntry } from '../../src/log/entry.ts';
 import { RaftLog } from '../../src/log/raft-log.ts';
-import { entries, indexOf, place, termOf } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, termOf } from '../cluster/lone-node.ts';
 
 function logOf(...terms: readonly number[]): RaftLog {
   const log = new RaftLog();
@@ -15,7 +15,7 @@ it('has the terms of its base and of all later entries, and no others', () => {
   log.dropUpTo(indexOf(2));
 
   expect([1, 2, 3, 4, 5].map((index) => log.termAt(indexOf(index)))).toEqual([undefined, 1, 2, 3, undefined]);
-  expect(log.last).toEqual(place(4, 3));
+  expect(log.last).toEqual(entryId(4, 3));
 });
 
 it('a slice has at least one entry, and then as many as the byte limit allows', () => {
@@ -48,7 +48,7 @@ it('has the right number of bytes after all changes', () => {
 it('keeps only the bytes of a command that is part of a larger buffer', () => {
   const chunk = new Uint8Array(65_536).fill(7, 100, 103);
   const log = new RaftLog();
-  log.append({ ...place(1, 1), kind: 'command', bytes: chunk.subarray(100, 103) });
+  log.append({ ...entryId(1, 1), kind: 'command', bytes: chunk.subarray(100, 103) });
 
   const { bytes } = log.entryAt(indexOf(1)) as CommandEntry;
   expect([[...bytes], bytes.buffer.byteLength]).toEqual([[7, 7, 7], 3]);

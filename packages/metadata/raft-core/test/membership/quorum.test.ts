@@ -31,11 +31,11 @@ it('the index of a quorum is the highest one that some majority has reached', ()
 });
 
 it('an election is won with a majority of votes, lost if none is possible, and open otherwise', () => {
-  const answers = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
+  const votes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
   fc.assert(
-    fc.property(groups, answers, (all, said) => {
+    fc.property(groups, votes, (all, cast) => {
       const votes = new Map<NodeId, boolean>();
-      for (const id of [1, 2, 3, 4, 5, 6, 7] as NodeId[]) if (said[id] !== undefined) votes.set(id, said[id]);
+      for (const id of [1, 2, 3, 4, 5, 6, 7] as NodeId[]) if (cast[id] !== undefined) votes.set(id, cast[id]);
       const isWon = someQuorum(all, (id) => votes.get(id) === true);
       const isPossible = someQuorum(all, (id) => votes.get(id) !== false);
 

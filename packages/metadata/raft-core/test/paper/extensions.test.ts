@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { Cluster, target } from '../cluster/cluster.ts';
-import { entries, indexOf, LoneNode, place } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, LoneNode } from '../cluster/lone-node.ts';
 
 describe('pre-vote (dissertation 9.6)', () => {
   it('a pre-candidate does not change its own term', () => {
@@ -18,14 +18,14 @@ describe('pre-vote (dissertation 9.6)', () => {
     const lone = new LoneNode();
     lone.receive(2, 1, 'heartbeat', { commit: indexOf(0), round: 1 });
 
-    expect(lone.receive(3, 2, 'preVote', { last: place(5, 1) })).toMatchObject([{ granted: false, term: 1 }]);
+    expect(lone.receive(3, 2, 'preVote', { last: entryId(5, 1) })).toMatchObject([{ granted: false, term: 1 }]);
   });
 
   it('a follower does not refuse the pre-vote of its leader, which may have stepped down (FAULT-4)', () => {
     const lone = new LoneNode();
     lone.receive(2, 1, 'heartbeat', { commit: indexOf(0), round: 1 });
 
-    expect(lone.receive(2, 2, 'preVote', { last: place(5, 1) })).toMatchObject([{ granted: true, term: 2 }]);
+    expect(lone.receive(2, 2, 'preVote', { last: entryId(5, 1) })).toMatchObject([{ granted: true, term: 2 }]);
   });
 
   it('a granted pre-vote does not reset the election timer (FAULT-5)', () => {
@@ -33,7 +33,7 @@ describe('pre-vote (dissertation 9.6)', () => {
     const left = new LoneNode({ preVote: false });
     const ticksUntilCandidate = (lone: LoneNode, ask: boolean) => {
       for (let tick = 1; tick < 40; tick += 1) {
-        if (ask) lone.receive(2, 9, 'preVote', { last: place(5, 1) });
+        if (ask) lone.receive(2, 9, 'preVote', { last: entryId(5, 1) });
         lone.tick();
         if (lone.status.role === 'candidate') return tick;
       }
@@ -46,7 +46,7 @@ describe('pre-vote (dissertation 9.6)', () => {
   it('a granted pre-vote changes neither the term nor the vote (FAULT-6)', () => {
     const lone = new LoneNode({ term: 3, vote: 2 });
 
-    expect(lone.receive(3, 4, 'preVote', { last: place(5, 3) })).toMatchObject([{ granted: true }]);
+    expect(lone.receive(3, 4, 'preVote', { last: entryId(5, 3) })).toMatchObject([{ granted: true }]);
 
     expect(lone.status).toMatchObject({ term: 3, vote: 2 });
   });
@@ -64,7 +64,7 @@ describe('pre-vote (dissertation 9.6)', () => {
 
   it('a refusal has the term of its sender, which the pre-candidate adopts (FAULT-1, FAULT-3)', () => {
     const ahead = new LoneNode({ term: 7, log: [1] });
-    const [refusal] = ahead.receive(2, 6, 'preVote', { last: place(9, 5) });
+    const [refusal] = ahead.receive(2, 6, 'preVote', { last: entryId(9, 5) });
     expect(refusal).toMatchObject({ kind: 'preVoteReply', granted: false, term: 7 });
 
     const behind = new LoneNode({ log: [5, 5, 5] });
@@ -80,7 +80,7 @@ describe('leader stickiness (dissertation 4.2.3) and check-quorum (6.2)', () => 
     const lone = new LoneNode();
     lone.receive(2, 1, 'heartbeat', { commit: indexOf(0), round: 1 });
 
-    expect(lone.receive(3, 9, 'vote', { last: place(5, 1), transfer: false })).toEqual([]);
+    expect(lone.receive(3, 9, 'vote', { last: entryId(5, 1), transfer: false })).toEqual([]);
 
     expect(lone.status).toMatchObject({ term: 1, leader: 2 });
   });
@@ -89,7 +89,7 @@ describe('leader stickiness (dissertation 4.2.3) and check-quorum (6.2)', () => 
     const lone = new LoneNode();
     lone.receive(2, 1, 'heartbeat', { commit: indexOf(0), round: 1 });
 
-    expect(lone.receive(3, 2, 'vote', { last: place(5, 1), transfer: true })).toMatchObject([{ granted: true }]);
+    expect(lone.receive(3, 2, 'vote', { last: entryId(5, 1), transfer: true })).toMatchObject([{ granted: true }]);
   });
 
   it('a leader without contact to a quorum steps down within an election timeout (FAULT-8)', () => {
@@ -209,10 +209,10 @@ describe('reads (dissertation 6.4)', () => {
     lone.node.read();
     lone.receive(3, 1, 'readRequest', { life: 77, read: 5 });
 
-    const said = lone.receive(3, 2, 'newerTerm', {});
+    const sent = lone.receive(3, 2, 'newerTerm', {});
 
     expect(lone.readies.flatMap(({ reads }) => reads)).toEqual([{ kind: 'refused', read: 1 }]);
-    expect(said).toContainEqual(expect.objectContaining({ kind: 'readReply', to: 3, read: 5, index: undefined }));
+    expect(sent).toContainEqual(expect.objectContaining({ kind: 'readReply', to: 3, read: 5, index: undefined }));
   });
 
   it('ignore replies to an earlier start of the node and to unknown requests (FAULT-23)', () => {
@@ -248,11 +248,11 @@ describe('membership (section 6)', () => {
   it('a server uses the latest membership in its log, committed or not, until it is truncated', () => {
     const lone = new LoneNode();
     const membership = { voters: [1, 2] as never, outgoing: [], learners: [], labels: new Map() };
-    const entry = { ...place(1, 1), kind: 'membership', membership } as const;
+    const entry = { ...entryId(1, 1), kind: 'membership', membership } as const;
 
-    lone.receive(2, 1, 'append', { previous: place(0, 0), entries: [entry], commit: indexOf(0) });
+    lone.receive(2, 1, 'append', { previous: entryId(0, 0), entries: [entry], commit: indexOf(0) });
     expect(lone.status.membership.voters).toEqual([1, 2]);
-    lone.receive(3, 2, 'append', { previous: place(0, 0), entries: entries(1, 2), commit: indexOf(0) });
+    lone.receive(3, 2, 'append', { previous: entryId(0, 0), entries: entries(1, 2), commit: indexOf(0) });
 
     expect(lone.status.membership.voters).toEqual([1, 2, 3]);
   });
@@ -348,25 +348,25 @@ describe('snapshots (section 7)', () => {
   it("if an existing entry has the same index and term as the snapshot's last entry, the entries after it are retained", () => {
     const lone = new LoneNode({ log: [1, 1, 1] });
     const membership = lone.status.membership;
-    const snapshot = { ...place(2, 1), membership, bytes: 4 };
+    const snapshot = { ...entryId(2, 1), membership, bytes: 4 };
 
-    const said = lone.receive(2, 1, 'snapshotChunk', { snapshot, offset: 0, bytes: new Uint8Array(4) });
+    const sent = lone.receive(2, 1, 'snapshotChunk', { snapshot, offset: 0, bytes: new Uint8Array(4) });
 
-    expect(said).toMatchObject([{ kind: 'appendAccepted', match: 2 }]);
+    expect(sent).toMatchObject([{ kind: 'appendAccepted', match: 2 }]);
     expect(lone.status).toMatchObject({ lastIndex: 3, commit: 2 });
   });
 
   it('otherwise the entire log is discarded, and the state is that of the snapshot', () => {
     const lone = new LoneNode({ log: [1, 1, 1] });
     const membership = { ...lone.status.membership, learners: [4] as never };
-    const snapshot = { ...place(9, 2), membership, bytes: 6 };
+    const snapshot = { ...entryId(9, 2), membership, bytes: 6 };
 
     expect(lone.receive(2, 2, 'snapshotChunk', { snapshot, offset: 0, bytes: new Uint8Array(4) })).toMatchObject([
       { kind: 'snapshotReply', received: 4 },
     ]);
-    const said = lone.receive(2, 2, 'snapshotChunk', { snapshot, offset: 4, bytes: new Uint8Array(2) });
+    const sent = lone.receive(2, 2, 'snapshotChunk', { snapshot, offset: 4, bytes: new Uint8Array(2) });
 
-    expect(said.at(-1)).toMatchObject({ kind: 'appendAccepted', match: 9 });
+    expect(sent.at(-1)).toMatchObject({ kind: 'appendAccepted', match: 9 });
     expect(lone.status).toMatchObject({ lastIndex: 9, firstIndex: 10, commit: 9, applying: 9 });
     expect(lone.status.membership.learners).toEqual([4]);
     expect(lone.readies.find(({ restore }) => restore !== undefined)?.restore).toMatchObject({ index: 9 });
@@ -375,7 +375,7 @@ describe('snapshots (section 7)', () => {
   it('chunks that are out of order, repeated, or of another leader do not complete a snapshot', () => {
     const lone = new LoneNode();
     const { membership } = lone.status;
-    const snapshot = { ...place(9, 1), membership, bytes: 4 };
+    const snapshot = { ...entryId(9, 1), membership, bytes: 4 };
     const chunk = (from: number, term: number, offset: number) =>
       lone.receive(from, term, 'snapshotChunk', { snapshot, offset, bytes: new Uint8Array(2) });
 
@@ -411,9 +411,9 @@ describe('section 8', () => {
   it('a leader starts its term with a no-op entry', () => {
     const lone = new LoneNode({ log: [1, 1] });
 
-    const said = lone.lead(2);
+    const sent = lone.lead(2);
 
-    const append = said.find(({ kind }) => kind === 'append');
+    const append = sent.find(({ kind }) => kind === 'append');
     expect(append).toMatchObject({ previous: { index: 2, term: 1 }, entries: [{ kind: 'noop', index: 3, term: 2 }] });
   });
 });

@@ -1,6 +1,6 @@
 /** Raft Figure 2, sentence by sentence. Names quote the paper. */
 import { describe, expect, it } from 'vitest';
-import { entries, indexOf, LoneNode, nodeId, place } from '../cluster/lone-node.ts';
+import { entries, entryId, indexOf, LoneNode, nodeId } from '../cluster/lone-node.ts';
 
 const noEntries = { entries: [], commit: indexOf(0) };
 
@@ -8,7 +8,7 @@ describe('persistent state: updated on stable storage before responding to RPCs'
   it('a granted vote is sent after term and vote are durable (FAULT-14)', () => {
     const lone = new LoneNode();
 
-    const readies = lone.hearWithoutDisk(2, 1, 'vote', { last: place(0, 0), transfer: false });
+    const readies = lone.hearWithoutDisk(2, 1, 'vote', { last: entryId(0, 0), transfer: false });
 
     expect(readies[0]?.write?.hardState).toMatchObject({ term: 1, vote: 2 });
     expect(readies.flatMap(({ messages }) => messages)).toEqual([]);
@@ -20,7 +20,7 @@ describe('persistent state: updated on stable storage before responding to RPCs'
     const lone = new LoneNode();
 
     const readies = lone.hearWithoutDisk(2, 1, 'append', {
-      previous: place(0, 0),
+      previous: entryId(0, 0),
       entries: entries(1, 1),
       commit: indexOf(0),
     });
@@ -35,11 +35,11 @@ describe('persistent state: updated on stable storage before responding to RPCs'
     const lone = new LoneNode();
 
     const first = lone.hearWithoutDisk(2, 1, 'append', {
-      previous: place(0, 0),
+      previous: entryId(0, 0),
       entries: entries(1, 1),
       commit: indexOf(1),
     });
-    const second = lone.hearWithoutDisk(3, 2, 'vote', { last: place(9, 2), transfer: true });
+    const second = lone.hearWithoutDisk(3, 2, 'vote', { last: entryId(9, 2), transfer: true });
 
     const kinds = [...first, ...second].flatMap(({ messages }) => messages).map(({ kind }) => kind);
     expect(kinds).toEqual([]);
@@ -49,8 +49,8 @@ describe('persistent state: updated on stable storage before responding to RPCs'
   it('a restarted node has its stored vote', () => {
     const lone = new LoneNode({ term: 3, vote: 2 });
 
-    expect(lone.receive(3, 3, 'vote', { last: place(9, 2), transfer: false })).toMatchObject([{ granted: false }]);
-    expect(lone.receive(2, 3, 'vote', { last: place(9, 2), transfer: false })).toMatchObject([{ granted: true }]);
+    expect(lone.receive(3, 3, 'vote', { last: entryId(9, 2), transfer: false })).toMatchObject([{ granted: false }]);
+    expect(lone.receive(2, 3, 'vote', { last: entryId(9, 2), transfer: false })).toMatchObject([{ granted: true }]);
   });
 });
 
@@ -88,19 +88,19 @@ describe('AppendEntries', () => {
   it('1. reply false if term < currentTerm', () => {
     const lone = new LoneNode({ term: 5 });
 
-    const said = lone.receive(2, 4, 'append', { previous: place(0, 0), entries: entries(1, 4), commit: indexOf(0) });
+    const sent = lone.receive(2, 4, 'append', { previous: entryId(0, 0), entries: entries(1, 4), commit: indexOf(0) });
 
-    expect(said).toMatchObject([{ kind: 'newerTerm', term: 5 }]);
+    expect(sent).toMatchObject([{ kind: 'newerTerm', term: 5 }]);
     expect(lone.status.lastIndex).toBe(0);
   });
 
   it("2. reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm", () => {
     const lone = new LoneNode({ log: [1, 1, 2] });
 
-    expect(lone.receive(2, 3, 'append', { previous: place(3, 3), ...noEntries })).toMatchObject([
+    expect(lone.receive(2, 3, 'append', { previous: entryId(3, 3), ...noEntries })).toMatchObject([
       { kind: 'appendRejected', rejected: 3, hint: { index: 3, term: 2 } },
     ]);
-    expect(lone.receive(2, 3, 'append', { previous: place(7, 3), ...noEntries })).toMatchObject([
+    expect(lone.receive(2, 3, 'append', { previous: entryId(7, 3), ...noEntries })).toMatchObject([
       { kind: 'appendRejected', rejected: 7, hint: { index: 3, term: 2 } },
     ]);
   });
@@ -108,7 +108,7 @@ describe('AppendEntries', () => {
   it('3. if an existing entry conflicts with a new one, delete the existing entry and all that follow it', () => {
     const lone = new LoneNode({ log: [1, 1, 2, 2, 2] });
 
-    lone.receive(2, 3, 'append', { previous: place(2, 1), entries: entries(3, 3), commit: indexOf(0) });
+    lone.receive(2, 3, 'append', { previous: entryId(2, 1), entries: entries(3, 3), commit: indexOf(0) });
 
     expect(lone.status.lastIndex).toBe(3);
     expect(lone.readies.at(-1)?.write ?? lone.readies.find(({ write }) => write)?.write).toMatchObject({
@@ -119,29 +119,33 @@ describe('AppendEntries', () => {
   it('matching entries and those after them are not deleted: a delayed message has no effect', () => {
     const lone = new LoneNode({ log: [1, 1, 1, 1] });
 
-    const said = lone.receive(2, 1, 'append', { previous: place(0, 0), entries: entries(1, 1, 1), commit: indexOf(0) });
+    const sent = lone.receive(2, 1, 'append', {
+      previous: entryId(0, 0),
+      entries: entries(1, 1, 1),
+      commit: indexOf(0),
+    });
 
-    expect(said).toMatchObject([{ kind: 'appendAccepted', match: 2 }]);
+    expect(sent).toMatchObject([{ kind: 'appendAccepted', match: 2 }]);
     expect(lone.status.lastIndex).toBe(4);
   });
 
   it('4. append any new entries not already in the log', () => {
     const lone = new LoneNode({ log: [1, 1] });
 
-    const said = lone.receive(2, 1, 'append', {
-      previous: place(1, 1),
+    const sent = lone.receive(2, 1, 'append', {
+      previous: entryId(1, 1),
       entries: entries(2, 1, 1, 1),
       commit: indexOf(0),
     });
 
-    expect(said).toMatchObject([{ kind: 'appendAccepted', match: 4 }]);
+    expect(sent).toMatchObject([{ kind: 'appendAccepted', match: 4 }]);
     expect(lone.status.lastIndex).toBe(4);
   });
 
   it('5. commitIndex = min(leaderCommit, index of last new entry)', () => {
     const lone = new LoneNode({ log: [1, 1, 1, 1] });
 
-    lone.receive(2, 2, 'append', { previous: place(1, 1), entries: entries(2, 1), commit: indexOf(4) });
+    lone.receive(2, 2, 'append', { previous: entryId(1, 1), entries: entries(2, 1), commit: indexOf(4) });
 
     expect(lone.status.commit).toBe(2);
   });
@@ -150,9 +154,9 @@ describe('AppendEntries', () => {
     const lone = new LoneNode({ log: [1, 1] });
     const odd = [...entries(3, 2), ...entries(5, 2)];
 
-    expect(lone.receive(2, 2, 'append', { previous: place(2, 1), entries: odd, commit: indexOf(0) })).toEqual([]);
+    expect(lone.receive(2, 2, 'append', { previous: entryId(2, 1), entries: odd, commit: indexOf(0) })).toEqual([]);
     expect(
-      lone.receive(2, 2, 'append', { previous: place(2, 1), entries: entries(3, 2, 1), commit: indexOf(0) }),
+      lone.receive(2, 2, 'append', { previous: entryId(2, 1), entries: entries(3, 2, 1), commit: indexOf(0) }),
     ).toEqual([]);
     expect(lone.status.lastIndex).toBe(2);
   });
@@ -162,7 +166,7 @@ describe('RequestVote', () => {
   it('1. reply false if term < currentTerm', () => {
     const lone = new LoneNode({ term: 5 });
 
-    expect(lone.receive(2, 4, 'vote', { last: place(9, 4), transfer: false })).toMatchObject([
+    expect(lone.receive(2, 4, 'vote', { last: entryId(9, 4), transfer: false })).toMatchObject([
       { kind: 'voteReply', granted: false, term: 5 },
     ]);
   });
@@ -170,14 +174,14 @@ describe('RequestVote', () => {
   it("2. if votedFor is null or candidateId, and candidate's log is at least as up-to-date, grant vote", () => {
     const lone = new LoneNode({ log: [1, 2] });
 
-    expect(lone.receive(2, 3, 'vote', { last: place(2, 2), transfer: false })).toMatchObject([{ granted: true }]);
-    expect(lone.receive(2, 3, 'vote', { last: place(2, 2), transfer: false })).toMatchObject([{ granted: true }]);
-    expect(lone.receive(3, 3, 'vote', { last: place(2, 2), transfer: false })).toMatchObject([{ granted: false }]);
+    expect(lone.receive(2, 3, 'vote', { last: entryId(2, 2), transfer: false })).toMatchObject([{ granted: true }]);
+    expect(lone.receive(2, 3, 'vote', { last: entryId(2, 2), transfer: false })).toMatchObject([{ granted: true }]);
+    expect(lone.receive(3, 3, 'vote', { last: entryId(2, 2), transfer: false })).toMatchObject([{ granted: false }]);
   });
 
   it('5.4.1: the log with the later last term is more up-to-date; with equal terms the longer one', () => {
     const ask = (index: number, term: number) =>
-      new LoneNode({ log: [1, 2, 2] }).receive(2, 4, 'vote', { last: place(index, term), transfer: false });
+      new LoneNode({ log: [1, 2, 2] }).receive(2, 4, 'vote', { last: entryId(index, term), transfer: false });
 
     expect(ask(1, 3)).toMatchObject([{ granted: true }]);
     expect(ask(3, 2)).toMatchObject([{ granted: true }]);
@@ -190,7 +194,7 @@ describe('rules for all servers', () => {
   it('if commitIndex > lastApplied, apply in the order of the log', () => {
     const lone = new LoneNode({ log: [1, 1, 1] });
 
-    lone.receive(2, 1, 'append', { previous: place(3, 1), ...noEntries, commit: indexOf(2) });
+    lone.receive(2, 1, 'append', { previous: entryId(3, 1), ...noEntries, commit: indexOf(2) });
 
     expect(lone.applied.map(({ index }) => index)).toEqual([1, 2]);
   });
@@ -212,7 +216,7 @@ describe('followers', () => {
 
     const ticks = Array.from({ length: 20 }, () => lone.tick());
 
-    const first = ticks.findIndex((said) => said.length > 0);
+    const first = ticks.findIndex((sent) => sent.length > 0);
     expect(first).toBeGreaterThanOrEqual(9);
     expect(ticks[first]).toMatchObject([
       { kind: 'vote', to: 2, term: 1 },
@@ -227,8 +231,8 @@ describe('followers', () => {
     for (const lone of [heartbeat, giver, refuser]) lone.tick(9);
 
     heartbeat.receive(2, 1, 'heartbeat', { commit: indexOf(0), round: 1 });
-    giver.receive(2, 2, 'vote', { last: place(1, 1), transfer: false });
-    refuser.receive(2, 2, 'vote', { last: place(0, 0), transfer: false });
+    giver.receive(2, 2, 'vote', { last: entryId(1, 1), transfer: false });
+    refuser.receive(2, 2, 'vote', { last: entryId(0, 0), transfer: false });
     for (const lone of [heartbeat, giver]) lone.tick(9);
 
     expect([heartbeat.status.role, giver.status.role]).toEqual(['follower', 'follower']);
@@ -241,10 +245,10 @@ describe('candidates', () => {
   it('increment the term, vote for themselves, request votes from all others', () => {
     const lone = new LoneNode({ voters: [1, 2, 3, 4, 5] });
 
-    const said = lone.campaign(2, 3);
+    const sent = lone.campaign(2, 3);
 
     expect(lone.status).toMatchObject({ role: 'candidate', term: 1, vote: 1 });
-    expect(said.map(({ kind, to }) => `${kind} ${to}`)).toEqual(['vote 2', 'vote 3', 'vote 4', 'vote 5']);
+    expect(sent.map(({ kind, to }) => `${kind} ${to}`)).toEqual(['vote 2', 'vote 3', 'vote 4', 'vote 5']);
   });
 
   it('if votes are received from a majority: become leader', () => {
@@ -262,7 +266,7 @@ describe('candidates', () => {
     const lone = new LoneNode();
     lone.campaign(2);
 
-    lone.receive(3, 1, 'append', { previous: place(0, 0), ...noEntries });
+    lone.receive(3, 1, 'append', { previous: entryId(0, 0), ...noEntries });
 
     expect(lone.status).toMatchObject({ role: 'follower', leader: 3, term: 1 });
   });
@@ -316,7 +320,7 @@ describe('leaders', () => {
     const lone = new LoneNode({ log: [1, 1, 1, 2, 2] });
     lone.lead(2);
 
-    const retry = lone.receive(2, 3, 'appendRejected', { rejected: indexOf(5), hint: place(4, 1) });
+    const retry = lone.receive(2, 3, 'appendRejected', { rejected: indexOf(5), hint: entryId(4, 1) });
 
     expect(retry).toMatchObject([{ kind: 'append', to: 2, previous: { index: 3, term: 1 } }]);
   });
@@ -366,7 +370,7 @@ describe('leaders', () => {
     ]);
 
     const follower = new LoneNode({ log: [1, 1] });
-    follower.receive(2, 1, 'append', { previous: place(2, 1), entries: [], commit: indexOf(0) });
+    follower.receive(2, 1, 'append', { previous: entryId(2, 1), entries: [], commit: indexOf(0) });
     expect(follower.receive(2, 1, 'commitNotice', { commit: indexOf(2) })).toEqual([]);
     expect(follower.status.commit).toBe(2);
   });

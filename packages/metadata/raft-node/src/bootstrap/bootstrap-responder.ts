@@ -35,7 +35,7 @@ export class BootstrapResponder {
   }
 
   get registration(): RpcRegistration {
-    return serveUnary(foundingService.meet, (request) => this.#answer(request));
+    return serveUnary(foundingService.meet, (request) => this.#respond(request));
   }
 
   /** Starts to answer. `undefined`: the local log is not bootstrapped. */
@@ -43,7 +43,7 @@ export class BootstrapResponder {
     this.#bootstrappedWith = bootstrappedWith ?? 'nobody';
   }
 
-  async #answer(request: MeetRequest): Promise<MeetResponse> {
+  async #respond(request: MeetRequest): Promise<MeetResponse> {
     this.#mustBeForUs(request);
     if (this.#bootstrappedWith === 'unknown' || this.#waiting >= bootstrapRequestsWaitingMax)
       throw new RpcError('unavailable', `node ${this.#options.id} cannot respond yet; try again shortly`);

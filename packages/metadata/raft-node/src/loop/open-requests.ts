@@ -13,7 +13,7 @@ export type ProposalOutcome =
   | { readonly kind: 'unknown'; readonly reason: 'leadershipLost' | 'failed' | 'stopped' };
 
 /** `readable`: this node has applied all entries up to `index`, so a read is linearizable now. `refused`: retry. */
-export type ReadAnswer =
+export type ReadResult =
   | { readonly kind: 'readable'; readonly index: LogIndex }
   | { readonly kind: 'refused'; readonly reason: 'noLeader' | 'busy' | 'lost' | 'failed' | 'stopped' };
 
@@ -75,7 +75,7 @@ export class OpenProposals {
   }
 }
 
-type Settle = (result: ReadAnswer) => void;
+type Settle = (result: ReadResult) => void;
 
 /** Reads that wait for their index, and then until that index is applied. */
 export class OpenReads {
@@ -90,7 +90,7 @@ export class OpenReads {
     return this.size < readsOpenMax;
   }
 
-  add(read: number): Promise<ReadAnswer> {
+  add(read: number): Promise<ReadResult> {
     return new Promise((settle) => {
       this.#requested.set(read, settle);
     });

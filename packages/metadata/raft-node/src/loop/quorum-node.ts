@@ -35,7 +35,7 @@ import {
   outcomeOf,
   type ProposalBegun,
   type ProposalOutcome,
-  type ReadAnswer,
+  type ReadResult,
 } from './open-requests.ts';
 import { QuorumCounts } from './quorum-counts.ts';
 import type { StateMachine } from './state-machine.ts';
@@ -181,15 +181,15 @@ export class QuorumNode {
   }
 
   /** Resolves when all entries that were acknowledged before the call are applied on this node. Never rejects. */
-  read(): Promise<ReadAnswer> {
+  read(): Promise<ReadResult> {
     if (!this.#isRunning) return Promise.resolve({ kind: 'refused', reason: this.#whyNot() });
     if (!this.#reads.hasRoom) return Promise.resolve({ kind: 'refused', reason: 'busy' });
     this.#ticker?.catchUp();
     const result = this.#node.read();
     if (result.kind === 'refused') return Promise.resolve(result);
-    const answer = this.#reads.add(result.read);
+    const outcome = this.#reads.add(result.read);
     this.#schedule();
-    return answer;
+    return outcome;
   }
 
   /** As leader: begins a leadership transfer. `status` shows whether it has succeeded. */

@@ -9,7 +9,7 @@ import {
   KeyValueStoreError,
   type KeyValueStores,
 } from '@ottla/base';
-import { bootstrapSnapshot, type Membership, type Place, type Snapshot, type StoredState } from '@ottla/raft-core';
+import { bootstrapSnapshot, type EntryId, type Membership, type Snapshot, type StoredState } from '@ottla/raft-core';
 import { damagesNamedMax } from '../limits.ts';
 import type { FieldWriter } from './fields.ts';
 import { inspectStore, type Piece, type StoreFinding, type WholeStore } from './inspect-store.ts';
@@ -47,7 +47,7 @@ export interface OpenStorageOptions {
  * quorum.
  */
 export interface LegacyLog {
-  readonly last: Place;
+  readonly last: EntryId;
   readonly pieces: readonly Uint8Array[];
   readonly keys: readonly Uint8Array[];
 }

@@ -1,6 +1,6 @@
 /** Empties the store of a member, so that the leader sends it the whole log again. The old content is kept in another store. */
 import type { KeyValueOperation, KeyValueStore } from '@ottla/base';
-import { emptyMembership, type HardState, nextTerm, noIndex, type Place, type StoredState } from '@ottla/raft-core';
+import { type EntryId, emptyMembership, type HardState, nextTerm, noIndex, type StoredState } from '@ottla/raft-core';
 import { inspectStore } from './inspect-store.ts';
 import { bootstrapKey, stateKey } from './keys.ts';
 import type { OpenStorageOptions } from './open-storage.ts';
@@ -14,7 +14,7 @@ export interface ResetStoreOptions extends Omit<OpenStorageOptions, 'expectExist
    * Must store the last entry of the old log as `RaftOptions.joinedAt`. The node then votes as if it still had that log, so no entry
    * that was committed with its help can be lost. Not called for a damaged store, which only a node without a vote may reset.
    */
-  readonly rememberLast: (last: Place) => Promise<void>;
+  readonly rememberLast: (last: EntryId) => Promise<void>;
 }
 
 /** The store must be closed. One batch changes it, so after a crash it is either unchanged or reset. */
@@ -53,7 +53,7 @@ async function copyAside(store: KeyValueStore, { stores, asidePath }: ResetStore
   return operations.map(({ key }) => key);
 }
 
-function lastOf({ snapshot, entries }: StoredState): Place {
+function lastOf({ snapshot, entries }: StoredState): EntryId {
   const entry = entries.at(-1);
   const { index, term } = entry !== undefined && entry.index > snapshot.index ? entry : snapshot;
   return { index, term };

@@ -1,6 +1,6 @@
 /** The fields of stored values. Decoders return undefined for bytes that no node can have written. */
 import { assert } from '@ottla/base';
-import type { Entry, HardState, LogIndex, Membership, NodeId, Place, Snapshot, Term } from '@ottla/raft-core';
+import type { Entry, EntryId, HardState, LogIndex, Membership, NodeId, Snapshot, Term } from '@ottla/raft-core';
 import { FieldReader, type FieldWriter } from './fields.ts';
 import { sealable } from './sealed.ts';
 
@@ -110,15 +110,15 @@ export function encodeEntry(entry: Entry): FieldWriter {
 export function decodeEntry(bytes: Uint8Array, index: LogIndex): Entry | undefined {
   const reader = new FieldReader(bytes);
   const kind = reader.byte();
-  const place = { index, term: reader.number() as Term };
-  const entry = readEntry(reader, kind, place);
+  const entryId = { index, term: reader.number() as Term };
+  const entry = readEntry(reader, kind, entryId);
   return reader.isWhole ? entry : undefined;
 }
 
-function readEntry(reader: FieldReader, kind: number, place: Pick<Entry, 'index' | 'term'>): Entry | undefined {
-  if (kind === entryKind.command) return { ...place, kind: 'command', bytes: reader.rest() };
-  if (kind === entryKind.noop) return { ...place, kind: 'noop' };
-  if (kind === entryKind.membership) return { ...place, kind: 'membership', membership: readMembership(reader) };
+function readEntry(reader: FieldReader, kind: number, entryId: Pick<Entry, 'index' | 'term'>): Entry | undefined {
+  if (kind === entryKind.command) return { ...entryId, kind: 'command', bytes: reader.rest() };
+  if (kind === entryKind.noop) return { ...entryId, kind: 'noop' };
+  if (kind === entryKind.membership) return { ...entryId, kind: 'membership', membership: readMembership(reader) };
   return undefined;
 }
 
@@ -157,7 +157,7 @@ export function bootstrapState(): LogState {
 }
 
 /** The state when the snapshot in this slot contains all entries up to its index. */
-export function stateAfter({ index, term }: Place, slot: number): LogState {
+export function stateAfter({ index, term }: EntryId, slot: number): LogState {
   const hardState = { term, vote: undefined, commit: index };
   return { hardState, first: (index + 1) as LogIndex, last: index, slot };
 }

@@ -145,7 +145,7 @@ export class PeerLink {
     const channel = connect();
     this.#channel = channel;
     const stream = channel.open(raftService.deliver, {
-      message: (answer) => this.#onAnswer(stream, answer),
+      message: (response) => this.#onResponse(stream, response),
       drained: () => {
         if (this.#stream !== stream) return;
         this.#isFull = false;
@@ -204,7 +204,7 @@ export class PeerLink {
   }
 
   /** The first response is the welcome, the others are heartbeats. */
-  #onAnswer(stream: RpcStream<DeliverRequest>, { clusterId, nodeId }: DeliverResponse): void {
+  #onResponse(stream: RpcStream<DeliverRequest>, { clusterId, nodeId }: DeliverResponse): void {
     if (this.#stream !== stream) return;
     this.#onHeartbeat(stream);
     if (this.#phase !== 'opening') return;

@@ -5,7 +5,7 @@
  * identity of the node.
  */
 
-export interface PeerPlace {
+export interface PeerEndpoint {
   readonly host: string;
   readonly port: number;
 }
@@ -27,8 +27,8 @@ export class PeerRoute {
     return addresses[this.#attempt % addresses.length];
   }
 
-  get place(): PeerPlace | undefined {
-    return this.address === undefined ? undefined : peerPlaceOf(this.address);
+  get endpoint(): PeerEndpoint | undefined {
+    return this.address === undefined ? undefined : peerEndpointOf(this.address);
   }
 
   /** The attempt has failed: the next one uses the other address. */
@@ -54,14 +54,14 @@ export class PeerRoute {
 
   get #addresses(): readonly string[] {
     const known = [this.label, this.#announced].filter(
-      (address) => address !== undefined && peerPlaceOf(address) !== undefined,
+      (address) => address !== undefined && peerEndpointOf(address) !== undefined,
     );
     return [...new Set(known as string[])];
   }
 }
 
 /** `host:port`, with brackets around an IPv6 address. */
-export function peerPlaceOf(address: string): PeerPlace | undefined {
+export function peerEndpointOf(address: string): PeerEndpoint | undefined {
   const found = /^\[?(.+?)\]?:(\d+)$/.exec(address);
   const [, host, port] = found ?? [];
   return host === undefined || port === undefined ? undefined : { host, port: Number(port) };

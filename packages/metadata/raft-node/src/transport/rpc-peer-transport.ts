@@ -141,7 +141,7 @@ export class RpcPeerTransport implements PeerTransport {
     const known = this.#links.get(to);
     if (known !== undefined || this.#isClosed) return known?.link;
     const route = new PeerRoute(this.#receiver?.addressOf(to), this.#announcedAddresses.get(to));
-    if (route.place === undefined) return undefined;
+    if (route.endpoint === undefined) return undefined;
     const link = this.#makeLink(to, route);
     this.#links.set(to, { link, route });
     return link;
@@ -156,8 +156,8 @@ export class RpcPeerTransport implements PeerTransport {
     });
     return new PeerLink({
       connect: () => {
-        assert(route.place !== undefined, 'a node with a route has an address');
-        return platform.rpc.channel({ ...route.place, messageBytesMax: peerMessageBytesMax });
+        assert(route.endpoint !== undefined, 'a node with a route has an address');
+        return platform.rpc.channel({ ...route.endpoint, messageBytesMax: peerMessageBytesMax });
       },
       timers: platform.timers,
       chance: () => platform.randomness.uint32() / 2 ** 32,

@@ -4,16 +4,16 @@
  */
 import {
   type Entry,
+  type EntryId,
   type LogIndex,
   type Membership,
   type Message,
   type NodeId,
-  type Place,
   plus,
   type Snapshot,
   type Term,
 } from '@ottla/raft-core';
-import type { RaftEntry, RaftMembership, RaftMessage, RaftPlace, RaftSnapshot } from '@ottla/rpc';
+import type { RaftEntry, RaftEntryId, RaftMembership, RaftMessage, RaftSnapshot } from '@ottla/rpc';
 import { wireNumberEnd } from '../limits.ts';
 
 type Content = NonNullable<RaftMessage['content']>;
@@ -86,10 +86,10 @@ function contentOf(message: Message): Content {
 function bodyOf(content: Content): object | undefined {
   switch (content.kind) {
     case 'preVote':
-      return { kind: 'preVote', last: placeOf(content.value) };
+      return { kind: 'preVote', last: entryIdOf(content.value) };
     case 'vote': {
       const { last, transfer } = content.value;
-      return last === undefined ? undefined : { kind: 'vote', last: placeOf(last), transfer };
+      return last === undefined ? undefined : { kind: 'vote', last: entryIdOf(last), transfer };
     }
     case 'preVoteReply':
     case 'voteReply':
@@ -100,7 +100,7 @@ function bodyOf(content: Content): object | undefined {
       return { kind: 'appendAccepted', match: content.value };
     case 'appendRejected': {
       const { rejected, hint } = content.value;
-      return hint === undefined ? undefined : { kind: 'appendRejected', rejected, hint: placeOf(hint) };
+      return hint === undefined ? undefined : { kind: 'appendRejected', rejected, hint: entryIdOf(hint) };
     }
     case 'heartbeatReply':
       return { kind: 'heartbeatReply', round: content.value };
@@ -128,14 +128,14 @@ function bodyOf(content: Content): object | undefined {
 
 function appendOf({ previous, entries, commit }: Extract<Content, { kind: 'append' }>['value']): object | undefined {
   if (previous === undefined) return undefined;
-  const place = placeOf(previous);
+  const entryId = entryIdOf(previous);
   const decoded: Entry[] = [];
   for (const entry of entries) {
-    const one = entryOf(entry, plus(place.index, decoded.length + 1));
+    const one = entryOf(entry, plus(entryId.index, decoded.length + 1));
     if (one === undefined) return undefined;
     decoded.push(one);
   }
-  return { kind: 'append', previous: place, entries: decoded, commit };
+  return { kind: 'append', previous: entryId, entries: decoded, commit };
 }
 
 function entryToWire(entry: Entry): RaftEntry {
@@ -146,10 +146,10 @@ function entryToWire(entry: Entry): RaftEntry {
 }
 
 function entryOf({ term, content }: RaftEntry, index: LogIndex): Entry | undefined {
-  const place = { index, term: term as Term };
-  if (content?.kind === 'command') return { ...place, kind: 'command', bytes: content.value };
-  if (content?.kind === 'noop') return { ...place, kind: 'noop' };
-  if (content?.kind === 'membership') return { ...place, kind: 'membership', membership: membersOf(content.value) };
+  const entryId = { index, term: term as Term };
+  if (content?.kind === 'command') return { ...entryId, kind: 'command', bytes: content.value };
+  if (content?.kind === 'noop') return { ...entryId, kind: 'noop' };
+  if (content?.kind === 'membership') return { ...entryId, kind: 'membership', membership: membersOf(content.value) };
   return undefined;
 }
 
@@ -176,14 +176,14 @@ function labelsOf(labels: RaftMembership['labels']): Membership['labels'] {
 }
 
 function snapshotToWire({ index, term, bytes, membership }: Snapshot): RaftSnapshot {
-  return { place: { index, term }, length: bytes, membership: membershipToWire(membership) };
+  return { last: { index, term }, length: bytes, membership: membershipToWire(membership) };
 }
 
-function snapshotOf({ place, length, membership }: RaftSnapshot): Snapshot | undefined {
-  if (place === undefined || membership === undefined) return undefined;
-  return { ...placeOf(place), bytes: length, membership: membersOf(membership) };
+function snapshotOf({ last: entryId, length, membership }: RaftSnapshot): Snapshot | undefined {
+  if (entryId === undefined || membership === undefined) return undefined;
+  return { ...entryIdOf(entryId), bytes: length, membership: membersOf(membership) };
 }
 
-function placeOf({ index, term }: RaftPlace): Place {
+function entryIdOf({ index, term }: RaftEntryId): EntryId {
   return { index: index as LogIndex, term: term as Term };
 }

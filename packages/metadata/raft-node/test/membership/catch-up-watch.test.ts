@@ -21,11 +21,11 @@ function status(follower: Partial<FollowerStatus>): RaftStatus {
 
 test('a learner that responds without progress is given up after some time', () => {
   const watch = new CatchUpWatch();
-  const look = (ms: number) => watch.stalled(status({}), [learner], ms);
+  const check = (ms: number) => watch.stalled(status({}), [learner], ms);
 
-  expect(look(0)).toEqual([]);
-  expect(look(learnerStallMsMax - 1)).toEqual([]);
-  expect(look(learnerStallMsMax)).toEqual([{ id: learner, why: 'still', match: 7 }]);
+  expect(check(0)).toEqual([]);
+  expect(check(learnerStallMsMax - 1)).toEqual([]);
+  expect(check(learnerStallMsMax)).toEqual([{ id: learner, why: 'still', match: 7 }]);
 });
 
 test('each entry and each chunk of a snapshot extends the time', () => {

@@ -147,7 +147,7 @@ test('messages are sent over gRPC, also to a node that has no addresses', async 
     peerChanged: () => undefined,
     addressOf: () => undefined,
   });
-  const answer = new Promise<void>((resolve) => {
+  const response = new Promise<void>((resolve) => {
     const received = (messages: readonly Message[]): void => {
       arrived.push(...messages);
       resolve();
@@ -161,7 +161,7 @@ test('messages are sent over gRPC, also to a node that has no addresses', async 
       })
       .then(() => first.send([notice(1, 2, 5)]));
   });
-  await answer;
+  await response;
   await Promise.all([first.close(), second.close()]);
   for (const listener of listeners.values()) await listener.close();
 

@@ -3,7 +3,7 @@ import type { NodeId, Term } from '@ottla/raft-core';
 import { VirtualKeyValueStores, VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import type { RaftStorageError } from '../../src/index.ts';
-import { command, durably, members, opened, path, place, snapshotAt, textOf, words, write } from './support.ts';
+import { command, durably, entryId, members, opened, path, snapshotAt, textOf, words, write } from './support.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const hundred = 'abcdefghij'.repeat(10);
@@ -31,15 +31,15 @@ test('bootstrapped and written state survives a restart', async () => {
   const stores = new VirtualKeyValueStores();
   const { storage } = await opened(stores);
   const vote = { term: 2 as Term, vote: 3 as NodeId, commit: 1 as never };
-  const change = { ...place(3, 2), kind: 'membership' as const, membership: members };
-  await durably(storage, write(1, { entries: [command(1, 1), { ...place(2, 2), kind: 'noop' }], hardState: vote }));
+  const change = { ...entryId(3, 2), kind: 'membership' as const, membership: members };
+  await durably(storage, write(1, { entries: [command(1, 1), { ...entryId(2, 2), kind: 'noop' }], hardState: vote }));
   await durably(storage, write(2, { entries: [change], hardState: vote }));
 
   const { stored } = await opened(stores.crash(() => 0));
 
   expect(stored.hardState).toEqual(vote);
   expect(stored.snapshot).toEqual({ index: 0, term: 0, bytes: 0, membership: members });
-  expect(stored.entries).toEqual([command(1, 1), { ...place(2, 2), kind: 'noop' }, change]);
+  expect(stored.entries).toEqual([command(1, 1), { ...entryId(2, 2), kind: 'noop' }, change]);
 });
 
 test('new entries replace conflicting ones, also a longer tail', async () => {

@@ -50,10 +50,10 @@ export async function opened(
   throw new Error(found.message);
 }
 
-export const place = (index: number, term: number) => ({ index: index as LogIndex, term: term as Term });
+export const entryId = (index: number, term: number) => ({ index: index as LogIndex, term: term as Term });
 
 export function command(index: number, term: number, text = `${index}`): Entry {
-  return { ...place(index, term), kind: 'command', bytes: new TextEncoder().encode(text) };
+  return { ...entryId(index, term), kind: 'command', bytes: new TextEncoder().encode(text) };
 }
 
 export function write(
@@ -66,7 +66,7 @@ export function write(
 }
 
 export function snapshotAt(index: number, term: number, bytes: number): Snapshot {
-  return { ...place(index, term), bytes, membership: members };
+  return { ...entryId(index, term), bytes, membership: members };
 }
 
 /** Writes and waits until the data is durable. */

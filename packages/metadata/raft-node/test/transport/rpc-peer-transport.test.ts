@@ -129,16 +129,16 @@ test('FAULT-33: messages that a sender sends after its refusal are ignored', asy
 test('FAULT-33: a sender that does not name its receiver does not learn the identity of the node', async () => {
   const world = time();
   await end(world, 2, { clusterId: 'the-cluster' });
-  const answers: string[] = [];
+  const responses: string[] = [];
   const connect = (hello: RaftHello | undefined): Promise<void> =>
     new Promise((resolve) => {
       const channel = world.wires.of('stranger').channel({ host: 'n2', port: 1, messageBytesMax: 1_000 });
       const stream = channel.open(raftService.deliver, {
-        message: (answer) => answers.push(JSON.stringify(answer)),
+        message: (response) => responses.push(JSON.stringify(response)),
         drained: () => undefined,
         ended: () => resolve(),
         failed: ({ code, message }) => {
-          answers.push(`${code} ${message}`);
+          responses.push(`${code} ${message}`);
           resolve();
         },
       });
@@ -148,10 +148,10 @@ test('FAULT-33: a sender that does not name its receiver does not learn the iden
   await world.time.settle(connect({ clusterId: 'the-cluster', from: 1, to: 7, address: 'n1:1' }));
   await world.time.settle(connect({ clusterId: 'other', from: 1, to: 2, address: 'n1:1' }));
 
-  expect(answers).toHaveLength(3);
-  for (const answer of answers) {
-    expect(answer).toMatch(/^failedPrecondition /);
-    expect(answer).not.toMatch(/the-cluster|node 2/);
+  expect(responses).toHaveLength(3);
+  for (const response of responses) {
+    expect(response).toMatch(/^failedPrecondition /);
+    expect(response).not.toMatch(/the-cluster|node 2/);
   }
 });
 

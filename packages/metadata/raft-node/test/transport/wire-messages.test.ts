@@ -10,25 +10,25 @@ const membership: Membership = {
   learners: [4] as NodeId[],
   labels: new Map([[1 as NodeId, 'n1:9094']]),
 };
-const place = (index: number, term: number) => ({ index, term }) as Snapshot;
-const snapshot = { ...place(7, 2), bytes: 300, membership } as Snapshot;
+const entryId = (index: number, term: number) => ({ index, term }) as Snapshot;
+const snapshot = { ...entryId(7, 2), bytes: 300, membership } as Snapshot;
 const entries = [
-  { ...place(8, 2), kind: 'command', bytes: Uint8Array.of(1, 2) },
-  { ...place(9, 2), kind: 'command', bytes: new Uint8Array(0) },
-  { ...place(10, 3), kind: 'noop' },
-  { ...place(11, 3), kind: 'membership', membership },
+  { ...entryId(8, 2), kind: 'command', bytes: Uint8Array.of(1, 2) },
+  { ...entryId(9, 2), kind: 'command', bytes: new Uint8Array(0) },
+  { ...entryId(10, 3), kind: 'noop' },
+  { ...entryId(11, 3), kind: 'membership', membership },
 ] as Entry[];
 
 const contents = [
-  { kind: 'preVote', last: place(7, 2) },
+  { kind: 'preVote', last: entryId(7, 2) },
   { kind: 'preVoteReply', granted: true },
   { kind: 'preVoteReply', granted: false },
-  { kind: 'vote', last: place(0, 0), transfer: true },
+  { kind: 'vote', last: entryId(0, 0), transfer: true },
   { kind: 'voteReply', granted: false },
-  { kind: 'append', previous: place(7, 2), entries, commit: 5 },
-  { kind: 'append', previous: place(0, 0), entries: [], commit: 0 },
+  { kind: 'append', previous: entryId(7, 2), entries, commit: 5 },
+  { kind: 'append', previous: entryId(0, 0), entries: [], commit: 0 },
   { kind: 'appendAccepted', match: 0 },
-  { kind: 'appendRejected', rejected: 9, hint: place(4, 1) },
+  { kind: 'appendRejected', rejected: 9, hint: entryId(4, 1) },
   { kind: 'heartbeat', commit: 3, round: 2 ** 40 },
   { kind: 'heartbeatReply', round: 1 },
   { kind: 'commitNotice', commit: 9 },
@@ -73,16 +73,16 @@ function* withOtherNumbers(value: object, other: number): Generator<object> {
 test.each([-1, -(2 ** 52), 2 ** 48, Number.MAX_SAFE_INTEGER])(
   'a message with the number %d in any field is dropped',
   (other) => {
-    let places = 0;
+    let positions = 0;
     for (const content of contents) {
       const sent = toWire({ ...content, from: 1, to: 2, term: 3 } as unknown as Message);
       const wire = RaftMessage.decode(RaftMessage.encode(sent));
       for (const changed of withOtherNumbers(wire, other)) {
-        places += 1;
+        positions += 1;
         expect(fromWire(changed as RaftMessage), JSON.stringify(changed)).toBeUndefined();
       }
     }
 
-    expect(places).toBeGreaterThan(60);
+    expect(positions).toBeGreaterThan(60);
   },
 );

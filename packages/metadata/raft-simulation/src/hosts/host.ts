@@ -92,7 +92,7 @@ export class Host {
     }
     if (ready.write !== undefined) this.disk.write(ready.write);
     if (ready.verify !== undefined) this.#toVerify = ready.verify;
-    if (!this.verifiesLater) this.look();
+    if (!this.verifiesLater) this.verifySnapshot();
     if (ready.restore !== undefined) this.#restore(ready.restore);
     for (const entry of ready.committed) this.#apply(entry);
     for (const outcome of ready.reads) this.#listener.read?.(this, outcome);
@@ -100,7 +100,7 @@ export class Host {
   }
 
   /** Verifies the received snapshot. */
-  look(): void {
+  verifySnapshot(): void {
     if (this.#toVerify !== undefined) this.node.verified(this.#toVerify, this.#findsSound());
     this.#toVerify = undefined;
   }
@@ -115,10 +115,10 @@ export class Host {
 
   /** Saves a snapshot of the applied state, unless one exists already. */
   snapshot(): void {
-    const place = this.node.describeSnapshot(this.appliedIndex);
-    if (place === undefined) return;
+    const entryId = this.node.describeSnapshot(this.appliedIndex);
+    if (entryId === undefined) return;
     const image = new TextEncoder().encode(JSON.stringify(this.commands));
-    const snapshot = { ...place, bytes: image.byteLength };
+    const snapshot = { ...entryId, bytes: image.byteLength };
     this.disk.saveSnapshot(snapshot, image);
     const first = this.node.snapshotSaved(snapshot);
     if (first !== undefined) this.disk.deleteBelow(first);

@@ -17,8 +17,8 @@ function detailOf(message: Message): string {
   switch (message.kind) {
     case 'append': {
       const { previous, entries, commit } = message;
-      const places = entries.map(({ index, term }) => `${index}:${term}`).join(' ');
-      return ` [${places}] after ${previous.index}:${previous.term}, commit ${commit}`;
+      const entryIds = entries.map(({ index, term }) => `${index}:${term}`).join(' ');
+      return ` [${entryIds}] after ${previous.index}:${previous.term}, commit ${commit}`;
     }
     case 'appendAccepted':
       return ` ${message.match}`;

@@ -17,7 +17,7 @@ interface Acknowledged extends Content {
 
 export function acknowledgedStays(wiped: ReadonlySet<number>): Invariant {
   const acknowledged = new Map<number, Acknowledged>();
-  const look = (host: Host): void => {
+  const check = (host: Host): void => {
     const { entries, snapshot } = host.disk.synced;
     const before = acknowledged.get(host.id);
     if (before === undefined || (before.entries === entries && before.snapshot === snapshot)) return;
@@ -27,10 +27,10 @@ export function acknowledgedStays(wiped: ReadonlySet<number>): Invariant {
   };
   return {
     name,
-    stepped: look,
+    stepped: check,
     sent: (host, message) => {
       if (message.kind !== 'appendAccepted') return;
-      look(host);
+      check(host);
       const { entries, snapshot } = host.disk.synced;
       const { match } = message;
       if (match < (acknowledged.get(host.id)?.match ?? 0) || match > lastOf(host.disk.synced)) return;

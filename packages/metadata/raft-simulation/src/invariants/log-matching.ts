@@ -20,11 +20,11 @@ export function logMatching(): Invariant {
       if (first.index - 1 === base.index) previous = base.term;
       for (const entry of write.entries) {
         const words = `${previous ?? '?'} ${entryText(entry)}`;
-        const place = `${entry.index} in term ${entry.term}`;
-        const other = known.get(place);
+        const entryId = `${entry.index} in term ${entry.term}`;
+        const other = known.get(entryId);
         if (previous !== undefined && other !== undefined && other !== words)
-          violated('log-matching', `entry ${place} is "${other}" in one log and "${words}" in that of ${host.id}`);
-        if (previous !== undefined) known.set(place, words);
+          violated('log-matching', `entry ${entryId} is "${other}" in one log and "${words}" in that of ${host.id}`);
+        if (previous !== undefined) known.set(entryId, words);
         previous = entry.term;
       }
     },

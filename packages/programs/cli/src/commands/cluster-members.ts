@@ -5,7 +5,7 @@ import { pollUntil } from '@ottla/base';
 import { defaultClientPlatform } from '@ottla/client-core';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
-import { completeOf, nodesText, placesText } from '../output/partition-list.ts';
+import { completeOf, nodesText, partitionsByTopicText } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, printOutcome, repeated, withAdmin } from './client-options.ts';
@@ -196,7 +196,7 @@ async function refuseLoss(flags: ChangeFlags, leaving: readonly number[]): Promi
   const stopped = holders.filter((id) => !isActive(id));
   const start = stopped.length === 0 ? '' : `start ${nodesText(stopped)} first and `;
   throw new Error(
-    `${nodesText(holders)} ${holders.length === 1 ? 'has' : 'have'} the only complete replica of ${placesText(lost)}, which would become unavailable; ${start}copy or delete their topics, or add --force to accept the loss. Nothing was changed`,
+    `${nodesText(holders)} ${holders.length === 1 ? 'has' : 'have'} the only complete replica of ${partitionsByTopicText(lost)}, which would become unavailable; ${start}copy or delete their topics, or add --force to accept the loss. Nothing was changed`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** For `ottla cluster remove`: the topics that have more replicas than the remaining hosts can hold. */
 
 import type { Admin } from '@ottla/admin';
-import { counted, nodesText, placesText } from '@ottla/base';
+import { counted, nodesText, partitionsByTopicText } from '@ottla/base';
 import { notice } from '../output/print.ts';
 import { type MoveFlags, withProgress } from './moves.ts';
 
@@ -34,7 +34,7 @@ export async function reductionsWithout(admin: Admin, leaving: readonly number[]
     const behind = held.filter(({ inSyncReplicaIds }) => inSyncReplicaIds.every((id) => leaving.includes(id)));
     if (behind.length > 0)
       throw new Error(
-        `no other node is in sync for ${placesText(behind.map(({ partition }) => ({ topic, partition })))}; see "ottla doctor"`,
+        `no other node is in sync for ${partitionsByTopicText(behind.map(({ partition }) => ({ topic, partition })))}; see "ottla doctor"`,
       );
     const minInsyncReplicas = Number(configs.get(minInsync) ?? 0);
     return { topic, from, to, partitions: held.length, ...(minInsyncReplicas > to && { minInsyncReplicas }) };

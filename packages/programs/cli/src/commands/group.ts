@@ -1,7 +1,7 @@
 /** `ottla group list, describe, delete, reset-offsets`: consumer groups and their committed offsets. */
 
 import type { GroupDescription, GroupOffset } from '@ottla/admin';
-import { placesText } from '@ottla/base';
+import { partitionsByTopicText } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printLines } from '../output/print.ts';
@@ -82,7 +82,7 @@ function describeOne(flags: ClientFlags, group: GroupDescription): void {
   const ahead = offsets.filter(({ offset, endOffset }) => endOffset >= 0 && offset > endOffset);
   if (ahead.length > 0)
     notice(
-      `the committed offset is beyond the end in ${placesText(ahead)}, as after a restore or a loss of records. The group may skip new records up to that offset; correct it with "ottla group reset-offsets"`,
+      `the committed offset is beyond the end in ${partitionsByTopicText(ahead)}, as after a restore or a loss of records. The group may skip new records up to that offset; correct it with "ottla group reset-offsets"`,
     );
 }
 

@@ -8,7 +8,7 @@ import type { Admin, QuorumMember } from '@ottla/admin';
 import { messageOf, retry } from '@ottla/base';
 import { defaultClientPlatform, wait } from '@ottla/client-core';
 import { readmissionRetryMs, voterContactsMin, voterSilenceMsMin } from '../limits.ts';
-import { completeOf, placesText } from '../output/partition-list.ts';
+import { completeOf, partitionsByTopicText } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, withAdmin } from './client-options.ts';
@@ -84,11 +84,11 @@ async function settleLoss(admin: Admin, id: number, isForced: boolean): Promise<
   const replicated = lost.filter(({ replicaIds }) => replicaIds.length > 1);
   if (replicated.length > 0)
     throw new Error(
-      `node ${id} had the only complete replica of ${placesText(replicated)}, and the other replicas would delete their records; first elect one of them with \`ottla topic elect-leaders TOPIC --unclean\`. Nothing was changed`,
+      `node ${id} had the only complete replica of ${partitionsByTopicText(replicated)}, and the other replicas would delete their records; first elect one of them with \`ottla topic elect-leaders TOPIC --unclean\`. Nothing was changed`,
     );
   if (lost.length > 0 && !isForced)
     throw new Error(
-      `node ${id} had the only replica of ${placesText(lost)}; add --force to accept that these start again without records. Nothing was changed`,
+      `node ${id} had the only replica of ${partitionsByTopicText(lost)}; add --force to accept that these start again without records. Nothing was changed`,
     );
   // While it is registered, the cluster refuses a broker that joins by itself without the only replica of a partition.
   for (const broker of [...further, id])

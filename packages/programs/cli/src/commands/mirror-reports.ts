@@ -7,7 +7,7 @@ import type {
   MirrorStatus,
   MirrorVerification,
 } from '@ottla/admin';
-import { counted, placesText, printable, topicsText } from '@ottla/base';
+import { counted, partitionsByTopicText, printable, topicsText } from '@ottla/base';
 import { remainingText } from '../output/duration-text.ts';
 import { printLines, printTable, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
@@ -62,7 +62,7 @@ export function printStatus(status: MirrorStatus, showsPartitions: boolean): voi
       topics.map((one) => [one.name, stateText(one.state), one.partitions.length, ...lag(one)]),
     );
   const problems = [...new Set(partitions.flatMap(({ problem }) => problem ?? []))].map((problem) => ({
-    message: `${placesText(partitions.filter((one) => one.problem === problem))}: ${problem}`,
+    message: `${partitionsByTopicText(partitions.filter((one) => one.problem === problem))}: ${problem}`,
     blocks: true,
   }));
   printNotices([...problems, ...status.notices]);

@@ -1,7 +1,7 @@
 /** `ottla topic restore`: brings one topic back from the backup, into the running cluster. */
 
 import type { Admin, RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult } from '@ottla/admin';
-import { messageOf, placesText } from '@ottla/base';
+import { messageOf, partitionsByTopicText } from '@ottla/base';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -125,7 +125,7 @@ async function undoWarning(admin: Admin, topic: string): Promise<string | undefi
   try {
     const open = (await admin.transactions.listBlocking()).transactions.filter((one) => one.topic === topic);
     if (open.length === 0) return undefined;
-    return `transactions are open in ${placesText(open)}. Unless they end before the undo point, undoing the replacement does not bring their records back, even if they commit`;
+    return `transactions are open in ${partitionsByTopicText(open)}. Unless they end before the undo point, undoing the replacement does not bring their records back, even if they commit`;
   } catch (error) {
     return `the open transactions of ${topic} were not checked: ${messageOf(error)}`;
   }

@@ -1,6 +1,6 @@
 /** `ottla cluster unregister`. Before a possible loss, it asks on a terminal. It deletes no file, so in a script it warns and goes on. */
 import type { Admin, ClusterHealth } from '@ottla/admin';
-import { messageOf, nodesText, placesText } from '@ottla/base';
+import { messageOf, nodesText, partitionsByTopicText } from '@ottla/base';
 import { confirmOnTerminal } from '../input/confirmation.ts';
 import { completeOf } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
@@ -48,11 +48,11 @@ async function lastCopyWarnings(
   const warnings: string[] = [];
   if (withoutOthers.length > 0)
     warnings.push(
-      `no other broker has the records of ${placesText(withoutOthers)}; unregistering would lose them, ${unless}`,
+      `no other broker has the records of ${partitionsByTopicText(withoutOthers)}; unregistering would lose them, ${unless}`,
     );
   if (withIncomplete.length > 0)
     warnings.push(
-      `no other broker has a complete replica of ${placesText(withIncomplete)}; unregistering could lose the newest records, ${unless}`,
+      `no other broker has a complete replica of ${partitionsByTopicText(withIncomplete)}; unregistering could lose the newest records, ${unless}`,
     );
   return warnings;
 }

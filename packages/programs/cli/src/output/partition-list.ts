@@ -2,7 +2,7 @@
 import type { PartitionDescription } from '@ottla/admin';
 import type { UnreachablePartition } from '@ottla/consumer';
 
-export { nodesText, partitionsText, placesText } from '@ottla/base';
+export { nodesText, partitionsByTopicText, partitionsText } from '@ottla/base';
 
 /** `broker 2`, `brokers 2, 3`, `an unknown broker`. */
 export function brokersText(nodeIds: readonly number[]): string {

@@ -66,7 +66,7 @@ export class PlannedErrors {
       if (error === undefined) return serve(caller, request, respond);
       const results = request.partitions.map(() => failedFetch(error));
       respond({ isWithheld: false, results, bytes: 0, heldBytes: 0, bufferRefs: [] });
-      return { cancel: nothingToCancel, answerNow: () => undefined };
+      return { cancel: nothingToCancel, respondNow: () => undefined };
     };
   }
 

@@ -1,6 +1,6 @@
 /** Warnings about settings that are valid but may be a mistake. */
 import type { Logger } from '@ottla/base';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import { namesPeers } from '../settings/joining.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { openPorts } from '../settings/security.ts';
@@ -26,7 +26,7 @@ export function logClusterWarnings(
         'a cluster with two initial voters has no metadata leader while one of them is down; three tolerate one failure',
     });
   const own = initialVoters.get(nodeId);
-  if (own === undefined || peerPlaceOf(own)?.port === peerPort) return;
+  if (own === undefined || peerEndpointOf(own)?.port === peerPort) return;
   logger.warn('cluster.other_port', {
     message: `metadata.nodes says that this node is at ${own}, but its peer port is ${peerPort}: this works only if that address is forwarded to this port`,
   });

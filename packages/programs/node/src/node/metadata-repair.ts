@@ -4,7 +4,7 @@
  */
 import { type FileSystem, messageOf, type Platform, wait } from '@ottla/base';
 import { isSameCluster, MetadataLogError, queryMembers } from '@ottla/metadata-service';
-import { type LogIndex, type NodeId, type Place, raftRules, type Term } from '@ottla/raft-core';
+import { type EntryId, type LogIndex, type NodeId, raftRules, type Term } from '@ottla/raft-core';
 import { resetStore } from '@ottla/raft-node';
 import { damagedStoreRetryMs, setAsideStoresMax } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
@@ -62,7 +62,7 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
  * A committed entry at which this node has no vote; undefined if it may have one. Only the others know that: a standby may have got a
  * vote. A node that is set up as a voter does not wait for them, because they may need it for a majority.
  */
-async function entryIdAsLearner({ rpc, timers }: Platform, { made, watch }: RepairContext): Promise<Place | undefined> {
+async function entryIdAsLearner({ rpc, timers }: Platform, { made, watch }: RepairContext): Promise<EntryId | undefined> {
   const own = made.facts();
   const { nodeId, clusterId, hints, joinsAs } = own;
   const joinsByItself = joinsAs === 'broker' || joinsAs === 'standby';
@@ -86,7 +86,7 @@ async function replaceStore(
   const path = `${directory}/metadata`;
   const asidePath = await freeAsidePath(files, directory, reason);
   const owner = { clusterId: identity.clusterId, nodeId: identity.nodeId as NodeId };
-  const rememberLast = async (last: Place): Promise<void> => {
+  const rememberLast = async (last: EntryId): Promise<void> => {
     if (raftRules.isUpToDate(last, identity.joinedAt ?? last))
       await amendIdentity(files, directory, { joinedAt: last });
   };

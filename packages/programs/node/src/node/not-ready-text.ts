@@ -3,7 +3,7 @@ import type { BrokerId } from '@ottla/base';
 import type { LocalQuorum, TopicState } from '@ottla/metadata-core';
 import type { Removal } from '@ottla/metadata-service';
 import { type Membership, membersOf, type NodeId } from '@ottla/raft-core';
-import { type InitialVoter, initialVotersText, peerPlaceOf } from '@ottla/raft-node';
+import { type InitialVoter, initialVotersText, peerEndpointOf } from '@ottla/raft-node';
 
 /** A node of a cluster with several nodes. */
 export interface NodeAmongOthers {
@@ -33,7 +33,7 @@ export function joiningText({ leaderId, role }: LocalQuorum, membership: Members
 function ownPortText({ labels }: Membership, { nodeId, address, peerPort }: NodeAmongOthers): string {
   const known = labels.get(nodeId as NodeId) ?? address;
   const advice =
-    peerPort === undefined || peerPort === peerPlaceOf(known)?.port
+    peerPort === undefined || peerPort === peerEndpointOf(known)?.port
       ? 'check firewalls and that address'
       : `its peer.port is ${peerPort}, so correct that, or forward the address to it`;
   return `if \`ottla cluster status\` shows a leader, it does not reach this node at ${known}: ${advice}`;

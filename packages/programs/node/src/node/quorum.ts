@@ -119,7 +119,7 @@ export function makeQuorum(
     initialVoters: membershipOf({ voters: known.initialVoters.map(({ id }) => id), learners: [], labels }),
     bootstrap: identityLoop,
     ...((isOpen || expectsPeers(settings)) && { checkStored }),
-    joinedAt: () => identityLoop.requiredPlace,
+    joinedAt: () => identityLoop.requiredEntry,
     remember: () => markInitialised(platform.files, directory, identity),
     transport: isOpen ? transport : noPeers,
     directories: { own: directoryId, mayRecord: () => hasBootstrapIds(image()) },

@@ -1,7 +1,7 @@
 /** The address of a node's peer port, and whether other nodes can use it. Pure. */
 import { hostAndPort, settingValue } from '@ottla/base';
 import { authorizerSettings } from '@ottla/broker';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import { isWildcard, peerHost } from './client-listeners.ts';
 import { namesPeers } from './joining.ts';
 import type { NodeSettings } from './node-settings.ts';
@@ -14,7 +14,7 @@ export function localPeerAddress(settings: NodeSettings): string {
 }
 
 export function isLoopbackAddress(address: string): boolean {
-  return isLoopback(peerPlaceOf(address)?.host ?? '');
+  return isLoopback(peerEndpointOf(address)?.host ?? '');
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Planted bugs of the runs with mistakes. Each takes away the protection against one mistake, and has the story in which it matters. */
 import { type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
 import { type MetadataPlanner, plan } from '@ottla/metadata-core';
-import { voterAnswerMsMax } from '@ottla/metadata-service';
+import { voterResponseMsMax } from '@ottla/metadata-service';
 import { introductionService } from '@ottla/rpc';
 import type { Plant } from '../world/plant.ts';
 import type { Mistake } from './mistakes.ts';
@@ -17,7 +17,7 @@ const ignoringMarks: MetadataPlanner = (image, command, context) =>
 
 const askingNoVoters = withUnary(
   (channel) => (method, request, options) =>
-    method.path === introductionService.introduce.path && options?.deadlineMs === voterAnswerMsMax
+    method.path === introductionService.introduce.path && options?.deadlineMs === voterResponseMsMax
       ? Promise.reject(new RpcError('unavailable', 'not asked'))
       : channel.unary(method, request, options),
 );

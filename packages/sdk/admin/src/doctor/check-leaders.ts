@@ -1,6 +1,6 @@
 /** Partitions without a leader, and how they get one. */
 
-import { nodesText, placesText } from '@ottla/base';
+import { nodesText, partitionsByTopicText } from '@ottla/base';
 import type { ClusterHealth, PartitionDescription, TopicDescription, TopicPartition } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
@@ -27,7 +27,7 @@ export function checkLeaders(health: ClusterHealth, topics: readonly TopicDescri
 function awaiting(comparing: readonly Leaderless[]): Finding {
   const nodes = nodesText(comparing.flatMap(({ awaitedReplicaIds = [] }) => awaitedReplicaIds));
   return problem(
-    `none for ${placesText(comparing)}: the election compares the logs of the replicas, and waits for ${nodes}`,
+    `none for ${partitionsByTopicText(comparing)}: the election compares the logs of the replicas, and waits for ${nodes}`,
     `start ${nodes}, or see "partition.offline" in the log there. With "ottla topic elect-leaders TOPIC --unclean", the most complete of the others leads, which may lose records: see "ottla manual a-partition-that-waits-for-replicas"`,
   );
 }
@@ -36,7 +36,7 @@ function awaiting(comparing: readonly Leaderless[]): Finding {
 function unopened(held: readonly Leaderless[], active: ReadonlySet<number>): Finding {
   const nodes = nodesText(held.flatMap(completeOf).filter((id) => active.has(id)));
   return problem(
-    `none for ${placesText(held)}, although all records are on ${nodes}, in service`,
+    `none for ${partitionsByTopicText(held)}, although all records are on ${nodes}, in service`,
     `see why in the log of ${nodes}: "partition.offline" names a log that cannot be opened`,
   );
 }
@@ -49,9 +49,9 @@ function away(lost: readonly Leaderless[], active: ReadonlySet<number>, { quorum
   const first =
     alone.length === 0
       ? ''
-      : `; for ${placesText(alone)}, "ottla cluster decommission" of ${nodesText(alone.flatMap(({ replicaIds }) => replicaIds))} must add one first`;
+      : `; for ${partitionsByTopicText(alone)}, "ottla cluster decommission" of ${nodesText(alone.flatMap(({ replicaIds }) => replicaIds))} must add one first`;
   return problem(
-    `none for ${placesText(lost)}: all complete replicas are out of service, on ${nodesText(complete)}`,
+    `none for ${partitionsByTopicText(lost)}: all complete replicas are out of service, on ${nodesText(complete)}`,
     `${start}restore the logs: see "ottla manual a-partition-without-a-leader". If the records are lost, "ottla topic elect-leaders TOPIC --unclean" elects a replica without them${first}`,
   );
 }

@@ -1,5 +1,5 @@
 /** Open transactions that block `read_committed` consumers. */
-import { counted, placesText } from '@ottla/base';
+import { counted, partitionsByTopicText } from '@ottla/base';
 import { blockingProblemMs, blockingWarningMs } from '../limits.ts';
 import type { BlockingTransaction, TransactionListings } from '../transaction-types.ts';
 import { type Finding, fine } from './finding.ts';
@@ -17,7 +17,7 @@ export function checkTransactions(open: TransactionListings<BlockingTransaction>
       transactionalId === undefined ? [one] : old.filter((other) => other.transactionalId === transactionalId);
     if (same[0] !== one) return [];
     const minutes = counted(Math.floor(blockingMs / 60_000), 'minute');
-    const found = `${transactionalId ?? `producer ${producerId}`} has blocked read_committed consumers of ${placesText(same)} for ${minutes}`;
+    const found = `${transactionalId ?? `producer ${producerId}`} has blocked read_committed consumers of ${partitionsByTopicText(same)} for ${minutes}`;
     const remedy =
       transactionalId === undefined
         ? `no coordinator has reported it; discard its records with "ottla transaction abort --topic ${topic} --partition ${partition} --start-offset ${startOffset}"`

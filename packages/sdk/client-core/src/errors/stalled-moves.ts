@@ -3,7 +3,7 @@
  * export the error without loading the admin client.
  */
 
-import { nodesText, placesText } from '@ottla/base';
+import { nodesText, partitionsByTopicText } from '@ottla/base';
 import { InvalidStateError } from './errors.ts';
 
 /** A partition whose replicas are being moved. */
@@ -56,13 +56,13 @@ function stalledText({ withoutSource, withoutTarget }: StalledMoves): string {
   if (withoutTarget.length > 0) {
     const nodes = nodesText(withoutTarget.flatMap(missingIn));
     lines.unshift(
-      `${placesText(withoutTarget)} cannot be copied to ${nodes}, out of service: start it, or decommission it too.`,
+      `${partitionsByTopicText(withoutTarget)} cannot be copied to ${nodes}, out of service: start it, or decommission it too.`,
     );
   }
   if (withoutSource.length > 0) {
     const nodes = nodesText(withoutSource.flatMap(({ inSyncReplicaIds }) => inSyncReplicaIds));
     lines.unshift(
-      `${placesText(withoutSource)} cannot be copied, because all complete replicas are out of service, on ${nodes}.`,
+      `${partitionsByTopicText(withoutSource)} cannot be copied, because all complete replicas are out of service, on ${nodes}.`,
     );
     lines.push(
       'If the records are lost, "ottla topic elect-leaders TOPIC --unclean" continues without them: see "ottla manual a-partition-without-a-leader"',

@@ -23,7 +23,7 @@ import {
   subscriptionBytes,
 } from './member.ts';
 import { checkMember } from './membership.ts';
-import { answerJoin, extendInitialDelay, joined, rebalance, removeMember, subscriptionsOf } from './rebalancing.ts';
+import { extendInitialDelay, joined, rebalance, removeMember, respondToJoin, subscriptionsOf } from './rebalancing.ts';
 
 /** A client joins, for the first time or again. The reply waits until all members of the generation have joined. */
 export function join(turn: Turn, group: ClassicGroup, input: JoinInput): void {
@@ -125,7 +125,7 @@ function joinAgain(turn: Turn, group: ClassicGroup, input: JoinInput): void {
     hasProtocols(member, request.protocols) &&
     (group.state === GroupState.completing || (group.state === GroupState.stable && group.leader !== member.id));
   update(turn, group, member, request, to);
-  if (isRepeated) answerJoin(turn, group, member);
+  if (isRepeated) respondToJoin(turn, group, member);
   else rebalance(turn, group);
 }
 

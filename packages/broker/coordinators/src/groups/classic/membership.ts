@@ -34,7 +34,7 @@ export function sync(turn: Turn, group: ClassicGroup, { request, to }: SyncInput
     member.syncWait = to;
     if (group.leader === member.id) assign(turn, group, request);
   } else {
-    answerSync(turn, group, member, to);
+    respondToSync(turn, group, member, to);
   }
   if (![...group.members].some(({ mustSync }) => mustSync)) group.syncDeadlineMs = undefined;
 }
@@ -67,7 +67,7 @@ function assign(turn: Turn, group: ClassicGroup, { assignments }: SyncGroupReque
   turn.append([groupRecord(group)]);
   for (const member of group.members) {
     if (member.syncWait === undefined) continue;
-    answerSync(turn, group, member, member.syncWait);
+    respondToSync(turn, group, member, member.syncWait);
     member.syncWait = undefined;
     member.expiresAtMs = turn.after(member.sessionTimeoutMs);
   }
@@ -78,7 +78,7 @@ function assignmentBytesKept({ members }: ClassicGroup): number {
   return [...members].reduce((sum, { assignment }) => sum + Math.max(assignment.length, smallMemberBytesMax), 0);
 }
 
-function answerSync(turn: Turn, group: ClassicGroup, member: Member, to: SyncInput['to']): void {
+function respondToSync(turn: Turn, group: ClassicGroup, member: Member, to: SyncInput['to']): void {
   turn.replyCommitted('sync', to, {
     errorCode: ErrorCode.NONE,
     protocolType: group.protocolType ?? null,

@@ -78,12 +78,12 @@ function beginGeneration(turn: Turn, group: ClassicGroup): void {
     if (!member.mustSync) continue;
     member.isNew = false;
     member.expiresAtMs = turn.after(member.sessionTimeoutMs);
-    answerJoin(turn, group, member);
+    respondToJoin(turn, group, member);
   }
 }
 
 /** Answers the member's JoinGroup request with the current generation. */
-export function answerJoin(turn: Turn, group: ClassicGroup, member: Member): void {
+export function respondToJoin(turn: Turn, group: ClassicGroup, member: Member): void {
   const { joinWait } = member;
   if (joinWait === undefined) return;
   group.setJoinWait(member, undefined);

@@ -7,7 +7,7 @@ import { expressionCharsMax, expressionSizeMax, expressionWorkMax } from '../../
 import { type Expression, ExpressionError, parseExpression } from './parse-expression.ts';
 
 /** One place of the automaton: it goes on with a character, without one, or at one end of the name only. */
-type Place =
+type State =
   | { readonly kind: 'set'; readonly codes: ReadonlySet<number>; readonly next: number }
   | { readonly kind: 'fork'; readonly next: readonly number[] }
   | { readonly kind: 'begin' | 'end'; readonly next: number }
@@ -15,7 +15,7 @@ type Place =
 
 /** All places that a part of a name leads to. */
 interface Front {
-  readonly places: readonly number[];
+  readonly states: readonly number[];
   readonly isMatch: boolean;
   /** The next front for each character that was seen. */
   readonly next: (Front | undefined)[];
@@ -24,19 +24,19 @@ interface Front {
 /** The names that match. Throws an `ExpressionError` if the expression is invalid or needs too much work. */
 export function matchingTopics(text: string, names: Iterable<string>): readonly string[] {
   if (text.length > expressionCharsMax) throw new ExpressionError(`it has more than ${expressionCharsMax} characters`);
-  const matcher = new Matcher(placesOf(parseExpression(text)));
+  const matcher = new Matcher(statesOf(parseExpression(text)));
   return [...names].filter((name) => matcher.matches(name)).sort();
 }
 
 class Matcher {
-  readonly #places: readonly Place[];
+  readonly #states: readonly State[];
   readonly #fronts = new Map<string, Front>();
   readonly #first: Front;
   #work = 0;
 
-  constructor(places: readonly Place[]) {
-    this.#places = places;
-    this.#first = this.#front([places.length - 1], true);
+  constructor(states: readonly State[]) {
+    this.#states = states;
+    this.#first = this.#front([states.length - 1], true);
   }
 
   matches(name: string): boolean {
@@ -44,29 +44,29 @@ class Matcher {
     for (let index = 0; index < name.length; index += 1) {
       const code = name.charCodeAt(index);
       front = front.next[code] ?? this.#step(front, code);
-      if (front.places.length === 0) return false;
+      if (front.states.length === 0) return false;
     }
     return front.isMatch;
   }
 
   #step(front: Front, code: number): Front {
-    const reached = front.places.flatMap((at) => {
-      const place = this.#places[at];
-      return place?.kind === 'set' && place.codes.has(code) ? [place.next] : [];
+    const reached = front.states.flatMap((at) => {
+      const state = this.#states[at];
+      return state?.kind === 'set' && state.codes.has(code) ? [state.next] : [];
     });
-    this.#count(front.places.length);
+    this.#count(front.states.length);
     const next = this.#front(reached, false);
     front.next[code] = next;
     return next;
   }
 
   #front(from: readonly number[], isBegin: boolean): Front {
-    const places = this.#closure(from, { isBegin, isEnd: false });
-    const key = places.join();
+    const states = this.#closure(from, { isBegin, isEnd: false });
+    const key = states.join();
     const known = this.#fronts.get(key);
     if (known !== undefined) return known;
-    const atEnd = this.#closure(places, { isBegin, isEnd: true });
-    const front: Front = { places, isMatch: atEnd.some((at) => this.#places[at]?.kind === 'match'), next: [] };
+    const atEnd = this.#closure(states, { isBegin, isEnd: true });
+    const front: Front = { states, isMatch: atEnd.some((at) => this.#states[at]?.kind === 'match'), next: [] };
     // An empty name does not exist, so the first front needs no entry of its own.
     if (!isBegin) this.#fronts.set(key, front);
     return front;
@@ -76,10 +76,10 @@ class Matcher {
   #closure(from: readonly number[], edges: { readonly isBegin: boolean; readonly isEnd: boolean }): readonly number[] {
     const reached = new Set(from);
     for (const at of reached) {
-      const place = this.#places[at];
-      if (place?.kind === 'fork') for (const next of place.next) reached.add(next);
-      else if (place?.kind === 'begin' && edges.isBegin) reached.add(place.next);
-      else if (place?.kind === 'end' && edges.isEnd) reached.add(place.next);
+      const state = this.#states[at];
+      if (state?.kind === 'fork') for (const next of state.next) reached.add(next);
+      else if (state?.kind === 'begin' && edges.isBegin) reached.add(state.next);
+      else if (state?.kind === 'end' && edges.isEnd) reached.add(state.next);
     }
     this.#count(reached.size);
     return [...reached].sort((one, other) => one - other);
@@ -92,11 +92,11 @@ class Matcher {
 }
 
 /** The places of the automaton. The last one is the first to visit. */
-function placesOf(expression: Expression): readonly Place[] {
-  const places: Place[] = [{ kind: 'match' }];
-  const add = (place: Place): number => {
-    if (places.length === expressionSizeMax) throw new ExpressionError('it is too large');
-    return places.push(place) - 1;
+function statesOf(expression: Expression): readonly State[] {
+  const states: State[] = [{ kind: 'match' }];
+  const add = (state: State): number => {
+    if (states.length === expressionSizeMax) throw new ExpressionError('it is too large');
+    return states.push(state) - 1;
   };
   /** Adds the places of a part in front of `next`. Returns the first of them. */
   const build = (part: Expression, next: number): number => {
@@ -127,5 +127,5 @@ function placesOf(expression: Expression): readonly Place[] {
     return first;
   };
   add({ kind: 'fork', next: [build(expression, 0)] });
-  return places;
+  return states;
 }

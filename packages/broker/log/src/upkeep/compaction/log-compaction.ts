@@ -96,7 +96,7 @@ export class LogCompaction {
   async #run(options: CompactionOptions): Promise<void> {
     const core = this.#core;
     const { clock, logger } = core.shared.ports;
-    const { topicId, partition } = core.place;
+    const { topicId, partition } = core.location;
     const run = new CompactionRun(core, () => options.isStopped() || !this.#isPossible);
     const startMs = clock.monotonicMs();
     const { compactedOffset } = core.marks;
@@ -129,12 +129,12 @@ export class LogCompaction {
       const fields = { topicId, partition, reason: messageOf(error), retryMs: COMPACTION_RETRY_MS };
       if (isKnown) logger.warn('log.compaction_failed', fields);
       else logger.error('log.compaction_failed', { ...fields, error });
-      await this.#lookForDamage(error);
+      await this.#checkForDamage(error);
     }
   }
 
   /** The error alone proves no damage: a producer may have sent records that cannot be decoded, and all replicas have those. */
-  async #lookForDamage(error: unknown): Promise<void> {
+  async #checkForDamage(error: unknown): Promise<void> {
     const isUnreadable = error instanceof FileSystemError && (error.code === 'io' || error.code === 'notFound');
     if ((!isUnreadable && !(error instanceof CompactionError)) || damageOf(this.#core) !== undefined) return;
     await quietly(this.#core, 'log.check_failed', async () => {
@@ -208,7 +208,7 @@ export class LogCompaction {
     // The next log plans its copy with the same figure of the free space.
     await removeDue(core);
     this.#noteOutcome(false);
-    logger.info('log.trimmed', { topicId: core.place.topicId, partition: core.place.partition, deletedBytes });
+    logger.info('log.trimmed', { topicId: core.location.topicId, partition: core.location.partition, deletedBytes });
   }
 
   /** Replaces a group of segments by the one that `write` returns, if any. */

@@ -6,7 +6,7 @@
  * INV-PLOG-11: the segments that the partition file names are complete and on stable storage up to its recovery position.
  */
 
-import { partitionFilePlace, writePartitionFile } from '../../checkpoints/checkpoint.ts';
+import { partitionFileLocation, writePartitionFile } from '../../checkpoints/checkpoint.ts';
 import { partitionFormat } from '../../checkpoints/side-files.ts';
 import { temporarySuffix } from '../../files/paths.ts';
 import { readSideFile, removeIfPresent } from '../../files/side-file.ts';
@@ -33,7 +33,7 @@ export function replaceSegments(run: CompactionRun, replaced: readonly Segment[]
     const rows = core.checkpoint.rows.filter(([baseOffset = -1]) => !bases.has(baseOffset));
     rows.push(segmentRow(cleaned));
     rows.sort(([left = 0], [right = 0]) => left - right);
-    await core.shared.ports.files.syncDirectory(core.place.directory);
+    await core.shared.ports.files.syncDirectory(core.location.directory);
     await writePartitionFile(core, { ...core.checkpoint, rows }, core.offsets.start);
     core.segments.replace(replaced, cleaned);
     core.shared.indexCache.used(cleaned);
@@ -56,7 +56,7 @@ export function removeUnused(core: LogCore, segment: Segment): Promise<void> {
       .map(segmentOfRow)
       .some(({ baseOffset, generation }) => baseOffset === segment.baseOffset && generation === segment.generation);
     if (core.segments.has(segment) || isInCheckpoint) return;
-    const read = await readSideFile(partitionFilePlace(core), partitionFormat);
+    const read = await readSideFile(partitionFileLocation(core), partitionFormat);
     const [named] =
       read.kind !== 'content' ? [] : read.content.segments.filter(([base]) => base === segment.baseOffset);
     const isUnnamed = named !== undefined && segmentOfRow(named).generation !== segment.generation;

@@ -4,7 +4,7 @@
  */
 import type { FileHandle } from '@ottla/base';
 import { batchBaseOffset, forEachBatch } from '@ottla/record-batch';
-import { indexPlace } from '../../checkpoints/load-index.ts';
+import { indexLocation } from '../../checkpoints/load-index.ts';
 import { persistAborted } from '../../checkpoints/transaction-index.ts';
 import { temporarySuffix } from '../../files/paths.ts';
 import { SegmentIndex } from '../../indexes/segment-index.ts';
@@ -73,6 +73,6 @@ export class SegmentWriter {
 
   async #saveIndex(): Promise<void> {
     this.#indexSavedAt = this.#position;
-    await this.#index.persist(indexPlace(this.#core, this.segment));
+    await this.#index.persist(indexLocation(this.#core, this.segment));
   }
 }

@@ -47,10 +47,10 @@ export class Heartbeat {
    * long, or it answers again, and the changes from that time have not arrived.
    */
   get isLate(): boolean {
-    return this.#isBehind || this.#isUnanswered;
+    return this.#isBehind || this.#isUnconfirmed;
   }
 
-  get #isUnanswered(): boolean {
+  get #isUnconfirmed(): boolean {
     const { clock, intervalMs } = this.#options;
     return this.#session !== undefined && clock.monotonicMs() - this.#confirmedMs >= intervalMs + heartbeatLateMsMax;
   }
@@ -85,7 +85,7 @@ export class Heartbeat {
     const sign = await keepAlive(session);
     this.#inFlight -= 1;
     if (session !== this.#session) return;
-    if (sign === 'gone' || (sign === 'alive' && this.#isUnanswered)) {
+    if (sign === 'gone' || (sign === 'alive' && this.#isUnconfirmed)) {
       this.#isBehind = true;
       this.#losses += 1;
     }

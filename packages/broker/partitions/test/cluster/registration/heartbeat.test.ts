@@ -8,10 +8,10 @@ import { Heartbeat } from '../../../src/cluster/registration/heartbeat.ts';
 
 test('contact counts from the time at which a keep-alive was sent, not from its response', async () => {
   const time = new VirtualTime();
-  let isAnswered = true;
+  let isResponding = true;
   const keepAlive = (): Promise<KeepAliveResult> => {
-    if (!isAnswered) return new Promise(() => undefined);
-    isAnswered = false;
+    if (!isResponding) return new Promise(() => undefined);
+    isResponding = false;
     return new Promise((resolve) => void time.timers.after(5_000, () => resolve('alive')));
   };
   const heartbeat = new Heartbeat({
@@ -36,14 +36,14 @@ test('contact counts from the time at which a keep-alive was sent, not from its 
 
 test('a heartbeat without a response is late before the session ends', async () => {
   const time = new VirtualTime();
-  let isAnswered = true;
+  let isResponding = true;
   let lateCalls = 0;
   const heartbeat = new Heartbeat({
     clock: time.clock,
     timers: time.timers,
     intervalMs: 2_000,
     timeoutMs: 9_000,
-    keepAlive: () => (isAnswered ? Promise.resolve('alive') : new Promise(() => undefined)),
+    keepAlive: () => (isResponding ? Promise.resolve('alive') : new Promise(() => undefined)),
     gone: () => undefined,
     late: () => {
       lateCalls += 1;
@@ -52,11 +52,11 @@ test('a heartbeat without a response is late before the session ends', async () 
   });
   heartbeat.begin(1 as SessionId, time.elapsedMs);
   await time.advance(20_100);
-  const whileAnswered = heartbeat.isLate;
-  isAnswered = false;
+  const whileResponding = heartbeat.isLate;
+  isResponding = false;
   await time.advance(4_500);
 
-  expect([whileAnswered, heartbeat.isLate, heartbeat.hasContact]).toEqual([false, true, true]);
+  expect([whileResponding, heartbeat.isLate, heartbeat.hasContact]).toEqual([false, true, true]);
   await time.advance(10_000);
   expect(lateCalls).toBe(1);
   heartbeat.end();
@@ -66,14 +66,14 @@ test.each(['alive', 'gone'] as const)(
   'after a silence, a heartbeat stays late until the metadata is current (the session is %s)',
   async (after) => {
     const time = new VirtualTime();
-    let answer: KeepAliveResult = 'alive';
+    let result: KeepAliveResult = 'alive';
     let isCurrent = false;
     const heartbeat = new Heartbeat({
       clock: time.clock,
       timers: time.timers,
       intervalMs: 2_000,
       timeoutMs: 9_000,
-      keepAlive: () => Promise.resolve(answer),
+      keepAlive: () => Promise.resolve(result),
       gone: () => {
         heartbeat.end();
         time.timers.after(1_000, () => heartbeat.begin(2 as SessionId, time.elapsedMs));
@@ -84,12 +84,12 @@ test.each(['alive', 'gone'] as const)(
     heartbeat.begin(1 as SessionId, time.elapsedMs);
     await time.advance(4_000);
     const before = heartbeat.isLate;
-    answer = 'notLeader';
+    result = 'notLeader';
     await time.advance(8_000);
-    answer = after;
+    result = after;
     await time.advance(2_500);
     const whileBehind = heartbeat.isLate;
-    answer = 'alive';
+    result = 'alive';
     isCurrent = true;
     await time.advance(2_500);
 
@@ -124,14 +124,14 @@ test('a broker whose session has ended is late until the metadata is current, al
 
 test('metadata that was requested before a second silence is not current after it', async () => {
   const time = new VirtualTime();
-  let answer: KeepAliveResult = 'notLeader';
+  let result: KeepAliveResult = 'notLeader';
   const requests: ((isCurrent: boolean) => void)[] = [];
   const heartbeat = new Heartbeat({
     clock: time.clock,
     timers: time.timers,
     intervalMs: 2_000,
     timeoutMs: 9_000,
-    keepAlive: () => Promise.resolve(answer),
+    keepAlive: () => Promise.resolve(result),
     gone: () => undefined,
     late: () => undefined,
     caughtUp: () => new Promise((resolve) => void requests.push(resolve)),
@@ -139,7 +139,7 @@ test('metadata that was requested before a second silence is not current after i
   heartbeat.begin(1 as SessionId, time.elapsedMs);
   for (const next of ['alive', 'notLeader', 'alive'] as const) {
     await time.advance(next === 'notLeader' ? 300 : 6_000);
-    answer = next;
+    result = next;
   }
   await time.advance(300);
   requests[0]?.(true);

@@ -117,7 +117,7 @@ export class RegistrationRig {
   #reached(wire: Wire, isKilled: () => boolean): MetadataAccess {
     const { metadata } = this;
     const never = new Promise<never>(() => undefined);
-    const answered = <T>(ask: () => Promise<T>): Promise<T> => (wire.isStalled || isKilled() ? never : ask());
+    const unlessStalled = <T>(ask: () => Promise<T>): Promise<T> => (wire.isStalled || isKilled() ? never : ask());
     return {
       image: () => metadata.image(),
       quorum: metadata.quorum,
@@ -125,11 +125,13 @@ export class RegistrationRig {
       position: () => metadata.position(),
       subscribe: (publisher) => metadata.subscribe(publisher),
       watch: (filter, after, ready) => metadata.watch(filter, after, ready),
-      submit: (command, options) => answered(() => wire.delay.then(() => metadata.submit(command, options))),
-      caughtUp: () => answered(() => (wire.hasLeader ? metadata.caughtUp() : Promise.resolve(false))),
+      submit: (command, options) => unlessStalled(() => wire.delay.then(() => metadata.submit(command, options))),
+      caughtUp: () => unlessStalled(() => (wire.hasLeader ? metadata.caughtUp() : Promise.resolve(false))),
       timeLeft: (sessions) => metadata.timeLeft(sessions),
       keepAlive: (session) =>
-        answered<KeepAliveResult>(() => (wire.hasLeader ? metadata.keepAlive(session) : Promise.resolve('notLeader'))),
+        unlessStalled<KeepAliveResult>(() =>
+          wire.hasLeader ? metadata.keepAlive(session) : Promise.resolve('notLeader'),
+        ),
     };
   }
 }

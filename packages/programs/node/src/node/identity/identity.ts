@@ -4,7 +4,7 @@
  */
 
 import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
-import type { Place } from '@ottla/raft-core';
+import type { EntryId } from '@ottla/raft-core';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { NodeError } from '../../node-error.ts';
 import { dataEntries } from '../data-entries.ts';
@@ -20,7 +20,7 @@ export interface NodeIdentity {
   /** The metadata log was written. From then on an empty log means that data was lost. */
   readonly initialised: boolean;
   /** The committed entry at which the node has joined a running cluster (`RaftOptions.joinedAt`). */
-  readonly joinedAt?: Place | undefined;
+  readonly joinedAt?: EntryId | undefined;
   /** The id of the cluster's bootstrap. The metadata has it too, but peers call before that is read. */
   readonly bootstrapId?: string | undefined;
   /** When a start has created the directory, in milliseconds since 1970. Missing after a restore or a recovery. */
@@ -183,7 +183,7 @@ function learnedIn({ bootstrapId, createdAtMs, peers, wantsVote }: Record<string
   };
 }
 
-function isEntryId(value: unknown): value is Place {
+function isEntryId(value: unknown): value is EntryId {
   const { index, term } = (value ?? {}) as Record<string, unknown>;
   return Number.isSafeInteger(index) && Number.isSafeInteger(term);
 }

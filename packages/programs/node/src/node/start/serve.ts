@@ -5,7 +5,7 @@
 import { type BrokerId, ErrorCode, type NetworkAddress, ottlaVersion } from '@ottla/base';
 import type { Broker } from '@ottla/broker';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
-import { peerPlaceOf } from '@ottla/raft-node';
+import { peerEndpointOf } from '@ottla/raft-node';
 import { NodeError } from '../../node-error.ts';
 import type { NodeSettings } from '../../settings/node-settings.ts';
 import { advertisable, openClientListeners } from '../client-listeners.ts';
@@ -66,6 +66,6 @@ async function register(broker: Broker, endpoints: readonly BrokerEndpoint[]): P
 
 /** With `peer.port=0`, only the open listener knows the port. */
 function peerEndpoint({ security }: NodeSettings, address: string, openPort: number): BrokerEndpoint {
-  const { host = '', port = 0 } = peerPlaceOf(address) ?? {};
+  const { host = '', port = 0 } = peerEndpointOf(address) ?? {};
   return { name: 'peer', securityProtocol: security.peer, host: advertisable(host), port: port || openPort };
 }
