@@ -17,9 +17,9 @@ import {
   startResponse,
 } from '@ottla/kafka-protocol';
 import type { Caller, Principal } from '@ottla/login';
-import type { PendingResponse } from './connection/answer.ts';
 import type { ConnectionLogin } from './connection/connection-login.ts';
 import type { KafkaConnection } from './connection/kafka-connection.ts';
+import type { PendingResponse } from './connection/pending-response.ts';
 import { unsupportedApiVersions } from './handlers/18-api-versions.ts';
 import type { ApiHandler, EncodeResponse, KafkaCall, KafkaListenerParts } from './handlers/handler.ts';
 import { handlersByKey } from './handlers/table.ts';

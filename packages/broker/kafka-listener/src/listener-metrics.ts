@@ -1,7 +1,7 @@
 import type { Count } from '@ottla/base';
 import { findApi } from '@ottla/kafka-protocol';
 import type { ApiMeter, BrokerMetrics, RequestMetrics, RequestTiming } from '@ottla/services';
-import type { PendingResponse } from './connection/answer.ts';
+import type { PendingResponse } from './connection/pending-response.ts';
 
 /** The four bytes before each frame. */
 const sizeBytes = 4;

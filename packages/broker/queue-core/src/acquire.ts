@@ -1,12 +1,12 @@
 /** Selects the records of a delivery. */
 import { assert } from '@ottla/base';
 import type { QueueParts } from './changes.ts';
-import { returnedRank } from './key-rotation.ts';
 import { deliveredCheckpointCharsMax, dyingRecordsMax, recordsPerStepMax } from './limits.ts';
-import { lockMsOf, newLock } from './locks.ts';
-import type { Level } from './ready-records.ts';
 import { Phase } from './record-table.ts';
-import type { Records } from './records.ts';
+import { returnedRank } from './state/key-rotation.ts';
+import { lockMsOf, newLock } from './state/locks.ts';
+import type { Level } from './state/ready-records.ts';
+import type { Records } from './state/records.ts';
 import type { AcquiredRange, Holder, WaitReason, WorkerProfile } from './types.ts';
 
 /** The reason why no record at all is delivered now. */

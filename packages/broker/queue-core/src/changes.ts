@@ -2,12 +2,12 @@
 import { assert } from '@ottla/base';
 import type { Intake } from './intake.ts';
 import { pageOffsets } from './limits.ts';
-import { type Lock, type Locks, type LockTerms, lockMsOf, newLock } from './locks.ts';
+import { decoder } from './lists/utf8.ts';
 import { decodePage, needsKeys } from './page-codec.ts';
 import { Flag, Phase, pageOf, phaseMask, Trait } from './record-table.ts';
-import { causeOf, type Records } from './records.ts';
+import { type Lock, type Locks, type LockTerms, lockMsOf, newLock } from './state/locks.ts';
+import { causeOf, type Records } from './state/records.ts';
 import type { Acknowledgement, Holder, JobEvent, StoredPage, WorkerProfile } from './types.ts';
-import { decoder } from './utf8.ts';
 
 export interface QueueParts {
   readonly records: Records;

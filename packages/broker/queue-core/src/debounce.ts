@@ -3,7 +3,7 @@
  * worker (`Records.offerAfter`). This file adds the deadline of a burst, and a return that happens during a load.
  */
 import { Phase, Trait } from './record-table.ts';
-import type { Records } from './records.ts';
+import type { Records } from './state/records.ts';
 
 interface DebouncedRecord {
   readonly offset: number;

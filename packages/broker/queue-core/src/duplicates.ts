@@ -1,7 +1,7 @@
 /** Decides whether a new record is kept, if it has an id or is a copy. Each record is decided once, so a load or a redrive drops none. */
 import { replaceUntilDeadline } from './debounce.ts';
 import { Phase, Trait } from './record-table.ts';
-import type { Records } from './records.ts';
+import type { Records } from './state/records.ts';
 import type { RecordOptions } from './types.ts';
 
 /** Finishes the record and returns true, if it is a duplicate. All earlier records with a key or an id must be read. */

@@ -2,8 +2,8 @@ import { replaceFailed } from './debounce.ts';
 import { dropIfDuplicate } from './duplicates.ts';
 import { rereadOffsets } from './limits.ts';
 import { Flag, hasUnknownKey, Phase, Trait } from './record-table.ts';
-import type { Records } from './records.ts';
 import { limitsKeys } from './rules.ts';
+import type { Records } from './state/records.ts';
 import type { FinishedRead, RecordOptions, RecordRun, WantedRead } from './types.ts';
 
 type Pass = Exclude<WantedRead['pass'], 'new'>;

@@ -1,8 +1,8 @@
 import { obstacleOf } from './acquire.ts';
 import type { QueueParts } from './changes.ts';
-import type { EventPage } from './history.ts';
+import { mergeOffsets, type OffsetSearch } from './collections/offset-index.ts';
 import { recordsPerStepMax, searchedOffsetsMax } from './limits.ts';
-import { mergeOffsets, type OffsetSearch } from './offset-index.ts';
+import type { EventPage } from './lists/history.ts';
 import { Flag, Phase, pageOf, phaseMask, Trait } from './record-table.ts';
 import type { Holder, JobOutcome, JobStatus, ListableState, RecordFailures } from './types.ts';
 

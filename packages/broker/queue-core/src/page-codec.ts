@@ -17,11 +17,11 @@
  * delayed records has 6 bytes.
  */
 import { pageOffsets } from './limits.ts';
-import type { Locks } from './locks.ts';
 import { Flag, hasUnknownKey, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
-import type { Records } from './records.ts';
 import { readsKeys } from './rules.ts';
-import type { RecordStalls } from './stalls.ts';
+import type { Locks } from './state/locks.ts';
+import type { Records } from './state/records.ts';
+import type { RecordStalls } from './state/stalls.ts';
 import { type Cause, causeKinds, type QueueRules, type StoredPage } from './types.ts';
 
 export interface StoredRun {

@@ -31,11 +31,12 @@ import {
   takenIdsMin,
   unfinishedRecordsMin,
 } from './limits.ts';
-import { Locks, type LockTerms, nobody, unknownWorker } from './locks.ts';
-import type { QueueRate } from './queue-rate.ts';
+import { LostDeliveries } from './lost-deliveries.ts';
+import type { QueueRate } from './rates/queue-rate.ts';
 import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
-import { Records } from './records.ts';
 import { keepsLocks, readsKeys } from './rules.ts';
+import { Locks, type LockTerms, nobody, unknownWorker } from './state/locks.ts';
+import { Records } from './state/records.ts';
 import { StoredPages } from './stored-pages.ts';
 import type {
   Acknowledgement,
@@ -57,7 +58,6 @@ import type {
   WantedRead,
   WorkerProfile,
 } from './types.ts';
-import { LostDeliveries } from './unanswered.ts';
 
 export interface QueueOptions {
   readonly rules: QueueRules;

@@ -8,8 +8,8 @@
  *                                     └────────────────────────────── redrive ───────────────────────────────────┘
  */
 import { assert } from '@ottla/base';
+import { OffsetIndex } from './collections/offset-index.ts';
 import { estimatedBytes, pageOffsets } from './limits.ts';
-import { OffsetIndex } from './offset-index.ts';
 import type { ListedState } from './types.ts';
 
 /** The numbers are stored. */

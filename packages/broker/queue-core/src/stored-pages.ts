@@ -1,10 +1,10 @@
 import { assert } from '@ottla/base';
 import { type QueueParts, restorePage } from './changes.ts';
 import { pageOffsets, pagesPerWriteMax, writeBytesMax } from './limits.ts';
-import type { LockTerms } from './locks.ts';
+import { ListKind, listKindOf, type StoredList } from './lists/stored-list.ts';
 import { encodePage } from './page-codec.ts';
 import { Phase, phaseMask, Trait } from './record-table.ts';
-import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
+import type { LockTerms } from './state/locks.ts';
 import type { QueueWrite, StoredPage } from './types.ts';
 
 type List = Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>;

@@ -1,8 +1,8 @@
 /** Lists of the newest records, their times, the limits on kept records, and changes by state. */
 import { expect, it, vi } from 'vitest';
 import { type ListableState, listedStates } from '../src/index.ts';
+import { ListKind, listKindOf } from '../src/lists/stored-list.ts';
 import { RecordTable } from '../src/record-table.ts';
-import { ListKind, listKindOf } from '../src/stored-list.ts';
 import { Rig } from './rig.ts';
 
 const timed = { hasDeadLetters: true, readsOptions: true, keepsFailures: true, storesDurations: true, resultsMs: 1e6 };

@@ -1,7 +1,7 @@
 /** Random histories of delayed jobs that are moved. A job that is not cancelled runs once, unless a restore goes back before it was added. */
 import { expect, it } from 'vitest';
 import { pageOffsets } from '../src/limits.ts';
-import { ListKind, listKindOf } from '../src/stored-list.ts';
+import { ListKind, listKindOf } from '../src/lists/stored-list.ts';
 import { type LoggedRecord, Rig, randomOf } from './rig.ts';
 
 const dueMs = 1_000;

@@ -1,7 +1,7 @@
 /** A copy at the end of the log replaces a delayed record. Whatever happens meanwhile, the job runs once, unless it is cancelled. */
 import { describe, expect, it } from 'vitest';
 import { gapsMax, listPageEntries, movesPerJobMax, pageOffsets } from '../src/limits.ts';
-import { ListKind, listKindOf } from '../src/stored-list.ts';
+import { ListKind, listKindOf } from '../src/lists/stored-list.ts';
 import { Rig } from './rig.ts';
 
 const dueMs = 1_000;

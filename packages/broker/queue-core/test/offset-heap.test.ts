@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { OffsetHeap } from '../src/offset-heap.ts';
+import { OffsetHeap } from '../src/collections/offset-heap.ts';
 
 test('an offset heap returns the lowest offset, for any mix of runs, repeats and single offsets', () => {
   const steps = fc.array(fc.record({ startOffset: fc.nat(30), pushes: fc.nat(6), pops: fc.nat(6) }));

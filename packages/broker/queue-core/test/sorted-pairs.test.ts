@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Pair, SortedPairs } from '../src/sorted-pairs.ts';
+import { type Pair, SortedPairs } from '../src/collections/sorted-pairs.ts';
 import { randomOf } from './rig.ts';
 
 it('sorted pairs agree with a sorted array while they grow and shrink', () => {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { QueueRules, Verdict, WorkerProfile } from '../src/index.ts';
 import { lapsedReservationsMax } from '../src/limits.ts';
-import { ListKind, listKindOf } from '../src/stored-list.ts';
+import { ListKind, listKindOf } from '../src/lists/stored-list.ts';
 import { offsetsOf, Rig } from './rig.ts';
 
 class StallRig extends Rig {

@@ -5,15 +5,15 @@ import {
   requestBytesInFlightPerConnectionMax,
   requestsInFlightPerConnectionMax,
 } from '../limits.ts';
-import { PendingResponse, type ResponseOwner } from './answer.ts';
-import { ResponseQueue } from './answer-queue.ts';
 import { ConnectionLogin } from './connection-login.ts';
 import type { CloseReason, ConnectionParts } from './connection-parts.ts';
 import { FrameReader } from './frame-reader.ts';
 import { FrameWatch } from './frame-watch.ts';
 import { Hold, mustPause } from './holds.ts';
 import { overdue, type Pressure } from './overdue.ts';
+import { PendingResponse, type ResponseOwner } from './pending-response.ts';
 import { ReadAhead } from './read-ahead.ts';
+import { ResponseQueue } from './response-queue.ts';
 
 /**
  * One client's connection. Requests are served in the order of their arrival, and responses are sent in the same order.

@@ -1,5 +1,5 @@
+import type { Holder } from '../types.ts';
 import type { Locks } from './locks.ts';
-import type { Holder } from './types.ts';
 
 /**
  * The held records that were cancelled. Each stays held until its delivery ends, so the next record of its key never runs beside

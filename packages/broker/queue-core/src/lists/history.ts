@@ -1,10 +1,10 @@
+import { OffsetIndex } from '../collections/offset-index.ts';
+import { SortedPairs } from '../collections/sorted-pairs.ts';
+import { recordsPerStepMax, unlistedResultsMs } from '../limits.ts';
+import type { JobEvent, QueueRules, StoredPage } from '../types.ts';
 import { Failures } from './failures.ts';
-import { recordsPerStepMax, unlistedResultsMs } from './limits.ts';
-import { OffsetIndex } from './offset-index.ts';
 import { ProgressEvents } from './progress-events.ts';
-import { SortedPairs } from './sorted-pairs.ts';
 import { bytesOf, ListKind, StoredList } from './stored-list.ts';
-import type { JobEvent, QueueRules, StoredPage } from './types.ts';
 
 /** The last error and the progress of an unfinished or dead record. Absent texts are empty. */
 export interface Note {

@@ -1,11 +1,11 @@
 import { assert } from '@ottla/base';
-import { estimatedBytes, keyWindowsMax } from './limits.ts';
-import { PairHeap } from './pair-heap.ts';
+import { PairHeap } from '../collections/pair-heap.ts';
+import { estimatedBytes, keyWindowsMax } from '../limits.ts';
+import { ListKind } from '../lists/stored-list.ts';
+import { type RecordTable, Trait } from '../record-table.ts';
+import type { Moment, QueueRules } from '../types.ts';
 import { QueueRate } from './queue-rate.ts';
 import { type RateWindow, RateWindows } from './rate-windows.ts';
-import { type RecordTable, Trait } from './record-table.ts';
-import { ListKind } from './stored-list.ts';
-import type { Moment, QueueRules } from './types.ts';
 
 /** The records, as their limiter sees them. */
 export interface LimitedRecords {

@@ -1,5 +1,5 @@
 import { assert } from '@ottla/base';
-import { pageOffsets } from './limits.ts';
+import { pageOffsets } from '../limits.ts';
 
 /** 1 goes to higher offsets, and -1 to lower ones. */
 export type Direction = 1 | -1;

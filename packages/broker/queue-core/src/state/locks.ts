@@ -1,5 +1,5 @@
 import { assert, OffsetMap } from '@ottla/base';
-import type { Holder, QueueRules, WorkerProfile } from './types.ts';
+import type { Holder, QueueRules, WorkerProfile } from '../types.ts';
 
 /** The holder of records whose connection or leader is gone. Only the number of their delivery can acknowledge them. */
 export const nobody: Holder = -1;

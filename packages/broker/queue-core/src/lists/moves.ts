@@ -1,6 +1,6 @@
-import { movesPerJobMax } from './limits.ts';
+import { movesPerJobMax } from '../limits.ts';
+import type { StoredPage } from '../types.ts';
 import { ListKind, parseJson, StoredList } from './stored-list.ts';
-import type { StoredPage } from './types.ts';
 
 /** The order of the fields is stored. */
 interface MovedJob {

@@ -1,5 +1,5 @@
-import { estimatedBytes } from './limits.ts';
-import type { QueueRules } from './types.ts';
+import { estimatedBytes } from '../limits.ts';
+import type { QueueRules } from '../types.ts';
 
 /** The stalls of one record. They are stored in its page, so a stall is counted in the same write that ends its delivery. */
 export interface RecordStalls {

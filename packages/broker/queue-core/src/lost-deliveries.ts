@@ -1,8 +1,8 @@
 import { apply, type QueueParts, undoDelivery } from './changes.ts';
 import { lapsedReservationsMax } from './limits.ts';
-import { type Lock, nobody, unknownWorker } from './locks.ts';
 import { Flag } from './record-table.ts';
-import { causeOf } from './records.ts';
+import { type Lock, nobody, unknownWorker } from './state/locks.ts';
+import { causeOf } from './state/records.ts';
 
 const lostCause = causeOf('unanswered');
 

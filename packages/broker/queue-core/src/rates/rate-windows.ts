@@ -1,6 +1,6 @@
-import { recordsPerStepMax } from './limits.ts';
-import { StoredList } from './stored-list.ts';
-import type { Moment, StoredPage } from './types.ts';
+import { recordsPerStepMax } from '../limits.ts';
+import { StoredList } from '../lists/stored-list.ts';
+import type { Moment, StoredPage } from '../types.ts';
 
 export interface RateWindow {
   readonly sequence: number;

@@ -4,8 +4,8 @@
  * sequences plus the base of the list, which is above the pages of all offsets.
  */
 import { assert } from '@ottla/base';
-import { estimatedBytes, listPageBytesMax, listPageEntries } from './limits.ts';
-import type { StoredPage } from './types.ts';
+import { estimatedBytes, listPageBytesMax, listPageEntries } from '../limits.ts';
+import type { StoredPage } from '../types.ts';
 import { decoder, encoder } from './utf8.ts';
 
 /** The numbers are stored, and are the order of a load: the taken ids need the moves. */

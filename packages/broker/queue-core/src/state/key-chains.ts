@@ -1,6 +1,6 @@
 import { assert } from '@ottla/base';
-import { estimatedBytes } from './limits.ts';
-import { Flag, Phase, phaseMask, type RecordTable } from './record-table.ts';
+import { estimatedBytes } from '../limits.ts';
+import { Flag, Phase, phaseMask, type RecordTable } from '../record-table.ts';
 
 /**
  * The unfinished records of each key, as a linked list in the table. Only the first one may be delivered. The link of a

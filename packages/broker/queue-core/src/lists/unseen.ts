@@ -1,6 +1,6 @@
-import { gapsMax } from './limits.ts';
+import { gapsMax } from '../limits.ts';
+import type { StoredPage } from '../types.ts';
 import { ListKind, StoredList } from './stored-list.ts';
-import type { StoredPage } from './types.ts';
 
 interface Bound {
   readonly sequence: number;

@@ -1,8 +1,8 @@
 import { assert } from '@ottla/base';
-import { permitBatchShare, permitRetryMs, permitTurnMs } from './limits.ts';
+import { permitBatchShare, permitRetryMs, permitTurnMs } from '../limits.ts';
+import { ListKind } from '../lists/stored-list.ts';
+import type { Moment, PermitGrant, QueueRules } from '../types.ts';
 import { RateWindows } from './rate-windows.ts';
-import { ListKind } from './stored-list.ts';
-import type { Moment, PermitGrant, QueueRules } from './types.ts';
 
 /** A partition that has asked for permits and has got none. */
 interface Applicant {

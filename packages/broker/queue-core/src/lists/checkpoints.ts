@@ -1,6 +1,6 @@
-import { checkpointsBytes, estimatedBytes } from './limits.ts';
+import { checkpointsBytes, estimatedBytes } from '../limits.ts';
+import type { StoredPage } from '../types.ts';
 import { indexesPerList, ListKind } from './stored-list.ts';
-import type { StoredPage } from './types.ts';
 import { decoder, encoder } from './utf8.ts';
 
 const firstIndex = ListKind.checkpoints * indexesPerList;

@@ -1,6 +1,6 @@
-import { estimatedBytes, pageOffsets } from './limits.ts';
-import { pageOf } from './record-table.ts';
-import { type Pair, SortedPairs } from './sorted-pairs.ts';
+import { type Pair, SortedPairs } from '../collections/sorted-pairs.ts';
+import { estimatedBytes, pageOffsets } from '../limits.ts';
+import { pageOf } from '../record-table.ts';
 
 /** Above any wall time until the year 3084, so a position in a page and a time fit into one safe integer. */
 const positionScale = 2 ** 45;

@@ -1,6 +1,6 @@
-import { earlierErrorCharsMax, failuresPerRecordMax, recordsPerStepMax, stackCharsMax } from './limits.ts';
+import { earlierErrorCharsMax, failuresPerRecordMax, recordsPerStepMax, stackCharsMax } from '../limits.ts';
+import type { FailedAttempt, RecordFailures, StoredPage } from '../types.ts';
 import { ListKind, parseJson, StoredList } from './stored-list.ts';
-import type { FailedAttempt, RecordFailures, StoredPage } from './types.ts';
 import { decoder, encoder } from './utf8.ts';
 
 /** The order of the fields is stored. */

@@ -1,5 +1,5 @@
 import { assert } from '@ottla/base';
-import { endedIdsMax, estimatedBytes } from './limits.ts';
+import { endedIdsMax, estimatedBytes } from '../limits.ts';
 
 /**
  * The unfinished records with an id of the user's. It keeps the ids themselves, because two with the same hash would cost

@@ -1,8 +1,8 @@
+import { OffsetHeap } from '../collections/offset-heap.ts';
+import { comparedReadyMax } from '../limits.ts';
+import { Flag, Phase, phaseMask, type RecordTable, Trait } from '../record-table.ts';
+import type { OldestReady } from '../types.ts';
 import { KeyRotation } from './key-rotation.ts';
-import { comparedReadyMax } from './limits.ts';
-import { OffsetHeap } from './offset-heap.ts';
-import { Flag, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
-import type { OldestReady } from './types.ts';
 
 /** Ready records in the order of their deliveries: by offset, or in a fair queue by the turns of their keys. */
 type ReadyHeap = OffsetHeap | KeyRotation;

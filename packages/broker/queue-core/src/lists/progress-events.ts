@@ -1,7 +1,7 @@
-import { keptProgress, recordsPerStepMax } from './limits.ts';
-import { OffsetHeap } from './offset-heap.ts';
+import { OffsetHeap } from '../collections/offset-heap.ts';
+import { keptProgress, recordsPerStepMax } from '../limits.ts';
+import type { JobEvent } from '../types.ts';
 import { bytesOf, type StoredList } from './stored-list.ts';
-import type { JobEvent } from './types.ts';
 
 /**
  * Drops the progress in a list of events before the outcomes, which ten reports for each job would otherwise push out. Some progress

@@ -1,8 +1,8 @@
-import { estimatedBytes, recordsPerStepMax, takenIdsMax, takenIdsMin } from './limits.ts';
+import { PairHeap } from '../collections/pair-heap.ts';
+import { estimatedBytes, recordsPerStepMax, takenIdsMax, takenIdsMin } from '../limits.ts';
+import type { StoredPage } from '../types.ts';
 import type { Moves } from './moves.ts';
-import { PairHeap } from './pair-heap.ts';
 import { ListKind, StoredList } from './stored-list.ts';
-import type { StoredPage } from './types.ts';
 
 /** The order of the fields is stored. */
 interface TakenId {

@@ -1,7 +1,7 @@
 import type { MemoryBudget } from '@ottla/admission';
 import { type BufferRef, type ByteConnection, type Clock, releaseAll, type Sendable } from '@ottla/base';
 import { gatheredResponseBytesMax } from '../limits.ts';
-import type { PendingResponse } from './answer.ts';
+import type { PendingResponse } from './pending-response.ts';
 
 /**
  * The responses of a connection, in the order of their requests. It writes the completed ones at the front: small

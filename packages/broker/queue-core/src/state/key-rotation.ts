@@ -1,7 +1,7 @@
 import { assert } from '@ottla/base';
-import { estimatedBytes } from './limits.ts';
-import { OffsetHeap } from './offset-heap.ts';
-import type { RecordTable } from './record-table.ts';
+import { OffsetHeap } from '../collections/offset-heap.ts';
+import { estimatedBytes } from '../limits.ts';
+import type { RecordTable } from '../record-table.ts';
 
 /** The ready records of one key. */
 interface ReadyKey {
