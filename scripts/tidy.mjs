@@ -101,7 +101,7 @@ function checkPauses() {
       'use wait',
     ],
   ];
-  const exempt = /simulat|\/foundation\/(platform-virtual|testing)\/|\/base\/src\/backoff\.ts$/;
+  const exempt = /simulat|\/foundation\/(platform-virtual|testing)\/|\/base\/src\/time\/backoff\.ts$/;
   for (const path of files.filter((file) => /^packages\/.*\/src\/.*\.ts$/.test(file) && !exempt.test(file))) {
     const text = read(path);
     for (const [pattern, mend] of copies) {

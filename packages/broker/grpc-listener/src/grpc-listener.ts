@@ -15,37 +15,12 @@ import {
   replicasService,
 } from '@ottla/rpc';
 import type { BrokerMetrics } from '@ottla/services';
-import { aclRegistrations } from './acl-calls.ts';
-import { authenticated } from './authenticated.ts';
-import { balancerRegistrations } from './balancer-calls.ts';
-import { CallMetrics } from './call-metrics.ts';
-import { describeCluster, getMetadata } from './cluster-calls.ts';
-import { alterConfigs, describeConfigs } from './config-calls.ts';
-import { callStream } from './coordination/call-stream.ts';
-import { RevisionAges } from './coordination/revision-ages.ts';
-import { watchStream } from './coordination/watch-stream.ts';
-import { describeHistory, examineNode } from './diagnosis-calls.ts';
-import { fetchStream } from './fetch-stream.ts';
-import {
-  deleteGroupOffsets,
-  deleteGroups,
-  describeGroups,
-  findCoordinators,
-  listGroups,
-  setGroupOffsets,
-} from './group-calls.ts';
-import { GroupStreams } from './groups/group-streams.ts';
-import { memberStream } from './groups/member-stream.ts';
-import { commitOffsets, fetchOffsets } from './groups/offset-calls.ts';
-import { guarded } from './guarded.ts';
-import { keyRegistrations } from './key-streams.ts';
-import type { GrpcListenerParts } from './listener-parts.ts';
-import { deleteRecords, initProducerId, listOffsets, offsetForLeaderEpoch } from './log-calls.ts';
-import { mirrorRegistrations } from './mirror-calls.ts';
-import { produceStream } from './produce-stream.ts';
-import { publishBatch, publishOne } from './publish-calls.ts';
-import { bytesOf, publishStream } from './publish-stream.ts';
-import { queueRegistrations } from './queues/queue-calls.ts';
+import { aclRegistrations } from './admin/acl-calls.ts';
+import { balancerRegistrations } from './admin/balancer-calls.ts';
+import { describeCluster, getMetadata } from './admin/cluster-calls.ts';
+import { alterConfigs, describeConfigs } from './admin/config-calls.ts';
+import { describeHistory, examineNode } from './admin/diagnosis-calls.ts';
+import { mirrorRegistrations } from './admin/mirror-calls.ts';
 import {
   changeMembers,
   describeQuorum,
@@ -53,19 +28,44 @@ import {
   takeSnapshot,
   transferLeader,
   unregisterBroker,
-} from './quorum-calls.ts';
-import { alterQuotas, describeQuotas } from './quota-calls.ts';
-import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './replica-calls.ts';
+} from './admin/quorum-calls.ts';
+import { alterQuotas, describeQuotas } from './admin/quota-calls.ts';
+import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './admin/replica-calls.ts';
+import { snapshotStream } from './admin/snapshot-stream.ts';
+import { standbyRegistrations } from './admin/standby-calls.ts';
+import { storageRegistrations } from './admin/storage-calls.ts';
+import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './admin/topic-calls.ts';
+import { useRegistrations } from './admin/use-calls.ts';
+import { userRegistrations } from './admin/user-calls.ts';
+import { authenticated } from './authenticated.ts';
+import { CallMetrics } from './call-metrics.ts';
+import { callStream } from './coordination/call-stream.ts';
+import { RevisionAges } from './coordination/revision-ages.ts';
+import { watchStream } from './coordination/watch-stream.ts';
+import {
+  deleteGroupOffsets,
+  deleteGroups,
+  describeGroups,
+  findCoordinators,
+  listGroups,
+  setGroupOffsets,
+} from './groups/group-calls.ts';
+import { GroupStreams } from './groups/group-streams.ts';
+import { memberStream } from './groups/member-stream.ts';
+import { commitOffsets, fetchOffsets } from './groups/offset-calls.ts';
+import { guarded } from './guarded.ts';
+import type { GrpcListenerParts } from './listener-parts.ts';
+import { fetchStream } from './log/fetch-stream.ts';
+import { keyRegistrations } from './log/key-streams.ts';
+import { deleteRecords, initProducerId, listOffsets, offsetForLeaderEpoch } from './log/log-calls.ts';
+import { produceStream } from './log/produce-stream.ts';
+import { publishBatch, publishOne } from './messages/publish-calls.ts';
+import { bytesOf, publishStream } from './messages/publish-stream.ts';
+import { subscribe } from './messages/subscription.ts';
+import { queueRegistrations } from './queues/queue-calls.ts';
 import { siteChecks } from './site-checks.ts';
-import { snapshotStream } from './snapshot-stream.ts';
-import { standbyRegistrations } from './standby-calls.ts';
-import { storageRegistrations } from './storage-calls.ts';
-import { subscribe } from './subscription.ts';
-import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topic-calls.ts';
 import { transactionRegistrations } from './transactions/transaction-calls.ts';
 import { unary } from './unary-call.ts';
-import { useRegistrations } from './use-calls.ts';
-import { userRegistrations } from './user-calls.ts';
 
 /** The options of the caller; the other parts are derived from them. */
 export interface GrpcListenerOptions

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createConsoleLogger } from '../src/console-logger.ts';
+import { createConsoleLogger } from '../src/logging/console-logger.ts';
 
 test('warnings and errors are printed, and repeated ones less and less often', () => {
   const lines: string[] = [];

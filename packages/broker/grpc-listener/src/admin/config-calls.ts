@@ -1,0 +1,118 @@
+/** The calls of the `Admin` service about configs. */
+import { ErrorCode, type SettingKind } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import { type ConfigOperation, ConfigResourceType, type NamedResource } from '@ottla/metadata-core';
+import {
+  type AlterConfigsRequest,
+  type AlterConfigsResponse,
+  type ConfigChange,
+  ConfigType,
+  type DescribeConfigsRequest,
+  type DescribeConfigsResponse,
+  type ConfigDescription as WireConfig,
+  ConfigOperation as WireOperation,
+  type ConfigResource as WireResource,
+  ConfigResourceType as WireResourceType,
+} from '@ottla/rpc';
+import type { ConfigDescription } from '@ottla/services';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+import { failureOf, itemError } from '../proto-values.ts';
+
+export async function describeConfigs(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  request: DescribeConfigsRequest,
+): Promise<DescribeConfigsResponse> {
+  const requested = request.resources.map(({ resource, names }) => ({
+    ...resourceOf(resource),
+    names: names.length === 0 ? undefined : names,
+  }));
+  const found = parts.services.configs.describe(caller, requested);
+  return {
+    results: found.map(({ outcome, configs }, slot) => ({
+      resource: request.resources[slot]?.resource,
+      error: itemError(outcome.code, outcome.message),
+      configs: configs.map(wireConfig),
+    })),
+  };
+}
+
+export async function alterConfigs(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  request: AlterConfigsRequest,
+): Promise<AlterConfigsResponse> {
+  const altered = await parts.services.configs.alter(caller, {
+    resources: request.resources.map(({ resource, changes }) => ({
+      ...resourceOf(resource),
+      changes: changes.map(operationOf),
+    })),
+    validateOnly: request.validateOnly,
+  });
+  return {
+    results: altered.map(({ outcome }, slot) => ({
+      resource: request.resources[slot]?.resource,
+      error: itemError(outcome.code, outcome.message),
+    })),
+  };
+}
+
+function resourceOf(resource: WireResource | undefined): NamedResource {
+  switch (resource?.type) {
+    case WireResourceType.topic:
+      return { type: ConfigResourceType.topic, name: resource.name };
+    case WireResourceType.broker:
+      return { type: ConfigResourceType.broker, name: resource.name };
+    case WireResourceType.group:
+      return { type: ConfigResourceType.group, name: resource.name };
+    default:
+      throw failureOf(
+        ErrorCode.INVALID_REQUEST,
+        'a resource of the request has no type; set CONFIG_RESOURCE_TYPE_TOPIC, CONFIG_RESOURCE_TYPE_BROKER or CONFIG_RESOURCE_TYPE_GROUP',
+      );
+  }
+}
+
+function operationOf(change: ConfigChange): ConfigOperation {
+  const { name, value } = change;
+  switch (change.operation) {
+    case WireOperation.set:
+      return { name, operation: 'set', value };
+    case WireOperation.delete:
+      return { name, operation: 'delete', value: undefined };
+    case WireOperation.append:
+      return { name, operation: 'append', value };
+    case WireOperation.subtract:
+      return { name, operation: 'subtract', value };
+    default:
+      throw failureOf(
+        ErrorCode.INVALID_REQUEST,
+        `the change of ${name} has no operation; set CONFIG_OPERATION_SET or another`,
+      );
+  }
+}
+
+const types: Readonly<Record<SettingKind, ConfigType>> = {
+  boolean: ConfigType.boolean,
+  string: ConfigType.string,
+  enum: ConfigType.string,
+  int: ConfigType.int,
+  long: ConfigType.long,
+  duration: ConfigType.long,
+  size: ConfigType.long,
+  double: ConfigType.double,
+  list: ConfigType.list,
+};
+
+/** The codes of config sources in /proto are the same as Kafka's. */
+function wireConfig(config: ConfigDescription): WireConfig {
+  return {
+    name: config.name,
+    value: config.value,
+    source: config.source,
+    readOnly: config.readOnly,
+    sensitive: config.sensitive,
+    type: types[config.declaration.kind],
+    documentation: config.declaration.documentation,
+  };
+}

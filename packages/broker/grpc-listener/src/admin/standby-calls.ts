@@ -1,0 +1,45 @@
+/** The calls of the services `Standby` and `Sites`. */
+import { type RpcCallInfo, RpcError, type RpcMethod, type RpcRegistration, serve } from '@ottla/base';
+import { serveUnary, sitesService, standbyService } from '@ottla/rpc';
+import type { BrokerServices } from '@ottla/services';
+import { clientOf } from '../authenticated.ts';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+import { replyOf } from '../proto-values.ts';
+import { unary } from '../unary-call.ts';
+
+export function standbyRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
+  return [
+    unary(parts, standbyService.describeStandby, ({ services }, caller) => replyOf(services.standby.describe(caller))),
+    unary(parts, standbyService.pairSite, ({ services }, caller, request) =>
+      replyOf(services.standby.pair(caller, request)),
+    ),
+    unary(parts, standbyService.changeSite, ({ services }, caller, request) =>
+      replyOf(services.standby.change(caller, request)),
+    ),
+  ];
+}
+
+/**
+ * The calls of the other site. They have the secret of the pair in place of a login, because the users of a standby are replaced by those
+ * of its primary, and a changed password must not keep a replaced site open. No message is read before the secret is checked.
+ */
+export function otherSiteRegistrations(
+  { standby }: BrokerServices,
+  onRefused: (call: RpcCallInfo) => void,
+): RpcRegistration[] {
+  return Object.values<RpcMethod<unknown, unknown>>(sitesService).map((method) =>
+    serve(method, (stream, call) => {
+      const handle = call.security && standby.admit(clientOf(call, call.security), method.path, call);
+      if (handle !== undefined) {
+        call.loggedIn?.();
+        return serveUnary(method, (request) => handle(request, stream)).handler(stream, call);
+      }
+      onRefused(call);
+      stream.pause();
+      stream.abort(new RpcError('unauthenticated', 'it is stopping, or is not paired with this cluster'));
+      return { message: ignore, drained: ignore, ended: ignore, failed: ignore };
+    }),
+  );
+}
+
+const ignore = (): void => undefined;
