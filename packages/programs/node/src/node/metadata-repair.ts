@@ -62,7 +62,10 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
  * A committed entry at which this node has no vote; undefined if it may have one. Only the others know that: a standby may have got a
  * vote. A node that is set up as a voter does not wait for them, because they may need it for a majority.
  */
-async function entryIdAsLearner({ rpc, timers }: Platform, { made, watch }: RepairContext): Promise<EntryId | undefined> {
+async function entryIdAsLearner(
+  { rpc, timers }: Platform,
+  { made, watch }: RepairContext,
+): Promise<EntryId | undefined> {
   const own = made.facts();
   const { nodeId, clusterId, hints, joinsAs } = own;
   const joinsByItself = joinsAs === 'broker' || joinsAs === 'standby';
