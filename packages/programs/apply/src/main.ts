@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, resolve } from 'node:path';
-import { decodeText, fileSystemError, messageOf, wideEncodingOf } from '@ottla/base';
+import { decodeText, fileSystemError, messageOf, notUtf8 } from '@ottla/base';
 import { ApplyError } from './apply-error.ts';
 import { parseClusterFile } from './file/cluster-file.ts';
 import { clusterFileBytesMax } from './limits.ts';
@@ -37,21 +37,8 @@ async function readText(path: string, stream: AsyncIterable<Buffer> = createRead
     throw fileSystemError('read', path, error);
   }
   if (length > clusterFileBytesMax) throw new Error(`${path} has more than ${clusterFileBytesMax} bytes; split it`);
+  const text = decodeText(Buffer.concat(chunks));
+  if (text === undefined) throw new Error(notUtf8(path));
   // A checkout with other line ends must not look like a change.
-  return decode(path, Buffer.concat(chunks)).replace(/\r\n?/g, '\n');
-}
-
-/** Drops a byte-order mark. */
-function decode(path: string, bytes: Buffer): string {
-  const text = decodeText(bytes);
-  if (text !== undefined) return text;
-  const wide = wideEncodingOf(bytes);
-  if (wide !== undefined)
-    throw new Error(`${path} is ${wide === 'UTF-16' ? 'damaged ' : ''}${wide} text; save it as UTF-8`);
-  const line =
-    bytes
-      .toString()
-      .split('\n')
-      .findIndex((text) => text.includes('\ufffd')) + 1;
-  throw new Error(`line ${line} of ${path} is not UTF-8 text (it may be in Windows-1252); save the file as UTF-8`);
+  return text.replace(/\r\n?/g, '\n');
 }

@@ -82,8 +82,8 @@ it.each<[string | Buffer, RegExp]>([
   ['quotas:\n  - { user: "*", request_rate: 5 }\n  - { user: "*", request_rate: 6 }', /^3: .*already in line 2/],
   ['schemas:\n  a:\n    file: gone.avsc', /^3: .*gone.avsc/],
   ['schemas:\n  a: { type: avro, schema: x, references: [subject: a] }', /^2: .*lead back/],
-  [Buffer.from('topics:\n# Größe', 'latin1'), /line 2 .*Windows-1252/],
-  [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), /UTF-32/],
+  [Buffer.from('topics:\n# Größe', 'latin1'), /is not UTF-8 text/],
+  [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), /is not UTF-8 text/],
 ])('%j is refused with one problem', async (content, message) => {
   expect(await problemsOf(content)).toEqual([expect.stringMatching(message)]);
 });

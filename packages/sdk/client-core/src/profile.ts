@@ -1,9 +1,8 @@
 /** Address, TLS and login as the command `ottla` and `connect` read them: from flags, `OTTLA_*` variables and the file of a profile. */
-import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { fileSystemError, foreignEncodingOf, passwordOfFile, spellingAdvice } from '@ottla/base';
+import { decodeText, fileSystemError, notUtf8, passwordOfFile, spellingAdvice } from '@ottla/base';
 import { InvalidOptionError } from './errors/errors.ts';
 import { smallFileBytesMax } from './limits.ts';
 import type { SaslOptions } from './login/sasl-options.ts';
@@ -80,10 +79,9 @@ export function readProfile(
   { yaml, subject }: { readonly yaml: Yaml; readonly subject: string },
 ): Profile {
   const path = profilePath(withHome(location));
-  const bytes = readSmallFile(subject, path);
-  const encoding = foreignEncodingOf(bytes, isUtf8);
-  if (encoding !== undefined) throw new InvalidOptionError(`the profile ${path} is ${encoding}; save it as UTF-8`);
-  const document = yaml.parseDocument(bytes.toString(), { schema: 'failsafe' });
+  const text = decodeText(readSmallFile(subject, path));
+  if (text === undefined) throw new InvalidOptionError(notUtf8(`the profile ${path}`));
+  const document = yaml.parseDocument(text, { schema: 'failsafe' });
   // The message of the parser would quote the file, which may be a password by mistake.
   const content = document.errors.length === 0 ? document.toJS() : undefined;
   if (typeof content !== 'object' || content === null || Array.isArray(content))

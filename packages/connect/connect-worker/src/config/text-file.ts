@@ -1,6 +1,6 @@
 /** Reads small text files, as editors save them. */
 import { readFileSync, statSync } from 'node:fs';
-import { decodeText, fileSystemError, wideEncodingOf } from '@ottla/base';
+import { decodeText, fileSystemError, notUtf8 } from '@ottla/base';
 import { ConnectConfigError } from '@ottla/connect';
 import { connectorConfigBytesMax } from '../limits.ts';
 
@@ -22,9 +22,6 @@ export function readSmallFile(path: string): Buffer {
 export function textOfFile(bytes: Buffer, path: string): string {
   const text = decodeText(bytes);
   if (text !== undefined) return text;
-  const wide = wideEncodingOf(bytes);
-  if (wide === undefined && path.endsWith('.properties')) return bytes.toString('latin1');
-  throw new ConnectConfigError(
-    `${path} is ${wide === 'UTF-16' ? 'damaged ' : ''}${wide ?? 'not UTF-8'} text. Save it as UTF-8.`,
-  );
+  if (path.endsWith('.properties') && !bytes.includes(0)) return bytes.toString('latin1');
+  throw new ConnectConfigError(notUtf8(path));
 }

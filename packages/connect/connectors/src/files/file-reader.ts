@@ -13,7 +13,7 @@ import { parseJson } from '../value-text.ts';
 import { detectLayout, invalidText } from './csv-layout.ts';
 import type { OpenFile } from './disk.ts';
 import { encodingOf, type Format, formatOf, type ReadConfig, separatorOf } from './settings.ts';
-import { cellsOf, detectEncoding, type Piece, piecesOf } from './text.ts';
+import { cellsOf, encodingOfFile, type Piece, piecesOf } from './text.ts';
 
 /** The stored offset. Users may set one that has only `position`, as in Kafka Connect. */
 export type FileOffset = {
@@ -68,7 +68,7 @@ export class FileReader {
     const head = await this.#file.read(0, 64);
     // The encoding is not certain before a byte-order mark is whole.
     if (head.length < 4 && ending !== 'complete' && !head.includes('\n')) return [];
-    const { name, markBytes } = this.#explained(() => detectEncoding(head, encodingOf(this.#config)));
+    const { name, markBytes } = this.#explained(() => encodingOfFile(head, encodingOf(this.#config)));
     const from = { ...this.offset, position: Math.max(this.offset.position, markBytes) };
     const start = this.#format === 'csv' && !from.csv ? await this.#behindHeader(from, name, markBytes, ending) : from;
     if (start === undefined) return [];

@@ -20,7 +20,7 @@ const parseSettings = {
     type: 'string',
     default: 'utf-8',
     aliases: ['csv.file.charset'],
-    doc: 'The encoding of files without a byte-order mark, for example `windows-1252`. UTF-16 is detected automatically.',
+    doc: 'The encoding of files without a byte-order mark, for example `windows-1252` or `utf-16le`.',
   },
   'csv.first.row.as.header': {
     type: 'boolean',

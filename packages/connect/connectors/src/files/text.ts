@@ -3,7 +3,7 @@
  * decoding, so that invalid text in one record does not shift the others.
  */
 import { isAscii } from 'node:buffer';
-import { byteOrderMarkLength, utf16VariantOf, wideEncodingOf } from '@ottla/base';
+import { byteOrderMarkOf, notUtf8 } from '@ottla/base';
 import { DataError } from '@ottla/connect';
 
 /** A line, or a row of CSV. */
@@ -25,16 +25,18 @@ export interface Encoding {
 }
 
 /** A byte-order mark overrides the configured encoding. */
-export function detectEncoding(head: Buffer, configured: string): Encoding {
+export function encodingOfFile(head: Buffer, configured: string): Encoding {
   const magic = head.toString('hex', 0, 4);
   if (magic === '504b0304' || magic === 'd0cf11e0')
     throw new DataError('it is a workbook or a ZIP archive. Save the sheet as CSV.');
   if (magic.startsWith('1f8b')) throw new DataError('it is compressed with gzip. Unpack it.');
-  const wide = wideEncodingOf(head);
-  if (wide === 'UTF-32') throw new DataError('it is UTF-32 text. Save it as UTF-8.');
-  if (wide === undefined)
-    return byteOrderMarkLength(head) === 0 ? { name: configured, markBytes: 0 } : { name: 'utf-8', markBytes: 3 };
-  return { name: utf16VariantOf(head), markBytes: /^(fffe|feff)/.test(magic) ? 2 : 0 };
+  const mark = byteOrderMarkOf(head);
+  const name = mark?.encoding ?? configured;
+  const markBytes = mark?.bytes.length ?? 0;
+  // Text in a wider encoding would decode without an error, but with zeros between the characters.
+  if (new TextDecoder(name).decode(head.subarray(markBytes, markBytes + 2)).includes('\0'))
+    throw new DataError(`${notUtf8('it')}, or set file.charset.`);
+  return { name, markBytes };
 }
 
 /** With a `separator`, line breaks in quoted cells do not end a piece. LF, CRLF and CR are line breaks. */

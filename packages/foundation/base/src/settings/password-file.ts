@@ -7,5 +7,5 @@ import { decodeText } from './text-encoding.ts';
 export function passwordOfFile(bytes: Uint8Array): string | undefined {
   const lines = decodeText(bytes)?.split(/[\r\n]/) ?? [];
   const [password = '', ...rest] = lines;
-  return password === '' || password.includes('\0') || rest.join('') !== '' ? undefined : password;
+  return password === '' || rest.join('') !== '' ? undefined : password;
 }

@@ -2,7 +2,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import { fileSystemError, messageOf, OttlaError, wideEncodingOf } from '@ottla/base';
+import { decodeText, fileSystemError, messageOf, OttlaError } from '@ottla/base';
 import { pemFileBytesMax } from '../limits.ts';
 
 /** A certificate or key cannot be used. */
@@ -110,9 +110,9 @@ function keyIn(pem: Pem, passphrase: string | undefined): KeyObject {
 
 /** Editors on Windows save UTF-16 and byte-order marks, and YAML indents. */
 function textOf({ bytes }: Pem): string {
-  const text = Buffer.from(bytes).toString('latin1');
-  const narrow = wideEncodingOf(bytes) === undefined ? text : text.replaceAll('\0', '');
-  return narrow.replace(/^[ \t\x80-\xff]+/gm, '');
+  // The comments around the blocks may have any encoding.
+  const text = decodeText(bytes) ?? Buffer.from(bytes).toString('latin1');
+  return text.replace(/^[ \t\x80-\xff\ufeff]+/gm, '');
 }
 
 function formatAdvice({ bytes }: Pem): string {

@@ -1,8 +1,7 @@
 /** The flags that define a link. No secret is the value of a flag, because other users of the machine can list those. */
-import { isUtf8 } from 'node:buffer';
 import { dirname, resolve } from 'node:path';
 import type { MirrorOptions } from '@ottla/admin';
-import { foreignEncodingOf, parseProperties } from '@ottla/base';
+import { decodeText, notUtf8, parseProperties } from '@ottla/base';
 import type { Command } from 'commander';
 import { homePath, pathOption } from '../input/home-path.ts';
 import { duration, size, wholeNumber } from '../input/typed-values.ts';
@@ -102,10 +101,9 @@ export async function newLinkOptionsOf(flags: LinkFlags): Promise<MirrorOptions>
 /** Brokers read no files for a link, so the certificates that the properties name are sent with them. */
 async function propertiesIn(path: string): Promise<Record<string, string>> {
   const { inlineSourceFiles } = await import('@ottla/kafka-source');
-  const bytes = smallFile('--from-config', path);
-  const encoding = foreignEncodingOf(bytes, isUtf8);
-  if (encoding !== undefined) throw new UsageError(`--from-config: ${path} is ${encoding}; save it as UTF-8`);
-  const properties = Object.fromEntries(parseProperties(new TextDecoder().decode(bytes), 'java'));
+  const text = decodeText(smallFile('--from-config', path));
+  if (text === undefined) throw new UsageError(notUtf8(`--from-config: ${path}`));
+  const properties = Object.fromEntries(parseProperties(text, 'java'));
   const read = (file: string): string =>
     smallFile('--from-config', resolve(dirname(path), homePath('--from-config', file))).toString();
   return { ...inlineSourceFiles(properties, read) };

@@ -1,6 +1,5 @@
 /** Rows of CSV as programs and spreadsheets write it. */
-import { isUtf8 } from 'node:buffer';
-import { decodeText, foreignEncodingOf, messageOf, wideEncodingOf } from '@ottla/base';
+import { decodeText, messageOf, notUtf8 } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
 
 /** A row that is not empty, without empty cells at its end. */
@@ -54,6 +53,5 @@ function textOf(bytes: Buffer): string {
     throw new UsageError('the file is a workbook or a ZIP archive; save the sheet as CSV');
   const text = decodeText(bytes);
   if (text !== undefined) return text;
-  const incomplete = wideEncodingOf(bytes) === 'UTF-16' ? 'incomplete ' : '';
-  throw new UsageError(`the file is ${incomplete}${foreignEncodingOf(bytes, isUtf8)}; save it as UTF-8`);
+  throw new UsageError(notUtf8('the file'));
 }

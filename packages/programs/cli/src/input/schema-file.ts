@@ -1,7 +1,7 @@
-/** Schema files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark, with any line ends. */
+/** Schema files as editors save them: UTF-8, or UTF-16 with a byte-order mark, with any line ends. */
 import { createReadStream } from 'node:fs';
 import { extname } from 'node:path';
-import { decodeText, wideEncodingOf } from '@ottla/base';
+import { decodeText, notUtf8 } from '@ottla/base';
 import { type SchemaType, schemaLengthMax } from '@ottla/schema-formats';
 import { inputError } from '../files/input-file.ts';
 import { UsageError } from '../usage-error.ts';
@@ -47,7 +47,7 @@ function textOf(bytes: Buffer, path: string): string {
     throw new UsageError(`${path} is an Avro data file; give its schema, which usually has the ending .avsc`);
   const text = decodeText(bytes);
   if (text !== undefined) return text;
-  throw new UsageError(`${path} is ${wideEncodingOf(bytes) ?? 'not UTF-8'} text; save it as UTF-8`);
+  throw new UsageError(notUtf8(path));
 }
 
 /** Only Avro has these types at the top. The parser reports a text that is none of the formats. */

@@ -1,11 +1,8 @@
 /** The encoding of text input: a byte-order mark is not part of the first record, and UTF-16 is refused. */
-import { byteOrderMarkLength, wideEncodingOf } from '@ottla/base';
+import { byteOrderMarkOf, notUtf8 } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
 
-/**
- * The chunks without a UTF-8 byte-order mark. Throws a `UsageError` with the name of the encoding if it is UTF-16 or
- * UTF-32.
- */
+/** The chunks without a UTF-8 byte-order mark. Throws a `UsageError` at any other mark. */
 export async function* textInput(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
   let beginning: Buffer | undefined = Buffer.alloc(0);
   for await (const chunk of chunks) {
@@ -30,9 +27,7 @@ function mayBecomeMark(bytes: Uint8Array): boolean {
 }
 
 function checked(bytes: Uint8Array): Uint8Array {
-  const encoding = wideEncodingOf(bytes);
-  if (encoding === undefined) return bytes.subarray(byteOrderMarkLength(bytes));
-  throw new UsageError(
-    `the input is ${encoding} text, and nothing of it was sent; save it as UTF-8 (iconv -f ${encoding} -t UTF-8), or give --raw to send its bytes as they are`,
-  );
+  const mark = byteOrderMarkOf(bytes);
+  if (mark === undefined || mark.encoding === 'utf-8') return bytes.subarray(mark?.bytes.length);
+  throw new UsageError(`${notUtf8('the input')}, or give --raw to send its bytes as they are. Nothing was sent`);
 }

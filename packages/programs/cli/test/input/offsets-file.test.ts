@@ -47,7 +47,7 @@ test.each<readonly [string | Buffer, string]>([
   ['"orders,0,1', 'check its quotes'],
   ['topic,partition,offset\n', 'the file has no offsets'],
   ['PK\u0003\u0004', 'save the sheet as CSV'],
-  [Buffer.from('caf\u00e9,0,1500', 'latin1'), '(it may be in Windows-1252); save it as UTF-8'],
+  [Buffer.from('caf\u00e9,0,1500', 'latin1'), 'is not UTF-8 text; save it as UTF-8'],
 ])('a wrong file is refused with the cause: %#', async (content, cause) => {
   await expect(offsetsFrom(Buffer.from(content), 'billing')).rejects.toThrow(cause);
 });

@@ -1,12 +1,12 @@
 /** JSON as the client has written it. Parsing and printing it again would round large numbers. */
-import { decodeText, stringifyWithBigints } from '@ottla/base';
+import { decodeText, notUtf8, stringifyWithBigints } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 
 /** Decodes UTF-8, or UTF-16 as Windows PowerShell saves files. */
 export function jsonText(body: Uint8Array): string {
   const text = decodeText(body);
   if (text !== undefined) return text;
-  throw new HttpError(400, 'the body is not UTF-8; save it as UTF-8, and send binary keys and values as base64');
+  throw new HttpError(400, `${notUtf8('the body')}, and send binary keys and values as base64`);
 }
 
 /** JSON in UTF-8. The member `encodes` exists only for the compiler. */

@@ -2,10 +2,10 @@
  * Reads settings as text from the environment and a file. Flags come from the command line program, and defaults
  * from the declarations. Values are not checked here.
  */
-import { isUtf8 } from 'node:buffer';
 import { dirname, resolve } from 'node:path';
 import {
-  foreignEncodingOf,
+  decodeText,
+  notUtf8,
   messageOf,
   parseProperties,
   propertyLines,
@@ -72,14 +72,13 @@ function isServiceLink(variable: string, text: string): boolean {
  * store.
  */
 export async function fileSource(path: string, content: string | Uint8Array): Promise<SettingSource | SourceProblem> {
-  const encoding = typeof content === 'string' ? undefined : foreignEncodingOf(content, isUtf8);
-  const text = withNewlines(typeof content === 'string' ? content : Buffer.from(content).toString('utf8'));
+  const decoded = typeof content === 'string' ? content : decodeText(content);
+  const text = withNewlines(decoded ?? Buffer.from(content).toString('latin1'));
   const name = `settings file ${path}`;
   const texts = isProperties(path, text) ? parseProperties(text, 'paths') : undefined;
   // Java reads properties as Latin-1, so their comments may be written in it.
   const isAscii = texts !== undefined && /^[ -~]*$/.test([...texts].join());
-  if (encoding !== undefined && !isAscii)
-    return { sentence: `The settings file ${path} is ${encoding}. Save it as UTF-8.` };
+  if (decoded === undefined && !isAscii) return { sentence: `${notUtf8(`The ${name}`)}.` };
   if (texts !== undefined) return { name, texts: withPathsFrom(path, texts) };
   const { parseDocument } = await import('yaml');
   let parsed: unknown;

@@ -75,8 +75,8 @@ test('properties are recognised under any file name', async () => {
 });
 
 test.each([
-  [Buffer.from('\ufeffnode.id=1\r\n', 'utf16le'), /is UTF-16 text/],
-  [Buffer.from('data.dir=café', 'latin1'), /Save it as UTF-8/],
+  [Buffer.from('node.id=1\r\n', 'utf16le'), /is not UTF-8 text/],
+  [Buffer.from('data.dir=café', 'latin1'), /save it as UTF-8/],
   ['log.dirs=/var/kafka', /log.dirs .* Set data.dir/],
   ['controller.quorum.bootstrap.servers=a:9093,b:9093', /Set metadata.nodes/],
   ['authorizer.class.name=Standard', /StandardAuthorizer/],

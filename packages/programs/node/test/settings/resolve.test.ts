@@ -159,17 +159,16 @@ describe('a settings file', () => {
   });
 
   it.each([
-    ['UTF-16 text', Buffer.from('\ufeffdata.dir: /tmp/ä\n', 'utf16le')],
-    ['UTF-16 text', Buffer.from('data.dir: /tmp/a\n', 'utf16le')],
-    ['may be in Windows-1252', Buffer.from('data.dir: /tmp/ä\n', 'latin1')],
-  ])('in another encoding is refused with the name of the encoding: %s', async (encoding, bytes) => {
+    ['UTF-16 without a mark', Buffer.from('data.dir: /tmp/a\n', 'utf16le')],
+    ['Windows-1252', Buffer.from('data.dir: /tmp/ä\n', 'latin1')],
+  ])('in another encoding is refused: %s', async (_encoding, bytes) => {
     const read = await fileSource('o.yaml', bytes);
 
-    expect('sentence' in read && read.sentence).toContain(encoding);
+    expect('sentence' in read && read.sentence).toContain('is not UTF-8 text');
   });
 
-  it('in UTF-8 may have a byte-order mark', async () => {
-    const read = await fileSource('o.yaml', Buffer.from('\ufeffdata.dir: /tmp/ä\r\n'));
+  it.each(['utf8', 'utf16le'] as const)('in %s may have a byte-order mark', async (encoding) => {
+    const read = await fileSource('o.yaml', Buffer.from('\ufeffdata.dir: /tmp/ä\r\n', encoding));
 
     expect('texts' in read && [...read.texts]).toEqual([['data.dir', '/tmp/ä']]);
   });
