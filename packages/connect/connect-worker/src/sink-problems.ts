@@ -6,7 +6,7 @@ import type { Runtime } from './runtime.ts';
 import type { TaskStatus } from './tasks/supervisor.ts';
 
 export interface SinkProblem {
-  /** `halted`: stopped or paused by a user. `topic`: this topic is the cause. `other`: the failure does not name this topic. */
+  /** `halted`: stopped or paused by a user. `topic`: this topic is the cause. `other`: the cause is another one, or is not known. */
   readonly kind: 'halted' | 'topic' | 'other';
   /** Whole sentences. */
   readonly message: string;
@@ -26,12 +26,10 @@ export async function problemOfSink(
   for (const folder of ['tasks', 'runs'])
     for (const key of (await keysBelow(coordination, keyPathOf(group, folder, sink, ''))).values())
       tasks.push(jsonOf(key) as TaskStatus);
-  const traces = tasks.flatMap(({ trace }) => trace ?? []);
-  const own = traces.find((trace) => trace.split(/\.?(?:[^\w.-]|$)/).includes(topic));
-  const trace = own ?? traces[0];
+  const failed = tasks.filter(({ trace }) => trace !== undefined);
+  const own = failed.find(({ failedTopic }) => failedTopic === topic);
+  const trace = (own ?? failed[0])?.trace;
   if (trace !== undefined) return { kind: own === undefined ? 'other' : 'topic', message: `${sink} fails: ${trace}` };
-  const message = tasks
-    .flatMap(({ warnings = [] }) => warnings)
-    .find((warning) => warning.startsWith(`The records of ${topic} wait`));
-  return message === undefined ? undefined : { kind: 'topic', message };
+  const warning = tasks.flatMap(({ waiting = [] }) => waiting).find((one) => one.topic === topic);
+  return warning && { kind: 'topic', message: warning.message };
 }

@@ -51,9 +51,9 @@ function kindOf(value: unknown): string {
 
 /** Adds the name of a field to an error from inside it. */
 export function inField(name: string, thrown: unknown): DataError {
-  const message = messageOf(thrown);
-  const rest = message.startsWith('field ') ? `.${message.slice('field '.length)}` : `: ${message}`;
-  return new DataError(`field ${printable(name)}${rest}`);
+  const { fieldPath, fieldProblem = messageOf(thrown) } = Object(thrown) as { fieldPath?: string; fieldProblem?: string };
+  const path = fieldPath === undefined ? printable(name) : `${printable(name)}.${fieldPath}`;
+  return Object.assign(new DataError(`field ${path}: ${fieldProblem}`), { fieldPath: path, fieldProblem });
 }
 
 /** Returns a number or a bigint that fits into the type, or throws. */

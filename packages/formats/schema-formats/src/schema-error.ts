@@ -7,6 +7,8 @@ export type SchemaErrorCode = 'SCHEMA_INVALID' | 'SCHEMA_TOO_COMPLEX';
 /** A refused schema. The message names the position: a line and column, or a path. */
 export class SchemaError extends OttlaError<SchemaErrorCode> {
   static override readonly ottlaName: string = 'SchemaError';
+  /** The name of the referenced schema that has the fault. Undefined if the schema itself has it. */
+  reference: string | undefined;
 }
 
 /** Throws `SCHEMA_INVALID`. */
@@ -25,8 +27,10 @@ export function inReference<T>(name: string, parse: () => T): T {
   try {
     return parse();
   } catch (thrown) {
-    if (!(thrown instanceof SchemaError) || thrown.message.startsWith('reference ')) throw thrown;
-    throw new SchemaError(thrown.code, `reference '${name}', ${thrown.message}`);
+    if (!(thrown instanceof SchemaError) || thrown.reference !== undefined) throw thrown;
+    const error = new SchemaError(thrown.code, `reference '${name}', ${thrown.message}`);
+    error.reference = name;
+    throw error;
   }
 }
 

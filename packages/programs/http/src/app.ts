@@ -82,7 +82,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   app.route(restPrefix, restRoutes(node.platform.timers));
   app.route('/connect', connectRoutes());
   app.route('/', registryRoutes());
-  app.notFound((c) => refuse(c, new HttpError(404, noSuchPath)));
+  app.notFound((c) => refuse(c, new HttpError(404, noSuchPath), { error: noSuchPath }));
   app.onError((error, c) => {
     const refusal = routeRefusalOf(error);
     if (refusal !== undefined) return refuse(c, refusal);
@@ -120,9 +120,9 @@ function getPath(request: Request): string {
 const noSuchPath = `there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics, those of the Schema Registry such as /subjects, and those in ${restPrefix}/openapi.json`;
 
 /** Clients of the Schema Registry need `error_code` and `message`, also for a path that they only try. */
-function refuse(c: Context<HttpEnv>, { status, message, code, details }: HttpError): Response {
+function refuse(c: Context<HttpEnv>, { status, message, code, details }: HttpError, outsideApi: { error?: string } = {}): Response {
   const body: RestErrorBody | RegistryErrorBody = c.req.path.startsWith('/api/')
     ? { error: message, code, ...details.more }
-    : { error_code: details.errorCode ?? status, message, ...(message === noSuchPath ? { error: message } : {}) };
+    : { error_code: details.errorCode ?? status, message, ...outsideApi };
   return c.json(body, status, details.headers);
 }

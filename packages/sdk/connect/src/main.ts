@@ -15,8 +15,8 @@ export interface ContextOptions {
   readonly logger?: Logger | undefined;
   /** The allowed directories. Relative paths are resolved from the first one. Default: none. */
   readonly directories?: readonly string[] | undefined;
-  /** Called with all current warnings when they change. */
-  readonly warned?: ((warnings: readonly string[]) => void) | undefined;
+  /** Called with all current warnings when they change. `waiting` has those with a `waitingTopic`, by that topic. */
+  readonly warned?: ((warnings: readonly string[], waiting: ReadonlyMap<string, string>) => void) | undefined;
 }
 
 /** A context on the real clock and file system, for a plug-in that runs outside a worker. */
@@ -68,8 +68,8 @@ const loggedWarnings = new WeakMap<Logger, Warn>();
  * Calls `context.warn`, or just logs the message once if the context has no such method. Call the returned function to
  * clear the warning.
  */
-export function warn(context: PluginContext, message: string): () => void {
-  if (context.warn !== undefined) return context.warn(message);
+export function warn(context: PluginContext, message: string, waitingTopic?: string): () => void {
+  if (context.warn !== undefined) return context.warn(message, waitingTopic);
   const logged = loggedWarnings.get(context.logger) ?? warningsIn(context.logger, undefined);
   loggedWarnings.set(context.logger, logged);
   return logged(message);
@@ -79,12 +79,14 @@ function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
   const warnings = new Set<string>();
   /** Those beyond the limit, the oldest first. One moves up when a shown one ends. */
   const surplus = new Set<string>();
+  const waiting = new Map<string, string>();
   let hasForgotten = false;
   const show = (): void => {
     const hasMore = surplus.size > 0 || hasForgotten;
-    warned?.(hasMore ? [...warnings, 'There are more warnings, which only the log has.'] : [...warnings]);
+    warned?.(hasMore ? [...warnings, 'There are more warnings, which only the log has.'] : [...warnings], waiting);
   };
-  return (message) => {
+  return (message, waitingTopic) => {
+    if (waitingTopic !== undefined) waiting.set(waitingTopic, message);
     if (!warnings.has(message) && !surplus.has(message)) {
       logger.warn('connect.task.warning', { reason: message });
       if (surplus.size >= surplusWarningsMax) {
@@ -95,6 +97,7 @@ function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
       if (surplus.size <= 1) show();
     }
     return () => {
+      if (waitingTopic !== undefined && waiting.get(waitingTopic) === message) waiting.delete(waitingTopic);
       if (surplus.delete(message) && surplus.size === 0) show();
       if (!warnings.delete(message)) return;
       const [next] = surplus;

@@ -41,9 +41,10 @@ export interface PluginContext {
   /**
    * Reports a problem that does not stop the task, such as unsupported data. The message is logged once, and stays in
    * the task's status until you call the returned function or the task restarts. A context that you create yourself may
-   * not have this method; the `warn` function works with every context.
+   * not have this method; the `warn` function works with every context. A sink sets `waitingTopic` if the problem keeps it
+   * from writing the records of that topic.
    */
-  warn?(message: string): () => void;
+  warn?(message: string, waitingTopic?: string): () => void;
   /** Resolves after the delay, or at once when `signal` aborts. */
   sleep(delayMs: number): Promise<void>;
   /** The absolute path without symbolic links. Throws a `ConnectConfigError` outside the allowed directories. */

@@ -104,12 +104,11 @@ export function warnOfKeptPatterns(subject: string, refusal: RegistryError): voi
 
 /** The registry's advice is to close the object, which a later version cannot do, or to use a config of its REST API. */
 export function explainOpenObject(thrown: unknown, subject: string, vendor: string | undefined): never {
-  if (!(thrown instanceof RegistryError) || !thrown.message.includes('compatibilityPolicy to LENIENT')) throw thrown;
+  if (!(thrown instanceof RegistryError) || thrown.status !== 409) throw thrown;
   const object = vendor === 'zod' ? 'z.object()' : 'An object';
-  const paths = [...new Set(thrown.message.match(/#\/\S*(?=:)/g))].join(', ');
   throw new RegistryError(
-    `the subject ${subject} refuses the change of ${paths}. ${object} allows unknown keys, so earlier records could have any value under a new name. ` +
-      `To add and remove optional fields, run "ottla schema compatibility ${subject} --policy lenient" once. The registry said: ${thrown.message}`,
+    `the subject ${subject} refuses the change. ${object} allows unknown keys, so earlier records could have any value under a new name. ` +
+      `If you only add or remove optional fields, run "ottla schema compatibility ${subject} --policy lenient" once. The registry said: ${thrown.message}`,
     thrown.status,
     thrown.errorCode,
   );

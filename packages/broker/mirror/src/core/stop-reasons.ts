@@ -12,6 +12,7 @@ export function forcedPromotionOf({ link, topic }: CopiedPartition): string {
   return `"ottla mirror promote ${link} ${topic} --force"`;
 }
 
+/** Frozen: the metadata stores only the sentence of a stopped topic, so these words are its code. Never change them. */
 const divergedStart = 'The source no longer has the copied records';
 
 /** Whether a topic has stopped because its source has other records than the copy. */

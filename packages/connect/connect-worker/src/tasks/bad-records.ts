@@ -2,7 +2,7 @@
 import { isError, ThrottledLog } from '@ottla/base';
 import { DataError, isRetriable, warn } from '@ottla/connect';
 import { type Bytes, type Encoded, plainBytes, type Stage } from './stages.ts';
-import { codeOf, type TaskRun, traceOf } from './task-run.ts';
+import { causedByTopic, codeOf, type TaskRun, traceOf } from './task-run.ts';
 import { rebuildCommandOf } from './topics.ts';
 
 export interface BadRecord {
@@ -48,9 +48,7 @@ export class BadRecords {
         command === undefined
           ? ''
           : ` To lose no row, correct the value at its source if it is wrong, and then run: ${command}`;
-      throw new DataError(
-        `${location} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,
-      );
+      throw causedByTopic(topic, new DataError(        `${location} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,));
     }
     events.skipped();
     const kept = this.topic === undefined ? 'The log has the causes.' : `They are in ${this.topic}.`;

@@ -2,7 +2,7 @@
 import { counted } from '@ottla/base';
 import { ConnectConfigError, type SinkTask, type TopicPartition } from '@ottla/connect';
 import { isUnauthorized } from '../keys.ts';
-import type { TaskRun } from './task-run.ts';
+import { causedByTopic, type TaskRun } from './task-run.ts';
 import { rebuildCommandOf } from './topics.ts';
 
 const withoutThem = 'To continue without those records, start the sink once with on.missed.records set to warn.';
@@ -21,9 +21,7 @@ export function missedError(
     command === undefined
       ? 'Then empty the target, reset the offsets of the sink, and let the source publish its data again.'
       : `To fill the table from a new copy, run: ${command}`;
-  return new ConnectConfigError(
-    `The sink would lack up to ${counted(count, 'record')} of ${topic}, partition ${partition}, which were deleted before it had read them. ${withoutThem} Otherwise raise retention.ms of the topic. ${repair}`,
-  );
+  return causedByTopic(topic, new ConnectConfigError(    `The sink would lack up to ${counted(count, 'record')} of ${topic}, partition ${partition}, which were deleted before it had read them. ${withoutThem} Otherwise raise retention.ms of the topic. ${repair}`,));
 }
 
 /**

@@ -226,6 +226,7 @@ export class SinkInput {
       input.endWarning = warn(
         context,
         `The records of ${topic} wait until all its partitions can be read: ${messageOf(error)}`,
+        topic,
       );
     } finally {
       input.isAsking = false;

@@ -5,11 +5,15 @@ import { backoffMsMin, healthyAfterMs, statusWarningsMax, traceCharsMax } from '
 import type { Runtime } from '../runtime.ts';
 import { runSink } from './sink-run.ts';
 import { runSource } from './source-run.ts';
-import { retryPauseMs, type TaskEvents, TaskRun, traceOf, unlessAborted } from './task-run.ts';
+import { failedTopicOf, retryPauseMs, type TaskEvents, TaskRun, traceOf, unlessAborted } from './task-run.ts';
 
 export interface TaskStatus {
   readonly state: 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED';
   readonly trace?: string | undefined;
+  /** With `trace`: the topic whose records have caused the failure, if that is known. */
+  readonly failedTopic?: string | undefined;
+  /** The topics whose records wait, each with its warning. */
+  readonly waiting?: readonly { readonly topic: string; readonly message: string }[] | undefined;
   /** What the task cannot carry. */
   readonly warnings?: readonly string[] | undefined;
 }
@@ -70,7 +74,7 @@ export class Supervisor {
         if (isStopping()) break;
         pipeline = pipelineOf({ ...config, ...secrets }, this.#runtime);
         const { plugin } = pipeline;
-        this.status = { ...this.status, warnings: undefined };
+        this.status = { ...this.status, warnings: undefined, waiting: undefined };
         this.originsRatio = undefined;
         const run = new TaskRun({ runtime: this.#runtime, pipeline, task, stopping, events: this.#events() });
         await run.perform(() => (plugin.kind === 'source' ? runSource(run, plugin) : runSink(run, plugin)));
@@ -97,7 +101,7 @@ export class Supervisor {
           ...(isStopping() ? {} : { restartMs }),
         });
         this.#runtime.metrics.failures.add(1, { connector });
-        this.#set({ state: 'FAILED', trace });
+        this.#set({ state: 'FAILED', trace, failedTopic: failedTopicOf(error) });
         await context.sleep(restartMs);
       }
     }
@@ -123,10 +127,17 @@ export class Supervisor {
       usesOrigins: (ratio) => {
         this.originsRatio = Math.max(this.originsRatio ?? 0, ratio);
       },
-      warned: (all) => {
+      warned: (all, byTopic) => {
         const shown = all.slice(0, statusWarningsMax).map((one) => one.slice(0, traceCharsMax));
         if (all.length > shown.length) shown.push(`The log has ${all.length - shown.length} more warnings.`);
-        this.#set({ ...this.status, warnings: shown.length === 0 ? undefined : shown });
+        const waiting = [...byTopic]
+          .slice(0, statusWarningsMax)
+          .map(([topic, message]) => ({ topic, message: message.slice(0, traceCharsMax) }));
+        this.#set({
+          ...this.status,
+          warnings: shown.length === 0 ? undefined : shown,
+          waiting: waiting.length === 0 ? undefined : waiting,
+        });
       },
     };
   }
@@ -134,7 +145,7 @@ export class Supervisor {
   #set(status: TaskStatus): void {
     if (status.state === 'RUNNING' && this.status.state !== 'RUNNING')
       this.#runtime.logger.info('connect.task.started', { connector: this.connector, task: this.#options.task });
-    this.status = { warnings: this.status.warnings, ...status };
+    this.status = { warnings: this.status.warnings, waiting: this.status.waiting, ...status };
     this.#options.changed?.();
   }
 }

@@ -16,8 +16,8 @@ export interface TaskEvents {
   usesTopic(topic: string): void;
   /** A topic of the source uses this share of `topicOriginsMax`. */
   usesOrigins?(ratio: number): void;
-  /** All current warnings. */
-  warned(warnings: readonly string[]): void;
+  /** All current warnings, and by topic those that make its records wait. */
+  warned(warnings: readonly string[], waiting: ReadonlyMap<string, string>): void;
 }
 
 export interface TaskSpec {
@@ -46,8 +46,11 @@ export class TaskRun {
     const { signal } = this.#abort;
     // Each repeated check and each lasting warning sleeps on this signal, so a source with a few tables passes Node's limit of 10.
     setMaxListeners(0, signal);
-    const warned = (warnings: readonly string[]): void =>
-      spec.events.warned(warnings.map((one) => pipeline.scrubber.text(one)));
+    const warned: TaskEvents['warned'] = (warnings, waiting) =>
+      spec.events.warned(
+        warnings.map((one) => pipeline.scrubber.text(one)),
+        new Map([...waiting].map(([topic, one]) => [topic, pipeline.scrubber.text(one)])),
+      );
     this.spec = spec;
     this.context = {
       ...createPluginContext({ connector, signal, logger, directories: runtime.directories, warned }),
@@ -156,6 +159,17 @@ export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal
     signal.addEventListener('abort', abandon, { once: true });
     void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abandon));
   });
+}
+
+/** Marks a failure that the records of this topic have caused, so that a rebuild of its table may end it. */
+export function causedByTopic<Failure extends Error>(failedTopic: string, error: Failure): Failure {
+  return Object.assign(error, { failedTopic });
+}
+
+/** The topic that `causedByTopic` has given the error or one of its causes. */
+export function failedTopicOf(error: unknown): string | undefined {
+  if (!isError(error)) return undefined;
+  return 'failedTopic' in error ? String(error.failedTopic) : failedTopicOf(error.cause);
 }
 
 /** The message of an error and of its causes, without secrets. */

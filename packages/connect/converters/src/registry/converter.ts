@@ -84,7 +84,7 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
     encode: (topic, schema = noSchema, value) => {
       if (value === null || value === undefined) return null;
       const encode = ({ serde, convert }: Writing): Uint8Array | null =>
-        asData(() => serde.serializeWith(convert(value), topic, { part, headers: [] }));
+        asData(() => serde.serializeWith(convert(value), topic, { part, headers: [] }), value);
       const known = chosen(schema).get(topic);
       if (known !== undefined)
         return known.serde.loadToSerialize(topic, part)?.then(() => encode(known), refused) ?? encode(known);
@@ -213,16 +213,21 @@ function ifMappable(map: () => Incoming): Incoming | undefined {
   }
 }
 
-function asData<Result>(work: () => Result): Result {
+/** `written` is the value that `work` encodes. */
+function asData<Result>(work: () => Result, written?: unknown): Result {
   try {
     return work();
   } catch (cause) {
     if (!(cause instanceof schemas.CodecError)) throw cause;
-    const isNonFinite = /found the string "(NaN|-?Infinity)"/.test(cause.message);
-    throw new DataError(cause.message + (isNonFinite ? ". Set the converter's nonfinite.format to string." : ''), {
-      cause,
-    });
+    const advice = hasNonFinite(written) ? ". For NaN and Infinity, set the converter's nonfinite.format to string." : '';
+    throw new DataError(cause.message + advice, { cause });
   }
+}
+
+function hasNonFinite(value: unknown): boolean {
+  if (typeof value === 'number') return !Number.isFinite(value);
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false;
+  return (value instanceof Map ? [...value.values()] : Object.values(value)).some(hasNonFinite);
 }
 
 /** Confluent's codes for an unknown schema, an incompatible one and an invalid one. */

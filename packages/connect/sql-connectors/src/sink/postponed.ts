@@ -5,13 +5,13 @@
 import type { PartitionOffset, TopicPartition } from '@ottla/connect';
 
 export class Postponed {
-  readonly #warn: (message: string) => () => void;
+  readonly #warn: (message: string, topic: string) => () => void;
   /** By topic and partition: the first dropped offset since the last `take`. */
   readonly #dropped = new Map<string, Map<number, number>>();
   /** By topic. A warning outlasts `take`, until the topic has been written. */
   readonly #warnings = new Map<string, { readonly message: string; readonly end: () => void }>();
 
-  constructor(warn: (message: string) => () => void) {
+  constructor(warn: (message: string, topic: string) => () => void) {
     this.#warn = warn;
   }
 
@@ -26,7 +26,7 @@ export class Postponed {
     const message = `The records of ${topic} wait, and are tried again. ${reason}`;
     if (this.#warnings.get(topic)?.message === message) return;
     this.#warnings.get(topic)?.end();
-    this.#warnings.set(topic, { message, end: this.#warn(message) });
+    this.#warnings.set(topic, { message, end: this.#warn(message, topic) });
   }
 
   /** Whether a record must be dropped. Its offset is then noted. A failed batch is dropped after later ones, so the least offset counts. */

@@ -88,6 +88,7 @@ export class GrpcChannel implements RpcChannel {
     const call = inner.channel.createCall(method.path, deadline, null, null, null);
     const stream = new GrpcClientStream(call, method, handler, {
       requestBytesMax: this.#options.messageBytesMax,
+      tlsFault: () => inner.connections.tlsFault,
       released: (isReset) => {
         inner.isShortOfIds ||= (innermostCall(call)?.http2Stream?.id ?? 0) > streamIdMax;
         this.#callOver(inner, isReset);

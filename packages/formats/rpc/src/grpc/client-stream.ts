@@ -29,6 +29,8 @@ export interface GrpcClientStreamSetting {
   readonly requestBytesMax: number;
   /** Called once, when the call is over. `isReset` tells whether this side aborted it. */
   readonly released: (isReset: boolean) => void;
+  /** The message of the last TLS error of its channel. */
+  readonly tlsFault: () => string | undefined;
   /** The pool for large responses. Without it, each response gets its own memory. */
   readonly buffers: BufferPool | undefined;
 }
@@ -186,7 +188,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
     // The library aborts a call whose deadline has passed.
     this.#finish(outcome.code === status.DEADLINE_EXCEEDED);
     if (outcome.code === status.OK) this.#handler.ended();
-    else this.#handler.failed(errorOf(outcome, this.#path));
+    else this.#handler.failed(errorOf(outcome, this.#path, this.#setting.tlsFault()));
   }
 
   #finish(isReset: boolean): void {

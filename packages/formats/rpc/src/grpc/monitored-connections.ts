@@ -11,7 +11,7 @@
  *       └─────────────── none within `firstDataMsMax` ────────────────────────────────▲
  */
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import { type Clock, nextMultipleMs, type Timer, type Timers } from '@ottla/base';
+import { NetworkError, type Clock, nextMultipleMs, type Timer, type Timers } from '@ottla/base';
 import { checksPerSilence, closingMsMax, firstDataMsMax } from '../limits.ts';
 
 /** The socket of a connection, as the library passes it. */
@@ -36,6 +36,8 @@ interface LastReceived {
 
 /** The connections of one channel. */
 export class MonitoredConnections {
+  /** The message of the last TLS error. The library reports it only as a part of its own text. */
+  tlsFault: string | undefined;
   readonly #options: MonitoredConnectionsOptions;
   readonly #sockets = new Map<Socket, LastReceived>();
   #connecting: Timer | undefined;
@@ -58,7 +60,14 @@ export class MonitoredConnections {
           this.#connected(socket);
           const { secure } = this.#options;
           if (secure === undefined) return connector.connect(socket);
-          const secured = (await secure(socket)) as Socket;
+          const secured = (await secure(socket).catch((error: unknown) => {
+            if (error instanceof NetworkError) this.tlsFault = error.message;
+            throw error;
+          })) as Socket;
+          // With TLS 1.3, the server refuses a certificate only after the handshake.
+          secured.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+if ('encrypted' in secured && secured.bytesRead === 0 && code !== 'ETIMEDOUT') this.tlsFault = message;
+});
           this.#sockets.delete(socket);
           this.#connected(secured);
           return { socket: secured, secure: 'encrypted' in secured };

@@ -121,7 +121,7 @@ function register(
     const security = secured?.securityOf(info.metadata);
     if (secured === undefined) stream.start(registration, info);
     else if (security !== undefined) stream.start(registration, { ...info, security });
-    else stream.abort(new RpcError('unauthenticated', plainTextRefusal));
+    else stream.abort(new RpcError('unauthenticated', plainTextRefusal, { reason: 'tlsRequired' }));
   };
   server.register(method.path, take, whole, identity, 'bidi');
 }

@@ -1,13 +1,15 @@
 /** Converts errors to gRPC statuses and back. Kafka's error code and name are in the trailing metadata. */
 
 import { Metadata, type StatusObject, status } from '@grpc/grpc-js';
-import { errorByCode, RpcError, type RpcStatusName } from '@ottla/base';
+import { errorByCode, RpcError, type RpcStatusName, type UnreachedReason } from '@ottla/base';
 import { statusMessageCharsMax } from '../limits.ts';
 
 /** The metadata key of Kafka's error code, a decimal number. */
 export const errorCodeKey = 'ottla-error-code';
 /** The metadata key of the error's name in Kafka. */
 export const errorNameKey = 'ottla-error-name';
+/** Marks a status that a node has sent, and not the library or a proxy. The value is `RpcError.reason`, or `other`. */
+const reasonKey = 'ottla-error-reason';
 
 const grpcStatus: Readonly<Record<RpcStatusName, status>> = {
   cancelled: status.CANCELLED,
@@ -35,6 +37,7 @@ const nameByStatus = new Map<number, RpcStatusName>(
 /** The status for an error. */
 export function statusOf(error: RpcError): StatusObject {
   const metadata = new Metadata();
+  metadata.set(reasonKey, error.reason ?? 'other');
   if (error.kafkaCode !== undefined) {
     metadata.set(errorCodeKey, String(error.kafkaCode));
     const known = errorByCode(error.kafkaCode);
@@ -61,15 +64,18 @@ function isHalf(char: string): boolean {
   return char.length === 1 && char >= '\ud800' && char <= '\udfff';
 }
 
-/** The error for a status other than success. */
-export function errorOf(outcome: StatusObject, about: string): RpcError {
+/** The error for a status other than success. `tlsFault` is the message of the channel's last TLS error. */
+export function errorOf(outcome: StatusObject, about: string, tlsFault?: string): RpcError {
   if (outcome.details === bodyTooLarge || streamReset.test(outcome.details))
     return new RpcError('unavailable', `${about} was interrupted (${outcome.details}); ${proxyAdvice}`);
   const code = nameByStatus.get(outcome.code) ?? 'unknown';
-  return new RpcError(code, explained(code, outcome.details, about), {
-    kafkaCode: kafkaCodeOf(outcome.metadata),
-    isUnprocessed: code === 'unavailable' && unprocessed.test(outcome.details),
-  });
+  const kafkaCode = kafkaCodeOf(outcome.metadata);
+  const [sentReason] = outcome.metadata.get(reasonKey);
+  // A node of 0.10.0 sends no reason. Without a Kafka code, its `unavailable` is reported like a lost connection.
+  if (code === 'unavailable' && (sentReason ?? kafkaCode) === undefined)
+    return connectionError(about, outcome.details, tlsFault);
+  const reason = sentReason === 'tlsRequired' ? sentReason : undefined;
+  return new RpcError(code, explained(code, outcome.details, about), { kafkaCode, reason });
 }
 
 /**
@@ -91,9 +97,6 @@ const unprocessed = new RegExp(`^(${streamRefused}$|No connection established|Na
 function explained(code: RpcStatusName, details: string, about: string): string {
   if (code === 'deadlineExceeded')
     return `${about} took longer than its deadline (${details}); whether it took effect is unknown`;
-  if (code === 'unavailable' && details === streamRefused)
-    return `${about} was refused before it began; the node is probably stopping`;
-  if (code === 'unavailable' && !details.endsWith('.')) return unreached(about, details);
   return details === '' ? `${about} failed with status ${code}` : details;
 }
 
@@ -101,29 +104,50 @@ function explained(code: RpcStatusName, details: string, about: string): string 
  * The next step after a failed connection. `about` is the method's full name; the nodes of a cluster use a port of their own.
  * A node opens its gRPC port last, and the first start of a cluster may wait for other nodes.
  */
-function adviceFor(about: string, cause: string): string {
+function adviceFor(about: string, reason: UnreachedReason | undefined): string {
   if (about.startsWith('/ottla.peer.') && !about.startsWith('/ottla.peer.v1.Sites/'))
     return 'is one running there, and is this its peer port (9094 unless set otherwise)?';
-  const isRefused = cause.includes('ECONNREFUSED');
-  const starting = isRefused
+  const starting = reason === 'refused'
     ? ' If it is still starting, /readyz on its HTTP port (9095 unless set otherwise) has the reason'
     : '';
   return `is one running there, and is this its gRPC port (9093 unless set otherwise)?${starting}`;
 }
 
+/** The library passes on the error of a socket only as text. These are its words and those of the system. */
+const reasonPatterns: readonly (readonly [UnreachedReason, RegExp])[] = [
+  ['refused', /ECONNREFUSED/],
+  ['unresolved', /ENOTFOUND|EAI_AGAIN|Name resolution failed/],
+  ['noRoute', /EHOSTUNREACH|ENETUNREACH/],
+  // An HTTP port responds in another protocol, and a Kafka port closes the connection.
+  ['otherProtocol', /^(Protocol error|Failed to connect|read ECONNRESET|write EPIPE)/],
+];
+
+function connectionError(about: string, details: string, tlsFault: string | undefined): RpcError {
+  const isUnprocessed = unprocessed.test(details);
+  if (details === streamRefused) {
+    const message = `${about} was refused before it began; the node is probably stopping`;
+    return new RpcError('unavailable', message, { isUnprocessed });
+  }
+  const start = `${about} did not reach a node`;
+  // A failed TLS handshake has its own advice.
+  if (tlsFault !== undefined && details.includes(tlsFault))
+    return new RpcError('unavailable', `${start}: ${tlsFault}`, { isUnprocessed, reason: 'tlsFailed' });
+  const cause = causeIn(details);
+  const reason = reasonPatterns.find(([, pattern]) => pattern.test(cause))?.[0];
+  const address = /ECONNREFUSED (\S+:\d+)/.exec(cause)?.[1];
+  const message = `${start}: ${cause}; ${adviceFor(about, reason)}`;
+  return new RpcError('unavailable', message, { isUnprocessed, reason, address });
+}
+
 /** Removes the library's standard phrases from a connection error. The rest contains the address and the cause. */
-function unreached(about: string, details: string): string {
-  const cause = details
+function causeIn(details: string): string {
+  return details
     .replace(/^No connection established\. Last error: /, '')
     .replace(/ ?Resolution note: ?$/, '')
     .replace(/^(Error|TypeError): /, '')
     // `GrpcChannel` closes the library's channel if connecting takes too long, as behind a firewall that drops packets.
     .replace('Channel closed before call started', 'no connection was established in time')
     .replace(/\.$/, '');
-  // A failed TLS handshake has its own advice.
-  const tls = /TLS with .*?(?=( \(\d{4}-[^)]*\))?$)/.exec(cause)?.[0];
-  if (tls !== undefined) return `${about} did not reach a node: ${tls}`;
-  return `${about} did not reach a node: ${cause}; ${adviceFor(about, cause)}`;
 }
 
 function kafkaCodeOf(metadata: Metadata): number | undefined {

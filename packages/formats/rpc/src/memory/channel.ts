@@ -97,7 +97,7 @@ export class MemoryChannel implements RpcChannel {
     if (server === undefined || server !== this.#ports.find()) {
       const { host, port } = this.#options;
       const message = `${path} did not reach the server: nothing listens on ${host}:${port}`;
-      call.break(new RpcError('unavailable', message, { isUnprocessed: true }));
+      call.break(new RpcError('unavailable', message, { isUnprocessed: true, reason: 'refused' }));
       return;
     }
     server.accept(call, path, {

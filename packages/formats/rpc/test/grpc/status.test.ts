@@ -54,3 +54,23 @@ it.each([
   expect(error).toMatchObject({ code: 'unavailable', isUnprocessed: false });
   expect(error.message).toContain('client_max_body_size');
 });
+
+it.each([
+  ['No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1', 'refused'],
+  ['Name resolution failed for target dns:a', 'unresolved'],
+  ['No connection established. Last error: connect EHOSTUNREACH 10.0.0.1:1', 'noRoute'],
+  ['No connection established. Last error: Protocol error', 'otherProtocol'],
+  ['No connection established. Last error: Error: any words', 'tlsFailed'],
+])('"%s" has the reason %s', (details, reason) => {
+  const outcome = { code: status.UNAVAILABLE, details, metadata: new Metadata() };
+
+  expect(errorOf(outcome, '/ottla.v1.A/B', 'any words')).toMatchObject({ reason, isUnprocessed: true });
+});
+
+it('the status of a node is no failed connection, whatever its words are', () => {
+  const message = 'No connection established to the bucket: ECONNREFUSED';
+
+  const error = errorOf(statusOf(new RpcError('unavailable', message)), '/ottla.v1.A/B');
+
+  expect(error).toMatchObject({ message, reason: undefined, isUnprocessed: false });
+});

@@ -17,6 +17,8 @@ export class FileSystemError extends OttlaError<FileSystemErrorCode> {
   readonly path: string;
   /** For `locked`: the process that holds the lock, if it is known. */
   readonly holder: string | undefined;
+  /** For `locked`: whether the holder is this process. */
+  readonly isHeldHere?: boolean | undefined;
   /** For `locked`: whether the holder is about to release the lock. */
   readonly isHolderStopping?: boolean | undefined;
 
@@ -24,11 +26,12 @@ export class FileSystemError extends OttlaError<FileSystemErrorCode> {
     code: FileSystemErrorCode,
     path: string,
     message: string,
-    options?: { readonly cause?: unknown; readonly holder?: string; readonly isHolderStopping?: boolean },
+    options?: { readonly cause?: unknown; readonly holder?: string; readonly isHeldHere?: boolean; readonly isHolderStopping?: boolean },
   ) {
     super(code, message, options);
     this.path = path;
     this.holder = options?.holder;
+    this.isHeldHere = options?.isHeldHere;
     this.isHolderStopping = options?.isHolderStopping;
   }
 }

@@ -21,6 +21,12 @@ export const RpcStatus = {
 } as const;
 export type RpcStatusName = keyof typeof RpcStatus;
 
+/**
+ * Why a call has not reached a service. `refused`: nothing listens at the port. `unresolved`: the host name has no address.
+ * `otherProtocol`: the port speaks no gRPC. `tlsFailed`: the handshake has failed. `tlsRequired`: the port takes no plain text.
+ */
+export type UnreachedReason = 'refused' | 'unresolved' | 'noRoute' | 'otherProtocol' | 'tlsFailed' | 'tlsRequired';
+
 /** A call failed. `kafkaCode` is the protocol error code, if the server sent one (metadata `ottla-error-code`). */
 export class RpcError extends OttlaError<RpcStatusName> {
   static override readonly ottlaName: string = 'RpcError';
@@ -30,6 +36,9 @@ export class RpcError extends OttlaError<RpcStatusName> {
    * (HTTP/2 `REFUSED_STREAM`), as it does while it stops. So any request is safe to repeat.
    */
   readonly isUnprocessed: boolean;
+  readonly reason: UnreachedReason | undefined;
+  /** With the reason `refused`: the IP address and the port, if they are known. */
+  readonly address: string | undefined;
 
   constructor(
     code: RpcStatusName,
@@ -38,10 +47,14 @@ export class RpcError extends OttlaError<RpcStatusName> {
       readonly cause?: unknown;
       readonly kafkaCode?: number | undefined;
       readonly isUnprocessed?: boolean;
+      readonly reason?: UnreachedReason | undefined;
+      readonly address?: string | undefined;
     },
   ) {
     super(code, message, options);
     this.kafkaCode = options?.kafkaCode;
     this.isUnprocessed = options?.isUnprocessed ?? false;
+    this.reason = options?.reason;
+    this.address = options?.address;
   }
 }

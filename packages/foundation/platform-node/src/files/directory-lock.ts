@@ -158,12 +158,17 @@ async function lockedError(directory: string, lockPath: string): Promise<FileSys
   const isHolderStopping = stopping !== undefined && (holder === undefined || holder === nameOf(stopping));
   return new FileSystemError('locked', directory, message, {
     ...(holder === undefined ? {} : { holder }),
+    isHeldHere: found !== undefined && isThisProcess(found),
     isHolderStopping,
   });
 }
 
-function nameOf({ pid, host }: Holder): string {
-  return pid === process.pid && host === os.hostname() ? `this process (${pid})` : `process ${pid} on host ${host}`;
+function isThisProcess({ pid, host }: Holder): boolean {
+  return pid === process.pid && host === os.hostname();
+}
+
+function nameOf(holder: Holder): string {
+  return isThisProcess(holder) ? `this process (${holder.pid})` : `process ${holder.pid} on host ${holder.host}`;
 }
 
 function holderFileIn(lockPath: string): string {

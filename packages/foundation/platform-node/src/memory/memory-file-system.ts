@@ -120,6 +120,7 @@ class MemoryFileSystem implements FileSystem {
     if (this.locks.has(path)) {
       throw new FileSystemError('locked', path, `${path} is in use by another node of this process`, {
         holder: 'this process',
+        isHeldHere: true,
       });
     }
     this.locks.add(path);

@@ -5,7 +5,7 @@ import { peerProbeMsMax } from '../limits.ts';
 import { isSameCluster } from '../probes/same-cluster.ts';
 import type { Probe } from './facts.ts';
 import { callPeer, probe } from './peer-calls.ts';
-import { faultOf, withNextStep } from './reasons.ts';
+import { withNextStep } from './reasons.ts';
 
 interface EnrolOptions {
   /** The peer addresses of some members. */
@@ -31,8 +31,7 @@ export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enr
   const probes = await Promise.all(targets.map((target) => probe(rpc, undefined, target)));
   const members = membersAmong(probes, wanted);
   const member = members.find(({ leaderId }) => leaderId >= 0);
-  if (member === undefined)
-    return withNextStep(probes.map((one) => faultOf(one, wanted === undefined ? undefined : { clusterId: wanted })));
+  if (member === undefined) return withNextStep(probes, wanted === undefined ? undefined : { clusterId: wanted });
   const other = members.find((one) => !isSameCluster(one, member));
   if (other !== undefined) return `${member.at} and ${other.at} belong to different clusters; name only one of them`;
   const { clusterId, leaderId, leaderAddress = member.at } = member;
@@ -43,7 +42,7 @@ export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enr
   const response = await callPeer(rpc, member.nodeId === leaderId ? member.at : leaderAddress, (channel) =>
     channel.unary(learnersService.assignNodeId, { clusterId, address }, { deadlineMs: peerProbeMsMax }),
   );
-  return typeof response === 'string' ? withNextStep([response]) : { ...found, nodeId: response.assignedId };
+  return 'fault' in response ? withNextStep([response]) : { ...found, nodeId: response.assignedId };
 }
 
 /** Whether one of the targets is a member of this cluster, or of any cluster if the id is undefined. It need not have a leader. */

@@ -1,5 +1,5 @@
 /** The input and the result of `decideIdentity`. */
-import { OttlaError } from '@ottla/base';
+import { OttlaError, type UnreachedReason } from '@ottla/base';
 import type { EntryId, Membership, NodeId, RaftStatus } from '@ottla/raft-core';
 import type { InitialVoter } from '@ottla/raft-node';
 import type { IntroduceResponse, ProbeBackResponse, RaftHello } from '@ottla/rpc';
@@ -78,6 +78,7 @@ export interface Probe {
   readonly reached?: ProbeBackResponse | undefined;
   /** Why there is no response, as part of a sentence. It is only shown. */
   readonly fault?: string;
+  readonly faultReason?: UnreachedReason | 'timedOut' | undefined;
 }
 
 export interface FoundMember extends IntroduceResponse {

@@ -285,7 +285,7 @@ export class IdentityLoop implements BootstrapGate {
   /** Returns the fault if there is no response. */
   async #shakeHands(node: NodeFacts, voter: InitialVoter): Promise<readonly Probe[]> {
     const result = await shakeHands(this.#options.platform.rpc, node, voter);
-    if (typeof result === 'string') return [{ address: voter.address, fault: result }];
+    if ('fault' in result) return [result];
     this.#handshakes.set(voter.id, { ...result, atMs: this.#elapsedMs });
     return [];
   }

@@ -7,18 +7,23 @@ import { withPeer } from '../probes/probe-peer.ts';
 import { isSameCluster } from '../probes/same-cluster.ts';
 import type { FoundMember, Handshake, NodeFacts, Probe } from './facts.ts';
 
-/** Returns the result of the calls, or their fault as part of a sentence. */
+interface PeerFault extends Probe {
+  readonly fault: string;
+}
+
+/** Returns the result of the calls, or their fault. */
 export async function callPeer<Result extends object>(
   rpc: RpcNetwork,
   address: string,
   calls: (channel: RpcChannel) => Promise<Result>,
-): Promise<Result | string> {
+): Promise<Result | PeerFault> {
   try {
     return await withPeer(rpc, address, calls);
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    if (error.code !== 'unimplemented') return unreachedText(error, address);
-    return `${address} is no peer port (the default is 9094)`;
+    if (error.code === 'unimplemented') return { address, fault: `${address} is no peer port (the default is 9094)` };
+    const faultReason = error.code === 'deadlineExceeded' ? 'timedOut' : error.reason;
+    return { address, fault: unreachedText(error, address), faultReason };
   }
 }
 
@@ -39,7 +44,7 @@ export async function probe(
       .catch(() => undefined);
     return { found, reached };
   });
-  return typeof result === 'string' ? { address, fault: result } : { address, ...result };
+  return { address, ...result };
 }
 
 const verdicts = new Map<MeetVerdict, Handshake['verdict']>([
@@ -54,7 +59,7 @@ export function shakeHands(
   rpc: RpcNetwork,
   { clusterId, nodeId: from, directoryId, initialVoters: founders }: NodeFacts,
   { id: to, address }: NodeFacts['initialVoters'][number],
-): Promise<Omit<Handshake, 'atMs'> | string> {
+): Promise<Omit<Handshake, 'atMs'> | PeerFault> {
   return callPeer<Omit<Handshake, 'atMs'>>(rpc, address, async (channel) => {
     try {
       const request = { clusterId, from, to, directoryId, founders };
@@ -80,6 +85,6 @@ export async function askToJoin(
   const response = await callPeer(rpc, member.address, (channel) =>
     channel.unary(learnersService.joinQuorum, request, { deadlineMs: quorumJoinResponseMsMax }),
   );
-  if (typeof response === 'string') return response;
+  if ('fault' in response) return response.fault;
   return response.errorCode === ErrorCode.NONE ? undefined : response.message.replace(/\.$/, '');
 }

@@ -27,7 +27,7 @@ export function notJoined({ nodeId, clusterId }: NodeFacts, fault: string): stri
 }
 
 /** Why a response is of no use to a node that wants to join. */
-export function faultOf({ address, found, fault = '' }: Probe, own: ClusterIds | undefined): string {
+function faultOf({ address, found, fault = '' }: Probe, own: ClusterIds | undefined): string {
   if (found === undefined) return fault;
   const who = `node ${found.nodeId} at ${address}`;
   if (own !== undefined && !isSameCluster(found, own))
@@ -38,24 +38,31 @@ export function faultOf({ address, found, fault = '' }: Probe, own: ClusterIds |
   return found.leaderId < 0 ? `${who} knows no leader now` : `${who} may not know the latest members yet`;
 }
 
-/** The next step for each fault of `faultOf` and `unreachedText` that does not name its own. */
-const nextSteps: readonly (readonly [fault: RegExp, step: string])[] = [
-  [/^nothing listens/, 'start that node, with a --host that this machine reaches'],
-  [/like a peer port$/, 'give --join the peer port of that node (9094 unless set otherwise)'],
-  [/cannot be resolved$/, 'correct the name in --join, or add it to DNS'],
-  [/^there is no route|did not respond in time$/, 'check the address, and the firewalls between the machines'],
-  [
-    /requires TLS$|TLS with \S+ failed/,
-    'both need the same security settings: see "ottla manual in-a-secured-cluster"',
-  ],
-  [/is no member itself$/, 'name a member of the cluster in --join'],
-  [/knows no leader now$/, 'start the other voters of its cluster'],
-];
+const checkNetwork = 'check the address, and the firewalls between the machines';
+const checkSecurity = 'both need the same security settings: see "ottla manual in-a-secured-cluster"';
+
+const stepsAfterFault: Readonly<Record<NonNullable<Probe['faultReason']>, string>> = {
+  refused: 'start that node, with a --host that this machine reaches',
+  otherProtocol: 'give --join the peer port of that node (9094 unless set otherwise)',
+  unresolved: 'correct the name in --join, or add it to DNS',
+  noRoute: checkNetwork,
+  timedOut: checkNetwork,
+  tlsRequired: checkSecurity,
+  tlsFailed: checkSecurity,
+};
+
+/** Undefined if the text of `faultOf` has its own advice. */
+function nextStepOf({ found, faultReason }: Probe, own: ClusterIds | undefined): string | undefined {
+  if (found === undefined) return faultReason && stepsAfterFault[faultReason];
+  if ((own !== undefined && !isSameCluster(found, own)) || found.standing === PeerStanding.alone) return undefined;
+  if (found.standing !== PeerStanding.member) return 'name a member of the cluster in --join';
+  return found.leaderId < 0 ? 'start the other voters of its cluster' : undefined;
+}
 
 /** Why none of the nodes in `join` admits a new one. A step that helps with several of them stands once. */
-export function withNextStep(faults: readonly string[]): string {
-  const steps = nextSteps.filter(([known]) => faults.some((fault) => known.test(fault))).map(([, step]) => step);
-  return [...faults, ...steps].join('; ');
+export function withNextStep(probes: readonly Probe[], own?: ClusterIds): string {
+  const steps = new Set(probes.flatMap((probe) => nextStepOf(probe, own) ?? []));
+  return [...probes.map((probe) => faultOf(probe, own)), ...steps].join('; ');
 }
 
 export function amongOtherCluster({ nodeId, address }: FoundMember): string {

@@ -103,8 +103,8 @@ function mustBeOf(clusterId: string, path: string, pieces: readonly Uint8Array[]
     if (!(error instanceof RecordFormatError)) throw error;
     throw new MetadataLogError(
       error.code,
-      `The metadata log at ${path} cannot be replayed: ${error.message} Nothing was changed.`,
-      { cause: error },
+      `The metadata log at ${path} cannot be replayed: ${error.message}`,
+      { cause: error, advice: 'Nothing was changed.' },
     );
   }
   if (found === clusterId) return;
@@ -123,6 +123,7 @@ async function mustHoldNothingElse({ store, path, keys }: Reading): Promise<void
 function damaged(path: string, what: string): MetadataLogError {
   return new MetadataLogError(
     'damaged',
-    `The metadata log at ${path} is damaged: ${what}. Nothing was changed. Restore this directory from a copy.`,
+    `The metadata log at ${path} is damaged: ${what}.`,
+{ advice: 'Nothing was changed. Restore this directory from a copy.' },
   );
 }

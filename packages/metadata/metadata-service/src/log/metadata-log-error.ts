@@ -6,4 +6,16 @@ import { OttlaError } from '@ottla/base';
  * wrote it. `io`: the store failed. In all cases the files are not changed, and the message has the problem and the way
  * to repair it.
  */
-export class MetadataLogError extends OttlaError<'damaged' | 'missing' | 'foreign' | 'unsupported' | 'io'> {}
+export class MetadataLogError extends OttlaError<'damaged' | 'missing' | 'foreign' | 'unsupported' | 'io'> {
+  /** The message without its advice, for a node that repairs the log by itself. */
+  readonly fault: string;
+
+  constructor(
+    code: MetadataLogError['code'],
+    fault: string,
+    options: { readonly cause?: unknown; readonly advice?: string } = {},
+  ) {
+    super(code, options.advice === undefined ? fault : `${fault} ${options.advice}`, options);
+    this.fault = fault;
+  }
+}

@@ -181,7 +181,7 @@ export class QuorumLog implements ReplicatedLog {
     const opening = await opened(path, () =>
       openRaftStorage({ ...storage, legacy: (store) => this.#readLegacy(store) }),
     );
-    if (opening.kind === 'refused') throw new MetadataLogError(codeOf(opening.reason), opening.message);
+    if (opening.kind === 'refused') throw new MetadataLogError(codeOf(opening.reason), opening.message, { advice: opening.advice });
     bootstrap?.begin(opening.kind === 'whole' ? opening.bootstrap.voters : undefined);
     return opening.kind === 'whole' ? opening : await this.#bootstrap(opening);
   }
@@ -309,8 +309,9 @@ async function opened<Result>(path: string, open: () => Promise<Result>): Promis
     return await open();
   } catch (error) {
     if (!(error instanceof KeyValueStoreError) || error.code === 'locked') throw error;
-    const message = `The metadata log at ${path} cannot be opened: ${error.message} Nothing was changed; check the disk, then start the node again.`;
-    throw new MetadataLogError(error.code === 'corrupt' ? 'damaged' : 'io', message, { cause: error });
+    const message = `The metadata log at ${path} cannot be opened: ${error.message}`;
+    const advice = 'Nothing was changed; check the disk, then start the node again.';
+    throw new MetadataLogError(error.code === 'corrupt' ? 'damaged' : 'io', message, { cause: error, advice });
   }
 }
 

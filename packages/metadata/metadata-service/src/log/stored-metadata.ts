@@ -30,7 +30,7 @@ export async function readStoredMetadata(options: StoredMetadataOptions): Promis
   const { stores, path, crc32c, clusterId, nodeId } = options;
   const owner = { clusterId, nodeId: nodeId as never };
   const opening = await openRaftStorage({ stores, path, crc32c, owner, expectExisting: true });
-  if (opening.kind === 'refused') throw new MetadataLogError('damaged', opening.message);
+  if (opening.kind === 'refused') throw new MetadataLogError('damaged', opening.message, { advice: opening.advice });
   if (opening.kind === 'fresh') {
     await opening.close();
     throw new MetadataLogError('missing', `The metadata log at ${path} is empty.`);

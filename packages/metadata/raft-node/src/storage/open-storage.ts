@@ -79,7 +79,7 @@ export type StorageOpening =
       /** The members at the bootstrap; empty if the node waited to be added. */
       readonly bootstrap: Membership;
     } & OpenedStorage)
-  | { readonly kind: 'refused'; readonly reason: StorageRefusal; readonly message: string };
+  | { readonly kind: 'refused'; readonly reason: StorageRefusal; readonly message: string; readonly advice: string };
 
 /** Rejects with the error of the store if it cannot be opened or read. Nothing was changed then. */
 export async function openRaftStorage(options: OpenStorageOptions): Promise<StorageOpening> {
@@ -212,8 +212,8 @@ function refusal({ path, owner }: OpenStorageOptions, reason: StorageRefusal, wh
     reason === 'foreign' || reason === 'newer'
       ? repairOf[reason]
       : `Node ${owner.nodeId} does not vote with it. If the other members have a leader: move its whole data directory away, run \`ottla cluster members readmit ${owner.nodeId}\`, and start the node with an empty directory while that command waits. If there is no other member: replace only its folder metadata/ from a backup, so that newer records stay, and start it with --cluster-generation; see "ottla manual a-damaged-metadata-store".`;
-  const message = `The metadata log at ${path} is not used: ${what}. Nothing was changed. ${repair}`;
-  return { kind: 'refused', reason, message };
+  const message = `The metadata log at ${path} is not used: ${what}.`;
+  return { kind: 'refused', reason, message, advice: `Nothing was changed. ${repair}` };
 }
 
 /** Close the store after a failure. */

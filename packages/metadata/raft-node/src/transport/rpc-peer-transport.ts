@@ -29,7 +29,6 @@ import { LinkHeartbeats } from './link-heartbeats.ts';
 import { PeerLink } from './peer-link.ts';
 import { PeerRoute } from './peer-route.ts';
 import type { PeerReceiver, PeerTransport } from './peer-transport.ts';
-import { isConnectionRefused } from './unreached.ts';
 import { fromWire } from './wire-messages.ts';
 
 export interface RpcPeerTransportOptions {
@@ -181,7 +180,7 @@ export class RpcPeerTransport implements PeerTransport {
         this.#log.warn(outgoingLogKey(to), 'peer.unreachable', fields, isExpected ? restartGraceMs : 0);
         if (wasOpen) detector.lost();
         else {
-          detector.failed(address, isConnectionRefused(error));
+          detector.failed(address, error.reason === 'refused');
           route.failed();
         }
       },

@@ -1,3 +1,4 @@
+import { isError, RpcError } from '@ottla/base';
 import { plainMessage } from './plain-message.ts';
 import { jsonText, notice } from './print.ts';
 
@@ -11,19 +12,22 @@ export function reportError(error: unknown, isJson: boolean, servers = ''): void
   // Wrong settings have one line each. In other messages, a newline is part of a name.
   const [first = '', ...more] = ['invalidSettings', 'CONNECT_CONFIG'].includes(code) ? message.split('\n') : [message];
   if (isJson) process.stderr.write(`${jsonText({ error: { code, message } })}\n`);
-  else notice(withStartAdvice(first, servers), ...more);
+  else notice(withStartAdvice(first, error, servers), ...more);
 }
 
-/** The SDK's message about a closed port on this machine, with its questions about that port. */
-const closedLocalPort =
-  /the request did not reach a node: connect ECONNREFUSED (?:127\.0\.0\.1|::1):(\d+).*?has the reason/;
+/** The failed call behind an error, if nothing listens at its port. */
+function refusedCallOf(error: unknown): RpcError | undefined {
+  if (error instanceof RpcError && error.reason === 'refused') return error;
+  return isError(error) ? refusedCallOf(error.cause) : undefined;
+}
 
 /** Other addresses, such as the source of a mirror, keep their message: `--bootstrap-server` does not change them. */
-function withStartAdvice(message: string, servers: string): string {
-  const port = closedLocalPort.exec(message)?.[1];
+function withStartAdvice(message: string, error: unknown, servers: string): string {
+  const call = refusedCallOf(error);
+  const port = /^(?:127\.0\.0\.1|::1):(\d+)$/.exec(call?.address ?? '')?.[1];
   if (port === undefined || !servers.split(',').some((server) => server.trim().endsWith(`:${port}`))) return message;
   return message.replace(
-    closedLocalPort,
+    plainMessage(call),
     `no node listens on port ${port} of localhost; run "ottla start" and wait until it is ready. If a node runs already, give its gRPC address in --bootstrap-server; a node with --join and "ottla demo" print theirs when they start. For an embedded node, give its directory in --data-dir`,
   );
 }

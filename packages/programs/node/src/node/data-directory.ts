@@ -82,8 +82,8 @@ async function mustBeWritable(files: FileSystem, directory: string): Promise<voi
 /** The advice of `dataDirectoryInUse` is for the command. This replaces it with advice for an application that embeds its node. */
 export function explainedToApplication(error: unknown): unknown {
   if (!(error instanceof NodeError) || error.code !== 'dataDirectoryInUse') return error;
-  const { path, holder = 'another process' } = error.cause as FileSystemError;
-  const advice = holder.startsWith('this process')
+  const { path, holder = 'another process', isHeldHere = false } = error.cause as FileSystemError;
+  const advice = isHeldHere
     ? 'call startNode only once, and keep its promise on globalThis if a hot reload runs your module again. Elsewhere, connect({ dataDir }) finds the running node'
     : 'only one process can run its node. To use that node from a script, call connect({ dataDir }) instead of startNode, or give a command --data-dir. Otherwise stop that process first. For several processes, as in the cluster mode of PM2, run "ottla start" separately, and call connect() in each';
   const message = `the data directory ${path} is in use by ${holder}; ${advice}`;

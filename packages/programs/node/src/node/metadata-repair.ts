@@ -53,8 +53,7 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
   );
   if (entryId === undefined) throw error;
   await amendIdentity(platform.files, context.directory, { joinedAt: entryId });
-  // The rest of the message is the advice for a voter.
-  const [reason = ''] = cause.message.split(/\.? Nothing was changed/);
+  const reason = cause.fault.replace(/\.$/, '');
   return await replaceStore(platform, context, { reason, isDamaged });
 }
 

@@ -157,7 +157,8 @@ function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger }: Tls
     });
   } catch (error) {
     if (!(error instanceof PemError)) throw error;
-    const isMissing = systemCodeOf(error.cause) === 'ENOENT' && error.message.includes(`node-${nodeId ?? 1}.pem`);
+    const { path = '' } = Object(error.cause) as { path?: string };
+    const isMissing = systemCodeOf(error.cause) === 'ENOENT' && path.endsWith(`node-${nodeId ?? 1}.pem`);
     const advice = isMissing ? `; \`ottla security issue DIR --node ${nodeId ?? 1}\` writes it` : '';
     throw new NodeError('invalidSettings', error.message + advice, { cause: error });
   }

@@ -3,6 +3,7 @@
  * It destroys one disk at a time, and only while all nodes run, so a majority of the voters always keeps its data.
  */
 import { messageOf } from '@ottla/base';
+import { NodeError } from '@ottla/node';
 import type { MetadataService } from '@ottla/metadata-service';
 import type { SeededRandomness } from '@ottla/testing';
 import type { Link, Member } from '../cluster/cluster.ts';
@@ -148,7 +149,7 @@ export class MetadataNemesis {
     const result = await member.machine.start();
     if (result.kind !== 'refused' || this.#busy.has(member) || member === this.#leaving) return;
     // A new leader has undone its addition while it was down. The operator follows the advice of the refusal.
-    if (member === this.#joining && messageOf(result.error).includes('was removed from cluster')) {
+    if (member === this.#joining && result.error instanceof NodeError && result.error.code === 'removed') {
       member.machine.wipe();
       await this.#start(member);
       return;

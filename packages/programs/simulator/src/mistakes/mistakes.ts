@@ -8,6 +8,7 @@
  */
 
 import { messageOf } from '@ottla/base';
+import { IdentityError } from '@ottla/metadata-service';
 import { sessionTimeoutsPerMark } from '@ottla/partitions';
 import type { DiskImage, StartResult } from '@ottla/testing';
 import type { Link, Member } from '../cluster/cluster.ts';
@@ -187,7 +188,7 @@ async function leadWhileCutOff(site: Site, newer: DiskImage): Promise<void> {
     });
   machine.kill();
   const result = await site.await(machine.start());
-  if (result.kind === 'refused' && messageOf(result.error).includes('the earlier cluster with the same id still runs'))
+  if (result.kind === 'refused' && identityCodeOf(result.error) === 'forked')
     machine.revertTo(newer);
 }
 
@@ -224,14 +225,14 @@ async function mustStop(
   start: Promise<StartResult<unknown>> | undefined,
 ): Promise<void> {
   const { control } = site.options;
-  const refusal = { reason: '' };
-  void start?.then((result) => (refusal.reason = result.kind === 'refused' ? messageOf(result.error) : ''));
-  const reasonText = (): string => refusal.reason || (machine.gaveUp?.message ?? '');
-  await control.until(noticeWithinMs, 100, () => reasonText() !== '');
-  if (reasonText().includes('another process already runs')) return;
+  let refusal: unknown;
+  void start?.then((result) => (refusal = result.kind === 'refused' ? result.error : undefined));
+  const error = (): unknown => refusal ?? machine.gaveUp;
+  await control.until(noticeWithinMs, 100, () => error() !== undefined);
+  if (identityCodeOf(error()) === 'duplicate') return;
   control.report({
     invariant: 'INV-COPY-2',
-    message: `${host} does not stop as a duplicate: ${reasonText() || 'it goes on'}`,
+    message: `${host} does not stop as a duplicate: ${messageOf(error() ?? 'it goes on')}`,
   });
 }
 
@@ -256,4 +257,8 @@ function votersWith({ victim }: Site, member: Member): string {
 
 function nextPrefix({ options }: Site): string {
   return `at${Math.floor(options.control.time.elapsedMs)}-`;
+}
+
+function identityCodeOf(error: unknown): IdentityError['code'] | undefined {
+  return error instanceof Error && error.cause instanceof IdentityError ? error.cause.code : undefined;
 }

@@ -2,6 +2,7 @@
  * Keeps a process in a drill from changing the outbox of production. Its relay would delete rows that it has published only to the drill, and the
  * end of the drill discards those records. The rows that it adds would be published by the primary.
  */
+import { isError, messageOf } from '@ottla/base';
 import {
   type ClientOptions,
   Connection,
@@ -21,12 +22,19 @@ type Site = 'primary' | 'standby' | 'drill';
 interface Check {
   readonly number: number;
   readonly site: Site;
-  readonly refusal?: string | undefined;
+  readonly refusal?: Refusal | undefined;
   /** The keys of this drill have not been read yet. */
   readonly isIncomplete?: true;
 }
 
-const permissionAdvice = 'Only if production does not use this one';
+interface Refusal {
+  readonly reason: string;
+  /** The key that allows this database. */
+  readonly permission: string;
+}
+
+/** The reasons of the errors whose messages have the command that allows a database. */
+const refusalReasons = new WeakMap<object, string>();
 
 export class DrillGuard {
   /** An `Admin` with the addresses of both sites would ask the standby while the primary is silent. */
@@ -76,7 +84,7 @@ export class DrillGuard {
       throw new InvalidStateError(
         'this process was in a drill that has ended, so its jobs would run in production; stop it, or restart it if it is not a test instance',
       );
-    if (this.#latest.refusal !== undefined) throw new InvalidStateError(this.#latest.refusal);
+    if (this.#latest.refusal !== undefined) throw refusalError(this.#latest.refusal);
     if (this.#latest.isIncomplete === true)
       throw new InvalidStateError(
         'the cluster is in a drill, and it is not yet known whether production uses this outbox; try again in five seconds',
@@ -118,9 +126,18 @@ export class DrillGuard {
 }
 
 /** A database and its copy share one report, so a command in it could allow the wrong one. */
-export function withoutPermission(error: string): string {
-  const at = error.indexOf(permissionAdvice);
-  return at < 0 ? error : `${error.slice(0, at)}To allow a test database, see the log of the process that uses it`;
+export function withoutPermission(error: unknown): string {
+  const reason = isError(error) ? refusalReasons.get(error) : undefined;
+  if (reason === undefined) return messageOf(error);
+  return `${reason} To allow a test database, see the log of the process that uses it`;
+}
+
+function refusalError({ reason, permission }: Refusal): InvalidStateError {
+  const error = new InvalidStateError(
+    `${reason} Only if production does not use this one, run this on the standby, and wait five seconds: ottla key put ${permission} allowed`,
+  );
+  refusalReasons.set(error, reason);
+  return error;
 }
 
 function siteOf({ inDrill, notPrimary }: DescribeClusterResponse): Site {
@@ -133,7 +150,7 @@ async function refusalOf(
   keys: Coordination,
   identity: TableIdentity,
   wasRefused: boolean,
-): Promise<string | undefined> {
+): Promise<Refusal | undefined> {
   const permission = `/${clusterName}/${identity.id}/drill/${identity.server}`;
   let isKnown = false;
   let isSimilar = wasRefused;
@@ -145,7 +162,8 @@ async function refusalOf(
     else if (key.path === sourceKeyOf(identity)) isSimilar = true;
   }
   if (!isKnown && !isSimilar) return undefined;
-  return `the cluster is in a drill, and outbox ${identity.name} is that of the primary${isKnown ? '' : ', or a copy of it'}. Real jobs could be lost, and test jobs could run in production. Use another database. ${permissionAdvice}, run this on the standby, and wait five seconds: ottla key put ${permission} allowed`;
+  const reason = `the cluster is in a drill, and outbox ${identity.name} is that of the primary${isKnown ? '' : ', or a copy of it'}. Real jobs could be lost, and test jobs could run in production. Use another database.`;
+  return { reason, permission };
 }
 
 function sourceKeyOf({ id }: TableIdentity): string {

@@ -84,7 +84,7 @@ export class Relay {
         const error = messageOf(withRightsAdvice(thrown));
         this.#failures += 1;
         platform.logger.warn('outbox.relay.failed', { schema: settings.schema, error });
-        monitor.failed(withoutPermission(error));
+        monitor.failed(withoutPermission(thrown));
         await wait(platform.timers, backoffMs(restartPauses, this.#failures, chanceOf(platform.randomness)), stop);
       }
     }

@@ -50,7 +50,7 @@ export class SinkHarness {
   /** Starts a task of the connector. */
   async start(): Promise<void> {
     const abort = new AbortController();
-    const warned = (warnings: readonly string[]): void => {
+    const warned = (warnings: readonly string[], waiting: ReadonlyMap<string, string>): void => {
       this.warnings = warnings;
       this.#options.warned?.(warnings);
     };

@@ -41,7 +41,7 @@ export class SourceHarness {
   /** Starts a task at the committed positions. */
   async start(): Promise<void> {
     const abort = new AbortController();
-    const warned = (warnings: readonly string[]): void => {
+    const warned = (warnings: readonly string[], waiting: ReadonlyMap<string, string>): void => {
       this.warnings = warnings;
       this.#options.warned?.(warnings);
     };

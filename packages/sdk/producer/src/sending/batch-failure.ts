@@ -1,5 +1,5 @@
 /** The error that the records of a failed batch get. */
-import { RpcError } from '@ottla/base';
+import { ErrorCode, RpcError } from '@ottla/base';
 import {
   type ClusterView,
   errorOfItem,
@@ -25,24 +25,23 @@ export function topicPartitionOf(batch: PendingBatch): { readonly topic: string;
 export function failureError(
   failure: Failure,
   reason: string,
-  known: { readonly topic: string; readonly partition: number; readonly outcome: 'unknown' | 'definitelyFailed' },
+  known: { readonly topic: string; readonly partition: number; readonly outcome: 'unknown' | 'definitelyFailed'; readonly sizeBytes?: number },
 ): OttlaClientError {
   const about = `records for ${known.topic}-${known.partition}`;
   const error =
     failure.kind === 'code'
-      ? errorOfItem({ code: failure.code, message: withSizeCommand(reason, known.topic) }, about)
+      ? errorOfItem({ code: failure.code, message: reason + sizeAdvice(failure.code, known) }, about)
       : errorOfRpc(failure.error, about);
   if (error.outcome === known.outcome) return error;
   const { kafkaError, retriable, cause } = error;
   return new TimedOutError(error.message, { kafkaError, retriable, cause, outcome: known.outcome });
 }
 
-/** The node's message says to raise `max.message.bytes`, but not how. */
-function withSizeCommand(reason: string, topic: string): string {
-  const bytes = /has (\d+) bytes and max\.message\.bytes is/.exec(reason)?.[1];
-  if (bytes === undefined) return reason;
-  const mebibytes = Math.ceil(Number(bytes) / 2 ** 20);
-  return `${reason} with "ottla config set topic ${topic} max.message.bytes=${mebibytes}MiB"`;
+/** The node's message names the limit, but not the command that raises it. */
+function sizeAdvice(code: number, { topic, sizeBytes }: { readonly topic: string; readonly sizeBytes?: number }): string {
+  if (code !== ErrorCode.MESSAGE_TOO_LARGE || sizeBytes === undefined) return '';
+  const mebibytes = Math.ceil(sizeBytes / 2 ** 20);
+  return `; if the limit of the topic is too low, run "ottla config set topic ${topic} max.message.bytes=${mebibytes}MiB"`;
 }
 
 /** The error of a batch that has waited for `deliveryTimeoutMs`, with the last known obstacle. */
