@@ -1,4 +1,4 @@
-/** A node of 0.5.0, and a newer one at its feature level, refuse an append in a transaction or with deduplication. */
+/** At the feature level of 0.5.0, a node refuses an append in a transaction or with deduplication. */
 import { KeyedTopic } from '@ottla/keys';
 import { TransactionPool } from '@ottla/producer';
 import { expect } from 'vitest';
@@ -33,11 +33,10 @@ test('appends in a transaction or with deduplication are refused until the clust
     await keyed.update('plain', () => records);
   };
   try {
-    await cluster.admin.createTopics([{ name: 'accounts', configs: { 'key.index.enable': 'true' } }]);
-    await expectRefusals(/older than 0\.6\.0/);
     await cluster.kill(member);
     member.program = undefined;
     await cluster.start(member);
+    await cluster.admin.createTopics([{ name: 'accounts', configs: { 'key.index.enable': 'true' } }]);
     await stored();
     await expectRefusals(/need level 11/);
     await cluster.mustCli('cluster', 'upgrade', '--execute');

@@ -11,12 +11,14 @@ import { HostLoad } from './host-load.ts';
 /** A directory of the last release without hosts goes from one broker to four, back to one, and to two. Its partitions have one replica. */
 export async function resizeUnderLoad(host: Host, release: string): Promise<void> {
   await host.startWith(undefined, { program: release });
+  await host.mustStop();
+  await host.startWith(undefined);
   const load = new HostLoad(host, 'resized');
-  const restart = async (brokers: number | undefined, program?: string): Promise<void> => {
+  const restart = async (brokers: number | undefined): Promise<void> => {
     await load.served();
     console.log(`  restart with ${brokers ?? 'the default number of'} brokers`);
     await host.mustStop();
-    await host.startWith(brokers, { program, flags: ['--set', 'balancer.interval.ms=1000'] });
+    await host.startWith(brokers, { flags: ['--set', 'balancer.interval.ms=1000'] });
   };
   const untilOn = (brokers: number): Promise<void> =>
     load.untilAssigned(
@@ -27,7 +29,7 @@ export async function resizeUnderLoad(host: Host, release: string): Promise<void
     await load.start(nodePrograms, 1);
     await restart(4);
     await host.untilLogged('supervisor.brokers_waiting');
-    await restart(undefined, release);
+    await restart(undefined);
     await restart(4);
     await host.run('cluster upgrade --execute');
     await untilOn(4);

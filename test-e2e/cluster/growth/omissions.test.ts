@@ -282,10 +282,8 @@ describe('with members add', () => {
       for (const machine of [b, c]) await machine.logs(/members add/);
       await site.ottla('cluster', 'members', 'add', `2@${b.peer}`, `3@${c.peer}`);
       site.program = program;
-      for (const machine of [a, b, c]) {
-        await machine.kill('SIGTERM');
-        await machine.start(...machine.flags);
-      }
+      await Promise.all([a, b, c].map((machine) => machine.kill('SIGTERM')));
+      await Promise.all([a, b, c].map((machine) => machine.start(...machine.flags)));
       if (level === 13) await site.ottla('cluster', 'upgrade', '--execute');
       expect((await site.attempt('doctor')).stdout).toContain('ottla topic replicate');
       await site.ottla('topic', 'replicate');

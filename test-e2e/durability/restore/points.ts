@@ -78,7 +78,7 @@ export async function checkLevel9(minio: Minio, earlierProgram: string): Promise
   const earlier = new Site(minio, 'level-9', earlierProgram);
   const site = new Site(minio, 'level-9');
   await earlier.withNode('old', async (clients) => {
-    await clients.admin.createTopics([{ name: topic, partitions: 1 }]);
+    outputOf(await clients.ottla('topic', 'create', topic, '--partitions', '1'));
     await pointAfter(clients, 'a');
   });
   match(outputOf(await site.ottla('backup', 'verify', site.url)), /can be restored/);

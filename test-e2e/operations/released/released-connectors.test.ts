@@ -6,7 +6,7 @@ import { Admin } from '@ottla/admin';
 import { expect } from 'vitest';
 import type { SingleNode } from '../../support/cluster/single-node.ts';
 import { type ConnectWorker, startConnectWorker } from '../../support/connect-worker.ts';
-import { findVersion, releases } from '../../support/programs/earlier-version.ts';
+import { findEarlierVersion, findVersion, releases } from '../../support/programs/earlier-version.ts';
 import { isSmall } from '../../support/settings.ts';
 import { test } from '../../support/test.ts';
 import { until } from '../../support/wait.ts';
@@ -23,7 +23,8 @@ for (const { commit } of releases.filter(({ hasConnect }) => hasConnect).slice(i
       startNode,
     }) => {
       const release = need(await findVersion(commit));
-      const node = await startNode({ program: release });
+      // The clients of this version refuse older nodes.
+      const node = await startNode({ program: need(await findEarlierVersion()) });
 
       await continueFrom(release, node, { grpc: node.bootstrap(), files: folder, need }, withFlows);
     });

@@ -1,10 +1,11 @@
 /**
- * Three nodes of each release are stopped one after another and started with the current version, the metadata leader
- * last. One node also returns to the release, as in an upgrade that is cancelled. `ottla cluster upgrade --execute` names
- * exactly the nodes that run the release, and succeeds when none does. If the release replicates partitions, clients write
- * and a group reads all the time. With the last release, all nodes return to it once, and it refuses their data after the level
- * is raised. With the last release that repairs no replicas, one is damaged while older nodes run, and is deleted as `doctor` advises.
+ * Three nodes of the last release are replaced one after another, the metadata leader last, while clients write and a group reads.
+ * One node returns to the release, and then all do. `ottla cluster upgrade --execute` names exactly the nodes that run the release, and
+ * succeeds when none does. The release then refuses the data.
+ *
+ * A cluster of an older release is refused by a client and by a node of this version. It is stopped for the upgrade.
  */
+import { connect } from '@ottla/client';
 import { levelOf, metadataLevel } from '@ottla/metadata-core';
 import { expect } from 'vitest';
 import { mustBeHealthy, read, untilPasses, withAdmin } from '../../support/cluster/healthy.ts';
@@ -15,47 +16,73 @@ import { runToEnd } from '../../support/processes.ts';
 import { findVersion, releases } from '../../support/programs/earlier-version.ts';
 import { isSmall } from '../../support/settings.ts';
 import { expectExit, test } from '../../support/test.ts';
-import { DamagedReplica } from '../runbook/damaged-replica.ts';
 import { withReleasedApplication } from './released-application.ts';
 
 interface Release {
   readonly program: string;
   readonly level: number;
   readonly replicates: boolean;
-  readonly isLast: boolean;
 }
 
-// A small run starts only from the last release.
-for (const { commit, ...traits } of releases.slice(isSmall ? -1 : 0))
-  test(`a cluster of ${commit} is upgraded node by node, and keeps its records`, async ({ need, startCluster }) => {
-    const release = { program: need(await findVersion(commit)), isLast: commit === releases.at(-1)?.commit, ...traits };
+const last = releases.at(-1)!;
 
-    await upgrade(await startCluster({ program: release.program, withoutProxies: true }), release);
-  });
-
-async function upgrade(cluster: RealCluster, release: Release): Promise<void> {
+test('a cluster of the last release is upgraded node by node, and can return', async ({ need, startCluster }) => {
+  const release = { ...last, program: need(await findVersion(last.commit)) };
+  const cluster = await startCluster({ program: release.program, withoutProxies: true });
   await writeWith(release.program, cluster, 'before');
-  const choice = { rate: 100, hasGroup: true };
-  const load = release.replicates ? await ReplicatedLoad.started('upgraded', cluster.members, choice) : undefined;
+  const load = await ReplicatedLoad.started('upgraded', cluster.members, { rate: 100, hasGroup: true });
   const change = async (): Promise<void> => {
     await replaceNodes(cluster, release, load);
-    console.log((await cluster.mustCli('cluster', 'upgrade', '--execute')).trim().replaceAll(/^/gm, '  | '));
+    await raiseLevel(cluster);
   };
-  await (release.isLast && !isSmall ? withReleasedApplication(release.program, cluster.bootstrap(), change) : change());
+
+  await (isSmall ? change() : withReleasedApplication(release.program, cluster.bootstrap(), change));
+
+  expect.soft(await load.finish()).toEqual([]);
+  await runWith(release.program, cluster, ['topic', 'alter', 'between', '--replication-factor', '3']);
+  expect(await read(cluster, 'between'), 'the records of between').toEqual(['one', 'two']);
+  await mustBeUpgraded(cluster, release);
+  if (release.level < metadataLevel) await mustBeRefusedBy(release, cluster);
+});
+
+for (const { commit, ...traits } of isSmall ? [] : releases.slice(0, -1))
+  test(`a cluster of ${commit} is stopped for the upgrade, and keeps its records`, async ({ need, startCluster }) => {
+    const release = { ...traits, program: need(await findVersion(commit)) };
+    const cluster = await startCluster({ program: release.program, withoutProxies: true });
+    await writeWith(release.program, cluster, 'before');
+    await mustRefuse(cluster);
+
+    await Promise.all(cluster.members.map((member) => cluster.stop(member)));
+    for (const member of cluster.members) member.program = undefined;
+    await Promise.all(cluster.members.map((member) => cluster.start(member)));
+    await raiseLevel(cluster);
+
+    await mustBeUpgraded(cluster, release);
+  });
+
+/** Neither a client nor a node of this version works with the nodes of the cluster. */
+async function mustRefuse(cluster: RealCluster): Promise<void> {
+  await expect(connect({ bootstrapServers: cluster.bootstrap(), env: {} })).rejects.toThrow(/upgrade the cluster first/);
+  const member = cluster.member(1);
+  await cluster.stop(member);
+  member.program = undefined;
+  await expect(cluster.start(member)).rejects.toThrow(/cannot run beside it/);
+}
+
+async function raiseLevel(cluster: RealCluster): Promise<void> {
+  console.log((await cluster.mustCli('cluster', 'upgrade', '--execute')).trim().replaceAll(/^/gm, '  | '));
+}
+
+async function mustBeUpgraded(cluster: RealCluster, release: Release): Promise<void> {
   const levels = await withAdmin(cluster, (admin) => admin.raiseFeatureLevels({ validateOnly: true }));
   expect(
     levels.filter(({ level, highest }) => level < highest),
     'the features below their highest level',
   ).toEqual([]);
-  if (load !== undefined) expect.soft(await load.finish()).toEqual([]);
-  for (const topic of ['before', 'between']) {
-    const alter = ['topic', 'alter', topic, '--replication-factor', '3'];
-    if (release.level >= levelOf('journal') && topic === 'between') await runWith(release.program, cluster, alter);
-    else await cluster.mustCli(...alter);
-    // The advice of doctor for a topic that was created with one replica.
-    if (!release.replicates) await cluster.mustCli('topic', 'alter', topic, '--config', 'min.insync.replicas=2');
-    expect(await read(cluster, topic), `the records of ${topic}`).toEqual(['one', 'two']);
-  }
+  await cluster.mustCli('topic', 'alter', 'before', '--replication-factor', '3');
+  // The advice of doctor for a topic that was created with one replica.
+  if (!release.replicates) await cluster.mustCli('topic', 'alter', 'before', '--config', 'min.insync.replicas=2');
+  expect(await read(cluster, 'before'), 'the records of before').toEqual(['one', 'two']);
   const { manualPartitions } = await withAdmin(cluster, (admin) => admin.balancer.status());
   expect(manualPartitions, 'the partitions that count as placed by hand').toEqual(0);
   const advice = (await cluster.cli('doctor')).stdout.includes('ottla cluster balancer mode balance');
@@ -63,34 +90,26 @@ async function upgrade(cluster: RealCluster, release: Release): Promise<void> {
   await cluster.mustCli('cluster', 'balancer', 'mode', 'balance');
   await mustBeHealthy(cluster);
   await mustOptInToVoterReplacement(cluster, release);
-  if (release.isLast && release.level < metadataLevel) await mustBeRefusedBy(release, cluster);
 }
 
-async function replaceNodes(cluster: RealCluster, release: Release, load: ReplicatedLoad | undefined): Promise<void> {
+async function replaceNodes(cluster: RealCluster, release: Release, load: ReplicatedLoad): Promise<void> {
   const restartWith = async (program: string | undefined, member: Member): Promise<void> => {
     expect(await cluster.stop(member), `the exit code of node ${member.id}`).toEqual(0);
     member.program = program;
     await cluster.start(member);
-    await load?.untilInSync();
-    await load?.served();
+    await load.untilInSync();
+    await load.served();
   };
   const leader = await cluster.leader();
   const [first, second] = cluster.members.filter((member) => member !== leader) as [Member, Member];
-  const damaged = release.level === levelOf('replicaRepairs') - 1 ? new DamagedReplica(cluster, first) : undefined;
-  await damaged?.create();
   await restartWith(undefined, first);
-  await damaged?.damage();
-  await damaged?.deleteByHand();
-  await damaged?.mustBeCopied();
   await restartWith(undefined, second);
   await mustNameOnly(leader, release, cluster, second);
-  if (release.isLast) {
     const { code, stderr } = await cluster.cliAt(leader, 'cluster', 'upgrade', '--execute');
     expect([code, stderr], 'the upgrade through the older node').toEqual([
       1,
       expect.stringContaining(`start node ${leader.id} `),
     ]);
-  }
   await writeWith(release.program, cluster, 'between');
   await restartWith(undefined, leader);
   // This node registers with a leader of the current version.
@@ -98,7 +117,6 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
   await mustNameOnly(first, release, cluster, second);
   await untilPasses(async () => expectExit(await cluster.cli('cluster', 'transfer-leader', String(first.id))));
   await restartWith(undefined, first);
-  if (!release.isLast) return;
   await writeWith(currentProgram, cluster, 'newer');
   for (const member of cluster.members) await restartWith(release.program, member);
   expect(await read(cluster, 'newer'), 'the records of the current version, served by the release').toEqual([

@@ -100,7 +100,7 @@ test('FAULT-26: a directory with a damaged LevelDB is refused, with the way to r
   const found = await opening(true);
 
   expect(found).toMatchObject({ kind: 'refused', reason: 'damaged' });
-  expect(found.kind === 'refused' ? found.message : '').toMatch(/cannot be opened.*members readmit/s);
+  expect(found.kind === 'refused' ? `${found.message} ${found.advice}` : '').toMatch(/cannot be opened.*members readmit/s);
   expect((await readdir(root)).filter((name) => !before.includes(name) && !name.startsWith('LOG'))).toEqual([]);
 });
 
@@ -116,7 +116,7 @@ test('FAULT-26: a node that has lost acknowledged entries because of a flipped b
   const found = await opening(true);
 
   expect(found).toMatchObject({ kind: 'refused', reason: 'damaged' });
-  expect(found.kind === 'refused' ? found.message : '').toMatch(
+  expect(found.kind === 'refused' ? `${found.message} ${found.advice}` : '').toMatch(
     /\.log is damaged at byte \d+: .*replace only its folder metadata/s,
   );
   expect(await readFile(log)).toEqual(content);

@@ -32,7 +32,7 @@ async function fullStores(): Promise<VirtualKeyValueStores> {
 
 async function refusalOf(stores: VirtualKeyValueStores, more: Parameters<typeof opening>[1] = {}): Promise<string> {
   const found = await opening(stores, more);
-  return found.kind === 'refused' ? `${found.reason}: ${found.message}` : found.kind;
+  return found.kind === 'refused' ? `${found.reason}: ${found.message} ${found.advice}` : found.kind;
 }
 
 test('an empty directory is initialised once, and the bootstrap marker is not written again', async () => {

@@ -43,7 +43,7 @@ export class SourceHarness {
     const abort = new AbortController();
     const warned = (warnings: readonly string[], waiting: ReadonlyMap<string, string>): void => {
       this.warnings = warnings;
-      this.#options.warned?.(warnings);
+      this.#options.warned?.(warnings, waiting);
     };
     this.warnings = [];
     const context = createPluginContext({ ...this.#options, signal: abort.signal, warned });
