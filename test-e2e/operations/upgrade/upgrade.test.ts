@@ -62,7 +62,9 @@ for (const { commit, ...traits } of isSmall ? [] : releases.slice(0, -1))
 
 /** Neither a client nor a node of this version works with the nodes of the cluster. */
 async function mustRefuse(cluster: RealCluster): Promise<void> {
-  await expect(connect({ bootstrapServers: cluster.bootstrap(), env: {} })).rejects.toThrow(/upgrade the cluster first/);
+  await expect(connect({ bootstrapServers: cluster.bootstrap(), env: {} })).rejects.toThrow(
+    /upgrade the cluster first/,
+  );
   const member = cluster.member(1);
   await cluster.stop(member);
   member.program = undefined;
@@ -105,11 +107,11 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
   await restartWith(undefined, first);
   await restartWith(undefined, second);
   await mustNameOnly(leader, release, cluster, second);
-    const { code, stderr } = await cluster.cliAt(leader, 'cluster', 'upgrade', '--execute');
-    expect([code, stderr], 'the upgrade through the older node').toEqual([
-      1,
-      expect.stringContaining(`start node ${leader.id} `),
-    ]);
+  const { code, stderr } = await cluster.cliAt(leader, 'cluster', 'upgrade', '--execute');
+  expect([code, stderr], 'the upgrade through the older node').toEqual([
+    1,
+    expect.stringContaining(`start node ${leader.id} `),
+  ]);
   await writeWith(release.program, cluster, 'between');
   await restartWith(undefined, leader);
   // This node registers with a leader of the current version.

@@ -51,7 +51,10 @@ function kindOf(value: unknown): string {
 
 /** Adds the name of a field to an error from inside it. */
 export function inField(name: string, thrown: unknown): DataError {
-  const { fieldPath, fieldProblem = messageOf(thrown) } = Object(thrown) as { fieldPath?: string; fieldProblem?: string };
+  const { fieldPath, fieldProblem = messageOf(thrown) } = Object(thrown) as {
+    fieldPath?: string;
+    fieldProblem?: string;
+  };
   const path = fieldPath === undefined ? printable(name) : `${printable(name)}.${fieldPath}`;
   return Object.assign(new DataError(`field ${path}: ${fieldProblem}`), { fieldPath: path, fieldProblem });
 }

@@ -120,7 +120,11 @@ function getPath(request: Request): string {
 const noSuchPath = `there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics, those of the Schema Registry such as /subjects, and those in ${restPrefix}/openapi.json`;
 
 /** Clients of the Schema Registry need `error_code` and `message`, also for a path that they only try. */
-function refuse(c: Context<HttpEnv>, { status, message, code, details }: HttpError, outsideApi: { error?: string } = {}): Response {
+function refuse(
+  c: Context<HttpEnv>,
+  { status, message, code, details }: HttpError,
+  outsideApi: { error?: string } = {},
+): Response {
   const body: RestErrorBody | RegistryErrorBody = c.req.path.startsWith('/api/')
     ? { error: message, code, ...details.more }
     : { error_code: details.errorCode ?? status, message, ...outsideApi };

@@ -19,7 +19,12 @@ test('the error for a batch that is too large has the command that raises the li
   const reason = 'the batch has 2500000 bytes and max.message.bytes is 1048588; raise it';
   const failure = { kind: 'code', code: ErrorCode.MESSAGE_TOO_LARGE } as const;
 
-  const { message } = failureError(failure, reason, { topic: 'orders', partition: 0, outcome: 'definitelyFailed', sizeBytes: 2_500_000 });
+  const { message } = failureError(failure, reason, {
+    topic: 'orders',
+    partition: 0,
+    outcome: 'definitelyFailed',
+    sizeBytes: 2_500_000,
+  });
 
   expect(message).toContain('"ottla config set topic orders max.message.bytes=3MiB"');
 });

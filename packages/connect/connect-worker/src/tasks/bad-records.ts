@@ -48,7 +48,12 @@ export class BadRecords {
         command === undefined
           ? ''
           : ` To lose no row, correct the value at its source if it is wrong, and then run: ${command}`;
-      throw causedByTopic(topic, new DataError(        `${location} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,));
+      throw causedByTopic(
+        topic,
+        new DataError(
+          `${location} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,
+        ),
+      );
     }
     events.skipped();
     const kept = this.topic === undefined ? 'The log has the causes.' : `They are in ${this.topic}.`;

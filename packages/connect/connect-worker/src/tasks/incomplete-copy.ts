@@ -21,7 +21,12 @@ export function missedError(
     command === undefined
       ? 'Then empty the target, reset the offsets of the sink, and let the source publish its data again.'
       : `To fill the table from a new copy, run: ${command}`;
-  return causedByTopic(topic, new ConnectConfigError(    `The sink would lack up to ${counted(count, 'record')} of ${topic}, partition ${partition}, which were deleted before it had read them. ${withoutThem} Otherwise raise retention.ms of the topic. ${repair}`,));
+  return causedByTopic(
+    topic,
+    new ConnectConfigError(
+      `The sink would lack up to ${counted(count, 'record')} of ${topic}, partition ${partition}, which were deleted before it had read them. ${withoutThem} Otherwise raise retention.ms of the topic. ${repair}`,
+    ),
+  );
 }
 
 /**

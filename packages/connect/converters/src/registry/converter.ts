@@ -219,7 +219,9 @@ function asData<Result>(work: () => Result, written?: unknown): Result {
     return work();
   } catch (cause) {
     if (!(cause instanceof schemas.CodecError)) throw cause;
-    const advice = hasNonFinite(written) ? ". For NaN and Infinity, set the converter's nonfinite.format to string." : '';
+    const advice = hasNonFinite(written)
+      ? ". For NaN and Infinity, set the converter's nonfinite.format to string."
+      : '';
     throw new DataError(cause.message + advice, { cause });
   }
 }

@@ -62,7 +62,9 @@ export class TableSink implements SinkTask {
     this.needsKeyOrder = config['primary.key.mode'] !== 'none';
     this.needsWholeTopics = migrates;
     this.#postponed =
-      migrates || config['truncate.enabled'] ? new Postponed((message, topic) => warn(context, message, topic)) : undefined;
+      migrates || config['truncate.enabled']
+        ? new Postponed((message, topic) => warn(context, message, topic))
+        : undefined;
     this.#postponesErrors = migrates;
     this.#writer = writer;
     this.#offsets = offsets;

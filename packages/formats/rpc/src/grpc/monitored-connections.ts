@@ -11,7 +11,7 @@
  *       └─────────────── none within `firstDataMsMax` ────────────────────────────────▲
  */
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import { NetworkError, type Clock, nextMultipleMs, type Timer, type Timers } from '@ottla/base';
+import { type Clock, NetworkError, nextMultipleMs, type Timer, type Timers } from '@ottla/base';
 import { checksPerSilence, closingMsMax, firstDataMsMax } from '../limits.ts';
 
 /** The socket of a connection, as the library passes it. */
@@ -66,8 +66,8 @@ export class MonitoredConnections {
           })) as Socket;
           // With TLS 1.3, the server refuses a certificate only after the handshake.
           secured.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-if ('encrypted' in secured && secured.bytesRead === 0 && code !== 'ETIMEDOUT') this.tlsFault = message;
-});
+            if ('encrypted' in secured && secured.bytesRead === 0 && code !== 'ETIMEDOUT') this.tlsFault = message;
+          });
           this.#sockets.delete(socket);
           this.#connected(secured);
           return { socket: secured, secure: 'encrypted' in secured };

@@ -107,9 +107,10 @@ function explained(code: RpcStatusName, details: string, about: string): string 
 function adviceFor(about: string, reason: UnreachedReason | undefined): string {
   if (about.startsWith('/ottla.peer.') && !about.startsWith('/ottla.peer.v1.Sites/'))
     return 'is one running there, and is this its peer port (9094 unless set otherwise)?';
-  const starting = reason === 'refused'
-    ? ' If it is still starting, /readyz on its HTTP port (9095 unless set otherwise) has the reason'
-    : '';
+  const starting =
+    reason === 'refused'
+      ? ' If it is still starting, /readyz on its HTTP port (9095 unless set otherwise) has the reason'
+      : '';
   return `is one running there, and is this its gRPC port (9093 unless set otherwise)?${starting}`;
 }
 
@@ -141,13 +142,15 @@ function connectionError(about: string, details: string, tlsFault: string | unde
 
 /** Removes the library's standard phrases from a connection error. The rest contains the address and the cause. */
 function causeIn(details: string): string {
-  return details
-    .replace(/^No connection established\. Last error: /, '')
-    .replace(/ ?Resolution note: ?$/, '')
-    .replace(/^(Error|TypeError): /, '')
-    // `GrpcChannel` closes the library's channel if connecting takes too long, as behind a firewall that drops packets.
-    .replace('Channel closed before call started', 'no connection was established in time')
-    .replace(/\.$/, '');
+  return (
+    details
+      .replace(/^No connection established\. Last error: /, '')
+      .replace(/ ?Resolution note: ?$/, '')
+      .replace(/^(Error|TypeError): /, '')
+      // `GrpcChannel` closes the library's channel if connecting takes too long, as behind a firewall that drops packets.
+      .replace('Channel closed before call started', 'no connection was established in time')
+      .replace(/\.$/, '')
+  );
 }
 
 function kafkaCodeOf(metadata: Metadata): number | undefined {

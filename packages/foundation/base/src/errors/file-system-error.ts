@@ -26,7 +26,12 @@ export class FileSystemError extends OttlaError<FileSystemErrorCode> {
     code: FileSystemErrorCode,
     path: string,
     message: string,
-    options?: { readonly cause?: unknown; readonly holder?: string; readonly isHeldHere?: boolean; readonly isHolderStopping?: boolean },
+    options?: {
+      readonly cause?: unknown;
+      readonly holder?: string;
+      readonly isHeldHere?: boolean;
+      readonly isHolderStopping?: boolean;
+    },
   ) {
     super(code, message, options);
     this.path = path;

@@ -101,11 +101,10 @@ function mustBeOf(clusterId: string, path: string, pieces: readonly Uint8Array[]
       for (const record of decodeRecords(piece)) if (record.kind === 'clusterInitialised') found = record.clusterId;
   } catch (error) {
     if (!(error instanceof RecordFormatError)) throw error;
-    throw new MetadataLogError(
-      error.code,
-      `The metadata log at ${path} cannot be replayed: ${error.message}`,
-      { cause: error, advice: 'Nothing was changed.' },
-    );
+    throw new MetadataLogError(error.code, `The metadata log at ${path} cannot be replayed: ${error.message}`, {
+      cause: error,
+      advice: 'Nothing was changed.',
+    });
   }
   if (found === clusterId) return;
   throw new MetadataLogError(
@@ -121,9 +120,7 @@ async function mustHoldNothingElse({ store, path, keys }: Reading): Promise<void
 }
 
 function damaged(path: string, what: string): MetadataLogError {
-  return new MetadataLogError(
-    'damaged',
-    `The metadata log at ${path} is damaged: ${what}.`,
-{ advice: 'Nothing was changed. Restore this directory from a copy.' },
-  );
+  return new MetadataLogError('damaged', `The metadata log at ${path} is damaged: ${what}.`, {
+    advice: 'Nothing was changed. Restore this directory from a copy.',
+  });
 }

@@ -181,7 +181,8 @@ export class QuorumLog implements ReplicatedLog {
     const opening = await opened(path, () =>
       openRaftStorage({ ...storage, legacy: (store) => this.#readLegacy(store) }),
     );
-    if (opening.kind === 'refused') throw new MetadataLogError(codeOf(opening.reason), opening.message, { advice: opening.advice });
+    if (opening.kind === 'refused')
+      throw new MetadataLogError(codeOf(opening.reason), opening.message, { advice: opening.advice });
     bootstrap?.begin(opening.kind === 'whole' ? opening.bootstrap.voters : undefined);
     return opening.kind === 'whole' ? opening : await this.#bootstrap(opening);
   }

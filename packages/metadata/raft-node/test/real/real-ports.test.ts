@@ -100,7 +100,9 @@ test('FAULT-26: a directory with a damaged LevelDB is refused, with the way to r
   const found = await opening(true);
 
   expect(found).toMatchObject({ kind: 'refused', reason: 'damaged' });
-  expect(found.kind === 'refused' ? `${found.message} ${found.advice}` : '').toMatch(/cannot be opened.*members readmit/s);
+  expect(found.kind === 'refused' ? `${found.message} ${found.advice}` : '').toMatch(
+    /cannot be opened.*members readmit/s,
+  );
   expect((await readdir(root)).filter((name) => !before.includes(name) && !name.startsWith('LOG'))).toEqual([]);
 });
 

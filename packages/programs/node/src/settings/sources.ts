@@ -5,8 +5,8 @@
 import { dirname, resolve } from 'node:path';
 import {
   decodeText,
-  notUtf8,
   messageOf,
+  notUtf8,
   parseProperties,
   propertyLines,
   type SettingDeclaration,

@@ -3,8 +3,8 @@
  * It destroys one disk at a time, and only while all nodes run, so a majority of the voters always keeps its data.
  */
 import { messageOf } from '@ottla/base';
-import { NodeError } from '@ottla/node';
 import type { MetadataService } from '@ottla/metadata-service';
+import { NodeError } from '@ottla/node';
 import type { SeededRandomness } from '@ottla/testing';
 import type { Link, Member } from '../cluster/cluster.ts';
 import type { RunControl } from '../run-control.ts';

@@ -188,8 +188,7 @@ async function leadWhileCutOff(site: Site, newer: DiskImage): Promise<void> {
     });
   machine.kill();
   const result = await site.await(machine.start());
-  if (result.kind === 'refused' && identityCodeOf(result.error) === 'forked')
-    machine.revertTo(newer);
+  if (result.kind === 'refused' && identityCodeOf(result.error) === 'forked') machine.revertTo(newer);
 }
 
 /** A snapshot that the cluster can tell from the directory: the victim restarts after it, or runs until its next mark. */

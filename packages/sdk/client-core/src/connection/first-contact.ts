@@ -77,6 +77,12 @@ export class FirstContact {
     if (hasNoResponse) this.#reason = message;
     else this.end();
     if (message.includes(address) || !(hasNoResponse || code === 'unimplemented')) return error;
-    return new RpcError(code, `${address}: ${message}`, { cause: error.cause, kafkaCode, isUnprocessed, reason: error.reason, address: error.address });
+    return new RpcError(code, `${address}: ${message}`, {
+      cause: error.cause,
+      kafkaCode,
+      isUnprocessed,
+      reason: error.reason,
+      address: error.address,
+    });
   }
 }

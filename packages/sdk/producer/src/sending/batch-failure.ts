@@ -25,7 +25,12 @@ export function topicPartitionOf(batch: PendingBatch): { readonly topic: string;
 export function failureError(
   failure: Failure,
   reason: string,
-  known: { readonly topic: string; readonly partition: number; readonly outcome: 'unknown' | 'definitelyFailed'; readonly sizeBytes?: number },
+  known: {
+    readonly topic: string;
+    readonly partition: number;
+    readonly outcome: 'unknown' | 'definitelyFailed';
+    readonly sizeBytes?: number;
+  },
 ): OttlaClientError {
   const about = `records for ${known.topic}-${known.partition}`;
   const error =
@@ -38,7 +43,10 @@ export function failureError(
 }
 
 /** The node's message names the limit, but not the command that raises it. */
-function sizeAdvice(code: number, { topic, sizeBytes }: { readonly topic: string; readonly sizeBytes?: number }): string {
+function sizeAdvice(
+  code: number,
+  { topic, sizeBytes }: { readonly topic: string; readonly sizeBytes?: number },
+): string {
   if (code !== ErrorCode.MESSAGE_TOO_LARGE || sizeBytes === undefined) return '';
   const mebibytes = Math.ceil(sizeBytes / 2 ** 20);
   return `; if the limit of the topic is too low, run "ottla config set topic ${topic} max.message.bytes=${mebibytes}MiB"`;

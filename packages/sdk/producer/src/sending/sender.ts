@@ -351,7 +351,11 @@ export class Sender {
       case 'fail': {
         if (batch.producer !== undefined) this.#loseEpoch();
         const errorOf = (text: string): OttlaClientError =>
-          failureError(failure, text, { ...topicPartitionOf(batch), outcome: plan.outcome, sizeBytes: batch.sizeBytes });
+          failureError(failure, text, {
+            ...topicPartitionOf(batch),
+            outcome: plan.outcome,
+            sizeBytes: batch.sizeBytes,
+          });
         const own = (result?.recordErrors ?? []).map(
           ({ batchIndex, message }) =>
             [batchIndex, errorOf(`Record ${batchIndex} of the batch is invalid. ${message}`)] as const,
