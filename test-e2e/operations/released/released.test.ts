@@ -21,7 +21,8 @@ for (const format of formats.filter((name) => !isSmall || name === formats[0] ||
 test('all commands, flags and JSON fields of the first release work', () =>
   expectSuccess('bash', `${folder}/commands.sh`));
 
-test('all promised names of the last release still exist', () => expectSuccess(process.execPath, `${folder}/names.cjs`));
+test('all promised names of the last release still exist', () =>
+  expectSuccess(process.execPath, `${folder}/names.cjs`));
 
 async function expectSuccess(...command: readonly string[]): Promise<void> {
   expectExit(await runToEnd(command, { onLine: (line) => console.log(`  ${line}`) }));
