@@ -183,6 +183,21 @@ describe('sequences', () => {
     expect(await send(rig, log, from(1))).toMatchObject({ kind: 'appended' });
   });
 
+  it('a retry is recognized after the log was recovered with a clock that was far behind (FAULT-907)', async () => {
+    const monthMs = 30 * 86_400_000;
+    const before = new Rig();
+    const first = batch({ producer: { id: 1, epoch: 0, sequence: 0 }, timestampMs: before.nowMs });
+    await before.store(await before.log(), first.slice());
+    const rig = before.after(before.disk.killProcess());
+    rig.time.jumpWall(-monthMs);
+    const { manager, log } = await rig.withManager();
+
+    rig.time.jumpWall(monthMs);
+    await rig.run(manager.upkeep());
+
+    expect(rig.append(log, first)).toMatchObject({ kind: 'duplicate' });
+  });
+
   it.each(['missing', 'flipped', 'cut', 'stale'])(
     'the producer states are rebuilt if the snapshot is %s (FAULT-74)',
     async (how) => {

@@ -182,7 +182,8 @@ export class ProducerStates {
     batch: ProducerBatch,
     position: { readonly startOffset: number; readonly endOffset: number; readonly nowMs: number },
   ): void {
-    const entry = this.#touch(batch.producerId, batch.producerEpoch, position.nowMs);
+    // A node may recover its logs with a clock that is 30 days behind. Its producers must not expire when that clock is corrected.
+    const entry = this.#touch(batch.producerId, batch.producerEpoch, Math.max(position.nowMs, batch.timestampMs));
     if (batch.isTransactional && entry.transactionStart < 0) {
       entry.transactionStart = position.startOffset;
       entry.transactionStartMs = position.nowMs;
