@@ -167,6 +167,57 @@ describe('the file source', () => {
     expect(valuesOf(harness)).toEqual(['one', 'two', 'three is longer', 'four']);
   });
 
+  /** The modification time orders rotated files. */
+  function writeAt(name: string, content: string, seconds: number): void {
+    fs.writeFileSync(at(name), content);
+    fs.utimesSync(at(name), seconds, seconds);
+  }
+
+  test.each(['a.jsonl.#', 'a-2024-01-0#.jsonl'])('reads the files rotated to %s while it was down', async (pattern) => {
+    fs.writeFileSync(at('a.jsonl'), '1\n');
+    const harness = await started({ ...reading, file: 'a.jsonl', 'batch.size': '1' });
+    await harness.readUntil(1);
+    writeAt(pattern.replace('#', '3'), '0\n', 1);
+    writeAt(pattern.replace('#', '2'), '1\n2\n3', 2);
+    writeAt('another.jsonl', '-1\n', 3);
+    writeAt(pattern.replace('#', '1'), '4\n5\n', 4);
+    writeAt('a.jsonl', '6\n', 5);
+
+    while (!valuesOf(harness).includes(6)) {
+      await harness.stop();
+      await harness.start();
+      await harness.readUntil(harness.records.length + 1);
+    }
+
+    expect(valuesOf(harness)).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(harness.warnings).toEqual([]);
+  });
+
+  test('reads the unread end from the copy of a truncated file', async () => {
+    fs.writeFileSync(at('a.log'), 'one\n');
+    const harness = await started({ ...reading, file: 'a.log' });
+    await harness.readUntil(1);
+    fs.writeFileSync(at('a.log.1'), 'one\ntwo\n');
+    fs.writeFileSync(at('a.log'), 'three\n');
+
+    await harness.readUntil(() => valuesOf(harness).includes('three'));
+
+    expect(valuesOf(harness)).toEqual(['one', 'two', 'three']);
+  });
+
+  test('warns if the file that it was reading is gone after a restart', async () => {
+    fs.writeFileSync(at('a.log'), 'one\n');
+    const harness = await started({ ...reading, file: 'a.log' });
+    await harness.readUntil(1);
+    await harness.stop();
+    fs.writeFileSync(at('a.log'), 'three\n');
+
+    await harness.start();
+    await harness.readUntil(2);
+
+    expect(harness.warnings).toEqual([expect.stringContaining('may be missing')]);
+  });
+
   test('reads the last row of a quiet file without its line break, and reports if that row grows', async () => {
     fs.writeFileSync(at('a.csv'), 'a,b\n1,2');
     fs.utimesSync(at('a.csv'), 1, 1);
@@ -240,6 +291,23 @@ describe('the directory source', () => {
     expect(fs.readdirSync(at('done')).sort()).toEqual(['a.1.txt', 'a.txt']);
   });
 
+  test.each(['', 'new\n'])('reads a file again whose middle has changed, with %j appended', async (appended) => {
+    const margin = `${'x'.repeat(2000)}\n`;
+    const harness = await started(watching);
+    const save = async (content: string, seconds: number): Promise<void> => {
+      fs.writeFileSync(at('in/a.txt'), content);
+      fs.utimesSync(at('in/a.txt'), seconds, seconds);
+      await harness.readUntil(() => harness.positions[0]?.offset?.['modified'] === seconds * 1000);
+    };
+
+    await save(`${margin}12\n${margin}`, 1);
+    await save(`${margin}12\n${margin}`, 2);
+    await save(`${margin}13\n${margin}${appended}`, 3);
+    await save(`${margin}13\n${margin}${appended}last\n`, 4);
+
+    expect(valuesOf(harness).filter((line) => /^(\d+|last)$/.test(String(line)))).toEqual(['12', '13', 'last']);
+  });
+
   test('does not delete a file that grew before the commit', async () => {
     fs.writeFileSync(at('in/a.txt'), 'one\n');
     const harness = await started({ ...watching, 'cleanup.policy': 'delete' });
@@ -289,13 +357,25 @@ describe('the file sink', () => {
       valueSchema: { type: 'struct', fields } as const,
     });
 
-    await write('a.csv', texts.map(recordOf));
+    await write('a.csv', texts.map(recordOf), { 'csv.protect.text': 'true' });
     await write('a.csv', [recordOf('a;"b"\nc')]);
 
     expect(parse(textOf('a.csv'), { bom: true })).toEqual([
       ["'=text", 'price', 'day', 'count'],
       ...[...texts.map((text) => `'${text}`), 'a;"b"\nc'].map((text) => [text, '-1.50', '1970-01-02', '-5']),
     ]);
+  });
+
+  test('by default, changes only text that could be a formula', async () => {
+    const kept = ['01234', '-12.30', '-1,5', '-1e-5', '+4930123', '+49 30 123', '1234567890123456', '1e5', '-'];
+    const formulas = ['=1+1', '-1+1', '+A1', '-e1', '@a', '\t=1', ' =1', '\uff1d1', "-2+3+cmd|' /C calc'!A0"];
+
+    await write(
+      'a.csv',
+      [...kept, ...formulas].map((value) => ({ value })),
+    );
+
+    expect(parse(textOf('a.csv'), { from: 2 }).flat()).toEqual([...kept, ...formulas.map((text) => `'${text}`)]);
   });
 
   test('keeps the columns of an existing file, and rejects a record that would lose a field', async () => {

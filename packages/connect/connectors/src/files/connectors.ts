@@ -12,7 +12,7 @@ const spoolDirPresets = {
 
 export const fileSource: SourceConnector = defineSource({
   name: 'file-source',
-  doc: 'Reads lines, JSON lines or CSV from one file, and follows the file as it grows. If the file is replaced, the new one is read from the start.',
+  doc: 'Reads lines, JSON lines or CSV from one file, and follows the file as it grows. If the file is replaced, the new one is read from the start. After a rotation, it first finishes the old files, if they are uncompressed and in the same directory.',
   classNames: ['org.apache.kafka.connect.file.FileStreamSourceConnector'],
   presets: { 'org.apache.kafka.connect.file.FileStreamSourceConnector': { format: 'lines' } },
   settings: fileSettings,
@@ -23,7 +23,7 @@ export const fileSource: SourceConnector = defineSource({
 
 export const directorySource: SourceConnector = defineSource({
   name: 'directory-source',
-  doc: 'Reads each file that appears in a directory, in file name order. It can move or delete a file after its records are committed.',
+  doc: 'Reads each file that appears in a directory, in file name order. It can move or delete a file after its records are committed. If a file that stays is changed before its end, it is read again from the start.',
   classNames: Object.keys(spoolDirPresets),
   presets: spoolDirPresets,
   settings: directorySettings,

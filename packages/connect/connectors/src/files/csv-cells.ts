@@ -1,15 +1,21 @@
-/** Values as cells that a spreadsheet shows unchanged. */
+/** Values as cells that a spreadsheet does not run as formulas. */
 import { logicalNames, type Schema } from '@ottla/connect';
 import { jsonOf } from '../value-text.ts';
 
-/** Formulas (also with full-width signs), and numbers that would lose leading zeros, digits or their exponent. */
-const changedBySpreadsheets =
-  /^[\t\r\n]|^\s*[=+\-@\uff1d\uff0b\uff0d\uff20]|^\s*(0\d+|\d{16,}|\d+(\.\d+)?e[+-]?\d+)\s*$/i;
+/** Also with full-width signs. */
+const formula = /^[\t\r\n]|^\s*[=+\-@\uff1d\uff0b\uff0d\uff20]/;
+/** `-12.30` and `+49 30 123` begin like formulas, but cannot compute or call anything. */
+const signedDigits = /^[+-](\d[\d .,]*(e[+-]?\d+)?)?$/i;
+/** Numbers that would lose leading zeros, digits or their exponent. */
+const reformatted = /^\s*(0\d+|\d{16,}|\d+(\.\d+)?e[+-]?\d+)\s*$/i;
 
 const dayMs = 86_400_000;
 
-export function protectText(text: string): string {
-  return changedBySpreadsheets.test(text) ? `'${text}` : text;
+/** The function for `csv.protect.text`. Other programs read the apostrophe as a part of the value, so by default only formulas get one. */
+export function protectionOf(setting: boolean | undefined): (text: string) => string {
+  if (setting === false) return (text) => text;
+  if (setting === true) return (text) => (formula.test(text) || reformatted.test(text) ? `'${text}` : text);
+  return (text) => (formula.test(text) && !signedDigits.test(text) ? `'${text}` : text);
 }
 
 /** `protect` is applied to text only, so that -5 stays a number. Dates and times are written as in ISO 8601. */

@@ -14,6 +14,7 @@ import {
   type SourceTask,
 } from '@ottla/connect';
 import { RE2JS } from 're2js';
+import { fileReadBytes } from '../limits.ts';
 import { type FileState, moveFile, namesIn, type OpenFile, openFile, removeFile, stateOf } from './disk.ts';
 import { FileReader } from './file-reader.ts';
 import type { directorySettings } from './settings.ts';
@@ -28,7 +29,7 @@ export class DirectorySourceTask implements SourceTask {
   readonly #context: SourceContext;
   readonly #pattern: RE2JS | undefined;
   readonly #policy: 'NONE' | 'MOVE' | 'DELETE';
-  /** The latest offset of each path. That of a finished file has its `size` and `modified`, and perhaps `failed`. */
+  /** The latest offset of each path. That of a finished file has its `size` and `modified`, and perhaps `failed` and `digest`. */
   readonly #offsets = new Map<string, JsonObject>();
   /** Finished files whose last batch is not committed yet. */
   readonly #uncommitted = new Set<string>();
@@ -69,8 +70,11 @@ export class DirectorySourceTask implements SourceTask {
       const before = reader.offset;
       const isComplete = this.#isOldEnough(state);
       const records = await reader.read(isComplete ? 'complete' : 'growing');
-      if (isComplete && (reader.offset === before || reader.offset.position >= state.size))
-        return { records, ...(await this.#finish(path, { ...reader.offset, failed: false }, state)) };
+      if (isComplete && (reader.offset === before || reader.offset.position >= state.size)) {
+        // A file that stays may be overwritten, appended to, or only touched.
+        const content = this.#policy === 'NONE' && { digest: await digestOf(file, reader.offset.position) };
+        return { records, ...(await this.#finish(path, { ...reader.offset, ...content, failed: false }, state)) };
+      }
       if (!isComplete) await this.stop();
       return { records, positions: [this.#advance(path, { ...reader.offset, modified: null })] };
     } catch (error) {
@@ -106,13 +110,21 @@ export class DirectorySourceTask implements SourceTask {
       const offset = this.#offsets.get(path);
       if (offset !== undefined && isFinished(offset, state)) await this.#cleanUp(path, offset);
       else if (this.#isOldEnough(state)) {
-        // A file of the same name and size may have arrived after the finished one was moved.
-        const isNew = this.#policy !== 'NONE' && typeof offset?.['modified'] === 'number' && offset['failed'] !== true;
-        if (isNew && state.size === offset['size']) this.#offsets.delete(path);
+        if (offset !== undefined && (await this.#isReplaced(path, offset, state))) this.#offsets.delete(path);
         return { path, file: await openFile(path, 'read', this.#context) };
       }
     }
     return undefined;
+  }
+
+  /** For a file that was modified after it was finished. The reader's fingerprint does not cover the middle of a file. */
+  async #isReplaced(path: string, offset: JsonObject, state: FileState): Promise<boolean> {
+    const { modified, failed, size, digest, position } = offset;
+    if (typeof modified !== 'number' || failed === true) return false;
+    // A file of the same name and size may have arrived after the finished one was moved.
+    if (digest === undefined) return state.size === size;
+    const file = await openFile(path, 'read', this.#context);
+    return digest !== (await digestOf(file, Number(position)).finally(() => file.close()));
   }
 
   async #stateOf(path: string): Promise<FileState | undefined> {
@@ -172,4 +184,14 @@ export function patternOf({ 'input.file.pattern': pattern = '' }: Config): RE2JS
 
 function isFinished(offset: JsonObject, { size, mtimeMs }: FileState): boolean {
   return offset['size'] === size && offset['modified'] === mtimeMs;
+}
+
+/** A hash of all bytes before `end`. */
+async function digestOf(file: OpenFile, end: number): Promise<string> {
+  let hash = Buffer.alloc(0);
+  for (let position = 0; position < end; position += fileReadBytes) {
+    const bytes = await file.read(position, Math.min(fileReadBytes, end - position));
+    hash = Buffer.from(await crypto.subtle.digest('SHA-256', Buffer.concat([hash, bytes])));
+  }
+  return hash.toString('base64');
 }

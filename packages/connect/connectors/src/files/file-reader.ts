@@ -56,10 +56,7 @@ export class FileReader {
     this.#format = formatOf(config, source.path);
     this.#config = config;
     this.#context = context;
-    const { position = 0 } = source.offset ?? {};
-    if (typeof position !== 'number' || !Number.isSafeInteger(position) || position < 0)
-      throw new DataError(`The stored position of ${source.path} is not a number of bytes. Correct or delete it.`);
-    this.offset = { ...source.offset, position };
+    this.offset = fileOffsetOf(source.offset, source.path);
   }
 
   /** The next records. `offset` stays the same object if nothing could be read. */
@@ -76,7 +73,8 @@ export class FileReader {
       const bytes = await this.#file.read(start.position, length);
       const { records, end } = this.#parse(bytes, start, name, bytes.length < length ? ending : 'growing');
       if (end.position > start.position || bytes.length < length) {
-        if (end.position > this.offset.position) this.offset = { ...end, fingerprint: await this.#hash(end.position) };
+        if (end.position > this.offset.position)
+          this.offset = { ...end, fingerprint: await fingerprintOf(this.#file, end.position) };
         return records;
       }
       if (length === fileRecordBytesMax)
@@ -164,20 +162,10 @@ export class FileReader {
   }
 
   async #restartIfReplaced(): Promise<void> {
-    const { position, fingerprint } = this.offset;
-    const isSame =
-      fingerprint === undefined
-        ? position <= (await this.#file.state()).size
-        : fingerprint === (await this.#hash(position));
-    if (isSame) return;
-    this.#context.logger.warn('file.replaced', { file: this.#path, position });
+    if (await hasOffset(this.#file, this.offset)) return;
+    this.#context.logger.warn('file.replaced', { file: this.#path, position: this.offset.position });
     this.offset = { position: 0 };
     this.#schema = undefined;
-  }
-
-  async #hash(position: number): Promise<number> {
-    const length = Math.min(position, fingerprintBytes);
-    return murmur2(Buffer.concat(await Promise.all([0, position - length].map((at) => this.#file.read(at, length)))));
   }
 
   #explained<Result>(action: () => Result): Result {
@@ -192,6 +180,25 @@ export class FileReader {
     const line = linesBefore === undefined ? '' : `line ${linesBefore + 1} of `;
     return new DataError(`Cannot read ${line}${printable(this.#path)}: ${reason}`);
   }
+}
+
+export function fileOffsetOf(stored: JsonObject | undefined, path: string): FileOffset {
+  const { position = 0 } = stored ?? {};
+  if (typeof position !== 'number' || !Number.isSafeInteger(position) || position < 0)
+    throw new DataError(`The stored position of ${path} is not a number of bytes. Correct or delete it.`);
+  return { ...stored, position };
+}
+
+/** Whether this is the file that was read up to the offset, or a copy of it. */
+export async function hasOffset(file: OpenFile, { position, fingerprint }: FileOffset): Promise<boolean> {
+  return fingerprint === undefined
+    ? position <= (await file.state()).size
+    : fingerprint === (await fingerprintOf(file, position));
+}
+
+async function fingerprintOf(file: OpenFile, position: number): Promise<number> {
+  const length = Math.min(position, fingerprintBytes);
+  return murmur2(Buffer.concat(await Promise.all([0, position - length].map((at) => file.read(at, length)))));
 }
 
 function jsonLineOf(text: string): unknown {

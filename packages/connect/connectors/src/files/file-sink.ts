@@ -12,7 +12,7 @@ import { stringify } from 'csv-stringify/sync';
 import { failAfterCommit } from '../fail-after-commit.ts';
 import { fileReadBytes } from '../limits.ts';
 import { bytesOf, jsonOf } from '../value-text.ts';
-import { cellOf, protectText } from './csv-cells.ts';
+import { cellOf, protectionOf } from './csv-cells.ts';
 import { type OpenFile, openFile } from './disk.ts';
 import { formatOf, separatorOf, type sinkSettings } from './settings.ts';
 import { cellsOf, piecesOf } from './text.ts';
@@ -47,7 +47,7 @@ export async function startFileSink(config: Config, context: SinkContext): Promi
 /** The rows, behind a header if the file is empty. A tombstone has no row. */
 async function csvOf(all: readonly SinkRecord[], file: OpenFile, config: Config, context: SinkContext) {
   const delimiter = separatorOf(config) ?? (/\.tsv$/i.test(config.file) ? '\t' : ',');
-  const protect = config['csv.protect.text'] ? protectText : (text: string): string => text;
+  const protect = protectionOf(config['csv.protect.text']);
   const records = all.filter(({ value }) => value !== null && value !== undefined);
   const chosen = config['csv.columns'].map(protect);
   const existing = await headerOf(file, delimiter);

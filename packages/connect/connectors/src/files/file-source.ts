@@ -6,10 +6,12 @@ import {
   type SourceBatch,
   type SourceContext,
   type SourceTask,
+  warn,
 } from '@ottla/connect';
 import { type OpenFile, openFile, stateOf } from './disk.ts';
-import { FileReader } from './file-reader.ts';
-import type { fileSettings } from './settings.ts';
+import { FileReader, fileOffsetOf, hasOffset } from './file-reader.ts';
+import { type Continuation, continuationOf } from './rotation.ts';
+import { type fileSettings, formatOf } from './settings.ts';
 
 type Config = ConfigOf<typeof fileSettings>;
 
@@ -23,6 +25,8 @@ export class FileSourceTask implements SourceTask {
   #offset: JsonObject | undefined;
   #open: { readonly file: OpenFile; readonly reader: FileReader } | undefined;
   #reportedMissing = false;
+  /** Whether the last poll has found nothing to read. A file that disappears then was read whole. */
+  #isAtEnd = false;
 
   constructor(config: Config, context: SourceContext) {
     this.#config = config;
@@ -33,6 +37,8 @@ export class FileSourceTask implements SourceTask {
 
   async poll(): Promise<SourceBatch> {
     const { file: path, follow } = this.#config;
+    // With `copytruncate`, the open file is emptied, and its unread end is in the copy.
+    if (this.#open !== undefined && !(await hasOffset(this.#open.file, this.#open.reader.offset))) await this.stop();
     const named = await stateOf(path, this.#context);
     if (this.#open === undefined && named === undefined) return this.#missing();
     const { file, reader } = this.#open ?? (await this.#reopen());
@@ -43,10 +49,9 @@ export class FileSourceTask implements SourceTask {
     const before = reader.offset;
     const records = await reader.read(!follow || isRotated ? 'complete' : isQuiet ? 'quiet' : 'growing');
     this.#offset = reader.offset;
-    if (reader.offset !== before)
-      return { records, positions: [{ partition: this.#partition, offset: reader.offset }] };
-    if (!follow) return { records, done: true };
-    if (!isRotated) return this.#idle();
+    this.#isAtEnd = reader.offset === before;
+    if (!this.#isAtEnd) return { records, positions: [{ partition: this.#partition, offset: reader.offset }] };
+    if (!isRotated) return follow ? this.#idle() : { records, done: true };
     await this.stop();
     return { records };
   }
@@ -58,16 +63,32 @@ export class FileSourceTask implements SourceTask {
   }
 
   async #reopen() {
-    const path = this.#config.file;
+    const { path, offset } = await this.#continuation();
+    // The name of a rotated file may end in a number.
+    const config = { ...this.#config, format: formatOf(this.#config, this.#config.file) };
     const file = await openFile(path, 'read', this.#context);
     try {
       this.#context.signal.throwIfAborted();
-      this.#open = { file, reader: new FileReader({ file, path, offset: this.#offset }, this.#config, this.#context) };
+      this.#open = { file, reader: new FileReader({ file, path, offset }, config, this.#context) };
       return this.#open;
     } catch (error) {
       await file.close();
       throw error;
     }
+  }
+
+  async #continuation(): Promise<Continuation> {
+    const { file: path, follow } = this.#config;
+    const offset = fileOffsetOf(this.#offset, path);
+    const found = await continuationOf(path, offset, this.#context);
+    if (found !== undefined) return found;
+    if (follow && !this.#isAtEnd)
+      warn(
+        this.#context,
+        `${path} was replaced, and no file beside it has its earlier content. Lines after the last one that was read may be missing. Keep rotated files in the same directory, and delay their compression.`,
+      );
+    // The reader starts again at the first byte.
+    return { path, offset };
   }
 
   #missing(): Promise<SourceBatch> {

@@ -93,8 +93,7 @@ const writeSettings = {
   },
   'csv.protect.text': {
     type: 'boolean',
-    default: true,
-    doc: 'Whether to put an apostrophe before text that a spreadsheet would run as a formula or reformat as a number, such as `=1+1` or `007`.',
+    doc: 'By default, text that a spreadsheet could run as a formula, such as `=1+1`, gets an apostrophe before it. With `true`, so does text that it would reformat as a number, such as `007` or `+4930123`. Set `false` if only programs read the file, because they take the apostrophe for a part of the value.',
   },
   'csv.byte.order.mark': {
     type: 'boolean',
