@@ -1,4 +1,5 @@
-/** Kafka's transforms that change the values of fields: `Cast` and `MaskField`. Numbers are converted as in Java. */
+/** Kafka's transforms that change the values of fields: `Cast` and `MaskField`. */
+import { printable } from '@ottla/base';
 import {
   DataError,
   getField,
@@ -7,6 +8,7 @@ import {
   type Struct,
   setField,
   type TransformPlugin,
+  warn,
 } from '@ottla/connect';
 import {
   bufferOf,
@@ -21,7 +23,7 @@ import {
 } from '../data.ts';
 import { decimalText, doubleText, floatText, plainDecimal } from '../numbers.ts';
 import { dayMs, timeOfLogical } from './date-format.ts';
-import { definePartTransform, fieldsOf, pairsOf, structOf, withFields } from './part.ts';
+import { definePartTransform, fieldsOf, pairsOf, rejectNested, structOf, withFields } from './part.ts';
 
 const targets = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'] as const;
 type Target = (typeof targets)[number];
@@ -31,26 +33,33 @@ const targetOf = (word = ''): Target | undefined => targets.find((target) => tar
 export const cast: TransformPlugin = definePartTransform({
   name: 'cast',
   className: 'Cast',
-  doc: 'Converts fields, or the whole key or value, to another type. As in Java, a number that is too large loses its high bits.',
+  doc: 'Converts fields, or the whole key or value, to another type. A number that becomes an integer loses its fraction. The texts `true`, `t`, `yes`, `y`, `on` and `1` are true, and their opposites are false.',
+  preset: { strict: 'false' },
   settings: {
     spec: {
       type: 'list',
       required: true,
       doc: `A list of \`field:type\` pairs, or a single type for the whole key or value. Types: ${targets.join(', ')}.`,
     },
+    strict: {
+      type: 'boolean',
+      default: true,
+      doc: "Whether a value that the type cannot hold is rejected. Kafka's class names default to `false`: as in Java, a large number loses its high bits, and all text except `true` is false.",
+    },
   },
   validate: ({ spec }) =>
     pairsOf(spec).every((pair) => targetOf(pair.at(-1)) && (pair.length === 2 || pair.length + spec.length === 2))
       ? []
       : [{ setting: 'spec', message: `spec must be one type, or pairs field:type. Types: ${targets.join(', ')}.` }],
-  create: ({ spec }) => {
+  create: ({ spec, strict }) => {
+    const convert = strict ? castStrictly : castValue;
     const whole = targetOf(spec[0]);
     if (whole !== undefined) {
       const schemaOf = bySchema((old: Schema): Schema => {
         const { name, version, doc, parameters } = old;
         return { ...castSchema(old, whole), ...(isLogical(old) ? {} : { name, version, doc, parameters }) };
       });
-      return (schema, value) => ({ schema: schema && schemaOf(schema), value: castValue(schema, value, whole) });
+      return (schema, value) => ({ schema: schema && schemaOf(schema), value: convert(schema, value, whole) });
     }
     const casts = new Map(pairsOf(spec).map(([name = '', type]) => [name, targetOf(type) ?? 'string']));
     const schemaOf = bySchema((schema: Schema): Schema => {
@@ -61,7 +70,7 @@ export const cast: TransformPlugin = definePartTransform({
       return { ...withFields(schema, fields), optional: schema.optional };
     });
     const change = changing([...casts.keys()], (schema, value, name) =>
-      castValue(schema, value, casts.get(name) ?? 'string'),
+      convert(schema, value, casts.get(name) ?? 'string'),
     );
     return (schema, value) => ({ schema: schema && schemaOf(schema), value: change(schema, value) });
   },
@@ -95,6 +104,29 @@ function castSchema(old: Schema, type: Target): Schema {
   return { type, optional: old.optional, default: fallback === undefined ? undefined : castValue(old, fallback, type) };
 }
 
+/** Like `castValue`, but throws where Java would give another value. */
+function castStrictly(schema: Schema | undefined, value: unknown, target: Target): unknown {
+  if (target === 'string') return castValue(schema, value, target);
+  const isText = typeof value === 'string' && (schema === undefined || scaleOf(schema) === undefined);
+  if (isText && target === 'boolean') {
+    if (/^(true|t|yes|y|on|1)$/i.test(value.trim())) return true;
+    if (/^(false|f|no|n|off|0)$/i.test(value.trim())) return false;
+    throw new DataError('the text is no boolean');
+  }
+  const result = castValue(schema, value, target);
+  if (target === 'float32' || target === 'float64') {
+    if (Number.isFinite(result) || /NaN|Infinity/.test(String(value))) return result;
+  } else if (!Number.isNaN(Number(value))) {
+    if (target === 'boolean') return Number(value) !== 0;
+    // A decimal is text, and may have more digits than a double.
+    const whole = typeof value === 'string' ? BigInt(value.split('.')[0] ?? '') : value;
+    const expected = typeof whole === 'bigint' ? whole : Math.trunc(Number(whole));
+    if (Number.isFinite(Number(expected)) && BigInt(expected) === BigInt(result as number | bigint)) return result;
+  }
+  throw new DataError(`the number does not fit into ${target}`);
+}
+
+/** Converts as Java does. */
 function castValue(schema: Schema | undefined, value: unknown, target: Target): unknown {
   const isDecimal = schema !== undefined && scaleOf(schema) !== undefined;
   if (typeof value === 'string') return isDecimal ? castDecimal(value, target) : parsed(value, target);
@@ -145,12 +177,31 @@ export const maskField: TransformPlugin = definePartTransform({
   className: 'MaskField',
   doc: 'Replaces field values with the empty value for their type. Null stays null.',
   settings: {
-    fields: { type: 'list', required: true, doc: 'The names of the fields.' },
+    fields: {
+      type: 'list',
+      required: true,
+      doc: 'The names of top-level fields. A change event that has one in its row is rejected.',
+    },
     replacement: { type: 'string', doc: 'A custom replacement value for strings and numbers.' },
   },
-  create: ({ fields, replacement }) => {
+  create: ({ fields, replacement }, context) => {
     const change = changing(fields, (schema, value) => masked(schema, value, replacement));
-    return (schema, value) => ({ schema, value: change(schema, value) });
+    // A name may be misspelled, or belong to only one of several topics. Each has the function that clears its warning.
+    const unseen = new Map<string, (() => void) | undefined>(fields.map((name) => [name, undefined]));
+    return (schema, value) => {
+      const struct = structOf(value);
+      rejectNested(struct, fields);
+      for (const [name, clear] of unseen)
+        if (Object.hasOwn(struct, name)) {
+          clear?.();
+          unseen.delete(name);
+        } else if (clear === undefined)
+          unseen.set(
+            name,
+            warn(context, `mask-field has found no field ${printable(name)} so far. Check its spelling.`),
+          );
+      return { schema, value: change(schema, value) };
+    };
   },
 });
 

@@ -21,6 +21,7 @@ import {
   kafkaPackage,
   keepsNulls,
   pairsOf,
+  rejectNested,
   structOf,
   withFields,
 } from './part.ts';
@@ -66,7 +67,11 @@ export const replaceField: TransformPlugin = definePartTransform({
   className: 'ReplaceField',
   doc: 'Removes and renames fields.',
   settings: {
-    exclude: { type: 'list', aliases: ['blacklist'], doc: 'The fields to remove.' },
+    exclude: {
+      type: 'list',
+      aliases: ['blacklist'],
+      doc: 'The top-level fields to remove. A change event that has one in its row is rejected.',
+    },
     include: { type: 'list', aliases: ['whitelist'], doc: 'The only fields to keep.' },
     renames: { type: 'list', doc: 'The fields to rename, as `old:new` pairs.' },
   },
@@ -78,7 +83,11 @@ export const replaceField: TransformPlugin = definePartTransform({
     const renamed = new Map(pairsOf(renames) as [string, string][]);
     const isKept = (name: string): boolean =>
       !exclude.includes(name) && (include.length === 0 || include.includes(name));
-    return renaming((name) => (isKept(name) ? (renamed.get(name) ?? name) : undefined));
+    const change = renaming((name) => (isKept(name) ? (renamed.get(name) ?? name) : undefined));
+    return (schema, value, record) => {
+      rejectNested(structOf(value), exclude);
+      return change(schema, value, record);
+    };
   },
 });
 

@@ -7,6 +7,8 @@ import {
   defineTransform,
   type Field,
   type PluginBase,
+  type PluginContext,
+  type RawConfig,
   type Schema,
   type SchemaAndValue,
   type Settings,
@@ -32,23 +34,25 @@ export type Change = (
 interface PartTransform<Declared extends Settings> extends Omit<PluginBase<Declared>, 'classNames' | 'presets'> {
   /** Kafka's class, without `$Key` and `$Value`. */
   readonly className: string;
-  create(config: ConfigOf<Declared>): Change;
+  /** Defaults that apply with Kafka's class. */
+  readonly preset?: RawConfig;
+  create(config: ConfigOf<Declared>, context: PluginContext): Change;
 }
 
 export function definePartTransform<const Declared extends Settings>(plugin: PartTransform<Declared>): TransformPlugin {
-  const { className, ...base } = plugin as PartTransform<Settings>;
+  const { className, preset = {}, ...base } = plugin as PartTransform<Settings>;
   const [ofKey, ofValue] = [`${kafkaPackage}.${className}$Key`, `${kafkaPackage}.${className}$Value`];
   return defineTransform<Settings>({
     ...base,
     classNames: [ofKey, ofValue],
-    presets: { [ofKey]: { part: 'key' } },
+    presets: { [ofKey]: { ...preset, part: 'key' }, ...(plugin.preset && { [ofValue]: preset }) },
     settings: {
       ...base.settings,
       part: { type: 'enum', allowed: ['key', 'value'], default: 'value', doc: 'The part of the record to change.' },
     },
     fixed: keepsNulls,
-    create: (config) => {
-      const change = base.create(config);
+    create: (config, context) => {
+      const change = base.create(config, context);
       const isKey = config['part'] === 'key';
       return (record) => {
         const old = (isKey ? record.key : record.value) ?? null;
@@ -67,6 +71,23 @@ export function definePartTransform<const Declared extends Settings>(plugin: Par
 }
 
 export const structOf = (value: unknown): Struct => (isStruct(value) ? value : mismatch(value, 'data with fields'));
+
+/** For transforms that hide fields, and reach only the top level. Throws if the value has one of them further down. */
+export function rejectNested(struct: Struct, names: readonly string[]): void {
+  for (const name of names) {
+    if (Object.hasOwn(struct, name)) continue;
+    // The rows of MongoDB's events are JSON text.
+    const hasField = (row: unknown, field: string): boolean =>
+      typeof row === 'string' ? row.includes(`"${field}"`) : isStruct(row) && Object.hasOwn(row, field);
+    if (typeof struct['op'] === 'string' && (hasField(struct['before'], name) || hasField(struct['after'], name)))
+      throw new DataError(
+        `${printable(name)} is inside a change event; add the transform unwrap or unwrap-document before this one`,
+      );
+    const dot = name.indexOf('.');
+    if (dot > 0 && isStruct(struct[name.slice(0, dot)]))
+      throw new DataError(`${printable(name)} is a nested field; add the transform flatten before this one`);
+  }
+}
 
 export function fieldsOf(schema: Schema): readonly Field[] {
   if (schema.type === 'struct') return schema.fields;
