@@ -50,7 +50,11 @@ export async function storedSecrets({ grpc }: Environment): Promise<void> {
     for await (const key of keys.list('/connect/'))
       if (textOf(key).includes('"by":"workers"'))
         await keys.put(key.path, textOf(key).replace('"by":"workers"', '"by":"cluster"'));
-    await withWorker(undefined, (worker) => untilTask(worker, /RUNNING/));
+    await withWorker(undefined, async (worker) => {
+      await untilTask(worker, /RUNNING/);
+      strictEqual((await rest(worker, 'PUT', '/config', config)).status, 200);
+      strictEqual((await rest(worker, 'PUT', '/config', { ...config, pin: 'marker-new' })).status, 400);
+    });
     // A config that is applied again moves from the cluster's key to that of the workers.
     await withWorker(first, async (worker) => {
       await untilTask(worker, /RUNNING/);

@@ -202,3 +202,18 @@ test('the first group that matches gives a new topic its settings', () => {
   ]);
   expect(() => pipelineOf({ ...config, 'topic.creation.groups': 'logs' }, scope)).toThrow('add the group');
 });
+
+test.each([
+  ['mongodb://a:27017,b:27017/?replicaSet=rs0', false],
+  ['mongodb+srv://user:${env:PIN}@host/?tlsCertificateKeyFilePassword=${env:PIN}', false],
+  ['mongodb://user:marker@host', true],
+  ['mongodb://user:mar/ker@host', true],
+  ['mongodb://host/?proxyPassword=marker', true],
+  ['mongodb://host/?authMechanismProperties=AWS_SESSION_TOKEN:marker', true],
+])('whether %s is a secret: %s', (uri, isSecret) => {
+  const config = { 'connector.class': 'mongodb-sink', 'connection.uri': uri };
+  const withMask = { ...config, 'connection.uri': '********' };
+
+  expect(masked(config, plugins)).toEqual(isSecret ? withMask : config);
+  expect(unmasked(withMask, config, plugins).raw).toEqual(config);
+});

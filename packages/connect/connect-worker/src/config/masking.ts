@@ -82,7 +82,14 @@ function locationAt(text: string, index: number): string {
 }
 
 function isLiteral(text: string): boolean {
-  return text.replace(reference, '') !== '';
+  const literal = text.replace(reference, '');
+  return literal !== '' && !isPlainAddress(literal);
+}
+
+/** MongoDB's connection string is masked whole, but only if it has a password, or properties that may hold a token. */
+function isPlainAddress(text: string): boolean {
+  const rest = /^mongodb(?:\+srv)?:\/\/(.*)$/.exec(text)?.[1];
+  return rest !== undefined && !/^[^:]*:.+@|(password|properties)=[^&]/i.test(rest);
 }
 
 /** Matches the secret parts of a key's value. */

@@ -97,6 +97,8 @@ export class Connectors {
           `Connector configuration is invalid and contains the following ${problems.length} error(s):\n${lines}`,
         );
       }
+      // Without a key, nothing could be stored more safely than it is.
+      if (stored !== undefined && !isChanged && !this.store.vault.hasKey) return stored;
       const config = masked(raw, this.#runtime.plugins);
       const hidden = Object.entries(raw).filter(([key, text]) => config[key] !== text);
       if (hidden.length > 0 && !this.store.vault.hasKey)
