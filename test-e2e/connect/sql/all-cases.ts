@@ -8,6 +8,7 @@ import { commonCases } from './common-cases.ts';
 import { contractCases } from './contract-cases.ts';
 import { copyCases, mysqlCopyCases, postgresCopyCases } from './copy-cases.ts';
 import { mysqlCrossCases, postgresCrossCases } from './cross-cases.ts';
+import { cursorCases, postgresCursorCases } from './cursor-cases.ts';
 import { faultCases, mysqlFaultCases, postgresFaultCases } from './fault-cases.ts';
 import { guideCases } from './guide-cases.ts';
 import { healingCases, postgresHealingCases } from './healing-cases.ts';
@@ -61,6 +62,8 @@ function casesOf(isPostgres: boolean): Cases {
     ...faultCases,
     ...lateCommitCases,
     ...(isPostgres ? postgresLateCommitCases : mysqlLateCommitCases),
+    ...cursorCases,
+    ...(isPostgres && postgresCursorCases),
     ...copyCases,
     ...(isPostgres ? postgresCopyCases : mysqlCopyCases),
     ...adviceCases,

@@ -125,6 +125,10 @@ export interface Database {
    * server has no current list yet. Throws a `ConnectConfigError` if it cannot tell.
    */
   openTransactions(onlyWriters: boolean): Promise<OpenTransactions | undefined>;
+  /** The time zone that the server gives to new sessions, unless it is UTC all year. */
+  localZone(): Promise<string | undefined>;
+  /** The sequence that fills the column, if each session takes several of its values at once. */
+  cachedSequenceOf?(table: CatalogTable, column: string): Promise<string | undefined>;
   /** The expression for the server's time, that many milliseconds ago. */
   ago(milliseconds: number): string;
   /** Does not wait for a running statement. */

@@ -51,9 +51,8 @@ export const urlSettings = {
   'connection.password': { type: 'password', doc: "The user's password." },
   'db.timezone': {
     type: 'string',
-    default: 'UTC',
     aliases: ['use.time.zone', 'database.time_zone'],
-    doc: 'The time zone to assume for timestamp columns without one, such as `Europe/Berlin`. Records use UTC. When daylight saving time ends, such a column cannot distinguish the two occurrences of the repeated hour, so both are treated as the same hour.',
+    doc: 'The time zone to assume for timestamp columns without one, such as `Europe/Berlin`. Default: UTC, but a source that polls by such a column, or by a date, needs the setting if the server has another zone. Records use UTC. When daylight saving time ends, such a column cannot distinguish the two occurrences of the repeated hour, so both are treated as the same hour.',
   },
 } as const;
 
@@ -250,7 +249,7 @@ export const pollingSettings = {
   'incrementing.column.name': {
     type: 'string',
     default: '',
-    doc: 'A unique column whose value increases with each new row. Default: the primary key.',
+    doc: 'A unique column whose value increases with each new row. Default: the primary key, which must be a number in mode `incrementing`.',
   },
   'timestamp.column.name': {
     type: 'string',

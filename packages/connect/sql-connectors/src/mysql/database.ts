@@ -35,6 +35,9 @@ const columnsQuery = `select column_name, column_type, is_nullable, coalesce(gen
   from information_schema.columns where table_schema = ? and table_name = ? order by ordinal_position`;
 export const tableKinds: readonly Raw[] = ['BASE TABLE', 'SYSTEM VERSIONED'];
 const kindQuery = 'select table_type from information_schema.tables where table_schema = ? and table_name = ?';
+const localZoneQuery = `select if(@@global.time_zone = 'SYSTEM', @@system_time_zone, @@global.time_zone)
+  from (select now() as moment union select now() + interval 6 month) moments
+  where convert_tz(moment, '+00:00', @@global.time_zone) <> moment`;
 
 /** The parts of the driver that its types leave out. */
 interface Inner {
@@ -279,6 +282,10 @@ export class MySql implements Database {
 
   openTransactions(): Promise<OpenTransactions | undefined> {
     return openTransactionsOf(this, ++this.#transactionLists);
+  }
+
+  async localZone(): Promise<string | undefined> {
+    return (await this.query(localZoneQuery))[0]?.[0]?.toString();
   }
 
   ago(milliseconds: number): string {

@@ -44,6 +44,16 @@ const typeQuery = `select typname, typtype, typbasetype, typtypmod, format_type(
   case when typcategory = 'A' and typdelim = ',' and typname like '\\_%' then typelem end,
   (select string_agg(enumlabel, ',' order by enumsortorder) from pg_enum where enumtypid = t.oid)
   from pg_type t where oid = $1`;
+/** `reset_val` is the value before our own `SET`. */
+const localZoneQuery = `select reset_val from pg_settings, unnest(array[now(), now() + interval '6 months']) as moment
+  where name = 'TimeZone' and moment at time zone reset_val <> moment at time zone 'UTC'`;
+/** The sequence of an identity column depends on that column, and a default depends on its sequence. */
+const cachedSequenceQuery = `select seqrelid::regclass from pg_sequence, pg_attribute
+  where attrelid = $1 and attname = $2 and seqcache > 1 and seqrelid in (
+    select objid from pg_depend
+      where refclassid = 'pg_class'::regclass and refobjid = attrelid and refobjsubid = attnum and deptype = 'i'
+    union select refobjid from pg_attrdef join pg_depend on classid = 'pg_attrdef'::regclass and objid = pg_attrdef.oid
+      where adrelid = attrelid and adnum = attnum)`;
 
 /**
  * A pooler may give each transaction of a `pooled` connection another session, and that session to other clients afterwards. So each
@@ -285,6 +295,14 @@ export class Postgres implements Database {
 
   openTransactions(onlyWriters: boolean): Promise<OpenTransactions> {
     return openTransactionsOf(this, onlyWriters);
+  }
+
+  async localZone(): Promise<string | undefined> {
+    return (await this.query(localZoneQuery))[0]?.[0]?.toString();
+  }
+
+  async cachedSequenceOf({ id = 0 }: CatalogTable, column: string): Promise<string | undefined> {
+    return (await this.query(cachedSequenceQuery, [id, column]))[0]?.[0]?.toString();
   }
 
   ago(milliseconds: number): string {

@@ -228,7 +228,7 @@ export class Plans {
         );
       const encode = checkedEncoderOf(field.schema, column, {
         writer: this.#writer,
-        timeZone: this.#config['db.timezone'],
+        timeZone: this.#config['db.timezone'] ?? 'UTC',
         widenings: this.#task.migrations === undefined ? [] : wideningsOf(field.schema, column, isOfTable),
         acceptsRounding: this.#config['accept.rounding'],
         rounded: () =>

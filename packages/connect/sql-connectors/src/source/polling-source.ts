@@ -22,6 +22,7 @@ import { heartbeatsPerCheck } from '../limits.ts';
 import { offsetsTableDefault, type PollingConfig } from '../settings.ts';
 import { Zone } from '../values/zones.ts';
 import { resetCommands } from './change-log.ts';
+import { checkCursor, isLocalTime } from './cursor-check.ts';
 import { matcherOf } from './filter.ts';
 import { clashesOf } from './names-check.ts';
 import { TransactionWait } from './open-transactions.ts';
@@ -146,7 +147,7 @@ export class PollingSource implements SourceTask {
     const order = orderOf(config, database, table);
     const conditions = order.map((column) => `${database.quote(column)} is not null`);
     const [time] = config.mode.startsWith('timestamp') ? columnsNamed(table, order) : [];
-    const zone = time && Zone.concerns(time) ? Zone.of(config['db.timezone']) : undefined;
+    const zone = time && isLocalTime(time) ? Zone.of(config['db.timezone']) : undefined;
     // An hour that is about to be repeated, when summer time ends, is read only the second time.
     const aheadMs = Math.min(...[0, 3_600_000].map((laterMs) => zone?.offsetMs(clock.wallMs() + laterMs) ?? 0));
     // More rows may still get the current value of the column, and sort before those that were read.
@@ -157,9 +158,12 @@ export class PollingSource implements SourceTask {
       conditions.push(`${database.quote(time.name)} < ${database.ago(ageMs - aheadMs)}`);
     }
     const isDue = clock.monotonicMs() >= (this.#checkDueMs.get(fullName(table)) ?? 0);
-    if (isDue)
+    if (isDue) {
+      const [refusal] = await checkCursor(config, database, table, order);
+      if (refusal !== undefined) throw new ConnectConfigError(refusal.message);
       this.#checkDueMs.set(fullName(table), clock.monotonicMs() + heartbeatsPerCheck * config['poll.interval.ms']);
-    for (const warning of isDue ? await warningsOf(config, database, table) : []) warn(this.#context, warning);
+      for (const warning of await warningsOf(config, database, table)) warn(this.#context, warning);
+    }
     return {
       order,
       offset: this.#offsetOf(table),
@@ -205,9 +209,12 @@ export async function checkPolling(config: PollingConfig, database: Database): P
   for (const name of tables) {
     const table = await describe(config, database, name);
     if (table === undefined) continue;
-    const order = orderOf(config, database, table).join(', ');
+    const order = orderOf(config, database, table);
     await database.query(`select * from ${table.from} limit 0`);
-    findings.push({ level: 'ok', message: `${fullName(table)} is read ${order === '' ? 'whole' : `by ${order}`}.` });
+    const how = order.length === 0 ? 'whole' : `by ${order.join(', ')}`;
+    const refusals = await checkCursor(config, database, table, order);
+    if (refusals.length === 0) findings.push({ level: 'ok', message: `${fullName(table)} is read ${how}.` });
+    findings.push(...refusals);
     const hidden = await database.hiddenRowsOf?.(table);
     if (hidden !== undefined) findings.push({ level: 'warning', message: hidden });
     for (const message of await warningsOf(config, database, table)) findings.push({ level: 'warning', message });

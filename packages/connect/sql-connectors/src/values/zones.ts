@@ -14,7 +14,7 @@ export class Zone {
   }
 
   /** Undefined for UTC. */
-  static of(name: string): Zone | undefined {
+  static of(name = 'UTC'): Zone | undefined {
     return name.toUpperCase() === 'UTC' ? undefined : new Zone(name);
   }
 
