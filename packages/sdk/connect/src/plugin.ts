@@ -204,6 +204,11 @@ export interface SinkConnector<Declared extends Settings = Settings> extends Con
   readonly kind: 'sink';
   /** Starts a task. If it throws, it must first release anything that it opened. */
   start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
+  /**
+   * For a sink that would skip tombstones although its config has not asked for that: a sentence that names the setting. The worker then
+   * rejects a record that a transform has turned into a tombstone, and warns of other deletions that are lost.
+   */
+  tombstoneAdvice?(config: ConfigOf<Declared>): string | undefined;
   /** For `ottla connect check`, which tries a few records of each topic. It changes nothing. */
   dryRun?(config: ConfigOf<Declared>, context: PluginContext): Awaitable<SinkDryRun>;
   /** For `ottla connect verify`. It changes nothing. */

@@ -13,6 +13,7 @@ import type {
 } from '@ottla/connect';
 import type { ConsumerRecord } from '@ottla/consumer';
 import type { Part } from '../config/pipeline.ts';
+import { SkippedDeletions } from './skipped-deletions.ts';
 import type { TaskRun } from './task-run.ts';
 
 export type Bytes = Uint8Array | null;
@@ -67,6 +68,7 @@ export class Stages {
   readonly #header: Converter | undefined;
   readonly #transforms: readonly Transform[];
   readonly #withRegistry = new Set<Converter>();
+  #deletions: SkippedDeletions | undefined;
 
   private constructor(
     key: Converter,
@@ -100,6 +102,8 @@ export class Stages {
     );
     if ('schema.registry.url' in pipeline.key.plugin.settings) stages.#withRegistry.add(stages.#key);
     if ('schema.registry.url' in pipeline.value.plugin.settings) stages.#withRegistry.add(stages.#value);
+    const advice = pipeline.plugin.kind === 'sink' ? pipeline.plugin.tombstoneAdvice?.(pipeline.config) : undefined;
+    if (advice !== undefined) stages.#deletions = new SkippedDeletions(advice, context);
     return stages;
   }
 
@@ -222,6 +226,7 @@ export class Stages {
       origin,
     };
     const changed = this.transform(record);
+    if (changed !== null) this.#deletions?.check({ topic: stored.topic, value: value.value ?? null }, changed.value);
     return changed === null || 'origin' in changed ? (changed as SinkRecord | null) : { ...changed, origin };
   }
 }

@@ -1,6 +1,6 @@
 /** The declarations of the connectors for files. */
 import { defineSink, defineSource, type SinkConnector, type SourceConnector } from '@ottla/connect';
-import { directorySettings, fileSettings, readProblems, separatorProblems, sinkSettings } from './settings.ts';
+import { directorySettings, fileSettings, formatOf, readProblems, separatorProblems, sinkSettings } from './settings.ts';
 
 const spoolDir = 'com.github.jcustenborder.kafka.connect.spooldir.SpoolDir';
 const spoolDirPresets = {
@@ -66,6 +66,10 @@ export const fileSink: SinkConnector = defineSink({
   settings: sinkSettings,
   validate: (config) => separatorProblems(config),
   taskCount: () => 1,
+  tombstoneAdvice: (config) =>
+    formatOf(config, config.file) === 'csv' && config['behavior.on.null.values'] === undefined
+      ? 'To accept the loss, set behavior.on.null.values to ignore.'
+      : undefined,
   check: async (config) => [await (await import('./disk.ts')).checkWritable(config.file)],
   start: async (config, context) => (await import('./file-sink.ts')).startFileSink(config, context),
 });

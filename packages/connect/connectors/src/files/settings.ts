@@ -95,6 +95,11 @@ const writeSettings = {
     type: 'boolean',
     doc: 'By default, text that a spreadsheet could run as a formula, such as `=1+1`, gets an apostrophe before it. With `true`, so does text that it would reformat as a number, such as `007` or `+4930123`. Set `false` if only programs read the file, because they take the apostrophe for a part of the value.',
   },
+  'behavior.on.null.values': {
+    type: 'enum',
+    allowed: ['ignore'],
+    doc: 'CSV has no row for tombstones, and `ignore` skips them all. By default, they are skipped with a warning, unless they follow a delete event. A deletion that a transform such as `unwrap` has turned into a tombstone is rejected.',
+  },
   'csv.byte.order.mark': {
     type: 'boolean',
     default: true,

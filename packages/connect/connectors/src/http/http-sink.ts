@@ -251,7 +251,7 @@ export class HttpSink implements DirectSink {
 export function dryRunOf(config: Config): SinkDryRun {
   return {
     tryRecord: (record) => {
-      const behavior = record.value === null || record.value === undefined ? config['behavior.on.null.values'] : 'send';
+      const behavior = (record.value ?? null) === null ? (config['behavior.on.null.values'] ?? 'ignore') : 'send';
       if (config['behavior.on.error'] !== 'fail' || behavior === 'ignore' || behavior === 'log') return;
       if (behavior === 'fail') throw new DataError(nullValueReason);
       if (urlKeyOf(record, config['http.api.url']) === undefined) throw new DataError(badKeyReason);

@@ -40,6 +40,8 @@ export const s3Sink: SinkConnector = defineSink({
     'partition.field.name': 'Objects are grouped by partition or by time.',
   },
   validate: problemsOf,
+  tombstoneAdvice: (config) =>
+    config['behavior.on.null.values'] === undefined ? 'To accept the loss, set behavior.on.null.values to ignore.' : undefined,
   check: async (config, context) => {
     const bucket = await openBucket(config, context);
     try {

@@ -91,8 +91,7 @@ export const settings = {
   'behavior.on.null.values': {
     type: 'enum',
     allowed: ['ignore', 'fail'],
-    default: 'ignore',
-    doc: 'Whether a tombstone is skipped or rejected.',
+    doc: 'Whether tombstones are skipped or rejected. By default, they are skipped with a warning, unless they follow a delete event. A deletion that a transform such as `unwrap` has turned into a tombstone is rejected.',
   },
 } as const;
 
