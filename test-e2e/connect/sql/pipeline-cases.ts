@@ -246,6 +246,29 @@ export const pipelineCases: Cases = {
 };
 
 export const postgresPipelineCases: Cases = {
+  'pipeline: a source is deleted only with a decision about its slot': (trial) =>
+    withPipeline(trial, async (pipeline) => {
+      const remove = (words: string, exitCode = 0): Promise<string> =>
+        pipeline.follow(`ottla connect delete ${words} --url ${pipeline.worker.url}`, exitCode);
+      const slots = async (): Promise<number> =>
+        (await trial.run(`select 1 from pg_replication_slots where slot_name = 'ottla_${trial.from}'`)).length;
+      await createTables(trial);
+      await pipeline.start();
+      await pipeline.untilEqual('items');
+
+      match(await remove(trial.from, 2), new RegExp(`ottla_${trial.from}.*--drop-slot.*--keep-slot`));
+      strictEqual((await pipeline.worker.rest('DELETE', `/connectors/${trial.from}/slot`)).status, 400);
+      await remove(`${trial.from} --keep-slot`);
+      await trial.run('update FROM.items set n = 2');
+      await pipeline.start();
+      await pipeline.untilEqual('items');
+      strictEqual(await slots(), 1);
+
+      await remove(`out ${trial.from} --drop-slot`);
+      strictEqual(await slots(), 0);
+      deepStrictEqual((await pipeline.worker.rest('GET', '/connectors')).body, []);
+    }),
+
   'pipeline: an update in a compacted topic has the large value that it left alone': (trial) =>
     withPipeline(trial, async (pipeline) => {
       await trial.run(`create table FROM.items (id int primary key, n int, text text);

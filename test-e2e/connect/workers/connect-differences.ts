@@ -45,6 +45,12 @@ export const restDifferences: readonly RestDifference[] = [
     reason: 'This route exists only in Ottla. `group_id` is the consumer group of a sink, and null for a source.',
   },
   {
+    route: '/slot',
+    fields: [],
+    reason:
+      "This route exists only in Ottla. `GET` returns the name of a source's replication `slot`, or null. `DELETE` drops the slot of a stopped source. As with Debezium, deleting the connector itself keeps the slot.",
+  },
+  {
     route: '/restart',
     fields: [],
     reason: 'A connector has no running instance apart from its tasks, so a plain restart restarts the tasks.',

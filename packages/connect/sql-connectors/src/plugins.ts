@@ -77,7 +77,7 @@ const postgresSource = defineSource({
     ...changeSettings,
     'slot.name': {
       type: 'string',
-      doc: "The replication slot. Default: `ottla_` followed by the connector's name. Drop the slot when you delete the connector.",
+      doc: "The replication slot. Default: `ottla_` followed by the connector's name. `ottla connect delete --drop-slot` drops it.",
     },
     'publication.name': { type: 'string', doc: "The publication. Default: `ottla_` followed by the connector's name." },
     'publication.autocreate.mode': {
@@ -119,6 +119,10 @@ const postgresSource = defineSource({
   check: async (config, context) => (await tasks()).checkPostgres(config, context),
   start: async (config, context) => (await tasks()).startPostgres(config, context),
   scan: async (config, context) => (await tasks()).startPostgres({ ...config, ...onlyRows }, context, true),
+  slot: {
+    nameOf: async (config, context) => (await tasks()).slotOf(config, context),
+    drop: async (config, context) => (await tasks()).dropSlot(config, context),
+  },
 });
 
 const mysqlSource = defineSource({

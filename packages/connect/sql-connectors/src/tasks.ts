@@ -23,7 +23,7 @@ import { MySqlLog } from './mysql/log.ts';
 import { MySqlWriter } from './mysql/writer.ts';
 import { Postgres } from './postgres/database.ts';
 import { PostgresLog } from './postgres/log.ts';
-import type { Names } from './postgres/publication.ts';
+import { findFreeSlot, type Names } from './postgres/publication.ts';
 import { PostgresWriter } from './postgres/writer.ts';
 import type { ChangeConfig, PollingConfig, ServerConfig, SinkConfig, TypeConfig, UrlConfig } from './settings.ts';
 import { TableComparison } from './sink/comparison.ts';
@@ -71,6 +71,23 @@ export async function checkPostgres(config: PostgresConfig, context: CheckContex
   if (config['snapshot.mode'] !== 'initial_only' && findings.every(({ level }) => level !== 'error'))
     await (await openPostgres(config, context, true)).close();
   return findings;
+}
+
+export function slotOf(config: PostgresConfig, context: PluginContext): string | undefined {
+  return config['snapshot.mode'] === 'initial_only' ? undefined : namesOf(config, context).slot;
+}
+
+/** A slot of that name in another database belongs to another reader. */
+export async function dropSlot(config: PostgresConfig, context: PluginContext): Promise<void> {
+  const name = slotOf(config, context);
+  if (name === undefined) return;
+  const database = await openPostgres(config, context);
+  try {
+    if ((await findFreeSlot(database, name, context))?.fits === true)
+      await database.query('select pg_drop_replication_slot($1)', [name]);
+  } finally {
+    await database.close();
+  }
 }
 
 export async function startMySql(config: MySqlConfig, context: SourceContext): Promise<SourceTask> {

@@ -97,6 +97,13 @@ export interface SourceConnector<Declared extends Settings = Settings> extends C
    * For `ottla connect verify`: a task that returns all current rows as records, then finishes, and changes nothing.
    */
   scan?(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
+  /** For a source that makes the other system keep its log, as a replication slot does. `ottla connect delete` asks what to do with it. */
+  readonly slot?: {
+    /** Undefined if this config uses no slot. It must not connect. */
+    nameOf(config: ConfigOf<Declared>, context: PluginContext): Awaitable<string | undefined>;
+    /** Called while the connector is stopped. A missing slot is no error. */
+    drop(config: ConfigOf<Declared>, context: PluginContext): Promise<void>;
+  };
   /** Called before a user changes or deletes positions of the stopped connector. Throw to reject the change. */
   alterOffsets?(
     config: ConfigOf<Declared>,

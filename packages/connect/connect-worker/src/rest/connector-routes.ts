@@ -125,6 +125,8 @@ function addOffsetRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
     await connectors.alterOffsets(c.req.param('name'));
     return c.json({ message: 'The offsets for this connector have been reset successfully' });
   });
+  app.get('/:name/slot', async (c) => c.json({ slot: await connectors.slot(c.req.param('name')) }));
+  app.delete('/:name/slot', async (c) => connectors.dropSlot(c.req.param('name')).then(() => c.body(null, 204)));
   app.get('/:name/group', async (c) =>
     c.json({ group_id: await connectors.consumerGroup(c.req.param('name')) } satisfies ConnectorGroup),
   );

@@ -11,7 +11,7 @@ import { type Pipeline, pipelineOf, planPipeline } from '../config/pipeline.ts';
 import { deleteKeys, keyPathOf } from '../keys.ts';
 import { backoffMsMin, connectorNameCharsMax, taskStopMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
-import { alterOffsets, readOffsets } from '../tasks/operations.ts';
+import { alterOffsets, dropSlot, readOffsets, slotNameOf } from '../tasks/operations.ts';
 import { consumerGroupOf } from '../tasks/topics.ts';
 import type { ConnectorInfo, ConnectorStatus } from './responses.ts';
 
@@ -166,18 +166,34 @@ export class Connectors {
   }
 
   async alterOffsets(name: string, changes?: readonly SourcePosition[]): Promise<void> {
+    return alterOffsets(this.#runtime, await this.#whenStopped(name, 'offsets'), changes);
+  }
+
+  /** Only the config of a source that may have a slot is parsed, so that other connectors can be deleted with a broken one. */
+  async slot(name: string): Promise<string | null> {
+    const stored = await this.get(name);
+    const found = this.#runtime.plugins.find(stored.config['connector.class'] ?? '', ['source']);
+    if (found?.plugin.slot === undefined) return null;
+    return (await slotNameOf(this.#runtime, await this.#pipelineOf(name, stored))) ?? null;
+  }
+
+  async dropSlot(name: string): Promise<void> {
+    return dropSlot(this.#runtime, await this.#whenStopped(name, 'slots'));
+  }
+
+  async #whenStopped(name: string, subject: 'offsets' | 'slots'): Promise<Pipeline> {
     const options = { intervalMs: backoffMsMin, timeoutMs: 2 * taskStopMsMax };
     const stopped = await pollUntil(defaultClientPlatform(), options, async () => {
       const stored = await this.get(name);
       if (stored.state !== 'STOPPED')
         throw new HttpError(
           400,
-          `Connectors must be in the STOPPED state before their offsets can be modified. Stop ${name} first.`,
+          `Connectors must be in the STOPPED state before their ${subject} can be modified. Stop ${name} first.`,
         );
       return (await this.store.list('tasks', name)).length === 0 && stored;
     });
     if (stopped === undefined) throw new HttpError(409, `the tasks of ${name} have not stopped yet; try again`);
-    return alterOffsets(this.#runtime, await this.#pipelineOf(name, stopped), changes);
+    return this.#pipelineOf(name, stopped);
   }
 
   async #pipelineOf(name: string, { config, secrets }: StoredConnector): Promise<Pipeline> {

@@ -1,4 +1,4 @@
-/** What is done for a connector outside its tasks: the check, and reading and changing its offsets. */
+/** What is done for a connector outside its tasks: the check, reading and changing its offsets, and dropping its slot. */
 import { OttlaClientError } from '@ottla/client-core';
 import {
   ConnectConfigError,
@@ -132,6 +132,22 @@ export async function alterOffsets(
   const deleted = offsets.filter(({ offset }) => offset === null);
   if (kept.length > 0) await runtime.admin.setGroupOffsets(group, kept);
   if (deleted.length > 0) await runtime.admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);
+}
+
+export async function slotNameOf(runtime: Runtime, pipeline: Pipeline): Promise<string | undefined> {
+  const { plugin, config } = pipeline;
+  if (plugin.kind !== 'source') return undefined;
+  return withContext(runtime, pipeline, async (context) => plugin.slot?.nameOf(config, context));
+}
+
+/** For a connector that does not run. A failure is a `ConnectConfigError`. */
+export async function dropSlot(runtime: Runtime, pipeline: Pipeline): Promise<void> {
+  const { plugin, config } = pipeline;
+  if (plugin.kind !== 'source') return;
+  await rejectInDrill(runtime, pipeline, ConnectConfigError);
+  await withContext(runtime, pipeline, async (context) => plugin.slot?.drop(config, context)).catch((error: unknown) => {
+    throw new ConnectConfigError(traceOf(error, pipeline));
+  });
 }
 
 function sinkOffsetOf({ partition, offset }: SourcePosition): {

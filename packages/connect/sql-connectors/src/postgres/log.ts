@@ -3,7 +3,7 @@
 import { doubledMs } from '@ottla/base';
 import type { Field, JsonObject, PluginContext, Struct } from '@ottla/connect';
 import { type CatalogTable, columnsNamed, nameKeyOf, type TableName } from '../database.ts';
-import { copyRetryMs, slotWaitMsMax, unseenCommitMsMax } from '../limits.ts';
+import { copyRetryMs, unseenCommitMsMax } from '../limits.ts';
 import {
   type Change,
   type ChangeLog,
@@ -22,7 +22,7 @@ import { sourceFields, sourceOf } from './event-source.ts';
 import { diverged, History, markOf } from './history.ts';
 import { describeById, fitArrays, type LoggedTable, loggedTableOf } from './logged-table.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
-import { findSlot, flushedEndOf, logEnd, publish, type Slot } from './publication.ts';
+import { findFreeSlot, flushedEndOf, logEnd, publish, type Slot } from './publication.ts';
 import { Replication } from './replication.ts';
 import { beginReading, PostgresAccess } from './table-access.ts';
 import { readUnchangedValues } from './unchanged-values.ts';
@@ -98,7 +98,7 @@ export class PostgresLog implements ChangeLog {
     const { slot: name, filter, follows } = this.#options;
     if (this.#options.isScoped) await this.catalog.readScopes();
     if (!follows) return (await database.tables(false)).filter((table) => filter.hasTable(table));
-    let slot = await this.#freeSlot();
+    let slot = await findFreeSlot(database, name, this.#context);
     if (slot?.isLost === true && this.#options.recopies) {
       await database.query('select pg_drop_replication_slot($1)', [name]);
       slot = undefined;
@@ -352,20 +352,6 @@ export class PostgresLog implements ChangeLog {
     const key = columnsNamed(current, current.key).flatMap(({ name, isGenerated }) => (isGenerated ? [] : name));
     if (key.length === current.key.length && key.join() !== loggedKey.join())
       this.gaps.push({ tables: [relation], at, reason: 'has got another key' });
-  }
-
-  async #freeSlot(): Promise<Slot | undefined> {
-    const { clock, signal } = this.#context;
-    const endMs = clock.monotonicMs() + slotWaitMsMax;
-    while (true) {
-      const slot = await findSlot(this.database, this.#options.slot);
-      if (slot?.isActive !== true) return slot;
-      if (clock.monotonicMs() > endMs || signal.aborted)
-        throw new Error(
-          `The slot ${this.#options.slot} is in use, by an earlier task or by a connector with the same slot.name.`,
-        );
-      await this.#context.sleep(50);
-    }
   }
 
   async #createSlot(name: string, kind: 'TEMPORARY' | ''): Promise<bigint> {

@@ -1,7 +1,8 @@
 /** The settings, the publication and the slot that logical replication needs on the server. */
 
-import { ConnectConfigError, type Finding } from '@ottla/connect';
+import { ConnectConfigError, type Finding, type PluginContext } from '@ottla/connect';
 import { codeOf, fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
+import { slotWaitMsMax } from '../limits.ts';
 import { startOver } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Refusal } from '../source/refusals.ts';
@@ -57,6 +58,19 @@ export async function findSlot(database: Postgres, name: string): Promise<Slot |
   const [active, lsn, lost, fits, retained, failover] = row;
   const flags = { isActive: active === 't', isLost: lost === 't', fits: fits === 't', failsOver: failover === 'true' };
   return { ...flags, confirmedLsn: String(lsn ?? '0/0'), retained: String(retained ?? 'nothing') };
+}
+
+/** Waits until the server has noticed that the slot's last reader is gone. */
+export async function findFreeSlot(database: Postgres, name: string, context: PluginContext): Promise<Slot | undefined> {
+  const { clock, signal } = context;
+  const endMs = clock.monotonicMs() + slotWaitMsMax;
+  while (true) {
+    const slot = await findSlot(database, name);
+    if (slot?.isActive !== true) return slot;
+    if (clock.monotonicMs() > endMs || signal.aborted)
+      throw new Error(`The slot ${name} is in use, by an earlier task or by a connector with the same slot.name.`);
+    await context.sleep(50);
+  }
 }
 
 /** Changes nothing. */

@@ -24,7 +24,6 @@ const changes = {
   resume: ['PUT', '/resume', 'resumed', 'resume paused or stopped connectors'],
   stop: ['PUT', '/stop', 'stopped', 'stop connectors and remove their tasks, so that you can change their offsets'],
   restart: ['POST', '/restart?includeTasks=true', 'restarted', "restart the connectors' tasks now"],
-  delete: ['DELETE', '', 'deleted', 'delete connectors; their offsets and topics are kept'],
 } as const;
 
 export function addConnectRestCommands(connect: Command): void {
@@ -57,6 +56,12 @@ export function addConnectRestCommands(connect: Command): void {
         printOutcome(flags, `${done} ${name}`, { [done]: name });
       }
     });
+  add('delete <name...>', 'delete connectors; their offsets and topics are kept')
+    .addOption(
+      new Option('--drop-slot', "drop a PostgreSQL source's replication slot, which frees its write-ahead log").conflicts('keepSlot'),
+    )
+    .option('--keep-slot', 'keep that slot, so that a connector of the same name can continue')
+    .action(remove);
   add('offsets <name>', "show a connector's offsets, or change them while the connector is stopped")
     .addOption(
       new Option('--set <file>', 'set the offsets from this file, which has the format that --json prints').conflicts(
@@ -109,6 +114,46 @@ async function status(names: readonly string[], flags: RestFlags): Promise<void>
       warnings.flatMap((one) => `\n${name}, task ${id}, warning: ${one}`.split('\n')),
     ),
   );
+}
+
+/** A slot that nobody reads fills the database's disk, and a source cannot continue without its slot. So neither is a default. */
+async function remove(
+  names: readonly string[],
+  flags: RestFlags & { readonly dropSlot?: boolean; readonly keepSlot?: boolean },
+): Promise<void> {
+  for (const name of names) {
+    const path = pathOf(name);
+    const explain = (cause: unknown): never => {
+      if (statusOf(cause) !== 400) throw cause;
+      const advice = `To delete ${name} and drop its slot yourself, add --keep-slot.`;
+      throw new Error(`${messageOf(cause).replace(/\.?$/, '.')} ${advice}`, { cause });
+    };
+    const slot = flags.keepSlot === true ? null : await slotOf(flags, path).catch(explain);
+    if (slot !== null) {
+      if (flags.dropSlot !== true)
+        throw new UsageError(
+          `${name} uses the replication slot ${slot}, which would keep the database's log until its disk is full. Add --drop-slot, or --keep-slot if you will create the connector again.`,
+        );
+      await call(flags, 'PUT', `${path}/stop`);
+      await call(flags, 'DELETE', `${path}/slot`).catch(explain);
+    }
+    await call(flags, 'DELETE', path);
+    say(flags, `deleted ${name}${slot === null ? '' : ` and its slot ${slot}`}`, { deleted: name });
+  }
+}
+
+/** Workers up to 0.10.0 and Kafka Connect lack the route. They cannot drop a slot, so `--drop-slot` must not succeed there. */
+async function slotOf(flags: RestFlags & { readonly dropSlot?: boolean }, path: string): Promise<string | null> {
+  try {
+    return (await call<{ slot: string | null }>(flags, 'GET', `${path}/slot`)).slot;
+  } catch (error) {
+    if (statusOf(error) === 404 && flags.dropSlot !== true) return null;
+    throw error;
+  }
+}
+
+function statusOf(error: unknown): number | undefined {
+  return (error as { status?: number }).status;
 }
 
 async function offsets(
@@ -200,5 +245,5 @@ async function call<Result>(flags: RestFlags, method: string, path: string, body
   const message =
     (content as { message?: string } | undefined)?.message ??
     `${url.origin} answers ${code} and is no Connect worker; check --url`;
-  throw Object.assign(new Error(message), { code: code === 400 ? 'invalidSettings' : 'failed' });
+  throw Object.assign(new Error(message), { code: code === 400 ? 'invalidSettings' : 'failed', status: code });
 }

@@ -201,7 +201,10 @@ function Actions({
     return `${done} connector ${name}.`;
   };
   const isHalted = ['PAUSED', 'STOPPED'].includes(status.connector.state);
-  const loss = 'Its tasks stop, and its configuration is lost, with the secrets in it. Topics and their records stay.';
+  const slot = /postgres/i.test(config['connector.class'] ?? '')
+    ? " Its replication slot stays too, and fills the database's disk. To drop it, use ottla connect delete --drop-slot instead."
+    : '';
+  const loss = `Its tasks stop, and its configuration is lost, with the secrets in it. Topics and their records stay.${slot}`;
   return (
     <>
       <Action
