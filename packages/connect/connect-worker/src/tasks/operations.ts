@@ -145,9 +145,11 @@ export async function dropSlot(runtime: Runtime, pipeline: Pipeline): Promise<vo
   const { plugin, config } = pipeline;
   if (plugin.kind !== 'source') return;
   await rejectInDrill(runtime, pipeline, ConnectConfigError);
-  await withContext(runtime, pipeline, async (context) => plugin.slot?.drop(config, context)).catch((error: unknown) => {
-    throw new ConnectConfigError(traceOf(error, pipeline));
-  });
+  await withContext(runtime, pipeline, async (context) => plugin.slot?.drop(config, context)).catch(
+    (error: unknown) => {
+      throw new ConnectConfigError(traceOf(error, pipeline));
+    },
+  );
 }
 
 function sinkOffsetOf({ partition, offset }: SourcePosition): {

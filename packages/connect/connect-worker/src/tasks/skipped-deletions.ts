@@ -19,7 +19,8 @@ export class SkippedDeletions {
   check(stored: Pick<ConnectRecord, 'topic' | 'value'>, value: unknown): void {
     const { topic } = stored;
     if (value !== null && value !== undefined) {
-      const showsDeletions = typeof value === 'object' && (('op' in value && 'source' in value) || '__deleted' in value);
+      const showsDeletions =
+        typeof value === 'object' && (('op' in value && 'source' in value) || '__deleted' in value);
       if (showsDeletions) this.#plainTopics.delete(topic);
       else this.#plainTopics.add(topic);
     } else if (stored.value !== null)
@@ -27,6 +28,9 @@ export class SkippedDeletions {
         `a deletion has become a tombstone, which the sink would skip. To write the old row with a __deleted field, set delete.tombstone.handling.mode of unwrap to rewrite. ${this.#advice}`,
       );
     else if (this.#plainTopics.has(topic))
-      warn(this.#context, `${topic} has tombstones, which the sink skips, so deleted keys stay in its target. ${this.#advice}`);
+      warn(
+        this.#context,
+        `${topic} has tombstones, which the sink skips, so deleted keys stay in its target. ${this.#advice}`,
+      );
   }
 }

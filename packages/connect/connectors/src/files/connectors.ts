@@ -1,6 +1,13 @@
 /** The declarations of the connectors for files. */
 import { defineSink, defineSource, type SinkConnector, type SourceConnector } from '@ottla/connect';
-import { directorySettings, fileSettings, formatOf, readProblems, separatorProblems, sinkSettings } from './settings.ts';
+import {
+  directorySettings,
+  fileSettings,
+  formatOf,
+  readProblems,
+  separatorProblems,
+  sinkSettings,
+} from './settings.ts';
 
 const spoolDir = 'com.github.jcustenborder.kafka.connect.spooldir.SpoolDir';
 const spoolDirPresets = {

@@ -9,7 +9,9 @@ export const httpSink: SinkConnector = defineSink({
   name: 'http-sink',
   doc: 'Sends record values to a URL, in order and at least once. For more speed, `max.in.flight.requests` limits the order to each key. It retries a request after a timeout or a 408, 429 or 5xx status. It honors `Retry-After`, even if the task restarts within the same process. If the server rejects a batch, the sink splits it to find the bad records.',
   classNames: [className],
-  presets: { [className]: { 'batch.max.size': '1', 'request.body.format': 'string', 'behavior.on.null.values': 'ignore' } },
+  presets: {
+    [className]: { 'batch.max.size': '1', 'request.body.format': 'string', 'behavior.on.null.values': 'ignore' },
+  },
   settings,
   ignored: ['confluent.*', 'http.connect.timeout.ms', 'reporter.bootstrap.servers'],
   fixed: { 'retry.backoff.policy': ['EXPONENTIAL_WITH_JITTER'] },

@@ -41,7 +41,9 @@ export const s3Sink: SinkConnector = defineSink({
   },
   validate: problemsOf,
   tombstoneAdvice: (config) =>
-    config['behavior.on.null.values'] === undefined ? 'To accept the loss, set behavior.on.null.values to ignore.' : undefined,
+    config['behavior.on.null.values'] === undefined
+      ? 'To accept the loss, set behavior.on.null.values to ignore.'
+      : undefined,
   check: async (config, context) => {
     const bucket = await openBucket(config, context);
     try {

@@ -61,7 +61,11 @@ export async function findSlot(database: Postgres, name: string): Promise<Slot |
 }
 
 /** Waits until the server has noticed that the slot's last reader is gone. */
-export async function findFreeSlot(database: Postgres, name: string, context: PluginContext): Promise<Slot | undefined> {
+export async function findFreeSlot(
+  database: Postgres,
+  name: string,
+  context: PluginContext,
+): Promise<Slot | undefined> {
   const { clock, signal } = context;
   const endMs = clock.monotonicMs() + slotWaitMsMax;
   while (true) {

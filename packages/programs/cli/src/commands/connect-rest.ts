@@ -58,7 +58,10 @@ export function addConnectRestCommands(connect: Command): void {
     });
   add('delete <name...>', 'delete connectors; their offsets and topics are kept')
     .addOption(
-      new Option('--drop-slot', "drop a PostgreSQL source's replication slot, which frees its write-ahead log").conflicts('keepSlot'),
+      new Option(
+        '--drop-slot',
+        "drop a PostgreSQL source's replication slot, which frees its write-ahead log",
+      ).conflicts('keepSlot'),
     )
     .option('--keep-slot', 'keep that slot, so that a connector of the same name can continue')
     .action(remove);
@@ -138,7 +141,7 @@ async function remove(
       await call(flags, 'DELETE', `${path}/slot`).catch(explain);
     }
     await call(flags, 'DELETE', path);
-    say(flags, `deleted ${name}${slot === null ? '' : ` and its slot ${slot}`}`, { deleted: name });
+    printOutcome(flags, `deleted ${name}${slot === null ? '' : ` and its slot ${slot}`}`, { deleted: name });
   }
 }
 
