@@ -40,7 +40,7 @@ export class Engine {
     this.send(line);
     const limit = setTimeout(() => this.#child.kill('SIGKILL'), queryMsMax);
     const next = await this.#lines.next().finally(() => clearTimeout(limit));
-    if (next.done === true) throw new Error(`the engine has not answered "${line}"`);
+    if (next.done === true) throw new Error(`the engine has not responded to "${line}"`);
     return next.value;
   }
 

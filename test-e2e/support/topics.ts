@@ -93,7 +93,7 @@ async function readFromLeader(
       const part = (await broker.fetch(request)).responses[0]?.partitions[0];
       if (part === undefined) throw new Error(`the fetch response does not name ${topic}-${partition}`);
       if (part.errorCode !== 0)
-        throw new Error(`fetch of ${topic}-${partition} at ${position} answered error ${part.errorCode}`);
+        throw new Error(`fetch of ${topic}-${partition} at ${position} returned error ${part.errorCode}`);
       for (const message of part.messages) {
         if (Number(message.offset) < position) continue;
         take(message);

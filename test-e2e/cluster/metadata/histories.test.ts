@@ -76,7 +76,7 @@ function evaluate(recorder: Recorder, number: number, reported: readonly string[
   const revisions = checkRevisions(history);
   const unknown = history.length - responded;
   console.log(
-    `  history ${number}: ${responded} answered, ${unknown} unknown, ${reported.join(', ')}: ${verdict.kind}`,
+    `  history ${number}: ${responded} completed, ${unknown} unknown, ${reported.join(', ')}: ${verdict.kind}`,
   );
   onTestFailed(() => {
     const file = join(tmpdir(), `ottla-history-${seed}-${number}.jsonl`);
@@ -85,7 +85,7 @@ function evaluate(recorder: Recorder, number: number, reported: readonly string[
   });
   expect.soft(verdict.kind, verdict.kind === 'linearizable' ? '' : verdict.message).toBe('linearizable');
   expect.soft(revisions.slice(0, 3), 'the first contradictions among its revisions').toEqual([]);
-  expect.soft(responded, 'the answered calls').toBeGreaterThanOrEqual(responsesMin);
+  expect.soft(responded, 'the completed calls').toBeGreaterThanOrEqual(responsesMin);
 }
 
 interface World {

@@ -157,7 +157,7 @@ function keyResultOf(result: NonNullable<CallResponse['answer']>): KeyResult {
       return { kind: 'transact', held, revision, before: results.map(({ previous }) => viewOf(previous)) };
     }
     default:
-      throw new Error(`a node answered a request for keys with ${result.kind}`);
+      throw new Error(`a node responded to a request for keys with ${result.kind}`);
   }
 }
 

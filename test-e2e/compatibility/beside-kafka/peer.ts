@@ -82,7 +82,7 @@ export class Peer {
     // The broker may have closed the connection because of the previous requests.
     if (outcome.kind === 'closed') outcome = await this.ask({ key, version, request, isAdmin: true });
     if (outcome.kind === 'responded') return outcome.response as Result;
-    throw new Error(`${this.name} did not answer API ${key} version ${version}: ${JSON.stringify(outcome)}`);
+    throw new Error(`${this.name} did not respond to API ${key} version ${version}: ${JSON.stringify(outcome)}`);
   }
 
   close(): void {

@@ -48,7 +48,7 @@ export class KubernetesApi {
           const text = Buffer.concat(chunks).toString('utf8');
           const status = response.statusCode ?? 0;
           if (status < 300) resolve(JSON.parse(text) as Result);
-          else reject(new Error(`${method} ${path} was answered with ${status}: ${text.slice(0, 500)}`));
+          else reject(new Error(`${method} ${path} got the status ${status}: ${text.slice(0, 500)}`));
         });
       });
       sent.on('error', reject);

@@ -1,5 +1,5 @@
 /**
- * Apache Kafka as the source of a link. Applications use a listener in plain text, where they may do everything. The link uses one with
+ * Apache Kafka as the source of a mirror. Applications use a listener in plain text, where they may do everything. The mirror uses one with
  * SASL over TLS. Broker 1 is the only controller, so that two processes are enough to lose a leader.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -106,7 +106,7 @@ export class KafkaSource {
     await withAdmin(this.bootstrap, (admin) => admin.createTopics({ topics, waitForLeaders: false, timeout: 30_000 }));
   }
 
-  /** The rights of the link's user. None of them lets it change anything; Read on a group would allow commits. */
+  /** The rights of the mirror's user. None of them lets it change anything; Read on a group would allow commits. */
   async allowReading(): Promise<void> {
     const { TOPIC, GROUP, CLUSTER } = kafkajs.AclResourceTypes;
     const { READ, DESCRIBE, DESCRIBE_CONFIGS } = kafkajs.AclOperationTypes;
@@ -170,7 +170,7 @@ export class KafkaSource {
       `listener.name.secure.scram-sha-512.sasl.jaas.config=${modules}.scram.ScramLoginModule required;`,
       `listener.name.secure.plain.sasl.jaas.config=${modules}.plain.PlainLoginModule required user_${user.name}="${user.password}";`,
       `listener.name.secure.oauthbearer.sasl.jaas.config=${modules}.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="kafka";`,
-      // The logins of the link expire several times in a run.
+      // The logins of the mirror expire several times in a run.
       'connections.max.reauth.ms=20000',
     ];
   }

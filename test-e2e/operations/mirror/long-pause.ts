@@ -1,4 +1,4 @@
-/** While a link is paused, Kafka compacts all batches of the last copied epoch away, and moves the partition to a new replica. */
+/** While a mirror is paused, Kafka compacts all batches of the last copied epoch away, and moves the partition to a new replica. */
 import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { withAdmin } from '../../support/topics.ts';
 import { loadTopics } from './records.ts';

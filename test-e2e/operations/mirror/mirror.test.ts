@@ -1,4 +1,4 @@
-/** Links from real Kafka clusters of three versions, and what clients do at the switch. */
+/** Mirrors of real Kafka clusters of three versions, and what clients do at the switch. */
 import { type MemberProgram, memberPrograms, nodeMembers, scriptMember } from '../../clients/groups/member-programs.ts';
 import { findKafka, kafkaVersion } from '../../support/programs/kafka-distribution.ts';
 import { type Found, findGoClients } from '../../support/requirements.ts';
@@ -52,7 +52,7 @@ const cases = [
     run: moveApplications,
   },
   {
-    name: 'a link continues after a pause in which its partition was compacted and moved',
+    name: 'a mirror continues after a pause in which its partition was compacted and moved',
     version: kafkaVersion,
     brokers: 2,
     members: 'none',

@@ -13,7 +13,7 @@ export async function move(stage: Stage): Promise<void> {
   const load = await fillSource(stage);
   await checkLogins(stage);
   await cluster.mustCli('mirror', 'create', 'old', ...source.flags());
-  report('the link exists');
+  report('the mirror exists');
   await source.createTopic('late', {}, 1);
   if (source.plan.brokers > 1) await killLeaders(stage, load);
   await load.advance();
@@ -40,7 +40,7 @@ export async function move(stage: Stage): Promise<void> {
   }
 }
 
-/** The link begins with logs that have gaps, and a start inside of a batch. */
+/** The mirror begins with logs that have gaps, and a start inside of a batch. */
 async function fillSource(stage: Stage): Promise<Load> {
   const { source } = stage;
   for (const [topic, configs] of Object.entries(loadTopics)) await source.createTopic(topic, configs);

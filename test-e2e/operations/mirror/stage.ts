@@ -30,7 +30,7 @@ export default () => [part({ alg: 'none' }), part({ sub: '${user.name}', exp: Da
 
 interface StageOptions extends Programs {
   readonly plan: SourcePlan;
-  /** For the files of Kafka. They have the password of the link, which must not be in the folder of the cluster. */
+  /** For the files of Kafka. They have the password of the mirror, which must not be in the folder of the cluster. */
   readonly folder: string;
   readonly startCluster: (options: ClusterOptions) => Promise<RealCluster>;
 }

@@ -97,7 +97,7 @@ export interface ImitatedProvider {
   readonly keysUrl: string;
   /** The user's only group in the next token. */
   group: string;
-  /** The token requests that had the secret in the wrong place. */
+  /** The token requests that had the secret in the wrong location. */
   misplacedSecrets: number;
 }
 

@@ -141,7 +141,7 @@ export interface SourceContext extends TaskContext {
   /** Whether the `outbox` transform turns the rows into events, which must not be republished unless the user asks. */
   readonly isOutbox?: boolean;
   /**
-   * For a connector with `takesSnapshots`: the last request of `ottla connect snapshot` for each table. The task answers with the
+   * For a connector with `takesSnapshots`: the last request of `ottla connect snapshot` for each table. The task responds with the
    * position `{ snapshot: TABLE }`, whose offset is a `SnapshotProgress`. With `force`, it may delete any number of keys.
    */
   snapshotRequests?(): readonly { readonly table: string; readonly id: string; readonly force?: boolean }[];

@@ -2,7 +2,7 @@
 
 /**
  * Fetches that wait at one node at the same time. Partitions that get room meanwhile are requested when one of these is
- * answered.
+ * complete.
  */
 export const fetchesPerNodeMax = 4;
 

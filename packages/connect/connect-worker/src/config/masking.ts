@@ -59,7 +59,7 @@ export function unmasked(
     const pattern = patternOf(given, key, plugins);
     const secrets = patternOf(stored, key, plugins) === pattern ? [...before.matchAll(pattern)] : [];
     const restored = text.replace(pattern, (part, at: number) => {
-      const index = secrets.findIndex((one) => locationAt(before, one.index) === locationAt(text, at));
+      const index = secrets.findIndex((one) => parameterBefore(before, one.index) === parameterBefore(text, at));
       const secret = index < 0 ? undefined : secrets.splice(index, 1)[0]?.[0];
       return part === mask ? (secret ?? part) : part;
     });
@@ -77,7 +77,7 @@ function hide(text: string, pattern: RegExp): string {
 }
 
 /** The parameter that precedes an embedded secret; empty for others. */
-function locationAt(text: string, index: number): string {
+function parameterBefore(text: string, index: number): string {
   return /[\w.-]+=$/.exec(text.slice(Math.max(0, index - 60), index))?.[0] ?? '';
 }
 
@@ -101,11 +101,11 @@ function patternOf(raw: RawConfig, key: string, plugins: PluginTable): RegExp {
 }
 
 function declarationOf(raw: RawConfig, key: string, plugins: PluginTable): Setting | undefined {
-  const of = (name: string | undefined, kinds: Plugin['kind'][], own: string): Setting | undefined =>
+  const settingOf = (name: string | undefined, kinds: Plugin['kind'][], own: string): Setting | undefined =>
     settingOfKey(plugins.find(name ?? '', kinds)?.plugin.settings ?? {}, own);
   const [, converter, ofConverter = ''] = /^((?:key|value|header)\.converter)\.(.*)$/s.exec(key) ?? [];
-  if (converter !== undefined) return of(raw[converter] ?? 'json', ['converter'], ofConverter);
+  if (converter !== undefined) return settingOf(raw[converter] ?? 'json', ['converter'], ofConverter);
   const [, step, ofStep = ''] = /^((?:transforms|predicates)\.[^.]+)\.(.*)$/s.exec(key) ?? [];
-  if (step !== undefined) return of(raw[`${step}.type`], ['transform', 'predicate'], ofStep);
-  return of(raw['connector.class'], ['source', 'sink'], key) ?? settingOfKey(common.settings, key);
+  if (step !== undefined) return settingOf(raw[`${step}.type`], ['transform', 'predicate'], ofStep);
+  return settingOf(raw['connector.class'], ['source', 'sink'], key) ?? settingOfKey(common.settings, key);
 }

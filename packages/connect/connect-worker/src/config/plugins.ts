@@ -31,7 +31,7 @@ export class PluginTable {
   }
 
   find<Kind extends Plugin['kind']>(name: string, kinds: readonly Kind[]): Found<Kind> | undefined {
-    const candidates = this.#of(kinds);
+    const candidates = this.#pluginsOf(kinds);
     const wanted = name.trim();
     const named = candidates.find((plugin) => plugin.name === wanted);
     if (named !== undefined) return { plugin: named, preset: {} };
@@ -44,12 +44,12 @@ export class PluginTable {
 
   /** The end of a sentence about a name that was not found. */
   advice(name: string, kinds: readonly Plugin['kind'][]): string {
-    const names = this.#of(kinds).map((plugin) => plugin.name);
+    const names = this.#pluginsOf(kinds).map((plugin) => plugin.name);
     // A Java class is more likely one that is missing than a misspelling.
     return `${/^[a-z]\w*(\.\w+){2}/.test(name) ? 'Java classes cannot be loaded.' : spellingAdvice(name, names)} There are: ${names.join(', ')}. The option --plugin adds others.`;
   }
 
-  #of<Kind extends Plugin['kind']>(kinds: readonly Kind[]): PluginOf<Kind>[] {
+  #pluginsOf<Kind extends Plugin['kind']>(kinds: readonly Kind[]): PluginOf<Kind>[] {
     return this.all.filter((plugin): plugin is PluginOf<Kind> => kinds.some((kind) => kind === plugin.kind));
   }
 }

@@ -76,12 +76,12 @@ export class Access {
   async #isOpen(): Promise<boolean> {
     const atMs = this.#clock.monotonicMs();
     if (this.#open === undefined || atMs - this.#open.atMs > restCallerMs)
-      this.#open = { isOpen: (await this.#ask(undefined, 'describe')) === undefined, atMs };
+      this.#open = { isOpen: (await this.#checkWithCluster(undefined, 'describe')) === undefined, atMs };
     return this.#open.isOpen;
   }
 
   async #askInTurn({ socket, authorization }: Caller, operation: Operation): Promise<Refusal> {
-    const ask = (): Promise<Refusal> => this.#ask(authorization, operation);
+    const ask = (): Promise<Refusal> => this.#checkWithCluster(authorization, operation);
     const login = loginOf(authorization);
     if (login === undefined) return ask();
     const [address = '', digest] = [socket.remoteAddress, digestOf(authorization)];
@@ -95,7 +95,7 @@ export class Access {
     return refusal;
   }
 
-  async #ask(authorization: string | undefined, operation: Operation): Promise<Refusal> {
+  async #checkWithCluster(authorization: string | undefined, operation: Operation): Promise<Refusal> {
     const digest = digestOf(authorization);
     const link = this.#keptLink(digest) ?? this.#newLink(authorization);
     // Callers without a login share one link, whatever the cluster says.

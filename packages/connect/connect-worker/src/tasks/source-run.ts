@@ -114,7 +114,7 @@ class SourceFlow {
   readonly #offsets: Map<string, string>;
   #queue = new Queue();
   /** The dead letters of the batch that is being polled or converted. */
-  #letters: Encoded[] = [];
+  #deadLetters: Encoded[] = [];
   #isReading = true;
   /** Whether the last batch must be committed with the next one. */
   #continues = false;
@@ -143,7 +143,7 @@ class SourceFlow {
     const { topic, key, value } = record;
     const headers = record.headers?.map((header) => [header.name, header.value] as const);
     const letter = this.#parts.bad.skip({ topic, key, value, headers }, stage, error);
-    if (letter !== undefined) this.#letters.push(letter);
+    if (letter !== undefined) this.#deadLetters.push(letter);
   }
 
   async #read(source: SourceTask, topics: SourceTopics): Promise<boolean> {
@@ -239,14 +239,14 @@ class SourceFlow {
   ): boolean {
     const queue = this.#queue;
     let isNew = polled.length > 0;
-    for (const record of this.#letters.length === 0 ? records : [...records, ...this.#letters]) {
+    for (const record of this.#deadLetters.length === 0 ? records : [...records, ...this.#deadLetters]) {
       queue.records.push(record);
       queue.payloadBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
       if (record.headers === undefined) continue;
       for (const [name, value] of record.headers)
         queue.headerBytes += queuedItemBytes + name.length + (value?.length ?? 0);
     }
-    queue.letters += this.#letters.splice(0).length;
+    queue.letters += this.#deadLetters.splice(0).length;
     for (const { partition, offset } of positions) {
       const [key, text] = [sourcePartitionKey(partition), JSON.stringify(offset)];
       if (text === (this.#offsets.get(key) ?? 'null')) continue;

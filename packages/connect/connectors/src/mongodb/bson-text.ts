@@ -7,7 +7,7 @@ import type { Driver } from './client.ts';
 export class BsonText {
   readonly #driver: Pick<Driver, 'Decimal128'>;
   #bytes: Buffer = Buffer.alloc(0);
-  #at = 0;
+  #position = 0;
   #isRelaxed = false;
 
   constructor(driver: Pick<Driver, 'Decimal128'>) {
@@ -22,7 +22,7 @@ export class BsonText {
   /** The value of `_id`. */
   id(bytes: Uint8Array, mode: 'strict' | 'relaxed'): string {
     this.#begin(bytes, mode === 'relaxed');
-    this.#at = 4;
+    this.#position = 4;
     for (let type = this.#byte(); type !== 0; type = this.#byte()) {
       const [name, text] = [this.#name(), this.#value(type)];
       if (name === '_id') return text;
@@ -32,12 +32,12 @@ export class BsonText {
 
   #begin(bytes: Uint8Array, isRelaxed: boolean): void {
     this.#bytes = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    this.#at = 0;
+    this.#position = 0;
     this.#isRelaxed = isRelaxed;
   }
 
   #members(hasNames: boolean): string {
-    this.#at += 4;
+    this.#position += 4;
     let text = '';
     for (let type = this.#byte(); type !== 0; type = this.#byte()) {
       const name = this.#name();
@@ -59,7 +59,7 @@ export class BsonText {
       case 0x05:
         return this.#binary();
       case 0x07:
-        return `{"$oid": "${bytes.toString('hex', this.#take(12), this.#at)}"}`;
+        return `{"$oid": "${bytes.toString('hex', this.#take(12), this.#position)}"}`;
       case 0x08:
         return this.#byte() === 0 ? 'false' : 'true';
       case 0x09:
@@ -95,14 +95,14 @@ export class BsonText {
       case 0x0e:
         return `{"$symbol": ${this.#string()}}`;
       case 0x0f:
-        this.#at += 4;
+        this.#position += 4;
         return `{"$code": ${this.#string()},"$scope": ${this.#members(true)}}`;
       case 0x11: {
         const at = this.#take(8);
         return `{"$timestamp": {"t": ${bytes.readUInt32LE(at + 4)},"i": ${bytes.readUInt32LE(at)}}}`;
       }
       case 0x13:
-        return `{"$numberDecimal": "${new this.#driver.Decimal128(bytes.subarray(this.#take(16), this.#at)).toString()}"}`;
+        return `{"$numberDecimal": "${new this.#driver.Decimal128(bytes.subarray(this.#take(16), this.#position)).toString()}"}`;
       case 0x7f:
         return '{"$maxKey": 1}';
       case 0xff:
@@ -122,7 +122,7 @@ export class BsonText {
     const length = this.#bytes.readInt32LE(this.#take(4));
     const subtype = this.#byte();
     // Subtype 2 repeats the length.
-    const data = this.#bytes.toString('base64', this.#take(length) + (subtype === 2 ? 4 : 0), this.#at);
+    const data = this.#bytes.toString('base64', this.#take(length) + (subtype === 2 ? 4 : 0), this.#position);
     const hex = subtype.toString(16).toUpperCase().padStart(2, '0');
     return this.#isRelaxed
       ? `{"$binary": {"base64": "${data}","subType": "${hex}"}}`
@@ -131,23 +131,23 @@ export class BsonText {
 
   #string(): string {
     const length = this.#bytes.readInt32LE(this.#take(4));
-    return quoted(this.#bytes.toString('utf8', this.#take(length), this.#at - 1));
+    return quoted(this.#bytes.toString('utf8', this.#take(length), this.#position - 1));
   }
 
   #name(): string {
-    const start = this.#at;
+    const start = this.#position;
     while (this.#byte() !== 0);
-    return this.#bytes.toString('utf8', start, this.#at - 1);
+    return this.#bytes.toString('utf8', start, this.#position - 1);
   }
 
   #byte(): number {
-    return this.#bytes[this.#at++] ?? 0;
+    return this.#bytes[this.#position++] ?? 0;
   }
 
   /** Returns the position of the bytes. */
   #take(length: number): number {
-    this.#at += length;
-    return this.#at - length;
+    this.#position += length;
+    return this.#position - length;
   }
 }
 

@@ -18,11 +18,11 @@ export class Commits {
   #count = 0;
   #bytes = 0;
   /** Set during the second reading of a transaction. */
-  #known: Undone | undefined;
+  #undoneAtFirstRead: Undone | undefined;
   #isOver = false;
 
   constructor(known?: Undone) {
-    this.#known = known;
+    this.#undoneAtFirstRead = known;
   }
 
   /** The entries that may be published now. */
@@ -32,7 +32,7 @@ export class Commits {
     // A statement outside a transaction has no event behind it that would release it.
     if (this.#count === 0 && isAlone(entry)) return [entry];
     const index = this.#count++;
-    if (this.#known !== undefined) return [unlessUndone(entry, index, this.#known)];
+    if (this.#undoneAtFirstRead !== undefined) return [unlessUndone(entry, index, this.#undoneAtFirstRead)];
     if (entry.kind === 'statement') {
       const [, verb, name = ''] = /^(SAVEPOINT |ROLLBACK TO |ROLLBACK$)[`"]?(.*?)[`"]?$/s.exec(entry.text) ?? [];
       if (verb === 'SAVEPOINT ') this.#savepoints.set(name.toLowerCase(), index);
@@ -51,7 +51,7 @@ export class Commits {
     this.#isOver = this.#bytes > heldTransactionBytesMax;
     if (this.#isOver) return [{ kind: 'again', undone }];
     const entries = this.#held.map((entry, index) => unlessUndone(entry, index, undone));
-    if (this.#count > 0) this.#known = undefined;
+    if (this.#count > 0) this.#undoneAtFirstRead = undefined;
     [this.#held, this.#undone, this.#count, this.#bytes] = [[], [], 0, 0];
     this.#savepoints.clear();
     return [...entries, boundary];

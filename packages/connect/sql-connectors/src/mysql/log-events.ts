@@ -67,7 +67,7 @@ export class LogEvents {
   /** Those of the current transaction, by their ids. */
   readonly #tables = new Map<number, LoggedTable>();
   /** By the bytes of their events, so that a table is the same object while it keeps its columns. */
-  readonly #known = new Map<string, LoggedTable>();
+  readonly #tableCache = new Map<string, LoggedTable>();
   #checksumBytes: number;
   /** Set from a rotation until the description of its file. The server also sends both when a reader starts in the middle of a file. */
   #rotation: Pick<FileEntry, 'file' | 'position'> | undefined;
@@ -137,11 +137,11 @@ export class LogEvents {
     const id = body.number(6);
     const bytes = body.bytes.subarray(8);
     const shape = bytes.toString('latin1');
-    let table = this.#known.get(shape);
+    let table = this.#tableCache.get(shape);
     if (table === undefined) {
       table = this.#tableOf(Buffer.from(bytes));
-      if (this.#known.size >= cachedShapesMax) this.#known.clear();
-      this.#known.set(shape, table);
+      if (this.#tableCache.size >= cachedShapesMax) this.#tableCache.clear();
+      this.#tableCache.set(shape, table);
     }
     this.#tables.set(id, table);
   }

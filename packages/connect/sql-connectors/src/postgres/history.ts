@@ -16,14 +16,14 @@ export function markOf({ commitLsn, timeMicros }: Message & { kind: 'begin' }): 
 }
 
 export class History {
-  readonly #at: bigint;
+  readonly #position: bigint;
   readonly #last: string;
   readonly #lastLsn: bigint;
   #isDue: boolean;
 
   /** `last` is the mark of the last transaction up to `at`, or empty. The slot sends those from `confirmed` on. */
   constructor(at: bigint, last: string, confirmed: bigint) {
-    this.#at = at;
+    this.#position = at;
     this.#last = last;
     this.#lastLsn = last === '' ? 0n : parseLsn(last.split(' ')[0] ?? '');
     this.#isDue = last !== '' && this.#lastLsn >= confirmed;
@@ -34,9 +34,9 @@ export class History {
     if (message.kind !== 'begin' && message.kind !== 'keepAlive') return false;
     const lsn = message.kind === 'begin' ? message.commitLsn : message.lsn;
     if (message.kind === 'begin' && markOf(message) === this.#last) this.#isDue = false;
-    else if (message.kind === 'begin' && lsn >= this.#lastLsn && lsn < this.#at) throw diverged();
+    else if (message.kind === 'begin' && lsn >= this.#lastLsn && lsn < this.#position) throw diverged();
     // The transaction at the position may be partly published, and follows a keep-alive with its position.
-    if (lsn < this.#at || (message.kind === 'keepAlive' && lsn === this.#at && this.#lastLsn === lsn)) return false;
+    if (lsn < this.#position || (message.kind === 'keepAlive' && lsn === this.#position && this.#lastLsn === lsn)) return false;
     if (this.#isDue) throw diverged();
     return true;
   }

@@ -108,7 +108,7 @@ function readRow(reader: Reader, op: RowMessage['op'], lsn: bigint): RowMessage 
 
 class Reader {
   readonly #frame: Buffer;
-  #at = headerBytes;
+  #position = headerBytes;
   #latin1: string | undefined;
 
   constructor(frame: Buffer) {
@@ -116,7 +116,7 @@ class Reader {
   }
 
   letter(): string {
-    return String.fromCharCode(this.#frame.readUInt8(this.#at++));
+    return String.fromCharCode(this.#frame.readUInt8(this.#position++));
   }
 
   short(): number {
@@ -132,9 +132,9 @@ class Reader {
   }
 
   name(): string {
-    const end = this.#frame.indexOf(0, this.#at);
+    const end = this.#frame.indexOf(0, this.#position);
     if (end < 0) throw new RangeError('A name in a message of pgoutput has no end');
-    return this.#frame.toString('utf8', this.#take(end + 1 - this.#at), end);
+    return this.#frame.toString('utf8', this.#take(end + 1 - this.#position), end);
   }
 
   tuple(): Tuple {
@@ -149,7 +149,7 @@ class Reader {
   /** Most rows are short and ASCII. One call of the decoder for all their values is much faster than one for each. */
   #text(start: number): string {
     const frame = this.#frame;
-    const end = this.#at;
+    const end = this.#position;
     let bits = frame.length > shortFrameBytesMax ? 0x80 : 0;
     for (let at = start; at < end && bits < 0x80; at++) bits |= frame[at] as number;
     if (bits >= 0x80) return frame.toString('utf8', start, end);
@@ -158,8 +158,8 @@ class Reader {
   }
 
   #take(bytes: number): number {
-    this.#at += bytes;
-    if (this.#at > this.#frame.length) throw new RangeError('A message of pgoutput ends too early');
-    return this.#at - bytes;
+    this.#position += bytes;
+    if (this.#position > this.#frame.length) throw new RangeError('A message of pgoutput ends too early');
+    return this.#position - bytes;
   }
 }

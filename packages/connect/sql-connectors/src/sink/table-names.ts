@@ -31,7 +31,7 @@ export class TableNames {
   readonly #offsets: string;
   readonly #isIncluded: ((name: string) => boolean) | undefined;
   /** By the topics and the fields of `source`. */
-  readonly #known = new Map<string, TableName>();
+  readonly #cache = new Map<string, TableName>();
   /** By table, the first topic that was written to it. */
   readonly #topics = new Map<string, Routed>();
   /** By topic and partition, the offset of the last delete event. */
@@ -52,7 +52,7 @@ export class TableNames {
   of({ topic, origin }: SinkRecord, source: Struct | undefined): TableName {
     let key = topic;
     for (const field of this.#fields) key += `\0${origin.topic}\0${textOf(source, field)}`;
-    const known = this.#known.get(key);
+    const known = this.#cache.get(key);
     if (known !== undefined) return known;
     const parts = this.#format
       .replace(/\$\{(topic|source\.(\w+))\}|\./g, (_all, part?: string, field?: string) =>
@@ -62,8 +62,8 @@ export class TableNames {
     const name = { schema: parts.at(-2) ?? this.#defaultSchema, name: parts.at(-1) ?? '' };
     this.#check(fullName(name), origin.topic, source);
     if (this.#format.includes('${')) this.#claim(fullName(name), { topic, origin: origin.topic });
-    if (this.#known.size >= cachedShapesMax) this.#known.clear();
-    this.#known.set(key, name);
+    if (this.#cache.size >= cachedShapesMax) this.#cache.clear();
+    this.#cache.set(key, name);
     return name;
   }
 
@@ -101,7 +101,7 @@ export class TableNames {
       (field) => [field, record.headers?.find(({ name }) => name === sourceHeaderPrefix + field)?.value] as const,
     );
     if (entries.every(([, value]) => typeof value === 'string')) return this.of(record, Object.fromEntries(entries));
-    const tables = [...this.#known].filter(([key]) => key.startsWith(`${record.topic}\0`));
+    const tables = [...this.#cache].filter(([key]) => key.startsWith(`${record.topic}\0`));
     return tables.length === 1 ? tables[0]?.[1] : undefined;
   }
 

@@ -20,7 +20,7 @@ export class Filter {
   readonly #schema: (name: string) => boolean;
   readonly #table: (name: string) => boolean;
   readonly #column: (name: string) => boolean;
-  readonly #known = new Map<string, boolean>();
+  readonly #cache = new Map<string, boolean>();
 
   constructor(config: ChangeConfig) {
     const of = (part: 'schema' | 'table' | 'column') => {
@@ -124,12 +124,12 @@ export class Filter {
 
   hasTable(table: TableName): boolean {
     const key = `${table.schema}\0${table.name}`;
-    let has = this.#known.get(key);
+    let has = this.#cache.get(key);
     if (has === undefined) {
       // Publishing the offsets of a sink in the same database could feed that sink for ever.
       has = table.name !== offsetsTableDefault && this.#schema(table.schema) && this.#table(fullName(table));
-      if (this.#known.size >= filteredNamesMax) this.#known.clear();
-      this.#known.set(key, has);
+      if (this.#cache.size >= filteredNamesMax) this.#cache.clear();
+      this.#cache.set(key, has);
     }
     return has;
   }

@@ -62,7 +62,7 @@ export class Watch {
       const { schema, watched: name } = partition;
       if (typeof schema !== 'string' || typeof name !== 'string' || offset === null) continue;
       if (partition['server'] !== server || !filter.hasTable({ schema, name })) store({ partition, offset: null });
-      else this.#show(Object.assign(this.#of({ schema, name }), { offset }));
+      else this.#show(Object.assign(this.#entryOf({ schema, name }), { offset }));
     }
   }
 
@@ -96,7 +96,7 @@ export class Watch {
   /** Adds the table. Its topic is stored only if it is not that of the default settings. */
   setTopic(table: TableName, topic: string, wasPublished: boolean): void {
     const usual = topicNameOf(`${this.#server}.${fullName(table)}`);
-    if ((this.#of(table).offset.topic ?? usual) === topic) return;
+    if ((this.#entryOf(table).offset.topic ?? usual) === topic) return;
     this.#set(table, { topic: topic === usual ? undefined : topic });
     if (wasPublished)
       this.#advise(table, `${fullName(table)} has the new topic ${topic}, which lacks its older rows.`, true);
@@ -135,7 +135,7 @@ export class Watch {
 
   /** Whether the source will copy the table again by itself. */
   isDue(table: TableName): boolean {
-    return this.#due.has(this.#of(table).table);
+    return this.#due.has(this.#entryOf(table).table);
   }
 
   /** `reason` continues a sentence that begins with the table. A reason that `recurs` causes no automatic copy, and hides none that does. */
@@ -199,7 +199,7 @@ export class Watch {
   }
 
   setAlert(table: TableName, { warning, isDue }: Pick<Stored, 'warning' | 'isDue'>): void {
-    if (this.#set(table, { warning, isDue })) this.#show(this.#of(table));
+    if (this.#set(table, { warning, isDue })) this.#show(this.#entryOf(table));
   }
 
   commandFor(table: TableName): string {
@@ -215,7 +215,7 @@ export class Watch {
     return this.#tables.get(nameKeyOf(table))?.offset ?? {};
   }
 
-  #of({ schema, name }: TableName): Entry {
+  #entryOf({ schema, name }: TableName): Entry {
     const table = { schema, name };
     const entry = this.#tables.get(nameKeyOf(table)) ?? { table, offset: {} };
     this.#tables.set(nameKeyOf(table), entry);
@@ -224,7 +224,7 @@ export class Watch {
 
   /** Undefined removes a field. Returns whether anything has changed. */
   #set(table: TableName, change: { [Field in keyof Stored]?: Stored[Field] | undefined }): boolean {
-    const entry = this.#of(table);
+    const entry = this.#entryOf(table);
     if (Object.entries(change).every(([field, value]) => entry.offset[field as keyof Stored] === value)) return false;
     const fields = Object.entries({ ...entry.offset, ...change }).filter(([, value]) => value !== undefined);
     entry.offset = Object.fromEntries(fields);

@@ -6,7 +6,7 @@ const quarterMs = 900_000;
 
 export class Zone {
   readonly #format: Intl.DateTimeFormat;
-  #known = { quarter: Number.NaN, offsetMs: 0 };
+  #cached = { quarter: Number.NaN, offsetMs: 0 };
 
   /** Throws a `RangeError` for an unknown name. */
   constructor(name: string) {
@@ -25,13 +25,13 @@ export class Zone {
   /** How far local time is ahead of UTC at that moment. */
   offsetMs(utcMs: number): number {
     const quarter = Math.floor(utcMs / quarterMs);
-    if (quarter !== this.#known.quarter) {
+    if (quarter !== this.#cached.quarter) {
       const [, sign, hours = 0, minutes = 0, seconds = 0] =
         /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(this.#format.format(utcMs)) ?? [];
       const size = Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds);
-      this.#known = { quarter, offsetMs: size * (sign === '-' ? -1_000 : 1_000) };
+      this.#cached = { quarter, offsetMs: size * (sign === '-' ? -1_000 : 1_000) };
     }
-    return this.#known.offsetMs;
+    return this.#cached.offsetMs;
   }
 
   toLocal(text: string): string {

@@ -1,4 +1,4 @@
-/** The flags that define a link. No secret is the value of a flag, because other users of the machine can list those. */
+/** The flags that define a mirror. No secret is the value of a flag, because other users of the machine can list those. */
 import { dirname, resolve } from 'node:path';
 import type { MirrorOptions } from '@ottla/admin';
 import { decodeText, notUtf8, parseProperties } from '@ottla/base';
@@ -9,7 +9,7 @@ import { UsageError } from '../usage-error.ts';
 import type { ClientFlags } from './client-options.ts';
 import { smallFile } from './security-flags.ts';
 
-export interface LinkFlags
+export interface MirrorFlags
   extends ClientFlags,
     Omit<MirrorOptions, 'source' | 'bytesPerSecond' | 'syncIntervalMs' | 'registryRequestsPerSecond'> {
   readonly from?: string;
@@ -20,7 +20,7 @@ export interface LinkFlags
   readonly registryRate?: number;
 }
 
-export function withLinkFlags(command: Command): Command {
+export function withMirrorFlags(command: Command): Command {
   return command
     .option(
       '--from <host:port>',
@@ -70,7 +70,7 @@ function either(pattern: string, before: unknown): string {
   return typeof before === 'string' ? `${before},${pattern}` : pattern;
 }
 
-export async function linkOptionsOf(flags: LinkFlags): Promise<MirrorOptions> {
+export async function mirrorOptionsOf(flags: MirrorFlags): Promise<MirrorOptions> {
   const { from, fromConfig, fromRegistry, topics, excludeTopics, groups, excludeSubjects, acls, replicationFactor } =
     flags;
   const source = fromConfig === undefined ? {} : await propertiesIn(fromConfig);
@@ -90,15 +90,15 @@ export async function linkOptionsOf(flags: LinkFlags): Promise<MirrorOptions> {
   };
 }
 
-export async function newLinkOptionsOf(flags: LinkFlags): Promise<MirrorOptions> {
-  const options = await linkOptionsOf(flags);
+export async function newMirrorOptionsOf(flags: MirrorFlags): Promise<MirrorOptions> {
+  const options = await mirrorOptionsOf(flags);
   if (options.source['bootstrap.servers'] !== undefined) return options;
   throw new UsageError(
     'the source is missing; give --from HOST:PORT, or bootstrap.servers in the file of --from-config',
   );
 }
 
-/** Brokers read no files for a link, so the certificates that the properties name are sent with them. */
+/** Brokers read no files for a mirror, so the certificates that the properties name are sent with them. */
 async function propertiesIn(path: string): Promise<Record<string, string>> {
   const { inlineSourceFiles } = await import('@ottla/kafka-source');
   const text = decodeText(smallFile('--from-config', path));

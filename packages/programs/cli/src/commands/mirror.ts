@@ -7,7 +7,7 @@ import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { interruptible, progressMs, progressPrinter } from './long-request.ts';
-import { type LinkFlags, linkOptionsOf, newLinkOptionsOf, withLinkFlags } from './mirror-flags.ts';
+import { type MirrorFlags, mirrorOptionsOf, newMirrorOptionsOf, withMirrorFlags } from './mirror-flags.ts';
 import {
   headline,
   printNotices,
@@ -41,16 +41,16 @@ export function addMirrorCommands(program: Command): void {
     .description('copy topics from Kafka or another Ottla cluster, preserving their offsets');
   const command = (usage: string, description: string): Command =>
     clientCommand(mirror.command(usage).description(description));
-  withLinkFlags(command('check', 'show what a mirror would and would not copy, without changing anything'))
+  withMirrorFlags(command('check', 'show what a mirror would and would not copy, without changing anything'))
     .addOption(failOnOption('exit with code 1 if there is a finding of this level or worse').default('problem'))
     .action(check);
-  withLinkFlags(
+  withMirrorFlags(
     command(
       'create <link>',
       'create a mirror named <link>, and start copying topics, configs, offsets, ACLs and schemas',
     ),
   ).action(create);
-  withLinkFlags(
+  withMirrorFlags(
     command('update <link>', 'change the given options of a mirror, such as the login or the rate limit'),
   ).action(update);
   command('status [link]', "show a mirror's lag, and anything that is not being copied")
@@ -103,13 +103,13 @@ function fails(level: FailOnFlags['failOn'], notices: readonly Pick<MirrorNotice
   return level !== undefined && notices.some(({ blocks, warns }) => blocks || (level === 'warning' && warns === true));
 }
 
-async function check(flags: LinkFlags): Promise<void> {
-  const options = await newLinkOptionsOf(flags);
+async function check(flags: MirrorFlags): Promise<void> {
+  const options = await newMirrorOptionsOf(flags);
   showPlan(flags, await withAdmin(flags, (admin) => admin.mirrors.check(options)), 'a mirror would copy');
 }
 
-async function create(name: string, flags: LinkFlags): Promise<void> {
-  const options = await newLinkOptionsOf(flags);
+async function create(name: string, flags: MirrorFlags): Promise<void> {
+  const options = await newMirrorOptionsOf(flags);
   const plan = await interruptible(flags, 'the mirror may still be created; see "ottla mirror status"', (admin) =>
     admin.mirrors.create(name, options),
   );
@@ -127,8 +127,8 @@ function showPlan(flags: FailOnFlags, plan: MirrorPlan, verb: string): void {
   if (fails(flags.failOn ?? 'problem', plan.notices)) process.exitCode = 1;
 }
 
-async function update(name: string, flags: LinkFlags): Promise<void> {
-  const { source, ...choice } = await linkOptionsOf(flags);
+async function update(name: string, flags: MirrorFlags): Promise<void> {
+  const { source, ...choice } = await mirrorOptionsOf(flags);
   if (Object.values({ ...source, ...choice }).every((value) => value === undefined))
     throw new UsageError('nothing to change; give an option such as --from-config FILE or --rate 50MB');
   await change(flags, (admin) => admin.mirrors.update(name, { source, ...choice }));
@@ -144,21 +144,21 @@ async function showStatus(
   name: string | undefined,
   flags: FailOnFlags & { readonly partitions?: boolean },
 ): Promise<void> {
-  const links = await withAdmin(flags, async ({ mirrors }) =>
+  const statuses = await withAdmin(flags, async ({ mirrors }) =>
     name === undefined ? mirrors.list() : [await mirrors.status(name)],
   );
-  const states = links.map(({ state }) => ({ blocks: state === 'failing', warns: state === 'paused' }));
-  // A monitor must notice that its link was deleted.
-  if (links.length === 0) states.push({ blocks: true, warns: false });
-  if (fails(flags.failOn, [...states, ...links.flatMap(({ notices }) => notices)])) process.exitCode = 1;
+  const states = statuses.map(({ state }) => ({ blocks: state === 'failing', warns: state === 'paused' }));
+  // A monitor must notice that its mirror was deleted.
+  if (statuses.length === 0) states.push({ blocks: true, warns: false });
+  if (fails(flags.failOn, [...states, ...statuses.flatMap(({ notices }) => notices)])) process.exitCode = 1;
   if (flags.json === true) {
-    printJson(name === undefined ? links : links[0]);
+    printJson(name === undefined ? statuses : statuses[0]);
     return;
   }
-  if (links.length === 0) printLines('no mirrors; "ottla mirror check --from HOST:PORT" shows what one would copy');
-  for (const [index, link] of links.entries()) {
+  if (statuses.length === 0) printLines('no mirrors; "ottla mirror check --from HOST:PORT" shows what one would copy');
+  for (const [index, mirror] of statuses.entries()) {
     if (index > 0) printLines('');
-    printStatus(link, flags.partitions === true);
+    printStatus(mirror, flags.partitions === true);
   }
 }
 

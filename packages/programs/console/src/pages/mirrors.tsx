@@ -1,4 +1,4 @@
-/** The links to other clusters: their lag, their problems, and what they do not copy. */
+/** The mirrors of other clusters: their lag, their problems, and what they do not copy. */
 
 import type { ReactNode } from 'react';
 import { useApi } from '../api.ts';
@@ -8,9 +8,9 @@ import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Empty, Loaded, type Tone } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
-type Copy = Link | Link['topics'][number];
+type Copy = MirrorRow | MirrorRow['topics'][number];
 
-type Link = RestResponse<'listMirrors'>['links'][number];
+type MirrorRow = RestResponse<'listMirrors'>['links'][number];
 
 const tones: Readonly<Record<string, Tone>> = {
   mirroring: 'good',
@@ -21,12 +21,12 @@ const tones: Readonly<Record<string, Tone>> = {
 
 const stateBadge = ({ state }: Copy): ReactNode => <Badge tone={tones[state] ?? 'neutral'}>{state}</Badge>;
 
-const useLinks = (): ReturnType<typeof useApi<RestResponse<'listMirrors'>>> => useApi('api/v1/mirrors');
+const useMirrors = (): ReturnType<typeof useApi<RestResponse<'listMirrors'>>> => useApi('api/v1/mirrors');
 
 export function MirrorsPage(): ReactNode {
   return (
     <Page title="Mirrors">
-      <Loaded query={useLinks()}>
+      <Loaded query={useMirrors()}>
         {({ links }) => (
           <Card>
             <List
@@ -39,7 +39,7 @@ export function MirrorsPage(): ReactNode {
                 ['Mirror', ({ name }) => <NameLink to="mirrors" name={name} />],
                 ['Source', ({ source }) => source, 'wide'],
                 ['State', stateBadge],
-                ['Problems', (link) => count(problemsOf(link)), 'number'],
+                ['Problems', (mirror) => count(problemsOf(mirror)), 'number'],
                 ['Topics', ({ topics }) => count(topics.length), 'number'],
                 ['Lag', ({ lagRecords }) => count(lagRecords), 'number'],
                 ['Behind', ({ lagMs }) => duration(lagMs), 'number'],
@@ -52,36 +52,36 @@ export function MirrorsPage(): ReactNode {
   );
 }
 
-function problemsOf({ notices, topics }: Link): number {
+function problemsOf({ notices, topics }: MirrorRow): number {
   return notices.filter(({ blocks }) => blocks).length + topics.filter(({ state }) => state === 'failing').length;
 }
 
 export function MirrorPage({ name }: { readonly name: string }): ReactNode {
-  const query = useLinks();
-  const link = query.data?.links.find((one) => one.name === name);
+  const query = useMirrors();
+  const mirror = query.data?.links.find((one) => one.name === name);
   return (
-    <Page title={name} parent={['Mirrors', 'mirrors']} badge={link && stateBadge(link)}>
+    <Page title={name} parent={['Mirrors', 'mirrors']} badge={mirror && stateBadge(mirror)}>
       <Loaded query={query}>
-        {() => (link === undefined ? <Empty title="No such mirror" /> : <Details {...link} />)}
+        {() => (mirror === undefined ? <Empty title="No such mirror" /> : <Details {...mirror} />)}
       </Loaded>
     </Page>
   );
 }
 
-function Details(link: Link): ReactNode {
-  const { options, syncedAgoMs, notices } = link;
+function Details(mirror: MirrorRow): ReactNode {
+  const { options, syncedAgoMs, notices } = mirror;
   return (
     <>
       <Facts
         of={{
-          Source: link.source,
-          'Lag in records': count(link.lagRecords),
-          Behind: duration(link.lagMs),
+          Source: mirror.source,
+          'Lag in records': count(mirror.lagRecords),
+          Behind: duration(mirror.lagMs),
           'Rate limit': options.bytesPerSecond === 0 ? 'none' : `${size(options.bytesPerSecond)}/s`,
           'Offsets copied': syncedAgoMs === undefined ? unknown : `${duration(syncedAgoMs)} ago`,
-          Groups: count(link.groups),
-          ACLs: count(link.acls),
-          Schemas: count(link.schemas),
+          Groups: count(mirror.groups),
+          ACLs: count(mirror.acls),
+          Schemas: count(mirror.schemas),
         }}
       />
       {notices.length > 0 && (
@@ -97,7 +97,7 @@ function Details(link: Link): ReactNode {
       <Card title="Topics">
         <List
           noun="topics"
-          rows={link.topics}
+          rows={mirror.topics}
           textOf={({ name, state }) => `${name} ${state}`}
           keyOf={({ name }) => name}
           hint="No topic of the source matches the pattern yet."

@@ -1,4 +1,4 @@
-/** Links to other clusters. Their secrets never pass HTTP, so only the command line and the admin SDK create them. */
+/** Mirrors of other clusters. Their secrets never pass HTTP, so only the command line and the admin SDK create them. */
 import { list, members, type Operation, sdkObject } from './operation.ts';
 
 const listMirrors: Operation = {

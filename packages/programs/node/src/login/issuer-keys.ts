@@ -13,7 +13,7 @@ export class IssuerKeys {
   readonly #settings: TokenSettings;
   readonly #platform: KeysPlatform;
   readonly #log: ThrottledLog;
-  #known: Jose.JWTVerifyGetKey | undefined;
+  #cachedKeys: Jose.JWTVerifyGetKey | undefined;
   /** The end of the last load, successful or not, on the monotonic clock. */
   #triedAtMs = -Infinity;
   #loading: Promise<Jose.JWTVerifyGetKey | undefined> | undefined;
@@ -32,7 +32,7 @@ export class IssuerKeys {
 
   /** The keys that are in use. Undefined before the first successful load. */
   get known(): Jose.JWTVerifyGetKey | undefined {
-    return this.#known;
+    return this.#cachedKeys;
   }
 
   get isOutdated(): boolean {
@@ -54,9 +54,9 @@ export class IssuerKeys {
     if (pauseMs > 0) await wait(timers, pauseMs);
     try {
       const { createLocalJWKSet } = await import('jose');
-      this.#known = createLocalJWKSet(parsed(await download(this.#settings)));
+      this.#cachedKeys = createLocalJWKSet(parsed(await download(this.#settings)));
       this.#log.over('keys', 'login.keys_loaded');
-      return this.#known;
+      return this.#cachedKeys;
     } catch (error) {
       const fields = {
         setting: 'sasl.oauthbearer.jwks.endpoint.url',

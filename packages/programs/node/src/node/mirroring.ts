@@ -1,4 +1,4 @@
-/** Loads the code for links. The broker asks for it when the cluster has a link, or at the first call about one. */
+/** Loads the code for mirrors. The broker asks for it when the cluster has a mirror, or at the first call about one. */
 import type { Platform } from '@ottla/base';
 import type { BrokerOptions } from '@ottla/broker';
 import type { NodeSettings } from '../settings/node-settings.ts';

@@ -1,4 +1,4 @@
-/** TLS, encryption and token providers for the connections of mirror links, and to the other site of a pair. */
+/** TLS, encryption and token providers for the connections of mirrors, and to the other site of a pair. */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { pathToFileURL } from 'node:url';
 import { messageOf, settingValue, type TlsClient } from '@ottla/base';

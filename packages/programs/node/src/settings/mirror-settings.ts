@@ -1,4 +1,4 @@
-/** What the operator gives to the mirror links of a node. */
+/** What the operator gives to the mirrors of a node. */
 import { type ListSetting, type ResolvedSettings, type StringSetting, settingValue } from '@ottla/base';
 
 const secretKeyCharsMin = 32;

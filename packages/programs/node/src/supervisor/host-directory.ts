@@ -44,7 +44,7 @@ export class HostDirectory {
       const further = await furtherBrokersIn(files, this.#path);
       const leaving: number[] = [];
       for (const index of further)
-        if ((await files.stat(`${this.#at(index)}/${leavingName}`)) !== undefined) leaving.push(index);
+        if ((await files.stat(`${this.#brokerDirectory(index)}/${leavingName}`)) !== undefined) leaving.push(index);
       return { identity: await matchingIdentity(files, this.#path, this.#settings), further, leaving };
     } finally {
       await lock.release();
@@ -59,18 +59,18 @@ export class HostDirectory {
   }
 
   markLeaving(index: number): Promise<void> {
-    return writeFileAtomically(this.#files, this.#at(index), leavingName, new Uint8Array(0));
+    return writeFileAtomically(this.#files, this.#brokerDirectory(index), leavingName, new Uint8Array(0));
   }
 
   async markStaying(index: number): Promise<void> {
-    const path = `${this.#at(index)}/${leavingName}`;
+    const path = `${this.#brokerDirectory(index)}/${leavingName}`;
     if ((await this.#files.stat(path)) !== undefined) await this.#files.remove(path);
   }
 
   /** Counts also the segments of orphaned and damaged logs, and whatever the broker keeps for an operator, such as metadata that was set aside. */
   async segmentCount(index: number): Promise<number> {
-    const stores = await setAsideStores(this.#files, this.#at(index));
-    return stores.length + (await this.#segmentsBelow(`${this.#at(index)}/logs`));
+    const stores = await setAsideStores(this.#files, this.#brokerDirectory(index));
+    return stores.length + (await this.#segmentsBelow(`${this.#brokerDirectory(index)}/logs`));
   }
 
   async #segmentsBelow(path: string): Promise<number> {
@@ -99,14 +99,14 @@ export class HostDirectory {
 
   /** Keeps the files under a name that is not that of a broker, and returns it. */
   async setAside(index: number): Promise<string> {
-    const path = `${this.#at(index)}${removedMark}${Date.now()}`;
+    const path = `${this.#brokerDirectory(index)}${removedMark}${Date.now()}`;
     await this.#rename(index, path);
     return path;
   }
 
   /** An attempt that failed later may have renamed it. */
   async #rename(index: number, to: string): Promise<void> {
-    if ((await this.#files.stat(this.#at(index))) !== undefined) await this.#files.rename(this.#at(index), to);
+    if ((await this.#files.stat(this.#brokerDirectory(index))) !== undefined) await this.#files.rename(this.#brokerDirectory(index), to);
     await this.#files.syncDirectory(brokersFolderOf(this.#path));
   }
 
@@ -114,7 +114,7 @@ export class HostDirectory {
     return `${brokersFolderOf(this.#path)}/deleted`;
   }
 
-  #at(index: number): string {
+  #brokerDirectory(index: number): string {
     return brokerDirectoryAt(this.#path, index);
   }
 }

@@ -55,7 +55,7 @@ export class HostHttp implements HttpListenerSource {
       id: broker.id,
       restarts: broker.restarts,
       // A metric reports that the broker has not responded.
-      text: await this.#ask(broker, 'scrape', scrapeMsMax, (link) => link.ask('scrape')).catch(() => undefined),
+      text: await this.#sharedRequest(broker, 'scrape', scrapeMsMax, (link) => link.ask('scrape')).catch(() => undefined),
     }));
     return mergedMetrics(await Promise.all(scrapes));
   }
@@ -87,7 +87,7 @@ export class HostHttp implements HttpListenerSource {
   /** Always the same broker while it serves, so that the host has only one process for the routes. */
   async #apiLink(): Promise<BrokerLink> {
     for (const broker of this.#host.brokers) {
-      const serves = this.#ask(broker, 'api', probeMsMax, (link) => link.ask('servesApi'));
+      const serves = this.#sharedRequest(broker, 'api', probeMsMax, (link) => link.ask('servesApi'));
       if (await serves.catch(() => false)) return broker.link();
     }
     throw new Error((await this.notReadyBecause()) ?? 'no broker of this host serves; try again');
@@ -104,14 +104,14 @@ export class HostHttp implements HttpListenerSource {
     if (this.#host.phase === 'stopping' || brokers.length === 0) return `the host is ${this.#host.phase}`;
     const reasons = brokers.map(async (broker) => {
       const { isStarted } = broker;
-      const told = await this.#ask(broker, kind, probeMsMax, (link) => link.ask('readiness', kind)).catch(messageOf);
+      const told = await this.#sharedRequest(broker, kind, probeMsMax, (link) => link.ask('readiness', kind)).catch(messageOf);
       return told === undefined && isStarted ? [] : [`broker ${broker.id}: ${told ?? 'it is starting'}`];
     });
     return (await Promise.all(reasons)).flat().join('; ') || undefined;
   }
 
   /** Callers share an open question. So a broker that hangs collects none, and only the first callers wait for it. */
-  async #ask<Result>(
+  async #sharedRequest<Result>(
     broker: KeptBroker,
     subject: string,
     timeoutMs: number,

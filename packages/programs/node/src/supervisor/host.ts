@@ -119,7 +119,7 @@ export class Host implements HostView {
         this.#settleStart();
         break;
       case 'failStart':
-        this.#failStart(this.#at(effect.index), effect);
+        this.#failStart(this.#brokerAt(effect.index), effect);
         break;
       case 'reportMissing':
         logger.warn('supervisor.brokers_waiting', { brokers: effect.brokers, reason: effect.reason });
@@ -140,7 +140,7 @@ export class Host implements HostView {
 
   async #run(task: HostTask): Promise<Inspection | undefined> {
     const { directory, logger } = this.#options;
-    const first = this.#at(0);
+    const first = this.#brokerAt(0);
     switch (task.kind) {
       case 'checkAddition':
         await first.link().ask('mustAllowFurtherBrokers', task.indexes.map(this.#idAt));
@@ -158,10 +158,10 @@ export class Host implements HostView {
       case 'inspect':
         return this.#inspect(task.index);
       case 'moveReplicas':
-        await this.#at(task.index).link().ask('moveReplicasTo', idsOf(this.stayingBrokers));
+        await this.#brokerAt(task.index).link().ask('moveReplicasTo', idsOf(this.stayingBrokers));
         break;
       case 'remove':
-        await this.#at(task.index).stop();
+        await this.#brokerAt(task.index).stop();
         await first.link().ask('remove', this.#idAt(task.index));
         return this.#inspect(task.index);
       case 'deleteDirectory':
@@ -178,7 +178,7 @@ export class Host implements HostView {
 
   async #inspect(index: number): Promise<Inspection> {
     const segments = await this.#options.directory.segmentCount(index);
-    return { segments, ...(await this.#at(0).link().ask('tiesOf', this.#idAt(index))) };
+    return { segments, ...(await this.#brokerAt(0).link().ask('tiesOf', this.#idAt(index))) };
   }
 
   #add(index: number): KeptBroker {
@@ -194,7 +194,7 @@ export class Host implements HostView {
     return broker;
   }
 
-  #at(index: number): KeptBroker {
+  #brokerAt(index: number): KeptBroker {
     const broker = this.#brokers.get(index);
     assert(broker !== undefined, 'the shell has each broker of the state');
     return broker;

@@ -135,7 +135,7 @@ describe.skipIf(!hasKubectl)('the overlay production', () => {
 });
 
 it.skipIf(!hasKubectl)(
-  'the overlay secure starts with the files of its Secret, and answers probes in plain text',
+  'the overlay secure starts with the files of its Secret, and serves probes in plain text',
   async () => {
     const secret = mkdtempSync(join(tmpdir(), 'ottla-secret-'));
     onTestFinished(() => rmSync(secret, { recursive: true }));

@@ -135,7 +135,7 @@ export class KeysWorkload implements ClusterExtension {
       if (log.rewinds > 0) tally.add('truncated replica');
     }
     if (finalReads === 1) return;
-    const admin = new Admin(patientConnection('restorer', context));
+    const admin = new Admin(longTimeoutConnection('restorer', context));
     await this.#checkRestore(context, admin);
     await this.#checkDeletion(context, admin);
     await admin.close();
@@ -150,7 +150,7 @@ export class KeysWorkload implements ClusterExtension {
     const original = context.randomness.stream('restore').pick([...this.topics.keys()]);
     await admin.storage.backUp();
     await admin.storage.restoreTopic(original, { as: restoredTopic });
-    await continueKeys(patientConnection('continuer', context), restoredTopic, (key) =>
+    await continueKeys(longTimeoutConnection('continuer', context), restoredTopic, (key) =>
       this.#history.of(original, key),
     );
     await this.#checkTopic(context, restoredTopic, original);
@@ -161,11 +161,11 @@ export class KeysWorkload implements ClusterExtension {
     const partitions = [0, 1].map((partition) => ({ topic: eventsTopic, partition }));
     const ends = await admin.listOffsets(partitions, 'latest');
     await Promise.all(ends.map((end) => admin.deleteRecords(end, Math.floor(end.offset / 2))));
-    await compareWithScan(patientConnection('deleter', context), eventsTopic, this.#history);
+    await compareWithScan(longTimeoutConnection('deleter', context), eventsTopic, this.#history);
   }
 
   async #checkTopic(context: Context, topic: string, original: string): Promise<void> {
-    const scanned = await compareWithScan(patientConnection(`last-${topic}`, context), topic, this.#history);
+    const scanned = await compareWithScan(longTimeoutConnection(`last-${topic}`, context), topic, this.#history);
     for (const [key, records] of scanned) this.#history.of(original, key).check(records, original === statesTopic);
     const replicas = this.#replicas().filter(({ indexed }) => indexed.partition.topicName === topic);
     const partitionCount = this.topics.get(original) ?? 1;
@@ -181,7 +181,7 @@ export class KeysWorkload implements ClusterExtension {
   }
 }
 
-export function patientConnection(name: string, context: Context): ConnectionOptions {
+export function longTimeoutConnection(name: string, context: Context): ConnectionOptions {
   return { ...connectionOf(name, context), requestTimeoutMs: 30_000 };
 }
 

@@ -18,7 +18,7 @@ export const metadataScenario: Scenario = {
       violations,
       figures,
       summary:
-        `${(virtualMs / 1000).toFixed(1)} virtual s, ${calls} calls, ${responded} answered, ` +
+        `${(virtualMs / 1000).toFixed(1)} virtual s, ${calls} calls, ${responded} completed, ` +
         `${nodes} nodes, ${lives} starts, ${faults.length} kinds of faults`,
       lines: (count) => timeline.last(count),
     };
@@ -36,7 +36,7 @@ export const votersScenario: Scenario = {
       keepAll,
       hasStandbys: true,
     });
-    const summary = `${figures.nodes} nodes, ${figures.replacedVoters} voters replaced, ${figures.responded} calls answered`;
+    const summary = `${figures.nodes} nodes, ${figures.replacedVoters} voters replaced, ${figures.responded} calls completed`;
     return { seed, hash, violations, figures, summary, lines: (count) => timeline.last(count) };
   },
 };

@@ -5,7 +5,7 @@ import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
 import { connectionOf } from '../keys/clients.ts';
-import { configure, patientConnection } from '../keys/workload.ts';
+import { configure, longTimeoutConnection } from '../keys/workload.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
@@ -66,7 +66,7 @@ export class TransfersWorkload implements ClusterExtension {
   }
 
   async readAll(context: Context): Promise<void> {
-    await this.#audit.check(patientConnection('auditor', context));
+    await this.#audit.check(longTimeoutConnection('auditor', context));
   }
 
   check(): readonly Violation[] {

@@ -1,4 +1,4 @@
-/** Answers "can I stop any one node now?". The brokers of a host stop together, so they count as one node. Pure. */
+/** Checks "can I stop any one node now?". The brokers of a host stop together, so they count as one node. Pure. */
 import { nodesText, topicsText } from '@ottla/base';
 import type { BrokerHealth, OngoingReassignment, TopicDescription } from '../types.ts';
 import { type BrokerConfigs, minInsyncOf, replicatingHostsMin } from './check-replication.ts';

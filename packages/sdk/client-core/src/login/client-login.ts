@@ -67,7 +67,7 @@ export class ClientLogin {
   }
 
   #fetch(provider: TokenProvider): Promise<string> {
-    this.#fetching ??= this.#ask(provider)
+    this.#fetching ??= this.#requestToken(provider)
       .then((header) => {
         const nowMs = this.#platform.clock.wallMs();
         const expiresAtMs = expiryOf(header);
@@ -81,7 +81,7 @@ export class ClientLogin {
     return this.#fetching;
   }
 
-  #ask(provider: TokenProvider): Promise<string> {
+  #requestToken(provider: TokenProvider): Promise<string> {
     return new Promise((resolve, reject) => {
       const fail = (code: 'unavailable' | 'cancelled', message: string, cause?: unknown): void => {
         timer.cancel();

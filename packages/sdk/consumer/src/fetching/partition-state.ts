@@ -41,7 +41,7 @@ export class PartitionState {
   missedFrom: number | undefined;
   /**
    * The id of the topic to which the position belongs. A recreated topic has another id. Undefined until a leader has
-   * answered.
+   * responded.
    */
   topicId: string | undefined;
   /** The leader does not know a topic with this id. */

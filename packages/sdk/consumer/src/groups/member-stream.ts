@@ -52,7 +52,7 @@ export class MemberStream {
   /** The last stream that the member has ended in order. A silent node never ends its side, so it is aborted later. */
   #ended: RpcStream<JoinRequest> | undefined;
   /** The node to which the stream was opened. */
-  #at = '';
+  #streamAddress = '';
   #timer: Timer | undefined;
   #timerDueMs = Infinity;
   /** The longest delay of `#timer` since the last response. */
@@ -136,7 +136,7 @@ export class MemberStream {
   }
 
   #open(address: ServerAddress): RpcStream<JoinRequest> {
-    this.#at = addressText(address);
+    this.#streamAddress = addressText(address);
     const { channels, settings } = this.#connection;
     const over = (reason: string): void => {
       if (this.#stream !== stream) return;
@@ -292,7 +292,7 @@ export class MemberStream {
     this.#timerDueMs = this.#nowMs() + delayMs;
     this.#timer = this.#connection.platform.timers.after(delayMs, () => {
       this.#lateMs = Math.max(this.#lateMs, this.#nowMs() - this.#timerDueMs);
-      if (this.#stream !== undefined && this.#at !== addressText(this.#coordinator.address)) {
+      if (this.#stream !== undefined && this.#streamAddress !== addressText(this.#coordinator.address)) {
         // A commit had no response. This coordinator may be cut off from the other nodes, and would still respond to heartbeats.
         this.#replaceStream('the coordinator may have moved');
         return;

@@ -270,7 +270,7 @@ export class Ownership {
   add(span: Span, bytes = 0): Work {
     // The log was truncated, or the position was set.
     if (span.fromOffset < this.#takenEndOffset) this.#wentBack(span.fromOffset);
-    this.#first ??= this.#at(span.fromOffset, span.fromEpoch);
+    this.#first ??= this.#positionAt(span.fromOffset, span.fromEpoch);
     this.#takenEndOffset = span.endOffset;
     const work: Work = { owner: this, span, bytes, isPassed: false };
     this.#pending.add(work);
@@ -436,10 +436,10 @@ export class Ownership {
   }
 
   #before({ span }: Work): ReadPosition {
-    return this.#at(span.fromOffset, span.fromEpoch);
+    return this.#positionAt(span.fromOffset, span.fromEpoch);
   }
 
-  #at(offset: number, leaderEpoch: number): ReadPosition {
+  #positionAt(offset: number, leaderEpoch: number): ReadPosition {
     return { topic: this.topic, partition: this.partition, offset, leaderEpoch };
   }
 }

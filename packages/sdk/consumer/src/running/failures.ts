@@ -100,7 +100,7 @@ export class Failures<Key, Value> {
     const forMs = Math.round(clock.monotonicMs() - firstUnitOf(call).takenAtMs);
     if (forMs < quietPostponementMsMax) return;
     const reason = reasonOf((thrown as Error).cause ?? 'the handler keeps throwing a RetryLaterError');
-    logger.warn('consumer.record.postponed', { ...this.#about(call), forMs, reason });
+    logger.warn('consumer.record.postponed', { ...this.#logFieldsOf(call), forMs, reason });
   }
 
   /** Only the write is repeated, not the handler. An outage of the cluster does not end the run, but a missing permission does. */
@@ -108,7 +108,7 @@ export class Failures<Key, Value> {
     const isPassing = thrown instanceof OttlaClientError && thrown.retriable;
     this.#queues.repeat(call, deadLetterRetryMs);
     this.#parts.platform.logger[isPassing ? 'warn' : 'error']('consumer.dead_letter.failed', {
-      ...this.#about(call),
+      ...this.#logFieldsOf(call),
       deadLetterTopic: this.#settings.deadLetterTopic,
       reason: reasonOf(thrown),
     });
@@ -121,7 +121,7 @@ export class Failures<Key, Value> {
     unit.failedAttempts += 1;
     this.#queues.repeat(call);
     this.#parts.platform.logger.error('consumer.run.failed', {
-      ...this.#about(call),
+      ...this.#logFieldsOf(call),
       attempt: unit.failedAttempts,
       reason: reasonOf(thrown),
       advice:
@@ -137,7 +137,7 @@ export class Failures<Key, Value> {
     const cause = unit.death === undefined ? thrown : causeOfDeath(unit);
     const stack = stackOf(cause);
     this.#parts.platform.logger.warn(event, {
-      ...this.#about(call),
+      ...this.#logFieldsOf(call),
       ...(unit.failedAttempts > 0 && { attempt: unit.failedAttempts }),
       ...fields,
       reason: reasonOf(cause),
@@ -158,12 +158,12 @@ export class Failures<Key, Value> {
     callSafely(
       () => onError(thrown, failure),
       (own) =>
-        this.#parts.platform.logger.error('consumer.on_error.failed', { ...this.#about(call), reason: reasonOf(own) }),
+        this.#parts.platform.logger.error('consumer.on_error.failed', { ...this.#logFieldsOf(call), reason: reasonOf(own) }),
     );
     return true;
   }
 
-  #about(call: Call<Key, Value>): LogFields {
+  #logFieldsOf(call: Call<Key, Value>): LogFields {
     return { group: this.#parts.groupId, ...positionOf(call), ...(call.size > 1 && { records: call.size }) };
   }
 }

@@ -46,7 +46,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   readonly #intake: Intake<Key, Value>;
   readonly #failures: Failures<Key, Value>;
   /** The calls that store a dead letter. They take no slot, or a topic that is unavailable would stop all partitions. */
-  #letters = 0;
+  #deadLetterCalls = 0;
   #failure: Failure | undefined;
 
   constructor(parts: RunnerParts<Key, Value>, settings: RunSettings<Key, Value>) {
@@ -107,7 +107,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   }
 
   get #hasSlot(): boolean {
-    return this.calls.length - this.#letters < this.#settings.concurrency;
+    return this.calls.length - this.#deadLetterCalls < this.#settings.concurrency;
   }
 
   /** Takes records and starts handlers. Waits for a change if there is nothing to do. */
@@ -197,11 +197,11 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     const letters = unit.death === undefined ? 0 : 1;
     call.startMs = platform.clock.monotonicMs();
     this.calls.push(call);
-    this.#letters += letters;
+    this.#deadLetterCalls += letters;
     const next = (failure?: Failure): void => {
       if (this.calls[0] === call) this.calls.shift();
       else this.calls.splice(this.calls.indexOf(call), 1);
-      this.#letters -= letters;
+      this.#deadLetterCalls -= letters;
       try {
         this.#done(call, failure);
         if (kind !== 'partitions') this.#start();

@@ -97,7 +97,7 @@ export class Caller {
       this.#throwIfClosed(options.about, known);
       const attempt = await this.#attempt(ask, options, untilMs);
       if (attempt.kind === 'responded') {
-        if (attempt.result.kind !== kind) throw strange(options.about, attempt.result.kind);
+        if (attempt.result.kind !== kind) throw unexpectedResponse(options.about, attempt.result.kind);
         return { result: attempt.result as ResultOf<Kind>, sentMs: attempt.sentMs };
       }
       const decision = planRetry(attempt.failure, {
@@ -142,7 +142,7 @@ export class Caller {
       if (stream !== undefined && isElsewhere(error.code)) this.#refused(stream, error.code, sentMs, options);
       return { kind: 'failed', failure: { kind: 'code', code: error.code }, error: errorOfItem(error, about) };
     }
-    if (result === undefined) throw strange(about, 'nothing');
+    if (result === undefined) throw unexpectedResponse(about, 'nothing');
     if (takesLeader(ask)) stream?.served(this.#nowMs());
     return { kind: 'responded', result, sentMs };
   }
@@ -245,6 +245,6 @@ function asUnknown(error: OttlaClientError): OttlaClientError {
   return error.code === 'timedOut' ? new TimedOutError(message, details) : new RequestFailedError(message, details);
 }
 
-function strange(about: string, kind: string): OttlaClientError {
+function unexpectedResponse(about: string, kind: string): OttlaClientError {
   return errorOfRpc(new RpcError('internal', `the node returned ${kind}, which was not requested`), about);
 }

@@ -127,7 +127,7 @@ export class SessionLife {
     const bounds = { attemptMs: this.#intervalMs, untilMs: this.#deadlineMs, signal: this.signal };
     try {
       const { sentMs } = await this.#caller.call('keptAlive', ask, { about, repeatable: true, ...bounds });
-      this.#heard(sentMs);
+      this.#keepAliveAcknowledged(sentMs);
     } catch (thrown) {
       if (this.signal.aborted) return;
       const error = asClientError(thrown, about);
@@ -138,7 +138,7 @@ export class SessionLife {
     }
   }
 
-  #heard(sentMs: number): void {
+  #keepAliveAcknowledged(sentMs: number): void {
     if (this.signal.aborted) return;
     if (!this.isAlive) {
       this.lose('no keep-alive was answered in time');

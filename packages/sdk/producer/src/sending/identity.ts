@@ -19,7 +19,7 @@ export class Identity {
   readonly #changed: () => void;
   #held: HeldIdentity | undefined;
   #last: HeldIdentity | undefined;
-  #asking = false;
+  #isRequesting = false;
   #failures = 0;
   #problem: OttlaClientError | undefined;
 
@@ -58,8 +58,8 @@ export class Identity {
 
   /** Requests an id, or a new epoch for the old one. Retries until that succeeds or fails permanently. */
   ask(): void {
-    if (this.#asking || this.#held !== undefined) return;
-    this.#asking = true;
+    if (this.#isRequesting || this.#held !== undefined) return;
+    this.#isRequesting = true;
     this.#problem = undefined;
     detach(
       this.#connection.platform.timers,
@@ -80,7 +80,7 @@ export class Identity {
   }
 
   #received({ producerId, producerEpoch }: InitProducerIdResponse): void {
-    this.#asking = false;
+    this.#isRequesting = false;
     this.#failures = 0;
     this.#held = { producerId: producerId as ProducerId, producerEpoch };
     this.#changed();
@@ -91,13 +91,13 @@ export class Identity {
     // If the id is fenced or unknown, a new one is requested.
     if (!error.retriable && this.#last !== undefined) this.#last = undefined;
     else if (!error.retriable) {
-      this.#asking = false;
+      this.#isRequesting = false;
       this.#problem = error;
       this.#changed();
       return;
     }
     this.#connection.platform.timers.after(retryPauseMs(this.#connection, this.#failures), () => {
-      this.#asking = false;
+      this.#isRequesting = false;
       this.#changed();
     });
   }

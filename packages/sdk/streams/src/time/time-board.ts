@@ -5,7 +5,7 @@
  * and 10:01. The end of a partition of that topic is read after the commits, and is 500. So every result of those commits is below
  * offset 500, and the partition's reader may adopt 10:01 when it gets there.
  *
- * Each instance computes this for its own tasks. The update for a partition also answers three other questions:
+ * Each instance computes this for its own tasks. The update for a partition also settles three other questions:
  *
  * - Idleness: has the partition been without records for `partitionIdleMs`? An idle partition holds no watermark back.
  * - Alignment: how far has its slowest *peer* come? Peers are the partitions whose records meet in one operator, such as the inputs of a

@@ -28,14 +28,14 @@ const timestampType = -1;
 
 class Reader {
   readonly #bytes: Buffer;
-  #at = 0;
+  #position = 0;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
   }
 
   get left(): number {
-    return this.#bytes.length - this.#at;
+    return this.#bytes.length - this.#position;
   }
 
   value(depth: number): string {
@@ -90,14 +90,14 @@ class Reader {
   }
 
   #take(length: number): Buffer {
-    return this.#bytes.subarray(this.#pass(length), this.#at);
+    return this.#bytes.subarray(this.#pass(length), this.#position);
   }
 
   /** Returns where the passed bytes begin. */
   #pass(length: number): number {
     if (length > this.left) throw new RangeError('it ends within a value');
-    this.#at += length;
-    return this.#at - length;
+    this.#position += length;
+    return this.#position - length;
   }
 }
 

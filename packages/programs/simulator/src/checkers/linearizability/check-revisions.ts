@@ -22,7 +22,7 @@ function ownRevisions(calls: readonly KeyCall[], seen: ReadonlyMap<number, numbe
     if (call === undefined || !hasWritten(call)) continue;
     const other = owners.get(revision);
     if (other !== undefined)
-      problems.push(`two writes are at revision ${revision}: ${wordsOf(calls[other])} and ${wordsOf(call)}`);
+      problems.push(`two writes are at revision ${revision}: ${textOf(calls[other])} and ${textOf(call)}`);
     owners.set(revision, number);
   }
   return problems;
@@ -48,7 +48,7 @@ function realTime(calls: readonly KeyCall[]): readonly string[] {
     const revision = call.returned?.result.revision;
     if (revision === undefined || highest === undefined) continue;
     if (revision < highest.revision || (revision === highest.revision && hasWritten(call)))
-      problems.push(`${wordsOf(call)} began after the end of ${wordsOf(highest.call)}, which is later by its revision`);
+      problems.push(`${textOf(call)} began after the end of ${textOf(highest.call)}, which is later by its revision`);
   }
   return problems;
 }
@@ -123,20 +123,20 @@ class Shown {
     const last = lastUpTo(this.#changes.get(path) ?? [], upTo);
     if (view === null) {
       if (last?.value === undefined || this.#mayBeGone(path, call)) return [];
-      return [`${wordsOf(call)} does not see ${path}, which was written at ${last.revision}`];
+      return [`${textOf(call)} does not see ${path}, which was written at ${last.revision}`];
     }
     const writer = this.#writers.get(view.value);
-    if (writer === undefined) return [`${wordsOf(call)} sees "${view.value}" in ${path}, which was never written`];
-    if (view.modRevision > upTo) return [`${wordsOf(call)} sees a write of revision ${view.modRevision}: the future`];
+    if (writer === undefined) return [`${textOf(call)} sees "${view.value}" in ${path}, which was never written`];
+    if (view.modRevision > upTo) return [`${textOf(call)} sees a write of revision ${view.modRevision}: the future`];
     if (last !== undefined && last.revision > view.modRevision)
-      return [`${wordsOf(call)} sees ${path} as of ${view.modRevision}, and not its change at ${last.revision}`];
+      return [`${textOf(call)} sees ${path} as of ${view.modRevision}, and not its change at ${last.revision}`];
     if (last !== undefined && last.revision === view.modRevision && last.value !== view.value)
       return [
-        `${wordsOf(call)} sees "${view.value}" in ${path}, of revision ${view.modRevision} that left something else`,
+        `${textOf(call)} sees "${view.value}" in ${path}, of revision ${view.modRevision} that left something else`,
       ];
     const begun = this.#calls[writer];
     if (call.returned !== undefined && begun !== undefined && begun.calledAt > call.returned.at)
-      return [`${wordsOf(call)} sees a write that had not started: ${wordsOf(begun)}`];
+      return [`${textOf(call)} sees a write that had not started: ${textOf(begun)}`];
     return [];
   }
 
@@ -179,6 +179,6 @@ function addTo<Value>(map: Map<string, Value[]>, key: string, value: Value): voi
   list.push(value);
 }
 
-function wordsOf(call: KeyCall | undefined): string {
+function textOf(call: KeyCall | undefined): string {
   return call === undefined ? 'a call' : `[${describeCall(call)}]`;
 }

@@ -17,7 +17,7 @@ export class RevisionsKnown {
   readonly #prefix: string;
   readonly #report: Report;
   /** As text; only revisions with changes below the prefix. */
-  readonly #words = new Map<number, string>();
+  readonly #changeTexts = new Map<number, string>();
   /** The keys below the prefix at each revision, as text. */
   readonly #states = new Map<number, string>();
 
@@ -29,11 +29,11 @@ export class RevisionsKnown {
   published({ node, image, delta }: Published): void {
     if (delta.coordination !== undefined) this.#noteState(node, image);
     for (const { revision, keys } of delta.revisions) {
-      const words = wordsOf(keys.filter(({ path }) => path.startsWith(this.#prefix)));
-      const other = this.#words.get(revision);
+      const words = textOf(keys.filter(({ path }) => path.startsWith(this.#prefix)));
+      const other = this.#changeTexts.get(revision);
       if (other !== undefined && other !== words)
         this.#report('watches', `revision ${revision} changed [${words}] on n${node}, and [${other}] elsewhere`);
-      if (words !== '') this.#words.set(revision, words);
+      if (words !== '') this.#changeTexts.set(revision, words);
     }
   }
 
@@ -54,7 +54,7 @@ export class RevisionsKnown {
 
   /** All changes after one revision up to another one, as text. */
   between(after: number, upTo: number): string {
-    const found = [...this.#words].filter(([revision]) => revision > after && revision <= upTo);
+    const found = [...this.#changeTexts].filter(([revision]) => revision > after && revision <= upTo);
     return found
       .sort(([one], [other]) => one - other)
       .map(([, words]) => words)
@@ -89,7 +89,7 @@ export class WatchRevisions {
       return;
     }
     const expected = this.#known.between(this.position, batch.revision);
-    const words = [...grouped(batch.keys)].map(wordsOf).join('; ');
+    const words = [...grouped(batch.keys)].map(textOf).join('; ');
     if (batch.revision < this.position)
       this.#report('watches', `a watch goes back from ${this.position} to ${batch.revision}`);
     if (words !== expected)
@@ -123,6 +123,6 @@ function grouped(keys: WatchBatch['keys']): readonly (readonly KeyEvent[])[] {
 
 type KeyEvent = RevisionChanges['keys'][number];
 
-function wordsOf(keys: readonly KeyEvent[]): string {
+function textOf(keys: readonly KeyEvent[]): string {
   return keys.map(({ kind, path, key }) => `${kind} ${path} ${key?.modRevision ?? ''}`).join('; ');
 }
