@@ -50,7 +50,7 @@ function matters({ request, returned }: KeyCall): boolean {
  * revision.
  */
 function hintOf(call: KeyCall | undefined, seen: number | undefined): number {
-  const revision = call?.returned?.result.revision ?? seen ?? Number.POSITIVE_INFINITY;
+  const revision = call?.returned?.answer.revision ?? seen ?? Number.POSITIVE_INFINITY;
   return call !== undefined && mayWrite(call.request) ? revision - 0.5 : revision;
 }
 

@@ -45,7 +45,7 @@ function realTime(calls: readonly KeyCall[]): readonly string[] {
   for (const call of evaluated) {
     for (; (ended[next]?.at ?? Number.POSITIVE_INFINITY) < call.calledAt; next += 1)
       if ((ended[next]?.revision ?? 0) > (highest?.revision ?? -1)) highest = ended[next];
-    const revision = call.returned?.result.revision;
+    const revision = call.returned?.answer.revision;
     if (revision === undefined || highest === undefined) continue;
     if (revision < highest.revision || (revision === highest.revision && hasWritten(call)))
       problems.push(`${textOf(call)} began after the end of ${textOf(highest.call)}, which is later by its revision`);
@@ -53,7 +53,7 @@ function realTime(calls: readonly KeyCall[]): readonly string[] {
   return problems;
 }
 
-function endedOf(call: KeyCall, { at, result }: NonNullable<KeyCall['returned']>): Ended {
+function endedOf(call: KeyCall, { at, answer: result }: NonNullable<KeyCall['returned']>): Ended {
   return { at, call, revision: result.revision };
 }
 
@@ -95,7 +95,7 @@ class Shown {
   #note(call: KeyCall, revision: number | undefined): void {
     if (!mayWrite(call.request)) return;
     const { operations, otherwise } = call.request;
-    const result = call.returned?.result;
+    const result = call.returned?.answer;
     const isKnown = result?.kind === 'transact' && revision !== undefined;
     const chosen = isKnown ? (result.held ? operations : otherwise) : [];
     for (const operation of chosen) this.#noteChange(operation, revision ?? 0);
@@ -149,7 +149,7 @@ class Shown {
 /** The keys in a response. For a list, only existing keys: the search checks whether others are missing. */
 function observationsOf(call: KeyCall): readonly Observation[] {
   const { request, returned } = call;
-  const result = returned?.result;
+  const result = returned?.answer;
   if (result === undefined) return [];
   if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view, upTo: result.revision }));
   if (result.kind === 'get')
@@ -163,7 +163,7 @@ function observationsOf(call: KeyCall): readonly Observation[] {
 /** Whether the call changed something and so has its own revision. Deleting a missing key changes nothing. */
 function hasWritten({ request, returned }: KeyCall): boolean {
   if (request.kind !== 'transact') return false;
-  const result = returned?.result;
+  const result = returned?.answer;
   if (result?.kind !== 'transact') return true;
   const chosen = result.held ? request.operations : request.otherwise;
   return chosen.some(({ kind }, at) => kind === 'put' || (kind === 'delete' && (result.before[at] ?? null) !== null));

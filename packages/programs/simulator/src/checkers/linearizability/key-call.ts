@@ -72,7 +72,7 @@ export interface KeyCall {
   readonly calledAt: number;
   readonly request: KeyRequest;
   /** Undefined: the outcome is unknown. */
-  readonly returned: { readonly at: number; readonly result: KeyResult } | undefined;
+  readonly returned: { readonly at: number; readonly answer: KeyResult } | undefined;
 }
 
 /** Whether a request can change keys. */
@@ -91,6 +91,6 @@ export function pathsOf(request: KeyRequest): readonly string[] {
 
 /** A call as text. */
 export function describeCall({ client, calledAt, request, returned }: KeyCall): string {
-  const result = returned === undefined ? 'no answer' : `${returned.at}: ${JSON.stringify(returned.result)}`;
+  const result = returned === undefined ? 'no answer' : `${returned.at}: ${JSON.stringify(returned.answer)}`;
   return `${client} at ${calledAt}: ${JSON.stringify(request)}; ${result}`;
 }

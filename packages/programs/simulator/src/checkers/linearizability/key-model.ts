@@ -38,10 +38,10 @@ export class KeyModel {
     if (call === undefined) return undefined;
     const { request, returned } = call;
     if (request.kind !== 'transact')
-      return returned === undefined || this.#reads(state, request, returned.result) ? state : undefined;
+      return returned === undefined || this.#reads(state, request, returned.answer) ? state : undefined;
     const held = request.conditions.every((condition) => this.#holds(state.get(condition.path), condition));
     const chosen = held ? request.operations : request.otherwise;
-    if (returned !== undefined && !this.#fits(state, { held, chosen }, returned.result)) return undefined;
+    if (returned !== undefined && !this.#fits(state, { held, chosen }, returned.answer)) return undefined;
     return carriedOut(state, chosen, number);
   }
 

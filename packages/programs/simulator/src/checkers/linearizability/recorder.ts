@@ -46,7 +46,7 @@ export class Recorder {
       if (this.#open.delete(open) && isKept) this.#keep({ client, calledAt, request, returned });
     };
     const open: OpenCall = {
-      responded: (result) => end({ at: this.#options.now(), result }, true),
+      responded: (result) => end({ at: this.#options.now(), answer: result }, true),
       refused: () => end(undefined, false),
       unknown: () => end(undefined, true),
     };

@@ -6,7 +6,7 @@ export function revisionsSeen(calls: readonly KeyCall[]): ReadonlyMap<number, nu
   const writers = writersOf(calls);
   const seen = new Map<number, number>();
   for (const [number, call] of calls.entries()) {
-    const result = call.returned?.result;
+    const result = call.returned?.answer;
     if (result?.kind === 'transact' && mayWrite(call.request)) seen.set(number, result.revision);
   }
   for (const { view } of calls.flatMap(viewsIn)) {
@@ -28,7 +28,7 @@ export function writersOf(calls: readonly KeyCall[]): ReadonlyMap<string, number
 
 /** All keys in a response, with their paths. */
 export function viewsIn({ request, returned }: KeyCall): readonly { readonly path: string; readonly view: KeyView }[] {
-  const result = returned?.result;
+  const result = returned?.answer;
   if (result === undefined) return [];
   if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view }));
   if (result.kind === 'get')

@@ -33,7 +33,7 @@ export function get(from: number, to: number, revision: number, key: KeyView | n
     client: 'r',
     calledAt: from,
     request: { kind: 'get', path, stale },
-    returned: { at: to, result: { kind: 'get', revision, key } },
+    returned: { at: to, answer: { kind: 'get', revision, key } },
   };
 }
 
@@ -50,6 +50,6 @@ export function transact(
     calledAt,
     request: { kind: 'transact', conditions, operations, otherwise: [] },
     returned:
-      ended === undefined ? undefined : { at, result: { kind: 'transact', held, revision: ended.revision, before } },
+      ended === undefined ? undefined : { at, answer: { kind: 'transact', held, revision: ended.revision, before } },
   };
 }

@@ -102,7 +102,7 @@ test('the search finds what the check of revisions cannot: a partial transaction
     client: 'r',
     calledAt: 2,
     request: { kind: 'list', prefix: '/', stale: false },
-    returned: { at: 3, result: { kind: 'list', revision: 1, keys: [{ ...view('x', 1), path: '/x' }] } },
+    returned: { at: 3, answer: { kind: 'list', revision: 1, keys: [{ ...view('x', 1), path: '/x' }] } },
   };
 
   expect(checkLinearizability([both, list]).kind).toBe('illegal');
@@ -121,7 +121,7 @@ test.each<[string, readonly KeyCall[]]>([
           operations: [{ kind: 'put', path, value: 'a' }],
           otherwise: [{ kind: 'put', path, value: 'b' }],
         },
-        returned: { at: 1, result: { kind: 'transact', held: true, revision: 1, before: [null] } },
+        returned: { at: 1, answer: { kind: 'transact', held: true, revision: 1, before: [null] } },
       },
     ],
   ],

@@ -51,12 +51,12 @@ function changed(history: readonly KeyCall[], chance: SeededRandomness): readonl
 
 function changedCall(call: KeyCall, history: readonly KeyCall[], chance: SeededRandomness): KeyCall {
   if (call.returned === undefined) return call;
-  const { result, at } = call.returned;
-  const seen = history.flatMap(({ returned }) => (returned?.result.kind === 'get' ? [returned.result.key] : []));
+  const { answer: result, at } = call.returned;
+  const seen = history.flatMap(({ returned }) => (returned?.answer.kind === 'get' ? [returned.answer.key] : []));
   const other = chance.pick([null, ...seen]);
-  if (result.kind === 'get') return { ...call, returned: { at, result: { ...result, key: other } } };
+  if (result.kind === 'get') return { ...call, returned: { at, answer: { ...result, key: other } } };
   if (result.kind !== 'transact' || result.before.length === 0) return call;
-  return { ...call, returned: { at, result: { ...result, before: [other] } } };
+  return { ...call, returned: { at, answer: { ...result, before: [other] } } };
 }
 
 /** Tests every order, with a separate model of one key that has only values and versions. */
@@ -84,7 +84,7 @@ function plainly(
 ): { readonly key: readonly [string, number] | null } | undefined {
   const isKey = (view: KeyView | null | undefined): boolean =>
     view === null || view === undefined ? key === null : key?.[0] === view.value && key[1] === view.version;
-  const result = returned?.result;
+  const result = returned?.answer;
   if (request.kind === 'get') return result?.kind === 'get' && isKey(result.key) ? { key } : undefined;
   if (request.kind !== 'transact') return undefined;
   const [condition] = request.conditions;
@@ -102,13 +102,13 @@ function plain(history: readonly KeyCall[]): readonly KeyCall[] {
   const flat = <View extends KeyView | null>(view: View): View =>
     view === null ? view : { ...view, modRevision: 0, createRevision: 0 };
   return history.map((call): KeyCall => {
-    const result = call.returned?.result;
+    const result = call.returned?.answer;
     if (call.returned === undefined || result === undefined || result.kind === 'list') return call;
     if (result.kind === 'get')
-      return { ...call, returned: { ...call.returned, result: { ...result, revision: 0, key: flat(result.key) } } };
+      return { ...call, returned: { ...call.returned, answer: { ...result, revision: 0, key: flat(result.key) } } };
     return {
       ...call,
-      returned: { ...call.returned, result: { ...result, revision: 0, before: result.before.map(flat) } },
+      returned: { ...call.returned, answer: { ...result, revision: 0, before: result.before.map(flat) } },
     };
   });
 }
