@@ -38,7 +38,7 @@ const guardedCalls = {
 const isInClients = isIn(/\/packages\/sdk\/(?!connect\/|http-guards\/|nestjs\/)[\w-]+\/src\//);
 /** These files are the mechanism, run in a browser, or only settle the promise of one call. */
 const isUncontained = isIn(
-  /\/sdk\/(client-core\/src\/(faults|waiting|callbacks|send-http)|admin\/src\/main|keys\/src\/browser)\.ts$/,
+  /\/sdk\/(client-core\/src\/(faults|waiting|callbacks|http\/send-http)|admin\/src\/main|keys\/src\/browser)\.ts$/,
 );
 
 /** The ways to start work whose exception nobody catches. A handler that only settles a promise or does nothing cannot throw. */

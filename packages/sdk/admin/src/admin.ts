@@ -27,24 +27,24 @@ import {
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
 import { jobsService } from '@ottla/rpc';
-import { AclAdmin } from './acl-admin.ts';
+import { AclAdmin } from './security/acl-admin.ts';
 import { memberChangeFields, newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
-import { BalancerAdmin } from './balancer-admin.ts';
+import { BalancerAdmin } from './moves/balancer-admin.ts';
 import { alterConfigs, describeConfigs } from './configs.ts';
 import type { AdminContext } from './context.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
-import { examineNodes } from './examine-nodes.ts';
-import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
-import { deleteGroupOffsets, deleteGroups, describeGroups, listGroups, setGroupOffsets } from './groups.ts';
+import { examineNodes } from './nodes/examine-nodes.ts';
+import type { GroupDescription, GroupListings, NewGroupOffset } from './groups/group-types.ts';
+import { deleteGroupOffsets, deleteGroups, describeGroups, listGroups, setGroupOffsets } from './groups/groups.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
 import { whyUnreachable } from './main.ts';
 import { MirrorAdmin } from './mirrors/mirror-admin.ts';
 import { ReplicaMoves } from './moves/replica-moves.ts';
-import { NodeAdmin } from './node-admin.ts';
+import { NodeAdmin } from './nodes/node-admin.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
-import { deleteRecords, listOffsets } from './offsets.ts';
-import { QueueAdmin } from './queue-admin.ts';
+import { deleteRecords, listOffsets } from './topics/offsets.ts';
+import { QueueAdmin } from './queues/queue-admin.ts';
 import {
   changeMembers,
   describeCluster,
@@ -54,14 +54,14 @@ import {
   takeSnapshot,
   transferLeader,
   unregisterBroker,
-} from './quorum.ts';
-import { alterQuota, listQuotas } from './quotas.ts';
-import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './replicas.ts';
-import { ScheduleAdmin } from './schedule-admin.ts';
-import { StandbyAdmin } from './standby-admin.ts';
-import { StorageAdmin } from './storage-admin.ts';
-import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics.ts';
-import { TransactionAdmin } from './transaction-admin.ts';
+} from './nodes/quorum.ts';
+import { alterQuota, listQuotas } from './security/quotas.ts';
+import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './topics/replicas.ts';
+import { ScheduleAdmin } from './queues/schedule-admin.ts';
+import { StandbyAdmin } from './standby/standby-admin.ts';
+import { StorageAdmin } from './storage/storage-admin.ts';
+import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics/topics.ts';
+import { TransactionAdmin } from './transactions/transaction-admin.ts';
 import type {
   AlterOptions,
   ClusterDescription,
@@ -92,7 +92,7 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
-import { UserAdmin } from './user-admin.ts';
+import { UserAdmin } from './security/user-admin.ts';
 import { UseAdmin } from './uses/use-admin.ts';
 
 /**

@@ -19,7 +19,7 @@ import {
 } from '@ottla/rpc';
 import type { AdminContext } from './context.ts';
 import { isNotHere } from './error-kinds.ts';
-import { describeCluster } from './quorum.ts';
+import { describeCluster } from './nodes/quorum.ts';
 import type { ConfigChange, ConfigDescription, ConfigResource, ConfigSource } from './types.ts';
 
 export async function describeConfigs(

@@ -9,8 +9,8 @@ import {
   partitionsArgument,
 } from '@ottla/client-core';
 import { kafkaErrorOf } from './error-kinds.ts';
-import type { GroupDescription, NewGroupOffset } from './group-types.ts';
-import type { QueueAdmin } from './queue-admin.ts';
+import type { GroupDescription, NewGroupOffset } from './groups/group-types.ts';
+import type { QueueAdmin } from './queues/queue-admin.ts';
 import type { OffsetAnswer, OffsetQuestion, TopicDescription, TopicPartition } from './types.ts';
 
 /** Where a group should continue reading. Each new offset is clamped to the range of readable records. */

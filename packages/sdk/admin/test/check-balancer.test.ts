@@ -1,6 +1,6 @@
 /** What `doctor` reports about the balancer. */
 import { expect, test } from 'vitest';
-import type { BalancerStatus } from '../src/balancer-admin.ts';
+import type { BalancerStatus } from '../src/moves/balancer-admin.ts';
 import { checkBalancer, withRepairs } from '../src/doctor/check-balancer.ts';
 
 const idle: BalancerStatus = {

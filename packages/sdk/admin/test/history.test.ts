@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type NodeHistory, sumOfHistories } from '../src/history.ts';
+import { type NodeHistory, sumOfHistories } from '../src/nodes/history.ts';
 
 function historyOf(nodeId: number, records: number[], more: Partial<NodeHistory> = {}): NodeHistory {
   const rest = { stepMs: 10_000, ageMs: 9_990, receivedMs: 109_990, isPartial: false, absentNodeIds: [] };

@@ -1,6 +1,6 @@
 /** The errors of queues. They are here so that `ottla` can export them without loading that package. */
 import { PortableError } from '@ottla/base';
-import { type Duration, delayMsOf } from './duration.ts';
+import { type Duration, delayMsOf } from './arguments/duration.ts';
 import { OttlaClientError } from './errors/client-error.ts';
 
 /** Throw this from a handler if retrying would not help. The message is stored in the dead-letter record. */

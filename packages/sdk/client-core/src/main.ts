@@ -12,10 +12,10 @@ import {
 } from '@ottla/platform-node';
 import { grpcChannels } from '@ottla/rpc';
 import { safeLogger } from './callbacks.ts';
-import type { Duration } from './duration.ts';
+import type { Duration } from './arguments/duration.ts';
 import { withContainedTimers } from './faults.ts';
 import { batchMemoryKeptBytesMax } from './limits.ts';
-import { type ClientOptions, withClientDefaults } from './options.ts';
+import { type ClientOptions, withClientDefaults } from './options/options.ts';
 import type { ClientPlatform } from './platform.ts';
 
 /** The platform of a client with these options. */

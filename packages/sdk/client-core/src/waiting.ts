@@ -1,6 +1,6 @@
 /** The two ways in which a caller stops waiting: a signal and a timeout. Neither undoes the work. */
 import { onAbort, type Timers } from '@ottla/base';
-import { shown } from './arguments.ts';
+import { shown } from './arguments/arguments.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 
 /** The option for cancelling a call. */

@@ -1,6 +1,6 @@
 import { silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { ExpectedCluster, type SeenCluster } from '../src/expected-cluster.ts';
+import { ExpectedCluster, type SeenCluster } from '../src/cluster/expected-cluster.ts';
 
 const servers = ['a', 'b'].map((host) => ({ host, port: 1 }));
 const open = (clusterId: string, pairId?: string): SeenCluster => ({ clusterId, pairId, isPrimary: true });

@@ -1,6 +1,6 @@
 /** Whether the cluster repairs itself, and what keeps it from that. Pure. */
 import { counted } from '@ottla/base';
-import type { BalancerStatus } from '../balancer-admin.ts';
+import type { BalancerStatus } from '../moves/balancer-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
 const check = 'balancer';

@@ -1,7 +1,7 @@
 /** Checks of the whole cluster: its quorum, its brokers, and the clocks and versions of its nodes. */
 
 import { plainJoinCommand } from '@ottla/base';
-import type { BalancerStatus } from '../balancer-admin.ts';
+import type { BalancerStatus } from '../moves/balancer-admin.ts';
 import type { ClusterHealth, ExaminedNode } from '../types.ts';
 import { replacedBrokers, withRepairs } from './check-balancer.ts';
 import { type Finding, fine } from './finding.ts';

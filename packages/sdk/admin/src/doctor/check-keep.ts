@@ -8,7 +8,7 @@ import {
   retentionOfKeep,
 } from '@ottla/base';
 import { queueConfigReadsMax } from '../limits.ts';
-import type { QueueDescription } from '../queue-admin.ts';
+import type { QueueDescription } from '../queues/queue-admin.ts';
 import type { ConfigDescription, ConfigResource, TopicDescription } from '../types.ts';
 import type { Finding } from './finding.ts';
 

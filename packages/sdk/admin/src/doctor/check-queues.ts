@@ -7,7 +7,7 @@ import {
   queueWaitWarningMs,
   takenIdsWarningPercent,
 } from '../limits.ts';
-import type { QueueDescription } from '../queue-admin.ts';
+import type { QueueDescription } from '../queues/queue-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
 const check = 'queues';

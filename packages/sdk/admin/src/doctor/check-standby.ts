@@ -1,7 +1,7 @@
 /** A standby that protects less than it should, and data that a site has set aside. */
 import { counted, nodesText } from '@ottla/base';
 import { standbyAgeWarningMs } from '../limits.ts';
-import type { StandbyStatus } from '../standby-types.ts';
+import type { StandbyStatus } from '../standby/standby-types.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** The findings of `ottla doctor` for the status of a site. One that is not paired has findings only for the files that it keeps. */

@@ -1,6 +1,6 @@
 /** The bucket, the uploads and the backup. */
 import { bucketFlags, counted } from '@ottla/base';
-import type { BucketProblemCode, StorageDescription } from '../storage-admin.ts';
+import type { BucketProblemCode, StorageDescription } from '../storage/storage-admin.ts';
 import type { BrokerConfigs } from './check-replication.ts';
 import { type Finding, fine } from './finding.ts';
 

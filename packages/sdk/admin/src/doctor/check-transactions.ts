@@ -1,7 +1,7 @@
 /** Open transactions that block `read_committed` consumers. */
 import { counted, partitionsByTopicText } from '@ottla/base';
 import { blockingProblemMs, blockingWarningMs } from '../limits.ts';
-import type { BlockingTransaction, TransactionListings } from '../transaction-types.ts';
+import type { BlockingTransaction, TransactionListings } from '../transactions/transaction-types.ts';
 import { type Finding, fine } from './finding.ts';
 
 const check = 'transactions';

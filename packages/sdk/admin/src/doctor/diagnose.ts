@@ -2,12 +2,12 @@
 
 import { joinCommand, plainJoinCommand } from '@ottla/base';
 import type { Coordination } from '@ottla/coordination';
-import type { BalancerAdmin } from '../balancer-admin.ts';
+import type { BalancerAdmin } from '../moves/balancer-admin.ts';
 import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';
-import type { QueueAdmin } from '../queue-admin.ts';
-import type { StandbyAdmin } from '../standby-admin.ts';
-import type { StorageAdmin } from '../storage-admin.ts';
-import type { TransactionAdmin } from '../transaction-admin.ts';
+import type { QueueAdmin } from '../queues/queue-admin.ts';
+import type { StandbyAdmin } from '../standby/standby-admin.ts';
+import type { StorageAdmin } from '../storage/storage-admin.ts';
+import type { TransactionAdmin } from '../transactions/transaction-admin.ts';
 import type {
   ClusterHealth,
   ConfigDescription,
@@ -16,7 +16,7 @@ import type {
   OngoingReassignment,
   TopicDescription,
 } from '../types.ts';
-import type { UserAdmin } from '../user-admin.ts';
+import type { UserAdmin } from '../security/user-admin.ts';
 import type { UseAdmin } from '../uses/use-admin.ts';
 import { checkBalancer, withRepairs } from './check-balancer.ts';
 import { absentNodes, checkCluster } from './check-cluster.ts';

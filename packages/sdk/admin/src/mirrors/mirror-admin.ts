@@ -16,7 +16,7 @@ import {
 } from '@ottla/client-core';
 import { mirrorsService, type MirrorOptions as WireOptions } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
-import { LinkCalls } from './link-calls.ts';
+import { LinkCalls } from './mirror-calls.ts';
 import type {
   MirrorOptions,
   MirrorPlan,

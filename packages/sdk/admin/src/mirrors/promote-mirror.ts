@@ -3,7 +3,7 @@ import { messageOf, pollUntil } from '@ottla/base';
 import { type Duration, durationOption, flagOption, TimedOutError } from '@ottla/client-core';
 import { mirrorsService, type PromoteMirrorResponse } from '@ottla/rpc';
 import { promotionPollMs, promotionScannedOffsets } from '../limits.ts';
-import type { LinkCalls } from './link-calls.ts';
+import type { LinkCalls } from './mirror-calls.ts';
 import type { MirrorNotice, MirrorPromotion, PromoteMirrorOptions } from './mirror-types.ts';
 import { verifyMirror } from './verify-mirror.ts';
 

@@ -3,7 +3,7 @@ import { forEachParallel } from '@ottla/base';
 import { RequestFailedError, wait } from '@ottla/client-core';
 import { mirrorsService, type VerifyMirrorResponse } from '@ottla/rpc';
 import { unknownSchemaIdsMax, verifiedPartitionsMax } from '../limits.ts';
-import type { LinkCalls } from './link-calls.ts';
+import type { LinkCalls } from './mirror-calls.ts';
 import type {
   MirroredPartition,
   MirrorStatus,

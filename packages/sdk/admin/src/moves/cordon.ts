@@ -2,7 +2,7 @@
 
 import { alterConfigs, describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
-import { describeQuorum } from '../quorum.ts';
+import { describeQuorum } from '../nodes/quorum.ts';
 import type { CordonOutcome } from './move-types.ts';
 
 const cordonConfig = 'cordoned.log.dirs';

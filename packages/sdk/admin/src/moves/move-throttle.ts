@@ -11,7 +11,7 @@ import { alterConfigs, describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
 import { unlessTopicDeleted } from '../error-kinds.ts';
 import { throttleLockWaitMs } from '../limits.ts';
-import { listReassignments } from '../replicas.ts';
+import { listReassignments } from '../topics/replicas.ts';
 import type { ConfigChange, ConfigResource } from '../types.ts';
 
 const rateConfigs = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];

@@ -6,8 +6,8 @@
 import type { AdminContext } from '../context.ts';
 import { unlessTopicDeleted } from '../error-kinds.ts';
 import { movesInFlightMax } from '../limits.ts';
-import { proposeMoves } from '../replicas.ts';
-import { describeTopics } from '../topics.ts';
+import { proposeMoves } from '../topics/replicas.ts';
+import { describeTopics } from '../topics/topics.ts';
 import type { OngoingReassignment, ProposedMove, TopicPartition } from '../types.ts';
 import { cordonedAmong } from './cordon.ts';
 

@@ -14,9 +14,9 @@ import {
 } from '@ottla/client-core';
 import type { AdminContext } from '../context.ts';
 import { replacementMsMax } from '../limits.ts';
-import { describeQuorum, nodeIdsArgument } from '../quorum.ts';
-import { electLeaders, listReassignments, reassignPartitions } from '../replicas.ts';
-import { describeTopics } from '../topics.ts';
+import { describeQuorum, nodeIdsArgument } from '../nodes/quorum.ts';
+import { electLeaders, listReassignments, reassignPartitions } from '../topics/replicas.ts';
+import { describeTopics } from '../topics/topics.ts';
 import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
 import { cordon, cordonedAmong } from './cordon.ts';
 import { distributionOf } from './distribution.ts';

@@ -1,6 +1,6 @@
 /** Finds accepted work that an operation would remove from a topic, while its reader goes on with a wrong result. */
 import { counted, messageOf } from '@ottla/base';
-import type { GroupDescription, GroupListings } from '../group-types.ts';
+import type { GroupDescription, GroupListings } from '../groups/group-types.ts';
 import type { TopicDescription } from '../types.ts';
 import { titleOfUse } from './consequences.ts';
 import type { TopicOperation, TopicUse } from './use-types.ts';

@@ -5,13 +5,13 @@
 
 import { ErrorCode, type RpcChannel, RpcError, type RpcMethod, type Timers } from '@ottla/base';
 import { nodeIdKey } from '@ottla/rpc';
-import { addressText, type ServerAddress } from '../address.ts';
+import { addressText, type ServerAddress } from '../arguments/address.ts';
 import { withContainedHandlers } from '../faults.ts';
 import { type CallHooks, intercept } from '../intercept.ts';
 import { messageBytesMax } from '../limits.ts';
-import type { ClientSettings } from '../options.ts';
+import type { ClientSettings } from '../options/options.ts';
 import type { ClientPlatform } from '../platform.ts';
-import type { PartChannel, SharedResources } from '../shared-resources.ts';
+import type { PartChannel, SharedResources } from '../parts/shared-resources.ts';
 import { ClusterCheck } from './cluster-check.ts';
 import { FirstContact } from './first-contact.ts';
 import type { OpensStream } from './request-stream.ts';

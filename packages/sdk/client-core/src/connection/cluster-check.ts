@@ -30,12 +30,12 @@ import {
   noDrillKey,
   primaryOnlyKey,
 } from '@ottla/rpc';
-import { addressText, type ServerAddress } from '../address.ts';
-import { ExpectedCluster, type SeenCluster } from '../expected-cluster.ts';
+import { addressText, type ServerAddress } from '../arguments/address.ts';
+import { ExpectedCluster, type SeenCluster } from '../cluster/expected-cluster.ts';
 import { detach } from '../faults.ts';
 import type { CallHooks, InterceptedCall } from '../intercept.ts';
 import { comparisonGraceMs, firstResponseMsMax, onlyReachableSiteMs, primaryAddressesMax } from '../limits.ts';
-import type { ClientSettings } from '../options.ts';
+import type { ClientSettings } from '../options/options.ts';
 import type { ClientPlatform } from '../platform.ts';
 
 /** The node belongs to a site that is not the primary, or to another cluster. The call has not begun there. */

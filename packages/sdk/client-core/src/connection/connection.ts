@@ -7,7 +7,7 @@
  */
 import { doubledMs, RpcError, type RpcMethod, wait } from '@ottla/base';
 import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataResponse } from '@ottla/rpc';
-import { type ServerAddress } from '../address.ts';
+import { type ServerAddress } from '../arguments/address.ts';
 import { classifyFailure } from '../errors/call-failure.ts';
 import { markOutcomeUnknown } from '../errors/client-error.ts';
 import { ClosedError } from '../errors/errors.ts';
@@ -15,11 +15,11 @@ import { errorOfRpc } from '../errors/from-server.ts';
 import { attemptsPerCallMax, firstResponseMsMax } from '../limits.ts';
 import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
-import type { ClientSettings } from '../options.ts';
+import type { ClientSettings } from '../options/options.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { retryPauseMs } from '../retry/retry-plan.ts';
-import { type ClosablePart, type PartKind, type SharedResources, type ViewOwner } from '../shared-resources.ts';
-import { withTls } from '../tls-options.ts';
+import { type ClosablePart, type PartKind, type SharedResources, type ViewOwner } from '../parts/shared-resources.ts';
+import { withTls } from '../options/tls-options.ts';
 import { Channels, type ChannelsOptions, WrongNodeError } from './channels.ts';
 import { NotPrimaryError } from './cluster-check.ts';
 import { checkNodeVersion } from './node-version.ts';

@@ -6,7 +6,7 @@
  */
 import { type RpcChannel, RpcError, type Timer } from '@ottla/base';
 import { healthService } from '@ottla/rpc';
-import { addressText, type ServerAddress } from '../address.ts';
+import { addressText, type ServerAddress } from '../arguments/address.ts';
 import { type CallHooks, intercept } from '../intercept.ts';
 import { firstContactStepMs } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';

@@ -1,6 +1,6 @@
 /** Reads the responses of a streaming call one after another. The stream is paused while the caller reads none. */
 import { RpcError, type RpcMethod, type RpcStream } from '@ottla/base';
-import type { ServerAddress } from '../address.ts';
+import type { ServerAddress } from '../arguments/address.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
 import { ChangedClusterError, NotPrimaryError } from './cluster-check.ts';
 import type { Connection } from './connection.ts';

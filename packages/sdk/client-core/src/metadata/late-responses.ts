@@ -4,7 +4,7 @@
  * partitions of the request any more. A node that is only slow is not left.
  */
 import { RpcError, type Timer } from '@ottla/base';
-import { leaderOf } from '../cluster-view.ts';
+import { leaderOf } from '../cluster/cluster-view.ts';
 import type { Connection } from '../connection/connection.ts';
 import { responseLateMs } from '../limits.ts';
 import type { MetadataView } from './metadata-view.ts';

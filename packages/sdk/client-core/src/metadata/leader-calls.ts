@@ -4,8 +4,8 @@
  */
 
 import { wait } from '@ottla/base';
-import type { ServerAddress } from '../address.ts';
-import { leaderlessError, leaderOf } from '../cluster-view.ts';
+import type { ServerAddress } from '../arguments/address.ts';
+import { leaderlessError, leaderOf } from '../cluster/cluster-view.ts';
 import type { Connection } from '../connection/connection.ts';
 import { markOutcomeUnknown, type OttlaClientError } from '../errors/client-error.ts';
 import { ClosedError, TimedOutError } from '../errors/errors.ts';

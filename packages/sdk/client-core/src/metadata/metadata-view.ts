@@ -4,8 +4,8 @@
  */
 
 import { isError } from '@ottla/base';
-import { textArgument } from '../arguments.ts';
-import { type ClusterView, emptyView, type TopicView, withMetadata, withoutTopics } from '../cluster-view.ts';
+import { textArgument } from '../arguments/arguments.ts';
+import { type ClusterView, emptyView, type TopicView, withMetadata, withoutTopics } from '../cluster/cluster-view.ts';
 import type { Connection } from '../connection/connection.ts';
 import { topicsPerRequestMax } from '../limits.ts';
 

@@ -1,5 +1,5 @@
 /** Copies bytes that are needed later. Applications and serializers may reuse their buffers as soon as a call returns. */
-import { isBytes } from '../arguments.ts';
+import { isBytes } from '../arguments/arguments.ts';
 import { serdes } from './serdes.ts';
 import type { Serializer, SerializerContext } from './serializer.ts';
 import { runSerializer } from './waiting-value.ts';

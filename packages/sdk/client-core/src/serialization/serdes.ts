@@ -1,7 +1,7 @@
 /** The built-in serializers. Numbers are big-endian, as in Kafka's Java client. */
 
 import { readJson, writeJson } from '@ottla/base';
-import { shown } from '../arguments.ts';
+import { shown } from '../arguments/arguments.ts';
 import { jsonBufferBytes } from '../limits.ts';
 import type { Serde } from './serializer.ts';
 import { immediateSerializer } from './waiting-value.ts';

@@ -1,7 +1,7 @@
 /** Converts keys and values to bytes and back. */
 
-import type { Duration } from '../duration.ts';
-import type { ClientOptions } from '../options.ts';
+import type { Duration } from '../arguments/duration.ts';
+import type { ClientOptions } from '../options/options.ts';
 
 /** The part of a record that is converted. */
 export type RecordPart = 'key' | 'value';

@@ -6,7 +6,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { Channels } from '../../src/connection/channels.ts';
 import { RequestStream } from '../../src/index.ts';
 import { limitedStreamsMax, sharedInFlightBytesMax } from '../../src/limits.ts';
-import { resolveClientOptions } from '../../src/options.ts';
+import { resolveClientOptions } from '../../src/options/options.ts';
 import { limits, virtualPlatform } from '../virtual-client.ts';
 
 const platform = virtualPlatform();
