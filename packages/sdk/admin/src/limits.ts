@@ -82,9 +82,9 @@ export const jobCallWaitMs = 2_000;
 /** Bytes of records and progress on one page of jobs. Use the page's cursor to read the rest. */
 export const listedJobBytesMax: number = 4 * 1024 * 1024;
 
-/** Milliseconds for a call that waits for the source of a link, such as the first import of its registry. Then it is sent once more. */
+/** Milliseconds for a call that waits for the source of a mirror, such as the first import of its registry. Then it is sent once more. */
 export const mirrorCallMsMax = 600_000;
-/** How a call about a link is repeated during a failover. Then its last error is thrown. */
+/** How a call about a mirror is repeated during a failover. Then its last error is thrown. */
 export const mirrorRetries = { msMax: 30_000, pauseMs: 500 } as const;
 /** Milliseconds between two steps of a promotion. */
 export const promotionPollMs = 250;
@@ -94,7 +94,7 @@ export const promotionScannedOffsets = 1000;
 export const verifiedPartitionsMax = 4;
 /** Unknown schema ids that are reported for one partition. Further ones are left out. */
 export const unknownSchemaIdsMax = 10;
-/** Milliseconds of lag from which `ottla doctor` warns of a link. */
+/** Milliseconds of lag from which `ottla doctor` warns of a mirror. */
 export const mirrorLagWarningMs = 300_000;
 /** Milliseconds for which a client waits for a change of a site and for the first contact of a pair, and between its requests. */
 export const standbyWaits = { changeMs: 300_000, contactMs: 15_000, pauseMs: 100 } as const;

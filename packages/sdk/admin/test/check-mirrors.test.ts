@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkMirrors } from '../src/doctor/check-mirrors.ts';
 import type { MirrorStatus } from '../src/mirrors/mirror-types.ts';
 
-test('a link without a status is a problem, and hides no other link', async () => {
+test('a mirror without a status is a problem, and hides no other mirror', async () => {
   const status = async (name: string): Promise<MirrorStatus> => {
     if (name === 'a') throw new Error('node 1 does not respond');
     return {

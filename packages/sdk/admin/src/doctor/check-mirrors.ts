@@ -1,4 +1,4 @@
-/** Links that fail, lag or are paused, and producers that still write to the source of a promoted topic. */
+/** Mirrors that fail, lag or are paused, and producers that still write to the source of a promoted topic. */
 import { counted, messageOf } from '@ottla/base';
 import { mirrorLagWarningMs } from '../limits.ts';
 import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';

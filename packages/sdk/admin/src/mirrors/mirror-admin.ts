@@ -16,7 +16,7 @@ import {
 } from '@ottla/client-core';
 import { mirrorsService, type MirrorOptions as WireOptions } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
-import { LinkCalls } from './mirror-calls.ts';
+import { MirrorCalls } from './mirror-calls.ts';
 import type {
   MirrorOptions,
   MirrorPlan,
@@ -34,18 +34,18 @@ import { verifyMirror } from './verify-mirror.ts';
  * `admin.mirrors`.
  */
 export class MirrorAdmin {
-  readonly #calls: LinkCalls;
+  readonly #calls: MirrorCalls;
   readonly #guard: CallGuard;
 
   /** @internal */
   constructor({ guard, connection }: AdminContext) {
     this.#guard = guard;
-    this.#calls = new LinkCalls(connection);
+    this.#calls = new MirrorCalls(connection);
   }
 
   /** Reports what a mirror would and would not copy. Changes nothing. */
   check(options: MirrorOptions<Duration, ByteSize> & AbortOptions): Promise<MirrorPlan> {
-    return this.#guard.read({ method: 'check', names: linkOptionNames }, options, async (options) => {
+    return this.#guard.read({ method: 'check', names: mirrorOptionNames }, options, async (options) => {
       const request = { options: wireOptions(options) };
       return (await this.#calls.toCoordinator(mirrorsService.checkMirror, request, 'check the source'))
         .plan as MirrorPlan;
@@ -60,7 +60,7 @@ export class MirrorAdmin {
     name: string,
     options: MirrorOptions<Duration, ByteSize> & AbortOptions,
   ): Promise<MirrorPlan & { readonly name: string }> {
-    return this.#guard.run({ method: 'create', names: linkOptionNames }, options, async (options) => {
+    return this.#guard.run({ method: 'create', names: mirrorOptionNames }, options, async (options) => {
       const request = { name: nameOf(name), options: wireOptions(options) };
       const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create mirror ${name}`);
       return { name, ...(plan as MirrorPlan) };
@@ -72,7 +72,7 @@ export class MirrorAdmin {
    * the mirror can log in with it.
    */
   update(name: string, options: Partial<MirrorOptions<Duration, ByteSize>> & AbortOptions): Promise<MirrorStatus> {
-    return this.#guard.run({ method: 'update', names: linkOptionNames }, options, (options) =>
+    return this.#guard.run({ method: 'update', names: mirrorOptionNames }, options, (options) =>
       this.#update(name, { options: wireOptions(options) }),
     );
   }
@@ -195,7 +195,7 @@ export class MirrorAdmin {
   }
 }
 
-const linkOptionNames = {
+const mirrorOptionNames = {
   source: true,
   topics: true,
   excludeTopics: true,

@@ -5,8 +5,8 @@ import { isRetriable } from '../error-kinds.ts';
 import { mirrorCallMsMax, mirrorRetries } from '../limits.ts';
 import type { MirrorStatus } from './mirror-types.ts';
 
-/** Sends the calls about links to the broker that serves them. */
-export class LinkCalls {
+/** Sends the calls about mirrors to the broker that serves them. */
+export class MirrorCalls {
   readonly platform: Connection['platform'];
   readonly #connection: Connection;
 

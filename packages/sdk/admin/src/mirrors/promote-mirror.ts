@@ -3,12 +3,12 @@ import { messageOf, pollUntil } from '@ottla/base';
 import { type Duration, durationOption, flagOption, TimedOutError } from '@ottla/client-core';
 import { mirrorsService, type PromoteMirrorResponse } from '@ottla/rpc';
 import { promotionPollMs, promotionScannedOffsets } from '../limits.ts';
-import type { LinkCalls } from './mirror-calls.ts';
+import type { MirrorCalls } from './mirror-calls.ts';
 import type { MirrorNotice, MirrorPromotion, PromoteMirrorOptions } from './mirror-types.ts';
 import { verifyMirror } from './verify-mirror.ts';
 
 export async function promoteMirror(
-  calls: LinkCalls,
+  calls: MirrorCalls,
   name: string,
   options: PromoteMirrorOptions<Duration>,
 ): Promise<MirrorPromotion> {
@@ -61,7 +61,7 @@ function timeoutOf({ begun, waitingFor }: PromoteMirrorResponse): TimedOutError 
 
 /** Records are copied sooner than schemas, so the last ones before a disaster may have a schema that never arrived. */
 async function unknownSchemas(
-  calls: LinkCalls,
+  calls: MirrorCalls,
   name: string,
   { topics, force, signal }: PromoteMirrorOptions<Duration>,
 ): Promise<MirrorNotice[]> {

@@ -3,7 +3,7 @@ import { forEachParallel } from '@ottla/base';
 import { RequestFailedError, wait } from '@ottla/client-core';
 import { mirrorsService, type VerifyMirrorResponse } from '@ottla/rpc';
 import { unknownSchemaIdsMax, verifiedPartitionsMax } from '../limits.ts';
-import type { LinkCalls } from './mirror-calls.ts';
+import type { MirrorCalls } from './mirror-calls.ts';
 import type {
   MirroredPartition,
   MirrorStatus,
@@ -20,7 +20,7 @@ interface Scan extends VerifyMirrorOptions {
 type Target = MirroredPartition & { readonly topic: string };
 
 /** Compares the records that were copied when `status` was taken. */
-export async function verifyMirror(calls: LinkCalls, status: MirrorStatus, scan: Scan): Promise<MirrorVerification> {
+export async function verifyMirror(calls: MirrorCalls, status: MirrorStatus, scan: Scan): Promise<MirrorVerification> {
   const wanted = new Set(scan.topics);
   const unknown = [...wanted].find((name) => !status.topics.some((topic) => topic.name === name));
   if (unknown !== undefined) throw new RequestFailedError(`mirror ${status.name} has no topic ${unknown}`);
@@ -48,7 +48,7 @@ function targetsOf({ topics }: MirrorStatus): Target[] {
 }
 
 async function verifyPartition(
-  calls: LinkCalls,
+  calls: MirrorCalls,
   name: string,
   target: Target,
   { schemasOfLast, signal, onPage }: Scan & { readonly onPage: (page: VerifyMirrorResponse) => Promise<void> },

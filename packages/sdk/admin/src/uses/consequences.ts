@@ -54,7 +54,7 @@ function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
     case 'outbox':
       return ofOutbox;
     case 'link':
-      return ofLink(name);
+      return ofMirror(name);
     case 'streams':
       return ofStreams(name || 'APPLICATION')[role];
     case 'connector':
@@ -134,7 +134,7 @@ const ofOutbox: Sentences = {
   dropIndex: 'can publish no more rows',
 };
 
-function ofLink(name: string): Sentences {
+function ofMirror(name: string): Sentences {
   const atSource = 'allows this only on its source';
   return {
     delete: `copies the topic again if the source still has it; "ottla mirror update ${name} --exclude-topics REGEX" leaves it out`,
