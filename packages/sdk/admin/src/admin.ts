@@ -27,24 +27,20 @@ import {
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
 import { jobsService } from '@ottla/rpc';
-import { AclAdmin } from './security/acl-admin.ts';
 import { memberChangeFields, newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
-import { BalancerAdmin } from './moves/balancer-admin.ts';
 import { alterConfigs, describeConfigs } from './configs.ts';
 import type { AdminContext } from './context.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
-import { examineNodes } from './nodes/examine-nodes.ts';
 import type { GroupDescription, GroupListings, NewGroupOffset } from './groups/group-types.ts';
 import { deleteGroupOffsets, deleteGroups, describeGroups, listGroups, setGroupOffsets } from './groups/groups.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
 import { whyUnreachable } from './main.ts';
 import { MirrorAdmin } from './mirrors/mirror-admin.ts';
+import { BalancerAdmin } from './moves/balancer-admin.ts';
 import { ReplicaMoves } from './moves/replica-moves.ts';
+import { examineNodes } from './nodes/examine-nodes.ts';
 import { NodeAdmin } from './nodes/node-admin.ts';
-import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
-import { deleteRecords, listOffsets } from './topics/offsets.ts';
-import { QueueAdmin } from './queues/queue-admin.ts';
 import {
   changeMembers,
   describeCluster,
@@ -55,11 +51,16 @@ import {
   transferLeader,
   unregisterBroker,
 } from './nodes/quorum.ts';
-import { alterQuota, listQuotas } from './security/quotas.ts';
-import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './topics/replicas.ts';
+import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
+import { QueueAdmin } from './queues/queue-admin.ts';
 import { ScheduleAdmin } from './queues/schedule-admin.ts';
+import { AclAdmin } from './security/acl-admin.ts';
+import { alterQuota, listQuotas } from './security/quotas.ts';
+import { UserAdmin } from './security/user-admin.ts';
 import { StandbyAdmin } from './standby/standby-admin.ts';
 import { StorageAdmin } from './storage/storage-admin.ts';
+import { deleteRecords, listOffsets } from './topics/offsets.ts';
+import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './topics/replicas.ts';
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics/topics.ts';
 import { TransactionAdmin } from './transactions/transaction-admin.ts';
 import type {
@@ -92,7 +93,6 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
-import { UserAdmin } from './security/user-admin.ts';
 import { UseAdmin } from './uses/use-admin.ts';
 
 /**

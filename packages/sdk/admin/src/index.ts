@@ -18,18 +18,26 @@ export {
   type StalledMoves,
   TimedOutError,
 } from '@ottla/client-core';
-export type * from './security/acl-admin.ts';
-export { aclRights } from './security/acl-rights.ts';
-export type * from './security/acl-types.ts';
 export * from './admin.ts';
-export type * from './moves/balancer-admin.ts';
-export type { QueueDeletion } from './queues/delete-queue.ts';
 export { queueRisks } from './doctor/check-queues.ts';
 export { checkStandby } from './doctor/check-standby.ts';
 export type { Finding } from './doctor/finding.ts';
 export { isTransient } from './error-kinds.ts';
 export * from './groups/group-types.ts';
+export type * from './mirrors/mirror-admin.ts';
+export type * from './mirrors/mirror-types.ts';
+export type * from './moves/balancer-admin.ts';
+export * from './moves/move-types.ts';
+export type * from './moves/replica-moves.ts';
 export type { History } from './nodes/history.ts';
+export type * from './nodes/node-admin.ts';
+export {
+  type OffsetReset,
+  type OffsetResetPlan,
+  type ResetOffset,
+  type ResetTopic,
+} from './offset-reset.ts';
+export type { QueueDeletion } from './queues/delete-queue.ts';
 export type { JobAdmin } from './queues/job-admin.ts';
 export {
   type CancelJobOptions,
@@ -50,27 +58,24 @@ export {
   listableJobStates,
   listedJobStates,
 } from './queues/job-types.ts';
-export type * from './mirrors/mirror-admin.ts';
-export type * from './mirrors/mirror-types.ts';
-export * from './moves/move-types.ts';
-export type * from './moves/replica-moves.ts';
-export type * from './nodes/node-admin.ts';
-export {
-  type OffsetReset,
-  type OffsetResetPlan,
-  type ResetOffset,
-  type ResetTopic,
-} from './offset-reset.ts';
 export type * from './queues/queue-admin.ts';
 export type * from './queues/schedule-admin.ts';
+export type * from './security/acl-admin.ts';
+export { aclRights } from './security/acl-rights.ts';
+export type * from './security/acl-types.ts';
+export type * from './security/user-admin.ts';
 export type * from './standby/standby-admin.ts';
 export type * from './standby/standby-types.ts';
 export type * from './storage/storage-admin.ts';
-export type { RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult, TopicRestore } from './storage/topic-restore.ts';
+export type {
+  RestoreSafeguards,
+  RestoreTopicOptions,
+  RestoreTopicResult,
+  TopicRestore,
+} from './storage/topic-restore.ts';
 export type * from './transactions/transaction-admin.ts';
 export * from './transactions/transaction-types.ts';
 export * from './types.ts';
-export type * from './security/user-admin.ts';
 export { consequencesOf, titleOfUse } from './uses/consequences.ts';
 export type * from './uses/use-admin.ts';
 export type * from './uses/use-types.ts';

@@ -1,7 +1,7 @@
 /** What `doctor` reports about the balancer. */
 import { expect, test } from 'vitest';
-import type { BalancerStatus } from '../src/moves/balancer-admin.ts';
 import { checkBalancer, withRepairs } from '../src/doctor/check-balancer.ts';
+import type { BalancerStatus } from '../src/moves/balancer-admin.ts';
 
 const idle: BalancerStatus = {
   ...{

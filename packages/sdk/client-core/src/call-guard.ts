@@ -12,13 +12,13 @@
  */
 
 import { isError, messageOf } from '@ottla/base';
-import { onRejection } from './callbacks.ts';
 import { copyFields } from './arguments/copy-fields.ts';
+import { onRejection } from './callbacks.ts';
 import { markAsClientError, markOutcomeUnknown, OttlaClientError } from './errors/client-error.ts';
 import { ClosedError } from './errors/errors.ts';
 import { unlessFault } from './faults.ts';
-import type { ClientPlatform } from './platform.ts';
 import { checkCallOptions, type KnownOptions } from './options/unknown-options.ts';
+import type { ClientPlatform } from './platform.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
 
 interface CallRule extends Pick<KnownOptions, 'restricting'> {

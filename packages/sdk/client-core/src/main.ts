@@ -11,8 +11,8 @@ import {
   nodeTimers,
 } from '@ottla/platform-node';
 import { grpcChannels } from '@ottla/rpc';
-import { safeLogger } from './callbacks.ts';
 import type { Duration } from './arguments/duration.ts';
+import { safeLogger } from './callbacks.ts';
 import { withContainedTimers } from './faults.ts';
 import { batchMemoryKeptBytesMax } from './limits.ts';
 import { type ClientOptions, withClientDefaults } from './options/options.ts';

@@ -36,7 +36,8 @@ export class History {
     if (message.kind === 'begin' && markOf(message) === this.#last) this.#isDue = false;
     else if (message.kind === 'begin' && lsn >= this.#lastLsn && lsn < this.#position) throw diverged();
     // The transaction at the position may be partly published, and follows a keep-alive with its position.
-    if (lsn < this.#position || (message.kind === 'keepAlive' && lsn === this.#position && this.#lastLsn === lsn)) return false;
+    if (lsn < this.#position || (message.kind === 'keepAlive' && lsn === this.#position && this.#lastLsn === lsn))
+      return false;
     if (this.#isDue) throw diverged();
     return true;
   }

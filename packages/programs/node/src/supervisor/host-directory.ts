@@ -106,7 +106,8 @@ export class HostDirectory {
 
   /** An attempt that failed later may have renamed it. */
   async #rename(index: number, to: string): Promise<void> {
-    if ((await this.#files.stat(this.#brokerDirectory(index))) !== undefined) await this.#files.rename(this.#brokerDirectory(index), to);
+    if ((await this.#files.stat(this.#brokerDirectory(index))) !== undefined)
+      await this.#files.rename(this.#brokerDirectory(index), to);
     await this.#files.syncDirectory(brokersFolderOf(this.#path));
   }
 

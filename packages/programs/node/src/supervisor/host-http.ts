@@ -55,7 +55,9 @@ export class HostHttp implements HttpListenerSource {
       id: broker.id,
       restarts: broker.restarts,
       // A metric reports that the broker has not responded.
-      text: await this.#sharedRequest(broker, 'scrape', scrapeMsMax, (link) => link.ask('scrape')).catch(() => undefined),
+      text: await this.#sharedRequest(broker, 'scrape', scrapeMsMax, (link) => link.ask('scrape')).catch(
+        () => undefined,
+      ),
     }));
     return mergedMetrics(await Promise.all(scrapes));
   }
@@ -104,7 +106,9 @@ export class HostHttp implements HttpListenerSource {
     if (this.#host.phase === 'stopping' || brokers.length === 0) return `the host is ${this.#host.phase}`;
     const reasons = brokers.map(async (broker) => {
       const { isStarted } = broker;
-      const told = await this.#sharedRequest(broker, kind, probeMsMax, (link) => link.ask('readiness', kind)).catch(messageOf);
+      const told = await this.#sharedRequest(broker, kind, probeMsMax, (link) => link.ask('readiness', kind)).catch(
+        messageOf,
+      );
       return told === undefined && isStarted ? [] : [`broker ${broker.id}: ${told ?? 'it is starting'}`];
     });
     return (await Promise.all(reasons)).flat().join('; ') || undefined;

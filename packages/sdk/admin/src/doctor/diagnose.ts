@@ -2,9 +2,10 @@
 
 import { joinCommand, plainJoinCommand } from '@ottla/base';
 import type { Coordination } from '@ottla/coordination';
-import type { BalancerAdmin } from '../moves/balancer-admin.ts';
 import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';
+import type { BalancerAdmin } from '../moves/balancer-admin.ts';
 import type { QueueAdmin } from '../queues/queue-admin.ts';
+import type { UserAdmin } from '../security/user-admin.ts';
 import type { StandbyAdmin } from '../standby/standby-admin.ts';
 import type { StorageAdmin } from '../storage/storage-admin.ts';
 import type { TransactionAdmin } from '../transactions/transaction-admin.ts';
@@ -16,7 +17,6 @@ import type {
   OngoingReassignment,
   TopicDescription,
 } from '../types.ts';
-import type { UserAdmin } from '../security/user-admin.ts';
 import type { UseAdmin } from '../uses/use-admin.ts';
 import { checkBalancer, withRepairs } from './check-balancer.ts';
 import { absentNodes, checkCluster } from './check-cluster.ts';

@@ -6,9 +6,9 @@ import { messageOf } from '@ottla/base';
 import { errorOfItem } from '@ottla/client-core';
 import { IsolationLevel, type ListOffsetsPartition, logService } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
-import type { GroupOffset } from './group-types.ts';
 import { sizesTimeoutMsMax } from '../limits.ts';
 import type { TopicPartition } from '../types.ts';
+import type { GroupOffset } from './group-types.ts';
 
 /** An offset of a group, as its coordinator knows it. */
 export type CommittedOffset = Pick<GroupOffset, 'topic' | 'partition' | 'offset' | 'metadata'>;

@@ -11,10 +11,10 @@ import {
 import { type GroupOffsetResult, groupsService, type ItemError, type GroupDescription as WireGroup } from '@ottla/rpc';
 import { listAtCoordinators } from '../all-coordinators.ts';
 import type { AdminContext } from '../context.ts';
-import { addLags, type CommittedOffset } from './group-lag.ts';
-import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
 import { leadersTimeoutMsDefault, sizesTimeoutMsMax } from '../limits.ts';
 import type { TopicPartition } from '../types.ts';
+import { addLags, type CommittedOffset } from './group-lag.ts';
+import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
 
 /** The topic whose partitions' leaders are the coordinators. */
 const offsetsTopic = '__consumer_offsets';

@@ -12,10 +12,10 @@ import {
 import { clusterService, diagnosisService } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
 import { kafkaErrorOf } from '../error-kinds.ts';
-import { examineNodes } from './examine-nodes.ts';
-import { type History, type NodeHistory, sumOfHistories } from './history.ts';
 import { sizesTimeoutMsMax } from '../limits.ts';
 import type { ExaminedNode, NodeDescription } from '../types.ts';
+import { examineNodes } from './examine-nodes.ts';
+import { type History, type NodeHistory, sumOfHistories } from './history.ts';
 
 /** Selects the part of the cluster to get the history for. */
 export interface HistoryQuestion {

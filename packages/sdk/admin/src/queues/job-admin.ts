@@ -29,6 +29,7 @@ import {
   jobsService,
 } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
+import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobsMax } from '../limits.ts';
 import { pageByPartition, pageOfLastFinished, pageOfNewest } from './job-pages.ts';
 import {
   type CancelJobOptions,
@@ -43,7 +44,6 @@ import {
   type ListJobsOptions,
   listableJobStates,
 } from './job-types.ts';
-import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobsMax } from '../limits.ts';
 import { allParts } from './partial-changes.ts';
 
 interface JobName extends JobPosition {

@@ -2,8 +2,8 @@
 import { parseJobId } from '@ottla/base';
 import { InvalidOptionError, shown } from '@ottla/client-core';
 import type { JobDetails, ListJobsResponse } from '@ottla/rpc';
-import { describedJob, type JobDescription, type JobPage } from './job-types.ts';
 import { listedJobBytesMax } from '../limits.ts';
+import { describedJob, type JobDescription, type JobPage } from './job-types.ts';
 
 type PartitionPage = ListJobsResponse & { readonly idOf: (offset: number) => string };
 

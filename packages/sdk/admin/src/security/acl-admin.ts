@@ -20,10 +20,10 @@ import {
   aclsService,
   type Acl as WireAcl,
 } from '@ottla/rpc';
-import type { AccessDecision, AccessQuestion, Acl, AclFilter, NewAcl } from './acl-types.ts';
 import type { AdminContext, Call } from '../context.ts';
 import { isNotHere } from '../error-kinds.ts';
 import { aclFiltersPerCallMax, aclsPerCallMax } from '../limits.ts';
+import type { AccessDecision, AccessQuestion, Acl, AclFilter, NewAcl } from './acl-types.ts';
 
 /** Lists, creates and deletes ACLs, and explains decisions. */
 export class AclAdmin {

@@ -6,8 +6,8 @@ import { adminService, type TopicReference, type NewTopic as WireTopic } from '@
 import { configText } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
 import { isNotHere } from '../error-kinds.ts';
-import { addSizes } from './partition-sizes.ts';
 import type { CreatedTopic, CreateTopicsOptions, NewTopic, TopicDescription, TopicListing } from '../types.ts';
+import { addSizes } from './partition-sizes.ts';
 
 export async function createTopics(
   context: AdminContext,

@@ -17,6 +17,7 @@ import { type Node, transactionsService } from '@ottla/rpc';
 import { gather, listAtCoordinators } from '../all-coordinators.ts';
 import type { AdminContext } from '../context.ts';
 import { leadersTimeoutMsDefault, sizesTimeoutMsMax } from '../limits.ts';
+import type { TopicPartition } from '../types.ts';
 import type {
   BlockingTransaction,
   TransactionDescription,
@@ -24,7 +25,6 @@ import type {
   TransactionListings,
   TransactionStart,
 } from './transaction-types.ts';
-import type { TopicPartition } from '../types.ts';
 
 /** The topic whose partitions' leaders are the coordinators. */
 const stateTopic = '__transaction_state';

@@ -1,7 +1,7 @@
 /** Sizes in options. */
 import { parseTypedSetting } from '@ottla/base';
-import { shown } from './arguments.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
+import { shown } from './arguments.ts';
 
 /**
  * A number of bytes, or text with a unit, such as '64MB' or '512KiB'. Calls accept both forms.

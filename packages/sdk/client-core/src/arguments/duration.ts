@@ -1,9 +1,9 @@
 /** Durations as applications write them. */
 
 import { type Logger, parseTypedSetting } from '@ottla/base';
-import { shown } from './arguments.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { delayMsMax, timerMsMax } from '../limits.ts';
+import { shown } from './arguments.ts';
 
 /**
  * A number of milliseconds, or text with a unit, such as '30s', '15m' or '7d'. Calls accept both forms.

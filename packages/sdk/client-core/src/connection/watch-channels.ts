@@ -3,8 +3,8 @@
  * watch never ends. So the 201st watch of a connection would hear nothing, and neither would any later request.
  */
 import { watchesOnFirstChannelMax, watchesPerChannelMax } from '../limits.ts';
-import { openObserved } from './open-observed.ts';
 import type { PartChannel } from '../parts/shared-resources.ts';
+import { openObserved } from './open-observed.ts';
 
 interface WatchChannel {
   readonly channel: PartChannel;

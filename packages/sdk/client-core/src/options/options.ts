@@ -7,9 +7,9 @@ import { sizeOption } from '../arguments/byte-size.ts';
 import { type Duration, durationOption } from '../arguments/duration.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { type Credentials, credentialsOf, type SaslOptions } from '../login/sasl-options.ts';
-import { checkOpenTelemetry, type OpenTelemetryApi } from './open-telemetry.ts';
-import type { ClientPlatform } from '../platform.ts';
 import type { ClosablePart, PartKind, SharedResources, SharingClient } from '../parts/shared-resources.ts';
+import type { ClientPlatform } from '../platform.ts';
+import { checkOpenTelemetry, type OpenTelemetryApi } from './open-telemetry.ts';
 import { type TlsOptions, tlsClientOf } from './tls-options.ts';
 
 /** Options of every client. */

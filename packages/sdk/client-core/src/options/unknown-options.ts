@@ -10,11 +10,11 @@
 import { type Logger, nearestName } from '@ottla/base';
 import type { Duration } from '../arguments/duration.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import { type ClientOptions, connectionOptionNames } from './options.ts';
-import { otherOptionNames } from './other-option-names.ts';
 import { isDatabaseHandle } from '../parts/outbox.ts';
 import { optionalWriterOf } from '../parts/transactional-writer.ts';
 import { warnOnce } from '../warn-once.ts';
+import { type ClientOptions, connectionOptionNames } from './options.ts';
+import { otherOptionNames } from './other-option-names.ts';
 
 /** The options of a constructor or call. */
 export interface KnownOptions<Options = unknown> {

@@ -158,7 +158,10 @@ export class Failures<Key, Value> {
     callSafely(
       () => onError(thrown, failure),
       (own) =>
-        this.#parts.platform.logger.error('consumer.on_error.failed', { ...this.#logFieldsOf(call), reason: reasonOf(own) }),
+        this.#parts.platform.logger.error('consumer.on_error.failed', {
+          ...this.#logFieldsOf(call),
+          reason: reasonOf(own),
+        }),
     );
     return true;
   }
