@@ -173,6 +173,22 @@ describe('the file source', () => {
     fs.utimesSync(at(name), seconds, seconds);
   }
 
+  test('reads its rotated files while the new one is empty, and none of a file with a similar name', async () => {
+    fs.writeFileSync(at('a1.log'), 'one\n');
+    const harness = await started({ ...reading, file: 'a1.log' });
+    await harness.readUntil(1);
+    await harness.stop();
+    writeAt('a1.log.2', 'one\n', 1);
+    writeAt('a10.log.1', 'foreign\n', 2);
+    writeAt('a1.log', '', 3);
+    writeAt('a1.log.1', 'two\n', 4);
+
+    await harness.start();
+    await harness.readUntil(2);
+
+    expect(valuesOf(harness)).toEqual(['one', 'two']);
+  });
+
   test.each(['a.jsonl.#', 'a-2024-01-0#.jsonl'])('reads the files rotated to %s while it was down', async (pattern) => {
     fs.writeFileSync(at('a.jsonl'), '1\n');
     const harness = await started({ ...reading, file: 'a.jsonl', 'batch.size': '1' });

@@ -14,8 +14,6 @@ export class Wire implements RpcNetwork {
   losesRequests = false;
   /** Responses of nodes are lost. */
   losesResponses = false;
-  /** Changes requests, as nodes of an earlier version decode them. */
-  reads: <Message>(message: Message) => Message = (message) => message;
   /** The number of next streams that nodes refuse before they begin, as a stopping node does. */
   refusesStreams = 0;
   /** The latency of responses. */
@@ -90,7 +88,7 @@ export class Wire implements RpcNetwork {
     };
     this.#open.add(lose);
     return {
-      write: (message, released) => this.losesRequests || stream.write(this.reads(message), released),
+      write: (message, released) => this.losesRequests || stream.write(message, released),
       pause: () => stream.pause(),
       resume: () => stream.resume(),
       end: () => stream.end(),

@@ -39,8 +39,11 @@ export async function rejectExpiredTopics(run: TaskRun, partitions: readonly Top
   const cut = partitions.filter((_, index) => (starts[index]?.offset ?? 0) > 0);
   for (const topic of new Set(cut.map((one) => one.topic)))
     if (!(await run.retrying(() => hasOwnCleanup(run, topic))))
-      throw new ConnectConfigError(
-        `The oldest records of ${topic} were deleted, so a new copy may lack rows. ${withoutThem} Otherwise run "ottla config set topic ${topic} retention.ms=-1", and let the source publish its data again, as with ottla connect snapshot. The sink needs the describeConfigs permission to see that config.`,
+      throw causedByTopic(
+        topic,
+        new ConnectConfigError(
+          `The oldest records of ${topic} were deleted, so a new copy may lack rows. ${withoutThem} Otherwise run "ottla config set topic ${topic} retention.ms=-1", and let the source publish its data again, as with ottla connect snapshot. The sink needs the describeConfigs permission to see that config.`,
+        ),
       );
 }
 

@@ -28,7 +28,9 @@ export async function continuationOf(
   for (const old of siblings) {
     if (!(await matches(old.path).catch(() => false))) continue;
     if (old.state.size > offset.position) return { path: old.path, offset };
-    const currentMs = (await stateOf(path, context))?.mtimeMs ?? Number.POSITIVE_INFINITY;
+    // After a rotation, the writer may go on in the old file while the new one is still empty.
+    const current = await stateOf(path, context);
+    const currentMs = current === undefined || current.size === 0 ? Number.POSITIVE_INFINITY : current.mtimeMs;
     const next = siblings.findLast(
       ({ path: other, state: { mtimeMs } }) =>
         patternOf(other) === patternOf(old.path) && mtimeMs > old.state.mtimeMs && mtimeMs < currentMs,
@@ -38,12 +40,15 @@ export async function continuationOf(
   return undefined;
 }
 
-/** The files with data whose names begin with `app`, for `app.log`; the newest first. Those that cannot be read are left out. */
+/**
+ * The files with data that may be rotated versions of this one, the newest first. For `app1.log`, those are `app1.log.2` and
+ * `app1-2024.log`, but not `app10.log.2`. Those that cannot be read are left out.
+ */
 async function siblingsOf(path: string, context: PluginContext): Promise<{ path: string; state: FileState }[]> {
   const { name: stem, base } = parse(path);
   const siblings: { path: string; state: FileState }[] = [];
   for (const name of await namesIn(dirname(path), context).catch(() => [])) {
-    if (name === base || !name.startsWith(stem)) continue;
+    if (name === base || !name.startsWith(stem) || /^[\p{L}\d]/u.test(name.slice(stem.length))) continue;
     const sibling = join(dirname(path), name);
     const state = await stateOf(sibling, context).catch(() => undefined);
     if (state?.isFile() === true && state.size > 0) siblings.push({ path: sibling, state });

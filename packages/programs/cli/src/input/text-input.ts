@@ -28,6 +28,8 @@ function mayBecomeMark(bytes: Uint8Array): boolean {
 
 function checked(bytes: Uint8Array): Uint8Array {
   const mark = byteOrderMarkOf(bytes);
-  if (mark === undefined || mark.encoding === 'utf-8') return bytes.subarray(mark?.bytes.length);
+  // UTF-16 without a mark has a zero beside each letter. Other bytes may be meant.
+  const hasZeros = /^\0?(?:[ -~]\0){2}/.test(String.fromCharCode(...bytes.subarray(0, 5)));
+  if (mark === undefined ? !hasZeros : mark.encoding === 'utf-8') return bytes.subarray(mark?.bytes.length);
   throw new UsageError(`${notUtf8('the input')}, or give --raw to send its bytes as they are. Nothing was sent`);
 }

@@ -31,3 +31,10 @@ test('bytes with zeros are not treated as UTF-16', async () => {
 
   expect(await read(bytes, 100)).toBe(bytes.toString('latin1'));
 });
+
+test('UTF-16 without a mark is refused', async () => {
+  const littleEndian = Buffer.from('one\n', 'utf16le');
+
+  for (const bytes of [littleEndian, Buffer.from(littleEndian).swap16()])
+    await expect(read(bytes, 100)).rejects.toThrow('the input is not UTF-8 text');
+});
