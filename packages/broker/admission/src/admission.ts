@@ -66,7 +66,7 @@ export class Admission {
     return this.authorizer.authorize(caller, operation, resource);
   }
 
-  /** The same, with an error that says who lacks which right. */
+  /** The same, with an error that tells who lacks which right. */
   refusal(caller: Caller, operation: Operation, resource: Resource): ProtocolOutcome | undefined {
     return this.authorizer.refusal(caller, operation, resource);
   }

@@ -155,14 +155,14 @@ export interface Broker {
   /** Names the disk while it hangs, also on a node that is no broker. */
   readonly diskProblem: string | undefined;
   /**
-   * The first step of a shutdown, while the listeners are still open. Waiting fetches are answered with the available
+   * The first step of a shutdown, while the listeners are still open. Waiting fetches complete with the available
    * records, and no further fetch waits. Leaderships are transferred to other brokers if possible. This takes a bounded
    * time.
    */
   prepareStop(): Promise<void>;
   /**
    * Stops accepting connections, gives requests in flight `graceMs` to complete, and drops the rest. Then it leaves the
-   * cluster. Accepted appends are still written to the disk. If the metadata service does not answer, it waits only for
+   * cluster. Accepted appends are still written to the disk. If the metadata service does not respond, it waits only for
    * a bounded time.
    */
   stop(graceMs?: number): Promise<void>;

@@ -9,7 +9,7 @@ export const stopGraceMsDefault = 5000;
  */
 export const requestMemoryShare = 0.375;
 /**
- * The share of `memory.max.bytes` for the decoded objects of all unanswered large requests. Beyond it, the next one
+ * The share of `memory.max.bytes` for the decoded objects of all pending large requests. Beyond it, the next one
  * waits, unless it is the only one.
  */
 export const requestObjectsMemoryShare: number = 1 / 32;

@@ -125,7 +125,7 @@ describe.each(Object.entries(writers))('a %s client', (_name, connect) => {
     await node.stop();
   });
 
-  test('with too many requests in flight continues when they are answered', async () => {
+  test('with too many requests in flight continues when they complete', async () => {
     const { node, writer } = await start({});
     const count = 3 * Math.max(requestsInFlightPerConnectionMax, streamRequestsInFlightMax);
 
@@ -168,7 +168,7 @@ describe.each(Object.entries(writers))('a %s client', (_name, connect) => {
 });
 
 describe('a Kafka client', () => {
-  test('with too many bytes in flight continues when they are answered', async () => {
+  test('with too many bytes in flight continues when they complete', async () => {
     const rig = await startGrpcRig({ syncMs, settings: withMemory(4096) });
     await rig.node.createTopic('t');
     const writer = await writers['Kafka']!(rig);
@@ -195,7 +195,7 @@ describe('a Kafka client', () => {
     await node.stop();
   });
 
-  test('continues behind a request that must be alone when that one is answered', async () => {
+  test('continues behind a request that must be alone when that one completes', async () => {
     const { node } = await startGrpcRig();
     const client = await node.connect();
     const topics = [{ name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];

@@ -69,7 +69,7 @@ export const subscribedCharsMax = 1_048_576;
 /** Characters of a regular expression for topics. A longer one is rejected with INVALID_REGULAR_EXPRESSION. */
 export const expressionCharsMax = 1_024;
 
-/** Places of the automaton of a regular expression. A larger one is refused with INVALID_REGULAR_EXPRESSION. */
+/** States of the automaton of a regular expression. A larger one is refused with INVALID_REGULAR_EXPRESSION. */
 export const expressionSizeMax = 2_000;
 
 /**

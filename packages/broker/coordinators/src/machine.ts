@@ -41,7 +41,7 @@ export type CoordinatorEffect<Reply, Message = never> =
   /** Append the records in one batch if possible. */
   | { readonly kind: 'append'; readonly records: readonly CoordinatorRecord[] }
   /**
-   * Answer a request: immediately, or after the high watermark has passed all records of the effects so far. A reply
+   * Respond to a request: immediately, or after the high watermark has passed all records of the effects so far. A reply
    * that depends on the content of the log is `committed`, also if the request itself appended nothing.
    */
   | { readonly kind: 'reply'; readonly to: RequestId; readonly when: 'now' | 'committed'; readonly reply: Reply }

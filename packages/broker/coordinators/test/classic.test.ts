@@ -1,7 +1,7 @@
 /**
  * Groups of the classic protocol. The error codes were compared with Apache Kafka's group coordinator. FAULT-121,
  * FAULT-123: members and fenced processes get the right codes. FAULT-122: a member receives its whole assignment.
- * FAULT-124: a rebalance ends although a member does not answer.
+ * FAULT-124: a rebalance ends although a member does not respond.
  */
 import { ErrorCode } from '@ottla/base';
 import { expect, test } from 'vitest';

@@ -81,7 +81,7 @@ test('a partition that a client took while its heartbeat was in flight stays its
   expect(given(beat(rig, 'b', 3))).toEqual([1]);
 });
 
-test('a member that does not revoke in time loses its place, and the others continue', () => {
+test('a member that does not revoke in time is removed, and the others continue', () => {
   const rig = rigWithTopic();
   joinConsumer(rig, 'a', { rebalanceTimeoutMs: 8_000 });
   joinConsumer(rig, 'b');

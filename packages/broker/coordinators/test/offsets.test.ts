@@ -46,7 +46,7 @@ test('the offsets of all groups, topics and partitions are the same after a load
   expect(stored()).toEqual(groups.map(() => offsets));
 });
 
-test('neither a commit nor a fetch is answered before the records are committed', () => {
+test('neither a commit nor a fetch completes before the records are committed', () => {
   const rig = new Rig();
   rig.holdsCommits = true;
 

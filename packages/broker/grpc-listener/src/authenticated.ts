@@ -220,7 +220,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
 
   /**
    * The login or a right has ended, or the site has closed. The expiry of a token, which has no Kafka code, is routine. So a stream
-   * that writes is drained as at a shutdown: it begins no more requests, and answers the begun ones. Otherwise a worker, for example,
+   * that writes is drained as at a shutdown: it begins no more requests, and completes the begun ones. Otherwise a worker, for example,
    * could not tell whether the outcomes of its jobs were stored.
    *
    * Clients cannot repeat a change of a coordination key whose result is unknown. That stream is also drained at a switch of sites,

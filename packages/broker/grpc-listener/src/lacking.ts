@@ -13,7 +13,7 @@ const kinds: ReadonlyMap<ErrorCode, keyof Rights> = new Map<ErrorCode, keyof Rig
   [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'transactionalId'],
 ]);
 
-/** The code and the sentence that says who lacks which right, or that this is a standby. The sentence is empty for other errors. */
+/** The code and the sentence that tells who lacks which right, or that this is a standby. The sentence is empty for other errors. */
 export function lacking(
   { admission, metadata }: Pick<GrpcListenerParts, 'admission' | 'metadata'>,
   caller: Caller,

@@ -19,7 +19,7 @@ export const groupChangeDelayMs = 10;
 
 /**
  * Milliseconds without a request before the stream of a group member breaks. After a longer silence, the break does not count as a crash,
- * and the session timeout applies. It is above the SDK's 5 s between heartbeats, and below the 10 s after which an unanswered ping closes
+ * and the session timeout applies. It is above the SDK's 5 s between heartbeats, and below the 10 s after which a ping without a response closes
  * a connection.
  */
 export const crashedSilenceMsMax = 8_000;
@@ -82,7 +82,7 @@ export const messagesInFlightMax = 10_000;
 export const subscriptionResponseBytesMax: number = 1024 * 1024;
 /** Bytes of batches that a subscription reads at a time. It reads more when these are sent. */
 export const subscriptionBytesMax: number = 1024 * 1024;
-/** Milliseconds that a subscription waits for records. Then it looks for new partitions and waits again. */
+/** Milliseconds that a subscription waits for records. Then it checks for new partitions and waits again. */
 export const subscriptionWaitMs = 5000;
 /** Milliseconds that an administrative call waits for readiness if the request contains no timeout. */
 export const adminWaitMsDefault = 30_000;
@@ -90,7 +90,7 @@ export const adminWaitMsDefault = 30_000;
 /** ACLs in one response of ListAcls. Further ones are on the next page. */
 export const aclsPerListMax = 1_000;
 
-/** Milliseconds after the expiry of a token in which begun writes are answered. Then the stream fails. */
+/** Milliseconds after the expiry of a token in which begun writes may complete. Then the stream fails. */
 export const expiredCallsMsMax = 1000;
 
 /**

@@ -60,7 +60,7 @@ export class ReadingGate {
     this.#evaluate();
   }
 
-  /** A request was answered. `writable` is the return value of `write`. */
+  /** A request got its response. `writable` is the return value of `write`. */
   responded(bytes: number, writable: boolean): void {
     this.#inFlight -= 1;
     this.#held -= bytes;

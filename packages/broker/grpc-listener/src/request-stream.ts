@@ -2,7 +2,7 @@
  * The common part of the streams that carry records (produce, publish, fetch): quotas, back-pressure, the requests that
  * wait, and the end of the stream. Each stream supplies only what it does with a request.
  *
- *   open ── client ends, rights end, or server stops ──▶ ending ── all requests answered ──▶ over        either ── failure ──▶ over
+ *   open ── client ends, rights end, or server stops ──▶ ending ── all responses sent ──▶ over        either ── failure ──▶ over
  */
 import {
   type BufferRef,
@@ -23,7 +23,7 @@ import { WaitingRequests } from './waiting-requests.ts';
 
 /** What one kind of stream does. */
 export interface RequestServer<Request> {
-  /** Begins a request. It calls `gate.entered`, and later `answered` once. */
+  /** Begins a request. It calls `gate.entered`, and later `responded` once. */
   begin(request: Request, bufferRef: BufferRef | undefined): void;
   /** The stream holds no more responses: they were sent, or it is over. */
   emptied?(): void;
@@ -122,7 +122,7 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
     this.#endWhenIdle();
   }
 
-  /** The server is shutting down: requests in flight are answered, and then the stream ends. */
+  /** The server is shutting down: requests in flight complete, and then the stream ends. */
   closing(): void {
     this.ended();
   }

@@ -88,7 +88,7 @@ class ChargedCall<Request> implements RpcStreamHandler<Request> {
   }
 }
 
-/** What a held answer is made of. */
+/** The collaborators of a held response, and the deadline of its call. */
 interface HeldResponseParts<Response> {
   readonly parts: GrpcListenerParts;
   readonly path: string;

@@ -223,7 +223,7 @@ describe('a coordination stream', () => {
       value: { election: { name: 'e', lock: false }, limit: 10, stale: false },
     });
 
-    if (won.answer?.kind !== 'campaign' || state.answer?.kind !== 'election') throw new Error('not answered');
+    if (won.answer?.kind !== 'campaign' || state.answer?.kind !== 'election') throw new Error('no result');
     expect(waits.answer).toMatchObject({ value: { token: 0, ahead: 1, leader: { sessionId: leader } } });
     expect(refused.error?.code).toBe(ErrorCode.DUPLICATE_RESOURCE);
     expect(state.answer.value.candidates).toMatchObject([{ sessionId: successor }]);

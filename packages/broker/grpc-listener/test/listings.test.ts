@@ -20,7 +20,7 @@ async function start() {
     stream.write({ requests: [{ correlationId, requestId: '', ask: wanted }] });
     await rig.node.time.runUntil(() => result() !== undefined, 60_000);
     const response = result();
-    if (response?.answer === undefined) throw new Error(response?.error?.message ?? 'no answer');
+    if (response?.answer === undefined) throw new Error(response?.error?.message ?? 'no result');
     return response.answer;
   };
   const open = async (owner: string, timeoutMs: number): Promise<number> => {
@@ -69,7 +69,7 @@ test('a list of sessions has their owners, ages, remaining times and numbers of 
 
   const response = await ask(sessions());
   const stale = await ask(sessions({ stale: true }));
-  if (response.kind !== 'sessions' || stale.kind !== 'sessions') throw new Error('another answer');
+  if (response.kind !== 'sessions' || stale.kind !== 'sessions') throw new Error('another result');
   const [broker, worker] = response.value.sessions;
 
   expect(broker?.owner).toMatch(/^broker /);
@@ -104,7 +104,7 @@ test('a list of locks comes in pages, with the holder, its age and the queue', a
   const first = await ask(locks({ limit: 2, candidates: 5 }));
   const second = await ask(locks({ limit: 2, after: 'a b' }));
   const prefixed = await ask(locks({ prefix: 'ab' }));
-  if (first.kind !== 'elections' || second.kind !== 'elections') throw new Error('another answer');
+  if (first.kind !== 'elections' || second.kind !== 'elections') throw new Error('another result');
   const [a] = first.value.elections;
 
   expect(first.value).toMatchObject({ elections: [{ candidateCount: 2 }, { candidateCount: 1 }], more: true });

@@ -199,7 +199,7 @@ class Dispatched implements KafkaCall {
     this.#serveInTurns(handler, body, frameBytes);
   }
 
-  /** Decodes, handles and answers a large request, each in its own turn of the event loop. */
+  /** Decodes, handles and responds to a large request, each in its own turn of the event loop. */
   #serveInTurns(handler: ApiHandler, body: Reader, frameBytes: number): void {
     const { largeRequests } = this.#parts;
     const pending = this.#pending;

@@ -20,7 +20,7 @@ interface Waiting {
  * and only when there is memory for their objects. Each runs in several steps, such as decoding and encoding. After each
  * step, other work has the event loop for as long as the step took. Steps of running requests go before queued requests.
  *
- *   queued ── first, enough memory, no step running ──▶ step ── pause as long as it took ──▶ next step … answered
+ *   queued ── first, enough memory, no step running ──▶ step ── pause as long as it took ──▶ next step … responded
  */
 export class LargeRequests {
   readonly #platform: { readonly clock: Clock; readonly timers: Timers };
@@ -36,7 +36,7 @@ export class LargeRequests {
     this.#bytesMax = bytesMax;
   }
 
-  /** Bytes that are counted for the objects of unanswered requests. */
+  /** Bytes that are counted for the objects of pending requests. */
   get heldBytes(): number {
     return this.#heldBytes;
   }

@@ -116,7 +116,7 @@ test('a member that joins while the log of its coordinator is being opened waits
   await node.stop();
 });
 
-test('a member that joins looks for another coordinator if the leadership moves while the log is being opened', async () => {
+test('a member that joins searches for another coordinator if the leadership moves while the log is being opened', async () => {
   const settings = { ...small.settings, 'offsets.topic.replication.factor': '2' };
   const node = await startTestNode({ settings, syncMs: 1 });
   const other = { brokerId: 8 as BrokerId, incarnationId: '8'.repeat(32), endpoints: [], rack: undefined };

@@ -1,4 +1,4 @@
-/** Answers to Kafka clients that came through a named listener: each broker has the address of that listener. */
+/** Responses to Kafka clients that came through a named listener: each broker has the address of that listener. */
 import { ErrorCode } from '@ottla/base';
 import { startTestNode, TestClient, type TestNode } from '@ottla/broker/testing';
 import { ApiKey, type DescribeClusterResponse, type MetadataResponse } from '@ottla/kafka-protocol';

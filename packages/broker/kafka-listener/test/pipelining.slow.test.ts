@@ -32,7 +32,7 @@ test.each([5, 300, 1000])(
   },
 );
 
-test('a connection with 16 MiB of unanswered records is not read further', async () => {
+test('a connection with 16 MiB of unacknowledged records is not read further', async () => {
   const memory = { 'memory.max.bytes': String(4 * 1024 ** 3) };
   const node = await startTestNode({ syncMs: 1_000, settings: memory });
   await node.createTopic('t');

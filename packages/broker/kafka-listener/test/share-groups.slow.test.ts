@@ -292,7 +292,7 @@ test('sessions and acknowledgements are checked', async () => {
   expect(await configure({ 'share.auto.offset.reset': 'by_duration:1h' })).toBe(ErrorCode.INVALID_CONFIG);
 });
 
-test('a waiting fetch is answered at once when its partition goes away (FAULT-208)', async () => {
+test('a waiting fetch completes at once when its partition goes away (FAULT-208)', async () => {
   await start();
   const member = await Member.join('a');
   const waiting = member.request({ maxWaitMs: 20_000 });

@@ -43,7 +43,7 @@ export class SourceClient<More extends ToolApi = never> {
   #preferred: { readonly address: NetworkAddress; readonly untilMs: number } | undefined;
   #isClosed = false;
 
-  /** Throws `invalidConfig`. Without `clusterId`, the first cluster that answers is the source. */
+  /** Throws `invalidConfig`. Without `clusterId`, the first cluster that responds is the source. */
   constructor(ports: SourcePorts, config: SourceConfig, options: { readonly clusterId?: string | undefined } = {}) {
     this.#ports = ports;
     this.#settings = connectionSettings(config);

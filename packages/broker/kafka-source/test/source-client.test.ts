@@ -1,4 +1,4 @@
-/** The client against a whole broker, on a virtual network that splits the bytes at random places. */
+/** The client against a whole broker, on a virtual network that splits the bytes at random positions. */
 import { BufferPool, noTopicId, type TopicId } from '@ottla/base';
 import {
   allMechanisms,

@@ -353,7 +353,7 @@ export class DiskPartitionLog implements PartitionLog {
     else failLog(this.#core, this.#writer, error);
   }
 
-  /** The partition file must say `os` before an append is acknowledged without a sync. */
+  /** The partition file must record `os` before an append is acknowledged without a sync. */
   #allowOs(): Promise<boolean> {
     const core = this.#core;
     return quietly(core, 'log.flush_policy_not_changed', () =>

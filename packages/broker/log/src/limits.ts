@@ -38,7 +38,7 @@ export const GATHER_WINDOWS = 32;
 export const GATHER_RATE_SHARE_MIN = 0.75;
 /** They also stop after that many waits in a row during which no other request came. */
 export const GATHER_LONELY_WAITS_MAX = 12;
-/** The longest pause between two trials. Writers who await their answers are slower for one window in that many. */
+/** The longest pause between two trials. Writers who await their responses are slower for one window in that many. */
 export const GATHER_REST_WINDOWS_MAX = 128;
 
 /**
@@ -292,7 +292,7 @@ export const PRODUCERS_MAX = 100_000;
  */
 export const ENDED_PRODUCERS_KEPT = 256;
 
-/** Milliseconds for which a log remembers every producer after its transaction. A replaced coordinator stops answering well before that. */
+/** Milliseconds for which a log remembers every producer after its transaction. A replaced coordinator stops responding well before that. */
 export const ENDED_PRODUCER_MS_MIN = 60_000;
 
 /** Producers without a state whose first rejected batch one log remembers. The oldest is forgotten. */

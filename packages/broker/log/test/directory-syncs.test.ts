@@ -41,10 +41,10 @@ test('a failed sync fails all pending and later requests for that directory, bec
   const second = syncs.sync('/a');
   const elsewhere = syncs.sync('/b');
 
-  waiting[0]!(new FileSystemError('io', '/a', 'the disk says no'));
-  await expect(first).rejects.toThrow('the disk says no');
-  await expect(second).rejects.toThrow('the disk says no');
-  await expect(syncs.sync('/a')).rejects.toThrow('the disk says no');
+  waiting[0]!(new FileSystemError('io', '/a', 'the disk has failed'));
+  await expect(first).rejects.toThrow('the disk has failed');
+  await expect(second).rejects.toThrow('the disk has failed');
+  await expect(syncs.sync('/a')).rejects.toThrow('the disk has failed');
   waiting[1]!();
 
   await expect(elsewhere).resolves.toBeUndefined();

@@ -17,7 +17,7 @@ async function replica(epochs: readonly number[], name = 'x'): Promise<Replica> 
   return { rig, log };
 }
 
-/** Truncates the follower at the divergence. Returns each question to the leader with its answer and the new end. */
+/** Truncates the follower at the divergence. Returns each question to the leader with its response and the new end. */
 async function converge(leader: Replica, follower: Replica): Promise<string[]> {
   const steps: string[] = [];
   for (;;) {

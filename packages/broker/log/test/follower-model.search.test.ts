@@ -1,5 +1,5 @@
 /**
- * A log that was copied in random portions, with restarts, truncations and compaction in between, answers everything as
+ * A log that was copied in random portions, with restarts, truncations and compaction in between, responds to everything as
  * its leader's log does: reads, epochs, lookups by time, transactions, and the next batches of each producer. FAULT-88,
  * FAULT-93.
  */
@@ -186,7 +186,7 @@ class Pair {
   }
 }
 
-/** All that a log without compaction answers. */
+/** All results of a log without compaction. */
 async function stateOf({ rig, log }: Side, epochMax: number): Promise<unknown> {
   const chunks: Uint8Array[] = [];
   for (let offset = 0; offset < log.endOffset; ) {

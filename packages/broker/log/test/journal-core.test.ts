@@ -16,7 +16,7 @@ interface Segment {
 interface Entry {
   readonly segment: Segment;
   readonly end: number;
-  /** Its place among all entries. */
+  /** Its index among all entries. */
   readonly number: number;
 }
 

@@ -90,7 +90,7 @@ describe('a journal in a directory of its own', () => {
     expect(await story.recover(disk)).toEqual(story.contents);
   });
 
-  it('can be given up as the refusal says, with the loss of its records', async () => {
+  it('can be given up as the refusal advises, with the loss of its records', async () => {
     const story = await written();
     const disk = story.disk.crash(allLost);
     await story.rig.run(disk.removeDirectory(path));

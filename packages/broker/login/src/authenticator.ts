@@ -1,6 +1,6 @@
 /**
  * Decides who a client is, for the Kafka, gRPC and HTTP listeners. A client is anonymous only if the security protocol
- * of its listener says so. Every login passes the throttle and the audit log.
+ * of its listener requires it. Every login passes the throttle and the audit log.
  */
 import { ErrorCode, type Hashing, type Platform, RpcError } from '@ottla/base';
 import { type ScramCredential, ScramMechanism } from '@ottla/metadata-core';

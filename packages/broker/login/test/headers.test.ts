@@ -183,7 +183,7 @@ test('when a token expires, a coordination stream ends without an error, so late
   expect(outcomes).toEqual(['ended']);
 });
 
-test('when a token expires, a stream that writes answers its begun request, begins no other, and then fails', async () => {
+test('when a token expires, a stream that writes completes its begun request, begins no other, and then fails', async () => {
   const { stream, responses, outcomes } = openStream(channelWith(bearer(1000)), transactionsService.transact);
   const init = (correlationId: number): void => {
     const call = { kind: 'init', value: { timeoutMs: 10_000 } } as const;

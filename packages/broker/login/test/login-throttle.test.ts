@@ -82,7 +82,7 @@ test('an address with too many pending logins is refused, and another one is not
   expect(await throttle.attempt('other host', 'alice', async () => accepted)).toBe(accepted);
 });
 
-test('while half of all places are taken, an address gets two', async () => {
+test('while half of all slots are taken, an address gets two', async () => {
   for (let count = 0; count < pendingLoginsMax / 2; count += 1) void throttle.attempt(`${count}`, undefined, endless);
   void throttle.attempt('host', undefined, endless);
   expect(await throttle.attempt('host', 'alice', async () => accepted)).toBe(accepted);

@@ -14,7 +14,7 @@ import type { S3Parameters } from './s3-store.ts';
 export interface StoreOptions extends ObjectStoreTools {
   /** `file:///directory`, or `s3://bucket/prefix` with any of `parameterNames`. */
   readonly url: string;
-  /** Empty: the AWS SDK looks for keys in its usual places. */
+  /** Empty: the AWS SDK takes keys from its default sources. */
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }

@@ -10,7 +10,7 @@ import {
   s3StatusOf,
 } from '@ottla/base';
 
-/** `place` names the object and its server. */
+/** `location` names the object and its server. */
 export function storeErrorOf(cause: unknown, action: S3Action, location: string): ObjectStoreError {
   const { kind, reason } = s3FailureOf(cause);
   const text = `cannot ${action} ${location}: ${reason}`;
@@ -21,7 +21,7 @@ export function storeErrorOf(cause: unknown, action: S3Action, location: string)
   return new ObjectStoreError(kind === 'archived' ? kind : 'refused', `${text}; ${adviceFor(action)[kind]}`, { cause });
 }
 
-/** Whether the server may have refused a header that it does not know. Cloudflare answers 501; others answer 400, or leave it out of the signature. */
+/** Whether the server may have refused a header that it does not know. Cloudflare returns 501; others return 400, or leave it out of the signature. */
 export function mayRefuseHeader(cause: unknown): boolean {
   const status = s3StatusOf(cause);
   if (status === 501 || (isError(cause) && cause.name === 'SignatureDoesNotMatch')) return true;

@@ -25,7 +25,7 @@ import { listedKeysMax, s3RequestsMax } from './limits.ts';
 import { piecesOf, RequestQueue, type Watch } from './request-queue.ts';
 import { mayRefuseHeader, storeErrorOf } from './s3-errors.ts';
 
-/** What the query of the URL says. */
+/** The options in the query of the URL. */
 export interface S3Parameters {
   readonly region: string | undefined;
   readonly endpoint: string | undefined;
@@ -66,7 +66,7 @@ export class S3Store implements ObjectStore {
     this.url = `s3://${bucket}/${prefix}`.slice(0, -1);
     this.#options = options;
     if (endpoint === undefined) this.#checksum = 'crc32c';
-    // Google has a header of its own for CRC-32C, and might store an object without a look at ours.
+    // Google has a header of its own for CRC-32C, and might store an object without checking ours.
     else if (new URL(endpoint).hostname.endsWith('.googleapis.com')) this.#checksum = 'md5';
     this.#client = new S3Client({
       ...(region !== undefined && { region }),
@@ -153,7 +153,7 @@ export class S3Store implements ObjectStore {
   delete(key: string, signal?: CancelSignal, progressed?: () => void): Promise<void> {
     return this.#request('delete', key, { signal, progressed }, async (object) => {
       await this.#client.send(new DeleteObjectCommand(object), endedBy(signal)).catch((error: unknown) => {
-        // S3 confirms the deletion of a missing object, and Google answers 404.
+        // S3 confirms the deletion of a missing object, and Google returns 404.
         if (s3FailureOf(error).kind !== 'noObject') throw error;
       });
     });
@@ -226,7 +226,7 @@ export class S3Store implements ObjectStore {
   }
 }
 
-/** MinIO drops the connection after a 412 without saying so, and the next request on it would fail. */
+/** MinIO drops the connection after a 412 without notice, and the next request on it would fail. */
 function closeConnectionAfter(command: PutObjectCommand): void {
   command.middlewareStack.add(
     (next) => (call) => {

@@ -93,7 +93,7 @@ test.each([
   expect(digests).toEqual([undefined, md5, md5]);
 });
 
-test('without conditional writes, create looks for the object first', async () => {
+test('without conditional writes, create checks for the object first', async () => {
   const conditions: unknown[] = [];
   const store = await storeWith((response, { method, headers }) => {
     if (method === 'PUT') conditions.push(headers['if-none-match']);

@@ -15,7 +15,7 @@ export const registrationPauseMsMax = 1000;
 export const heartbeatsPerTimeoutMin = 3;
 /** The maximum pause before a heartbeat that reached no leader is repeated, in milliseconds. */
 export const heartbeatRetryMs = 250;
-/** Milliseconds by which the response to a heartbeat may be late. Above: other brokers may lead the partitions, and idle readers look for them. */
+/** Milliseconds by which the response to a heartbeat may be late. Above: other brokers may lead the partitions, and idle readers search for them. */
 export const heartbeatLateMsMax = 2500;
 /** Heartbeats without a response. At the limit, no further one is sent. */
 export const heartbeatsInFlightMax = 4;
@@ -63,7 +63,7 @@ export const replicaThrottleMsMax = 1_000;
 
 /** If the follower of a throttled move reads nothing for longer, the records of that time count as backlog, so that its return causes no burst. */
 export const movePauseMsMax = 10_000;
-/** Logs that a report to the balancer looks at in one turn of the event loop. */
+/** Logs that a report to the balancer examines in one turn of the event loop. */
 export const logsReportedPerTurnMax = 4_000;
 /** The reads for a move of the balancer are so small that its rate allows this many in a second. */
 export const moveReadsPerSecondMin = 10;
@@ -97,7 +97,7 @@ export const repairShownMs: number = 3 * 24 * 60 * 60 * 1000;
  */
 export const parkedRequestsMax = 100_000;
 /**
- * The share of the waiting requests that may be fetches. Beyond it, a fetch is answered immediately, and its connection
+ * The share of the waiting requests that may be fetches. Beyond it, a fetch completes immediately, and its connection
  * is not read for `unparkedFetchPauseMs`.
  */
 export const parkedFetchesShare = 0.9;
@@ -121,6 +121,6 @@ export const resolvedConfigsMax = 1_000;
 
 /**
  * A broker that writes records advances the mark of its directory after this many session timeouts, by default every 54 s. A snapshot of a
- * running broker that is reverted sooner looks like a crash.
+ * running broker that is reverted sooner resembles a crash.
  */
 export const sessionTimeoutsPerMark = 6;

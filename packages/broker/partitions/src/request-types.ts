@@ -15,15 +15,15 @@ export interface CurrentLeader {
 export type IsolationLevel = 'readUncommitted' | 'readCommitted';
 
 /**
- * When a produce request is answered: immediately, when the leader has stored the records, or when all in-sync replicas
+ * When a produce request gets its response: immediately, when the leader has stored the records, or when all in-sync replicas
  * have.
  */
 export type Acks = 'none' | 'leader' | 'all';
 
-/** Cancels a waiting request whose client has disconnected. After the answer it has no effect. */
+/** Cancels a waiting request whose client has disconnected. After the response it has no effect. */
 export type Cancel = () => void;
 
-/** For requests that were answered immediately. */
+/** For requests that completed immediately. */
 export const nothingToCancel: Cancel = () => undefined;
 
 /** A topic by name alone. */

@@ -19,7 +19,7 @@ const lostCause = causeOf('unanswered');
  */
 export class LostDeliveries {
   readonly #parts: QueueParts;
-  /** How often the reservation of each record has ended without an answer. */
+  /** How often the reservation of each record has ended without a response. */
   readonly #lapses = new Map<number, number>();
 
   constructor(parts: QueueParts) {

@@ -9,7 +9,7 @@
  *        waiting and dead: the wall time
  *        dying: the kind of the cause, the length of the reason, its bytes
  *
- * The kind is a set of bits. `keyless` says that no unfinished record of the page has a key, and `ids` that one may have an id.
+ * The kind is a set of bits. `keyless` states that no unfinished record of the page has a key, and `ids` that one may have an id.
  * `traits` and `ids` occur from feature level 10 on, and `cancelled`, which only a held record has, from level 12 on.
  * A held record can have `worker`, and then also `reserved`, from level 13 on. `stalls` occurs from level 14 on, and `since` from 15 on.
  *

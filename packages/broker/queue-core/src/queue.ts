@@ -351,7 +351,7 @@ export class Queue {
   }
 
   /**
-   * The holder is gone, and its deliveries count. If it has not said so, it may still work on the records. So the
+   * The holder is gone, and its deliveries count. If it has not announced that, it may still work on the records. So the
    * rules can keep them locked until their time.
    */
   abandon(holder: Holder, how: 'closed' | 'lost', now: Moment): void {

@@ -326,7 +326,7 @@ export class RecordTable {
     return this.#last;
   }
 
-  /** The place in `#sorted` of the first page that ends above the offset. */
+  /** The index in `#sorted` of the first page that ends above the offset. */
   #sortedIndexOf(offset: number): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {

@@ -126,7 +126,7 @@ export class StoredPages {
     }
   }
 
-  /** A page from below feature level 15 does not say when its records have died, but their last failed attempts do. */
+  /** A page from below feature level 15 does not record when its records have died, but their last failed attempts do. */
   #restoreFailures(page: StoredPage): boolean {
     const { history, deaths, table } = this.#parts.records;
     const offsets = history.restoreFailures(page);

@@ -80,7 +80,7 @@ export interface QueueRules {
   readonly completedMax: number;
   /** Whether events and failed attempts have the duration of their attempt. */
   readonly storesDurations: boolean;
-  /** Whether pages say when their records have died, or have become ready again. */
+  /** Whether pages record when their records have died, or have become ready again. */
   readonly storesTimes: boolean;
 }
 
@@ -110,7 +110,7 @@ export interface WorkerProfile {
   readonly name: string;
   /** Whether its locks last `lockGraceMs` longer. */
   readonly hasGrace: boolean;
-  /** The same on all its connections, and above 0. Only a worker with an id answers inquiries, and says when it begins. */
+  /** The same on all its connections, and above 0. Only a worker with an id responds to inquiries, and reports when it begins. */
   readonly id?: number | undefined;
   /** Whether it rejects a record with more than `stallsMax` stalls, and starts no handler on it. */
   readonly knowsStalls?: boolean | undefined;
@@ -136,7 +136,7 @@ export interface AcquiredRange {
 }
 
 /**
- * What a holder says about records.
+ * What a holder reports about records.
  *
  * - `release`: the delivery failed, maybe because of another record that came with this one
  * - `retry`: the delivery failed because of this record
@@ -155,7 +155,7 @@ export interface Acknowledgement {
   readonly verdict: Verdict;
   /** The delivery that is meant. With it, a worker can continue on another connection, also at the next leader. */
   readonly deliveries?: number | undefined;
-  /** Set in the answer to an inquiry, which says nothing about locks from this time on. */
+  /** Set in the response to an inquiry, which does not cover locks from this time on. */
   readonly lockedBeforeMs?: number | undefined;
   /** For the dead letter, in UTF-8. */
   readonly reason?: Uint8Array | undefined;
@@ -163,7 +163,7 @@ export interface Acknowledgement {
   readonly stack?: string | undefined;
   /** With `retry` and `postpone`: the wait until the next delivery, in place of the group's back-off. */
   readonly delayMs?: number | undefined;
-  /** With `accept` the result, with `renew` the progress, and with `checkpoint` its value. An acceptance with a `reason` says why it has no result. */
+  /** With `accept` the result, with `renew` the progress, and with `checkpoint` its value. An acceptance with a `reason` tells why it has no result. */
   readonly value?: string | undefined;
 }
 
@@ -229,7 +229,7 @@ export interface RecordOptions {
   readonly maxWaitMs?: number | undefined;
   /** The id stays taken for this long from `addedMs` on, also after the record has ended. */
   readonly periodMs?: number | undefined;
-  /** The record is a copy of the one at this offset, and takes its place if that one still waits. Otherwise it is dropped. */
+  /** The record is a copy of the one at this offset, and replaces that one if it still waits. Otherwise it is dropped. */
   readonly copyOf?: number | undefined;
   /** The timestamp of a record with an id. Default: the time of the read. */
   readonly addedMs?: number | undefined;

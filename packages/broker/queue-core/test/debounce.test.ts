@@ -126,7 +126,7 @@ it.each([false, true])('a steady stream runs once for each longest wait (failove
   expect([rig.pages.size, rig.memory.takenIdBytes]).toEqual([0, 0]);
 });
 
-it('an overdue record keeps its place in a backlog, and the newest one follows it', () => {
+it('an overdue record keeps its position in a backlog, and the newest one follows it', () => {
   const rig = new Rig({ readsOptions: true });
 
   for (; rig.nowMs < 2_000; rig.nowMs += 50) {

@@ -222,7 +222,7 @@ function play(seed: number): void {
     const details =
       verdict === 'accept' ? { value: text } : { reason: Buffer.from(text), stack: `stack of ${text}`, delayMs };
     const one = { startOffset: job.offset, endOffset: job.offset + 1, deliveries: job.attempts, verdict, ...details };
-    job.worker = `answerer ${job.holder}`;
+    job.worker = `worker of ${job.holder}`;
     ok(rig.queue.acknowledge(job.holder, [one], rig.now, { name: job.worker, hasGrace: false }));
     if (job.isCancelled === true && verdict !== 'putBack') job.state = 'cancelled';
     else if (verdict === 'accept') Object.assign(job, { state: 'completed', result: text });

@@ -18,7 +18,7 @@ function kill(rig: Rig, offsets: readonly number[]): void {
   rig.queue.advance(rig.now);
 }
 
-/** The number of records whose state the work has looked at. */
+/** The number of records whose state the work has read. */
 function recordsVisitedBy(work: () => unknown): number {
   using state = vi.spyOn(RecordTable.prototype, 'state');
   using scan = vi.spyOn(RecordTable.prototype, 'first');

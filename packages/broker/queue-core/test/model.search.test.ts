@@ -61,7 +61,7 @@ class Model {
     return this.in('open', 'held', 'dying').filter((other) => other.key === record.key && other !== record);
   }
 
-  /** A redriven record has no fixed place among those of its key. */
+  /** A redriven record has no fixed position among those of its key. */
   may(record: Modelled, nowMs: number): boolean {
     const isBefore = (other: Modelled): boolean =>
       other.deliveries > 0 || (other.offset < record.offset && !other.wasRedriven && !record.wasRedriven);

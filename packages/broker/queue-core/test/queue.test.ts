@@ -55,7 +55,7 @@ describe('deliveries', () => {
     expect(rig.queue.counts.held).toBe(2);
   });
 
-  it('the answer to an expired delivery does not count for the next one', () => {
+  it('the response to an expired delivery does not count for the next one', () => {
     const rig = new Rig();
     rig.append(1);
     rig.take(1);
@@ -212,7 +212,7 @@ describe('order by key', () => {
 });
 
 describe('a new leader', () => {
-  it('keeps the place of a record that is put back before its key is read (FAULT-211)', () => {
+  it('keeps the position of a record that is put back before its key is read (FAULT-211)', () => {
     const rig = new Rig({ ordersByKey: true });
     rig.append(2, { key: 1 });
     rig.take(1);

@@ -24,7 +24,7 @@ class StallRig extends Rig {
     return this.queue.acknowledge(this.worker.id, all, this.now, this.worker);
   }
 
-  /** The locks of the worker expire, and another one takes its place. */
+  /** The locks of the worker expire, and another one replaces it. */
   crash(): void {
     this.nowMs += 30_000;
     this.queue.advance(this.now);

@@ -43,7 +43,7 @@ test('the next leader asks each worker about its own records', () => {
   expect(rig.send(3, ada, 'putBack', { lockedBeforeMs: 1 })).toBe(true);
 });
 
-test('a second answer to an inquiry does not undo the next delivery', () => {
+test('a second response to an inquiry does not undo the next delivery', () => {
   const rig = new WorkerRig(1);
   rig.give(1, ada, 1);
   rig.nowMs = 10;

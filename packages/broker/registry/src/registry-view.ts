@@ -1,6 +1,6 @@
 /**
  * The schema registry as one caller may see it. A subject is authorized before it is looked up, and lists omit what the
- * caller may not see. An id without a readable subject looks like an unknown one.
+ * caller may not see. An id without a readable subject resembles an unknown one.
  */
 
 import type { Admission } from '@ottla/admission';

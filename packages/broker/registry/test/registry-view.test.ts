@@ -15,7 +15,7 @@ test('a subject without the right is refused alike, whether or not it exists', (
   expect(codeOf('absent')).toBe(RegistryCode.subjectNotFound);
 });
 
-test('the id of an unreadable schema looks like an unknown id', () => {
+test('the id of an unreadable schema is treated as an unknown id', () => {
   const registry = new Registry();
   const beforehand = refusalOf(() => registry.viewWith().schema(1));
 

@@ -13,7 +13,7 @@ export const coordinatorReadPauseMs = 10;
  * retriable error.
  */
 export const coordinatorReloadMs = 1000;
-/** Milliseconds in which the replicas must have the records of a group's request. Above: COORDINATOR_NOT_AVAILABLE, and clients look for another one. */
+/** Milliseconds in which the replicas must have the records of a group's request. Above: COORDINATOR_NOT_AVAILABLE, and clients look up another one. */
 export const coordinatorCommitMsMax = 5000;
 /** Bytes of one batch of a coordinator, unless a single record is larger. Then the next batch begins. */
 export const coordinatorBatchBytesMax: number = 1024 * 1024;
@@ -54,7 +54,7 @@ export const historyStepMs = 10_000;
 export const historySamplesMax = 360;
 /**
  * Topics with writes that a node's history tracks. The same limit applies to pairs of a lagging group and a topic. Additional ones are left
- * out, and the history says so.
+ * out, and the history shows that.
  */
 export const historySeriesMax = 1_000;
 /** The busiest topics that a node names with its history. */
@@ -283,12 +283,12 @@ export const diskCalmTimeoutsMax = 16;
 export const diskHangsForgottenMs = 600_000;
 /** Milliseconds for which `ottla doctor` shows the last report of another broker about its hung disk. */
 export const hungDiskShownMs = 15_000;
-/** Milliseconds that the examination of a node waits for its disk. Then it has no figures of the disk, and says why. */
+/** Milliseconds that the examination of a node waits for its disk. Then it has no figures of the disk, and reports why. */
 export const diskExaminationMsMax = 3_000;
 /** The shortest `disk.hang.timeout.ms`. A lower value counts as this one, because healthy disks have such waits. */
 export const diskHangTimeoutMsMin = 1_000;
 
-/** How often the indexes by key look for new records while nobody reads them, in milliseconds. */
+/** How often the indexes by key check for new records while nobody reads them, in milliseconds. */
 export const keyIndexTickMs = 250;
 /** Milliseconds until the background work of an index is tried again after a failure. */
 export const keyIndexRetryMs = 2000;
@@ -332,10 +332,10 @@ export const expiringJobsShare = 0.5;
 export const groupLagPartitionsMax = 1_000;
 /** Milliseconds that a scrape waits for the lag of groups. Then it contains the lags of the previous one. */
 export const groupLagWaitMs = 1_000;
-/** Milliseconds that another node may take to answer for the partitions that it leads. Then their lags are missing. */
+/** Milliseconds that another node may take to respond for the partitions that it leads. Then their lags are missing. */
 export const groupLagCallMs = 500;
 
-/** How often a broker looks at its clock while nothing else reads it, and compares it with others while they do not agree. */
+/** How often a broker checks its clock while nothing else reads it, and compares it with others while they do not agree. */
 export const clockCheckMs = 1000;
 
 /** How often it compares a clock that agrees with the others. */

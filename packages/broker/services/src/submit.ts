@@ -13,7 +13,7 @@ export async function submit<Command extends MetadataCommand>(
 }
 
 /**
- * Replaces UNKNOWN_SERVER_ERROR, on which clients react too strongly, by an error that says that the work was not
+ * Replaces UNKNOWN_SERVER_ERROR, on which clients react too strongly, by an error that means that the work was not
  * completed.
  */
 function specific(result: ProtocolOutcome): ProtocolOutcome {

@@ -24,7 +24,7 @@ async function refusalOf(fields: Partial<Schedule> = {}): Promise<ProtocolOutcom
   return result.ok ? undefined : result.outcome;
 }
 
-/** Stores keys in the place of these schedules of `reports`, as another node would. */
+/** Stores keys instead of these schedules of `reports`, as another node would. */
 function storeKeys(names: readonly string[]): void {
   const { id } = topicByName(metadata.image, 'reports')!;
   const value = Buffer.from('null');

@@ -20,7 +20,7 @@ export function siteHandlers(context: StandbyContext, contact: Contact): Readonl
   return new Map([
     handler(sitesService.exchangeSites, async ({ site, withStopReason }) => {
       if (site !== undefined) await contact.learn(site);
-      // A coordinator that does not respond must not make the whole site look unreachable.
+      // A coordinator that does not respond must not make the whole site appear unreachable.
       const round = withStopReason
         ? await Promise.race([describeRound(context), wait(context.timers, exchangeMsMax / 4).then(() => undefined)])
         : undefined;

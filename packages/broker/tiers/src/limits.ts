@@ -125,7 +125,7 @@ export const reportedObjectsPerFolderMax = 16;
 
 /** Deletions of a sweep that are in flight. */
 export const deletionsMax = 8;
-/** After this many deletions, a sweep looks for an objection again before its next batch. */
+/** After this many deletions, a sweep checks for an objection again before its next batch. */
 export const uncheckedDeletionsMax = 100;
 
 /** Partitions that a restore copies at a time. */

@@ -13,7 +13,7 @@ export interface TierRules {
   /** Whether an empty log begins inside the archive, and does not know the epochs and producers of the batches before it. */
   lacksHistory(log: LogEpochs, pointer: ArchivePointer): boolean;
   /**
-   * Whether the records of a waiting point can no longer be uploaded whole. Say the archive ends at 10, and DeleteRecords has moved the log's
+   * Whether the records of a waiting point can no longer be uploaded whole. Suppose the archive ends at 10, and DeleteRecords has moved the log's
    * start to 15. An archive that kept 0 to 9 for the point would continue at 15, and the point would have a gap.
    */
   losesPin(archiveEnd: number, logStart: number): boolean;

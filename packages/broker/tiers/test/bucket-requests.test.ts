@@ -89,7 +89,7 @@ test.each(['fails', 'hangs'] as const)('a restore waits for minutes if the store
   expect(store.elapsedMs).toBeLessThan(20 * 60_000);
 });
 
-test('a restore does not wait for a server that has never answered', async () => {
+test('a restore does not wait for a server that has never responded', async () => {
   const store = new PoorStore();
   store.fate = () => ({ fault: 'fails' });
 

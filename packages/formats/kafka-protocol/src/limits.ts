@@ -41,7 +41,7 @@ export const writerSlabBytes = 8_192;
 export const frameBytesMaxDefault = 104_857_600;
 
 /**
- * Bytes that are allocated for an incomplete frame at first, whatever its size field says. The buffer doubles as bytes
+ * Bytes that are allocated for an incomplete frame at first, whatever its size field claims. The buffer doubles as bytes
  * arrive.
  */
 export const partialFrameBytesInitial = 4_096;

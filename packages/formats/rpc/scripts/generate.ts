@@ -1,6 +1,6 @@
 /**
  * Makes `src/generated/` from the files in `/proto`: interfaces, encoders, decoders, method descriptors, and the
- * descriptors that server reflection hands out. `--check` only says whether the files are fresh.
+ * descriptors that server reflection hands out. `--check` only reports whether the files are fresh.
  *
  * protobufjs parses here; nothing of it is needed when the product runs.
  */

@@ -77,7 +77,7 @@ export const connectionIdleMsMax = 1_800_000;
 export const keepaliveIntervalMs = 30_000;
 
 /**
- * Milliseconds until a ping must be answered. Then the connection counts as lost, and its calls fail with
+ * Milliseconds until a ping must be acknowledged. Then the connection counts as lost, and its calls fail with
  * `unavailable`.
  */
 export const keepaliveResponseMsMax = 10_000;

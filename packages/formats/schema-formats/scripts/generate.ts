@@ -1,4 +1,4 @@
-/** Makes `src/generated/built-in-messages.ts` from the built-in Protobuf files. `--check` only says whether it is current. */
+/** Makes `src/generated/built-in-messages.ts` from the built-in Protobuf files. `--check` only tells whether it is current. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { DescriptorProto } from '@bufbuild/protobuf/wkt';
 import { builtInPaths } from '../src/protobuf/built-in.ts';

@@ -1,4 +1,4 @@
-/** The limits of schemas. Beyond each, a schema is refused with `SCHEMA_TOO_COMPLEX`, unless its comment says otherwise. */
+/** The limits of schemas. Beyond each, a schema is refused with `SCHEMA_TOO_COMPLEX`, unless its comment states otherwise. */
 
 /** Characters in one schema. A schema that exceeds this limit, or any of the following limits, is rejected. */
 export const schemaLengthMax: number = 1024 * 1024;

@@ -1,5 +1,5 @@
 /**
- * What the headers of a dead letter say, and the rules for resending it. The console has a generated copy of this file, so it imports nothing.
+ * The headers of a dead letter, and the rules for resending it. The console has a generated copy of this file, so it imports nothing.
  *
  * The dead letter of a dead letter has the headers of both failures. The last ones apply.
  */

@@ -33,7 +33,7 @@ test.each(['group', 'topic', 'topics', 'advice'])('a warning is printed for each
   expect(lines).toHaveLength(2);
 });
 
-test('a stack trace follows its event on indented lines, once for each place that throws', () => {
+test('a stack trace follows its event on indented lines, once for each location that throws', () => {
   const lines: string[] = [];
   const logger = createConsoleLogger({ nowMs: () => 0, print: (line) => lines.push(line) });
 

@@ -16,7 +16,7 @@ test.each<[string, unknown]>([
   expect(parseExactJson(text)).toEqual(value);
 });
 
-test.each(['\x7f', '\\u007f', '\\u007F'])('an object that looks like a marked number stays an object: %j', (first) => {
+test.each(['\x7f', '\\u007f', '\\u007F'])('an object that resembles a marked number stays an object: %j', (first) => {
   const text = `[{"${first}ottla.digits":"1"},12345678901234567890]`;
 
   expect(parseExactJson(text)).toEqual([{ '\x7fottla.digits': '1' }, 12345678901234567890n]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { repeat, type Timer, untilWoken } from '../src/index.ts';
 
-/** Timers that fire only when the test says so. */
+/** Timers that fire only when the test advances the time. */
 class ManualTimers {
   readonly #pending = new Set<{ readonly delayMs: number; readonly fire: () => void }>();
 

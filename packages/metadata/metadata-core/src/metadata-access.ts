@@ -42,7 +42,7 @@ export interface MetadataAccess {
   keepAlive(session: SessionId): Promise<KeepAliveResult>;
   /**
    * The milliseconds until each of these sessions ends without another keep-alive, from the leader; undefined for an
-   * unknown session. Resolves to undefined if no leader answered. Never rejects.
+   * unknown session. Resolves to undefined if no leader responded. Never rejects.
    */
   timeLeft(sessions: readonly SessionId[]): Promise<readonly (number | undefined)[] | undefined>;
   /**

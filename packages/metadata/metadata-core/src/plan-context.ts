@@ -12,7 +12,7 @@ export interface PlanContext {
   /** The maximum heap size of the leader. The other nodes are assumed to have the same. Undefined: no check. */
   readonly heapBytesMax?: number | undefined;
   /**
-   * Whether the node of an active broker does not answer the leader, although most others do. Elections prefer other
+   * Whether the node of an active broker does not respond to the leader, although most others do. Elections prefer other
    * replicas. The broker is not fenced. Default: never.
    */
   readonly isSilent?: (id: BrokerId) => boolean;

@@ -29,7 +29,7 @@ export function whyNotPrimary({ standby }: MetadataImage): string | undefined {
 }
 
 /**
- * The id that both sites of a pair have in common, also after the pair has ended. A cluster id cannot take its place, because an empty
+ * The id that both sites of a pair have in common, also after the pair has ended. A cluster id cannot serve for that, because an empty
  * replacement often gets that of the lost site. Empty for a new standby, which learns it with its first point. Undefined if the cluster
  * has never been paired.
  */

@@ -44,12 +44,12 @@ export const leftInSlotsMin = 1_000;
  */
 export const sessionClockLateMs = 300;
 /**
- * Milliseconds for which the node of a broker may leave the metadata leader without an answer while most other nodes
- * answer. Above: other in-sync replicas lead its partitions. The broker is not fenced. Pauses of the garbage collector and
+ * Milliseconds for which the node of a broker may leave the metadata leader without a response while most other nodes
+ * respond. Above: other in-sync replicas lead its partitions. The broker is not fenced. Pauses of the garbage collector and
  * of a busy machine are shorter.
  */
 export const brokerSilenceMs = 2_500;
-/** A node whose last answer is younger than this number of milliseconds answers. */
+/** A node whose last response is younger than this number of milliseconds counts as responsive. */
 export const brokerResponsiveMs = 500;
 /** Milliseconds between two checks for silent brokers. */
 export const brokerSilenceCheckMs = 250;
@@ -59,7 +59,7 @@ export const brokerSilenceCheckAloneMs = 2_000;
 export const brokerSilenceElectionMs = 1_000;
 /**
  * Milliseconds after a silence in which the same session of a broker is not silent again, so that a slow node does not
- * lose and regain its place in the ISR all the time. Then only its session timeout counts.
+ * lose and regain its membership of the ISR all the time. Then only its session timeout counts.
  */
 export const brokerSilencePauseMs = 60_000;
 /**
@@ -107,11 +107,11 @@ export const memberChangeMsMax = 25_000;
  */
 export const memberSilenceMsMax = 2_000;
 /**
- * Milliseconds in which a new member must answer at its peer port, before anything is written. Above: the change is refused,
+ * Milliseconds in which a new member must respond at its peer port, before anything is written. Above: the change is refused,
  * and nothing changes.
  */
 export const newMemberProbeMsMax = 5_000;
-/** Milliseconds for the answer to one probe of a member. Above: the probe of a new member is repeated. */
+/** Milliseconds for the response to one probe of a member. Above: the probe of a new member is repeated. */
 export const newMemberResponseMsMax = 2_000;
 /** Members below feature level 10. Above: the change is refused, because a leader of version 0.4.0 could not change them again. */
 export const membersWithoutHostsMax = 100;
@@ -140,7 +140,7 @@ export const reservedIdsMax = 256;
 /** The ids from this one on are those of the additional brokers of hosts, and are not assigned to a machine that joins. */
 export const assignedIdEnd = 100_000;
 /**
- * Milliseconds in which a member must say whether a node that is only a broker was added to the quorum. Above: the request is
+ * Milliseconds in which a member must report whether a node that is only a broker was added to the quorum. Above: the request is
  * repeated.
  */
 export const quorumJoinResponseMsMax = 15_000;
@@ -196,11 +196,11 @@ export const forwardsPerStreamMax = 4_000;
 export const readBackMsMax = 5_000;
 /** Milliseconds between two pings of a node to the leader. */
 export const leaderPingMs = 1_000;
-/** Pings without an answer. Above: the stream is closed, and the results of its commands are unknown. */
+/** Pings without a response. Above: the stream is closed, and the results of its commands are unknown. */
 export const leaderPingsMissedMax = 3;
 /**
  * The largest such number. It grows by `leaderPingsMissedMax` with each successive stream that was closed for this reason, so that nodes
- * with little processor time remain connected. The first answer in time resets it.
+ * with little processor time remain connected. The first response in time resets it.
  */
 export const leaderPingsMissedCeiling = 12;
 /** Milliseconds that commands in flight to a former leader may still take. Above: their results are unknown. */
@@ -216,14 +216,14 @@ export const keepAlivesPerMessageMax = 10_000;
 /** Milliseconds that a stopping node waits for commands in progress. Above: their results are unknown. */
 export const stopGraceMs = 3_000;
 
-/** Replicas that a plan of the balancer looks at in one turn of the event loop. Then other work gets its turn. */
+/** Replicas that a plan of the balancer examines in one turn of the event loop. Then other work gets its turn. */
 export const balancerStepsPerTurn = 2_000;
 /** Milliseconds from the end of a move until the next plan, so that one plan follows many ends. */
 export const balancerFollowUpMs = 500;
 /** Milliseconds for which the status of the balancer is reused while the metadata stays the same. */
 export const balancerStatusMs = 1_000;
 
-/** Milliseconds between two looks of the leader for a lost voter. */
+/** Milliseconds between two checks of the leader for a lost voter. */
 export const voterCheckMs = 1_000;
 
 /** Milliseconds between two searches for the successor of a lost voter. Each search probes all learners. */

@@ -87,8 +87,8 @@ export const learnerSilentTicksMax = 200;
  */
 export const learnerStallMsMax = 15_000;
 /**
- * Milliseconds for the removal of the learners of a cancelled change. Above: they remain learners, and the error says
- * so.
+ * Milliseconds for the removal of the learners of a cancelled change. Above: they remain learners, and the error
+ * reports that.
  */
 export const memberChangeUndoMsMax = 2_000;
 /** Milliseconds between two checks of the progress of a membership change. */

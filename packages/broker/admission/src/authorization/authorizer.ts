@@ -1,4 +1,4 @@
-/** The only place that decides what a caller may do. It refuses whatever no rule allows. */
+/** The only code that decides what a caller may do. It refuses whatever no rule allows. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { Caller, Operation, Resource } from '@ottla/login';
 import {
@@ -120,7 +120,7 @@ export class Authorizer {
     return this.authorize(caller, operation, resource) ? undefined : this.denial(caller, operation, resource);
   }
 
-  /** The error that says who lacks which right. A text stands for a resource that cannot be named. */
+  /** The error that tells who lacks which right. A text stands for a resource that cannot be named. */
   denial(requester: Requester, operation: Operation, resource: Resource | string): ProtocolOutcome {
     const [code, object] =
       typeof resource === 'string' ? [ofCluster, resource] : [kinds[resource.kind].code, wordsOf(resource)];

@@ -47,7 +47,7 @@ async function write(...topics: readonly string[]): Promise<void> {
   await rig.node.time.advance(10);
 }
 
-test('a produce stream serves its other topics, and ends with its last right after it has answered', async () => {
+test('a produce stream serves its other topics, and ends with its last right after it has responded', async () => {
   const [one, other] = [await topicWithRights('p1'), await topicWithRights('p2')];
   const { stream, responses, outcomes } = openStream(rig.channel, logService.produce);
   stream.write(produceRequest('p1', 'p2'));

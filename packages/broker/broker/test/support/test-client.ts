@@ -122,7 +122,7 @@ export class TestClient implements ConnectionHandler {
     this.receivedBytes += chunk.length;
     for (const frame of this.#splitter.push(chunk.slice())) {
       const next = this.#expected.shift();
-      if (next === undefined) throw new Error('an answer that nobody waits for');
+      if (next === undefined) throw new Error('a response that nobody waits for');
       const { correlationId, body } = openResponse(frame, next.key, next.version);
       this.respondedIds.push(correlationId);
       if (correlationId !== next.correlationId)

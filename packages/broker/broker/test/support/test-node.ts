@@ -37,7 +37,7 @@ export interface TestNodeOptions {
   readonly syncMs?: number;
   /** The duration of the next read from a file in milliseconds, if `syncMs` is given. Default: none. */
   readonly readMs?: () => number;
-  /** Splits the bytes on the network at random places. */
+  /** Splits the bytes on the network at random positions. */
   readonly networkSeed?: number;
   /** The size of the tail cache in bytes. 0: all reads are from files. */
   readonly tailCacheBytesMax?: number;

@@ -13,7 +13,7 @@ export function unreadableBatch(flaw: Flaw, options: BatchOptions): Uint8Array {
   const { values } = options;
   const gzipped = (some: readonly string[]): Uint8Array => batchOf({ ...options, values: some, codec: CodecId.gzip });
   const data = {
-    'damaged data': () => Buffer.from('this is not gzip, and it is long enough to look like records'),
+    'damaged data': () => Buffer.from('this is not gzip, and it is long enough to resemble records'),
     'a bomb': bomb,
     'too high a count': () => gzipped(values.slice(1)).subarray(batchHeaderBytes),
     'too low a count': () => gzipped([...values, 'one more']).subarray(batchHeaderBytes),

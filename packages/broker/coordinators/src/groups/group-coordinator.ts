@@ -276,7 +276,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   ) {
     const groupId = 'request' in input ? input.request.groupId : input.groupId;
     const group = this.#groups.get(groupId);
-    // An unknown group answers its clients like one without members.
+    // An unknown group responds to its clients like one without members.
     const membership = group?.membership ?? new ClassicGroup(groupId, turn.now.wallMs);
     const kind = kindOf(membership);
     switch (input.kind) {

@@ -105,7 +105,7 @@ function restoreOffsets(turn: Turn, group: Group, input: Restoring<'offsets'>): 
   return 'membersRemoved';
 }
 
-/** The pages say which jobs were finished. Workers have no positions, so they stay. */
+/** The pages tell which jobs were finished. Workers have no positions, so they stay. */
 function restoreShare(turn: Turn, { membership }: Group, input: Restoring<'share'>): GroupReplies['restorePositions'] {
   const { topicId, positions } = input;
   if (membership.type !== 'share') return 'otherKind';

@@ -131,7 +131,7 @@ export interface ShareReplies {
     | ErrorCode
     | {
         readonly head: ShareHead;
-        /** Whether a partition without a position begins at its start, whatever the group's config says. */
+        /** Whether a partition without a position begins at its start, whatever the group's config is. */
         readonly beginsAtStart: boolean;
         readonly pages: readonly SharePage[];
         readonly hasMore: boolean;

@@ -12,7 +12,7 @@ export interface TopicsView {
   /** The name of a topic; undefined if it was deleted. */
   nameOf(id: TopicId): string | undefined;
   names(): Iterable<string>;
-  /** The topic that a restore has put in the place of a deleted one, if their records are equal up to its ends. */
+  /** The topic that a restore has created to replace a deleted one, if their records are equal up to its ends. */
   continuationOf?(id: TopicId): { readonly id: TopicId; readonly endOffsets: readonly number[] } | undefined;
   /** Whether a stream application or a connector keeps its positions in this group, even if it is stopped. */
   hasOwner?(groupId: string): boolean;

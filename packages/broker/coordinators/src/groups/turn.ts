@@ -65,17 +65,17 @@ export class Turn {
     this.effects.push({ kind: 'reply', to, when: 'committed', reply });
   }
 
-  /** Answers a JoinGroup request with an error. */
+  /** Responds to a JoinGroup request with an error. */
   refuseJoin(to: RequestId, errorCode: ErrorCode, memberId = ''): void {
     this.reply('join', to, { errorCode, memberId, protocolName: null, leader: '', members: [] });
   }
 
-  /** Answers a SyncGroup request with an error. */
+  /** Responds to a SyncGroup request with an error. */
   refuseSync(to: RequestId, errorCode: ErrorCode): void {
     this.reply('sync', to, { errorCode, assignment: new Uint8Array(0) });
   }
 
-  /** Answers a ConsumerGroupHeartbeat request with an error. */
+  /** Responds to a ConsumerGroupHeartbeat request with an error. */
   refuseConsumerHeartbeat(to: RequestId, { error, message }: { error: ErrorCode; message: string }): void {
     this.reply('consumerHeartbeat', to, {
       throttleTimeMs: 0,

@@ -65,7 +65,7 @@ export class Renamings {
   }
 }
 
-/** The orders of the first `count` numbers. The others stay in their places. */
+/** The orders of the first `count` numbers. The others stay where they are. */
 function ordersOf(count: number): readonly (readonly number[])[] {
   return orders.filter((order) => order.every((target, index) => index < count || target === index));
 }

@@ -3,19 +3,19 @@ import type { ModelState } from './model.ts';
 const wordCount = 3;
 const firstCapacity = 2 ** 16;
 
-/** States, each once, in the order in which they were found. A state takes three words, and has the number of its place. */
+/** States, each once, in the order in which they were found. A state takes three words, and its id is its index. */
 export class StateSet {
   #size = 0;
   #words = new Uint32Array(firstCapacity * wordCount);
   #parents = new Uint32Array(firstCapacity);
-  /** Places of states by hash, plus one; 0 is free. There are at least twice as many as states. */
+  /** Ids of states by hash, plus one; 0 is free. There are at least twice as many as states. */
   #slots = new Uint32Array(firstCapacity * 2);
 
   get size(): number {
     return this.#size;
   }
 
-  /** Adds a state that was reached from another one, if it is new. Returns its place. */
+  /** Adds a state that was reached from another one, if it is new. Returns its id. */
   add(state: ModelState, parent: number): number {
     if (this.#size * 2 >= this.#slots.length) this.#grow();
     const slot = this.#slotOf(state);
@@ -29,7 +29,7 @@ export class StateSet {
     return stateId;
   }
 
-  /** The place of a state; -1 if it is not here. */
+  /** The id of a state; -1 if it is not here. */
   find(state: ModelState): number {
     return this.#slots[this.#slotOf(state)]! - 1;
   }
@@ -43,7 +43,7 @@ export class StateSet {
     };
   }
 
-  /** The places on the way from the first state to this one. */
+  /** The ids on the way from the first state to this one. */
   wayTo(stateId: number): number[] {
     const way = [stateId];
     for (let at = stateId; at > 0; way.unshift(at)) at = this.#parents[at]!;

@@ -92,7 +92,7 @@ class RealRun {
     return withResponse(asking, response);
   }
 
-  /** Another coordinator does not know what the clients have reported, and looks at the topics again. */
+  /** Another coordinator does not know what the clients have reported, and checks the topics again. */
   #reload(): void {
     for (const member of this.#group.members) member.reported = [];
     this.#group.topicsChanged();

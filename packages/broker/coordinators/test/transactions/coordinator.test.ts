@@ -1,4 +1,4 @@
-/** The transaction coordinator: Kafka's answers, timeouts, fail-over and limits. */
+/** The transaction coordinator: Kafka's responses, timeouts, fail-over and limits. */
 import { ErrorCode } from '@ottla/base';
 import { describe, expect, test } from 'vitest';
 import type { ProducerEpoch } from '../../src/index.ts';
@@ -29,7 +29,7 @@ describe('the end of a transaction', () => {
     ['CompleteAbort', 'commit', INVALID, INVALID],
     ['CompleteCommit', 'abort', INVALID, NONE],
     ['CompleteCommit', 'commit', NONE, INVALID],
-  ])('with an epoch for each transaction, %s answers %s as Kafka does', (state, request, repeated, present) => {
+  ])('with an epoch for each transaction, %s responds to %s as Kafka does', (state, request, repeated, present) => {
     const { rig, producer } = opened();
     const next = identityOf(rig.ask('end', { ...producer, commit: state === 'CompleteCommit', raisesEpoch: true }));
     rig.mark();

@@ -1,5 +1,5 @@
 /**
- * `Coordination.Call`: a client may have many requests in flight. Each one has an id and is answered when it is
+ * `Coordination.Call`: a client may have many requests in flight. Each one has an id and gets its response when it is
  * complete.
  */
 import { messageOf, RpcError, type RpcServerHandler, type RpcStream, type RpcStreamHandler } from '@ottla/base';
@@ -30,7 +30,7 @@ export function callStream(parts: GrpcListenerParts): RpcServerHandler<CallReque
 /** A request in flight. */
 interface Call {
   readonly request: CallRequest;
-  /** The memory that it uses until it is answered. */
+  /** The memory that it uses until its response is sent. */
   readonly bytes: number;
   readonly isLong: boolean;
 }
@@ -111,7 +111,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
     this.#endWhenIdle();
   }
 
-  /** The server is shutting down: requests in flight are answered, and then the stream ends. */
+  /** The server is shutting down: requests in flight complete, and then the stream ends. */
   closing(): void {
     this.ended();
   }
@@ -175,10 +175,10 @@ class CallStream implements RpcStreamHandler<CallRequests> {
   }
 }
 
-/** Reads whose answers may have many parts. */
+/** Reads whose responses may have many parts. */
 const longReads: ReadonlySet<string | undefined> = new Set(['list', 'election', 'sessions', 'elections']);
 
-/** The memory that a request uses until it is answered. */
+/** The memory that a request uses until its response is sent. */
 function bytesOf({ ask }: CallRequest): number {
   if (ask?.kind === 'campaign') return ask.value.value.byteLength + requestBytes;
   if (ask?.kind !== 'transaction') return requestBytes;

@@ -20,7 +20,7 @@ export class LongReads {
     this.startWaiting();
   }
 
-  /** A read was answered. */
+  /** A read has finished. */
   finished(): void {
     this.#running -= 1;
     this.startWaiting();

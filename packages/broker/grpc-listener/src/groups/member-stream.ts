@@ -127,7 +127,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     // The responses are small, and there is at most one for each request or change.
   }
 
-  /** The client stays a member until its session times out, unless it is leaving. Then the answer ends the stream. */
+  /** The client stays a member until its session times out, unless it is leaving. Then the response ends the stream. */
   ended(): void {
     if (this.#isOver || this.#isAway || (this.#request?.memberEpoch ?? 0) < 0) return;
     this.#goAway();
@@ -143,7 +143,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   }
 
   /**
-   * The connection of a killed client closes at once. This node also closes that of a client that does not answer pings, such as one
+   * The connection of a killed client closes at once. This node also closes that of a client that does not respond to pings, such as one
    * with a blocked event loop. Such a client has been silent before the break, and keeps its whole session.
    */
   failed(): void {

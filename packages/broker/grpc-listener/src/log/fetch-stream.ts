@@ -1,6 +1,6 @@
 /**
  * `Log.Fetch`: returns record batches without decoding them. Several requests of a stream may wait at the same time;
- * each one is answered when it is complete.
+ * each one gets its response when it is complete.
  */
 import { joined, type RpcServerHandler, releaseAll } from '@ottla/base';
 import { type FetchRequest, type FetchResponse, logService, type FetchPartition as WirePartition } from '@ottla/rpc';
@@ -13,7 +13,7 @@ import { type RequestServer, RequestStream } from '../request-stream.ts';
 
 type FetchCall = RequestStream<FetchRequest, FetchResponse>;
 
-/** The answer to a client that exceeds its quota before anything is read. */
+/** The response to a client that exceeds its quota before anything is read. */
 const nothingGiven: FetchReply = { isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] };
 
 /** Serves the stream. */

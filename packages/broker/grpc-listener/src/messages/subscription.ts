@@ -322,7 +322,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   }
 }
 
-/** The batches of an answer, the last one first. Throws the error of a partition. */
+/** The batches of a response, the last one first. Throws the error of a partition. */
 function batchesOf(partitions: readonly number[], reply: FetchReply): UnreadBatch[] {
   const batches: UnreadBatch[] = [];
   for (const [slot, partition] of partitions.entries()) {

@@ -85,7 +85,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   #partitions: readonly SessionPartition[] = [];
   /** The leaders of the topic, as text. */
   #leaders: string | undefined;
-  /** As the last response has said. */
+  /** The value in the last response. */
   #keepsResults = false;
   #retentionMs: number | undefined;
   #recordsMax = 0;

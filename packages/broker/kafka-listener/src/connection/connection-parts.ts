@@ -29,10 +29,10 @@ export interface ConnectionParts<Connection> {
   readonly frameBytesMax: number;
   /** `connections.max.idle.ms`. */
   readonly idleMsMax: number;
-  /** Serves a request. `answer` is filled during the call or later. */
+  /** Serves a request. `pending` is filled during the call or later. */
   readonly serve: (connection: Connection, frame: Uint8Array, pending: PendingResponse) => void;
   /** Describes the request that begins with these bytes: its API, version and client, as far as they can be read. */
   readonly describe: (start: Uint8Array) => string;
-  /** The connection is closed. `reason` is set if the broker closed it, `detail` if there is more to say. */
+  /** The connection is closed. `reason` is set if the broker closed it, `detail` if there are details. */
   readonly gone: (connection: Connection, reason: CloseReason | undefined, detail: string | undefined) => void;
 }

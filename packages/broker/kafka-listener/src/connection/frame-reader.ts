@@ -181,7 +181,7 @@ export class FrameReader {
     return true;
   }
 
-  /** Reads a frame above the size limit. At its end, the outline takes the place of the frame. */
+  /** Reads a frame above the size limit. At its end, the outline replaces the frame. */
   #readOutline(outline: ProduceOutline): boolean {
     try {
       if (this.#chunk !== undefined) this.#position += outline.push(this.#chunk.subarray(this.#position));

@@ -40,7 +40,7 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
   #holds = 0;
   #paused = false;
   #advancing = false;
-  /** True while a handler is called. It may still read its frame after it has filled the answer. */
+  /** True while a handler is called. It may still read its frame after it has filled the response. */
   #beginning = false;
   #flushSoon = false;
   /** When the last bytes arrived. The difference to the start of a request is its waiting time. */
@@ -160,7 +160,7 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
     this.closed(undefined);
   }
 
-  /** Stops reading, answers the requests in flight, and then closes the connection. */
+  /** Stops reading, completes the requests in flight, and then closes the connection. */
   finish(): void {
     if (this.#closed) return;
     this.#hold(Hold.finishing);

@@ -1,16 +1,16 @@
 import type { BufferRef, Sendable } from '@ottla/base';
 import type { RequestTiming } from '@ottla/services';
 
-/** The connection that an answer belongs to. */
+/** The connection that a pending response belongs to. */
 export interface ResponseOwner {
-  /** The answer is filled. This may happen in the middle of another request's work. */
+  /** The response is filled. This may happen in the middle of another request's work. */
   responseFilled(pending: PendingResponse): void;
 }
 
 const noBufferRefs: readonly BufferRef[] = Object.freeze([]);
 
 /**
- * The response to one request, and its place in the order of the connection. It is filled once, at any time and from
+ * The response to one request, and its position in the order of the connection. It is filled once, at any time and from
  * anywhere: with bytes, or with nothing for acks=0. The connection writes the responses in the order of the requests.
  */
 export class PendingResponse {
@@ -34,9 +34,9 @@ export class PendingResponse {
   onGone: (() => void) | undefined;
   /** Called when the client closes its write side: the request stops waiting. `fill` removes it. */
   onEnded: (() => void) | undefined;
-  /** Called once, when the answer is filled or the client has disconnected. */
+  /** Called once, when the response is filled or the client has disconnected. */
   onOver: (() => void) | undefined;
-  /** Request memory in bytes, returned when the answer is filled or the connection is closed. */
+  /** Request memory in bytes, returned when the response is filled or the connection is closed. */
   heldRequestBytes = 0;
   /** The pooled memory of the request, if it has any. With `keepsFrame` it is released after the response. */
   frameRef: BufferRef | undefined;
@@ -53,12 +53,12 @@ export class PendingResponse {
     this.#owner = owner;
   }
 
-  /** The bytes to write; undefined until the answer is filled. */
+  /** The bytes to write; undefined until the response is filled. */
   get chunks(): readonly Sendable[] | undefined {
     return this.#chunks;
   }
 
-  /** Completes the answer. An empty list means that no response is sent. Only the first call has an effect. */
+  /** Completes the response. An empty list means that no response is sent. Only the first call has an effect. */
   fill(chunks: readonly Sendable[]): void {
     if (this.#chunks !== undefined) return;
     this.#chunks = chunks;
@@ -68,7 +68,7 @@ export class PendingResponse {
     this.#owner?.responseFilled(this);
   }
 
-  /** The client has disconnected: cancels the work on this answer. */
+  /** The client has disconnected: cancels the work on this response. */
   abandon(): void {
     const onGone = this.onGone;
     this.onGone = undefined;

@@ -45,7 +45,7 @@ export class ResponseQueue {
     return this.#undrainedBytes > 0 || this.#responses.some(({ heldResponseBytes }) => heldResponseBytes > 0);
   }
 
-  /** The client has closed its write side: requests that wait for an event are answered now. */
+  /** The client has closed its write side: requests that wait for an event complete now. */
   endWaiting(): void {
     for (const pending of [...this.#responses]) pending.onEnded?.();
   }

@@ -14,7 +14,7 @@ export const describeGroupsHandler: ApiHandler = defineHandler(describeGroupsApi
   versions: [0, 6],
   handle(call, request, respond) {
     const groups: DescribeGroupsResponseDescribedGroupInput[] = [];
-    // The coordinator answers immediately.
+    // The coordinator responds immediately.
     for (const groupId of request.groups)
       call.listener.services.groups.ask(call.caller, 'describe', { groupId }, (result) => {
         const described = result.ok

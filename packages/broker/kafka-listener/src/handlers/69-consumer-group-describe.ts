@@ -8,7 +8,7 @@ export const consumerGroupDescribeHandler: ApiHandler = defineHandler(consumerGr
   handle(call, { groupIds, includeAuthorizedOperations }, respond) {
     const { groups } = call.listener.services;
     const described: ConsumerGroupDescribeResponseDescribedGroupInput[] = [];
-    // The coordinator answers immediately.
+    // The coordinator responds immediately.
     for (const groupId of groupIds)
       groups.describeConsumers(call.caller, groupId, (result) => {
         if (!result.ok) described.push(failed(groupId, result.outcome.code));

@@ -3,7 +3,7 @@ import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { DescribeAclsRequest } from '@ottla/kafka-protocol';
 import { type AclFilter, isKafkaResourceType } from '@ottla/metadata-core';
 
-/** The answer of a node that does not enforce ACLs. */
+/** The response of a node that does not enforce ACLs. */
 export const securityDisabled: ProtocolOutcome = outcome(
   ErrorCode.SECURITY_DISABLED,
   'This node does not enforce ACLs; set super.users to turn them on.',

@@ -128,7 +128,7 @@ type HandlerDefinition<Request, Response> = RequestTraits & {
 /** Returns the response. One that is no promise is encoded immediately. */
 type Respond<Request, Response> = (call: KafkaCall, request: Request) => Response | Promise<Response>;
 
-/** For services that take a callback. Calls `answer` once, immediately or later. `undefined` means that no response is sent. */
+/** For services that take a callback. Calls `respond` once, immediately or later. `undefined` means that no response is sent. */
 type Handle<Request, Response> = (
   call: KafkaCall,
   request: Request,

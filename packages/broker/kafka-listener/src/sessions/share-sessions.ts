@@ -17,7 +17,7 @@ export interface ShareSession {
   epoch: number;
   connection: SessionConnection | undefined;
   unbind: () => void;
-  /** Answers the fetch that waits, if there is one. */
+  /** Completes the fetch that waits, if there is one. */
   endWait: () => void;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Remembers which bytes of segment files may be served without a check: those that this process has appended or verified
- * a short time ago, in a file that nobody else has changed since. To tell its own changes from others, it looks at the
+ * a short time ago, in a file that nobody else has changed since. To tell its own changes from others, it checks the
  * version of a file before and after each of them. A foreign change during one of our own is not noticed.
  *
  * INV-RANGE-1: trusted bytes are complete batches with valid checksums, and none of them is without records.
@@ -29,7 +29,7 @@ export class TrustedBytes {
     this.#trustMs = trustMs;
   }
 
-  /** The state of the file, after a look at its version. If another file had this path before, its ranges keep their own state. */
+  /** The state of the file, after a check of its version. If another file had this path before, its ranges keep their own state. */
   of(file: FileHandle): TrustedFile {
     const version = file.pages?.version();
     const known = this.#files.get(file.path);

@@ -81,7 +81,7 @@ function firstEndingFrom(listed: readonly AbortedTransaction[], offset: number):
   return low;
 }
 
-/** The aborted transactions of a segment. If the file has fewer entries than the partition file says, it is built again. */
+/** The aborted transactions of a segment. If the file has fewer entries than the partition file records, it is built again. */
 export async function abortedOf(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {
   if (segment.aborted !== undefined) return segment.aborted;
   const { files, crc32c } = core.shared.ports;

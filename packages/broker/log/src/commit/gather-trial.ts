@@ -1,6 +1,6 @@
 /**
  * Decides whether appends may wait for further ones. That is harmless for writers with a rate of their own, but writers who await each
- * answer would only become slower. A broker cannot ask them, so it compares the rate of their bytes with and without the wait.
+ * response would only become slower. A broker cannot ask them, so it compares the rate of their bytes with and without the wait.
  *
  * ```
  *   measuring --enough requests--> gathering --the rate has held--> measuring

@@ -1,5 +1,5 @@
 /**
- * Remembers damage in the file `damage.json` of the partition, so that a restart does not make a damaged log look whole. The file
+ * Remembers damage in the file `damage.json` of the partition, so that a restart does not make a damaged log appear whole. The file
  * also lists the last repairs. Most logs never have one.
  */
 import { FileSystemError, fileNameOf, messageOf, type Offset } from '@ottla/base';
@@ -89,7 +89,7 @@ export class DamageRecorder implements LogListener {
   }
 }
 
-/** Reads the file. If it is damaged itself, it is unknown what it said, so the log counts as damaged. */
+/** Reads the file. If it is damaged itself, it is unknown what it contained, so the log counts as damaged. */
 export async function loadDamage(core: LogCore): Promise<void> {
   const read = await readSideFile(locationOf(core), damageFormat);
   if (read.kind === 'content') core.damage.restore(read.content);

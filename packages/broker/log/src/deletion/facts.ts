@@ -45,7 +45,7 @@ export interface LocalSegment extends StoredSegment {
 
 /** The committed state of a partition's records in the bucket. */
 export interface ArchiveFacts {
-  /** Whether the metadata says that clients read from the bucket. It follows the config after one round of uploads. */
+  /** Whether the metadata states that clients read from the bucket. It follows the config after one round of uploads. */
   readonly isTiered: boolean;
   /** False if the bucket may have newer records than the metadata knows, as after a restore of the metadata. */
   readonly isVerified: boolean;
@@ -95,7 +95,7 @@ export interface Advance {
 export interface Starts {
   readonly files?: Advance | undefined;
   readonly metadata?: Advance | undefined;
-  /** A segment that looks expired, but stays until the timestamps of its records have been read. */
+  /** A segment that seems expired, but stays until the timestamps of its records have been read. */
   readonly unread?: LocalSegment | undefined;
 }
 

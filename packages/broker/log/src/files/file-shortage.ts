@@ -23,7 +23,7 @@ export function isNoSpace(error: unknown): boolean {
 
 /**
  * Runs `work` again whenever it fails because no file descriptor is free. Idle logs close their files meanwhile. `work`
- * must be repeatable. The error is thrown if `isWanted` says that the result is not needed any more.
+ * must be repeatable. The error is thrown if `isWanted` states that the result is not needed any more.
  */
 export async function waitingForFiles<Result>(
   shared: FileOwners,

@@ -2,7 +2,7 @@
  * The decisions of the journal, without I/O: which groups it takes, when they are durable, and when a file may lose its
  * records. `journal.ts` performs the effects.
  *
- * The active file takes entries. When it is full or old, the files change places. Then the segments of the older file are
+ * The active file takes entries. When it is full or old, the files swap roles. Then the segments of the older file are
  * synced, and it is cleared. Groups wait if the active file is full before that has ended. If a segment fails, the journal is
  * stuck: it takes no groups, and tries again with each tick.
  *
@@ -47,7 +47,7 @@ export class JournalCore<Segment extends JournalSegment> {
   #running: Running | undefined;
   /** The journal wants to get rid of the older file's records, and of both files if it is not open. */
   #wantsEmptying = false;
-  /** The tick whose work has not ended. It lets the files change places once. */
+  /** The tick whose work has not ended. It lets the files swap roles once. */
   #round: { readonly nowMs: number; hasSwitched: boolean } | undefined;
   #releases: Release[] = [];
   /** Small groups that the logs have synced themselves while there were no files. */

@@ -62,7 +62,7 @@ export class JournalFile {
   }
 
   /**
-   * Makes all records invalid, durably. The order keeps a crash from looking like damage: the file grows before its header states
+   * Makes all records invalid, durably. The order keeps a crash from being mistaken for damage: the file grows before its header states
    * the new size, and records are erased after the header has made them invalid.
    */
   async clear({ generation, sizeBytes, erasedEnd }: Clearing): Promise<void> {
@@ -92,7 +92,7 @@ export class JournalFile {
 
   #newHeader(generation: number): Uint8Array {
     this.#location.randomness.fill(this.marker);
-    // The search for damage looks for the first byte, and a new file consists of zeros.
+    // The search for damage scans for the first byte, and a new file consists of zeros.
     this.marker[0] = (this.marker[0] ?? 0) | 0x80;
     return encodeHeader({ generation, sizeBytes: this.#sizeBytes, marker: this.marker }, this.#location.crc32c);
   }

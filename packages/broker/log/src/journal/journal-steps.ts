@@ -10,7 +10,7 @@ export interface JournalSegment {
   readonly name: Uint8Array;
 }
 
-/** An operation has failed. The core passes the error on without looking at it. */
+/** An operation has failed. The core passes the error on without inspecting it. */
 export interface Failure {
   readonly error: unknown;
 }

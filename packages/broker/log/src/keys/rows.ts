@@ -46,7 +46,7 @@ export function copyRow(from: DataView, row: number, to: DataView, position: num
     to.setUint32(position + at, from.getUint32(row * indexRowBytes + at, true), true);
 }
 
-/** The row, if it answers the query. */
+/** The row, if it matches the query. */
 export function matchAt(rows: DataView, row: number, query: RowQuery): KeyRow | undefined {
   const check = rows.getUint32(row * indexRowBytes + 4, true);
   if (hashAt(rows, row) !== query.key.hash || check >>> 1 !== query.key.check >>> 1) return undefined;

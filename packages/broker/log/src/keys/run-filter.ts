@@ -1,5 +1,5 @@
 /**
- * The Bloom filter of a run. It has a byte for each row, so the cache holds the filters of 16 times as many rows as leaves. It answers about
+ * The Bloom filter of a run. It has a byte for each row, so the cache holds the filters of 16 times as many rows as leaves. It reports about
  * 97 of 100 searches for a key that the run lacks. Each block covers an equal range of hashes, and has all bits of its keys.
  */
 import type { KeyHash } from '@ottla/record-batch';

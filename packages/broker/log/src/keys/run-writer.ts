@@ -63,7 +63,7 @@ export class RunWriter {
     if (this.#position % blockBytes === 0)
       copyRow(rows, row, this.#firstRows, (this.#levelRows / rowsPerBlock) * indexRowBytes);
     this.#levelRows += 1;
-    // The checksum takes the place of a block's last row.
+    // The checksum replaces a block's last row.
     this.#position += this.#levelRows % rowsPerBlock === 0 ? 2 * indexRowBytes : indexRowBytes;
     return this.#position === this.#buffer.byteLength;
   }

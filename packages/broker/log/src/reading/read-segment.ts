@@ -49,7 +49,7 @@ type Found =
 
 /**
  * The batches of a segment from the wanted offset on; undefined if it has none. If the end of the log was truncated meanwhile, the result may
- * look like damage. Then the read fails as if the file had been deleted, and can be repeated.
+ * resemble damage. Then the read fails as if the file had been deleted, and can be repeated.
  */
 export async function readSegment(
   core: LogCore,
@@ -187,7 +187,7 @@ function damagedAt(walk: Walk, why: string): Found {
   return { kind: 'damaged', position: walk.position, why };
 }
 
-/** Checks that the header has the expected offset. This also detects data from another place of the log. */
+/** Checks that the header has the expected offset. This also detects data from another position of the log. */
 function headerFault({ segment }: Reading, bytes: Uint8Array, at: number, walk: Walk): string | undefined {
   const size = batchSizeBytes(bytes, at);
   if (batchMagic(bytes, at) !== batchMagic2) return 'there is no batch where one should be';

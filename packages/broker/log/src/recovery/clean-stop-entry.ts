@@ -43,7 +43,7 @@ export interface CleanStopEntry {
   readonly tail: StoredTail | null;
 }
 
-/** What the last shutdown says of a log. `unlisted`: it was clean, but the log was offline or absent. Undefined after a crash. */
+/** What the last shutdown has recorded about a log. `unlisted`: it was clean, but the log was offline or absent. Undefined after a crash. */
 export type LastStop = CleanStopEntry | 'unlisted' | undefined;
 
 /** What recovery would otherwise read from the batches after the checkpoint. All of them are in the active segment. */

@@ -38,7 +38,7 @@ export function noteLostPartitionFile(core: LogCore): void {
 }
 
 /**
- * Compares the active segment with the entry of the clean shutdown. With another partition file the entry says nothing, because the
+ * Compares the active segment with the entry of the clean shutdown. With another partition file the entry proves nothing, because the
  * directory was restored from a backup. Call this when the end of the log is known.
  */
 export async function noteLostTail(

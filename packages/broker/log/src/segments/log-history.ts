@@ -1,4 +1,4 @@
-/** What the batches of a log say about its epochs and producers, for a copy of the log that begins after them. */
+/** What the batches of a log record about its epochs and producers, for a copy of the log that begins after them. */
 import { batchEndOffset } from '@ottla/record-batch';
 import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 import { type ProducerSnapshot, ProducerStates } from '../producers/producer-states.ts';

@@ -15,7 +15,7 @@ export class CommitState {
     this.#total = total;
   }
 
-  /** It follows the settings, but becomes `os` only after the partition file says so. */
+  /** It follows the settings, but becomes `os` only after the partition file records that. */
   get policy(): FlushPolicy {
     return this.#policy;
   }

@@ -66,7 +66,7 @@ export class LogMarks implements StoredMarks {
   }
 
   /**
-   * Whether a durable file says that offsets may be missing between batches. Otherwise recovery would take a batch after
+   * Whether a durable file records that offsets may be missing between batches. Otherwise recovery would take a batch after
    * a gap for a torn one.
    */
   get gapsAreNoted(): boolean {

@@ -32,7 +32,7 @@ export class LogOffsets {
     return this.#highWatermark;
   }
 
-  /** Appends below it may be acknowledged. It follows `syncedEnd` or `writtenEnd`, as the flush policy says. */
+  /** Appends below it may be acknowledged. It follows `syncedEnd` or `writtenEnd`, as the flush policy requires. */
   get durableEnd(): number {
     return this.#durableEnd;
   }

@@ -108,7 +108,7 @@ export class SegmentList {
   }
 
   /**
-   * Puts the result of a compaction in the place of its segments. The last of them may be the active one: a log that fails
+   * Replaces the compacted segments with the result of their compaction. The last of them may be the active one: a log that fails
    * while the partition file is written drops its segments without durable records.
    */
   replace(replaced: readonly Segment[], cleaned: Segment): void {

@@ -43,7 +43,7 @@ export class LogUpkeep {
     return false;
   }
 
-  /** Periodic maintenance of the log. The manager calls it, one run at a time. It ends early if `isStopped` says so. */
+  /** Periodic maintenance of the log. The manager calls it, one run at a time. It ends early if `isStopped` returns true. */
   async run(nowMs: number, isStopped: () => boolean): Promise<void> {
     const core = this.#core;
     await quietly(core, 'log.probe_failed', () => probeSpace(core));

@@ -1,5 +1,5 @@
 /**
- * Carries out what `decideStarts` says about the files of a log. The new start offset is durable before anything is deleted, so it never
+ * Carries out what `decideStarts` decides about the files of a log. The new start offset is durable before anything is deleted, so it never
  * decreases. Files are renamed first and removed after a delay, because reads may still use them.
  */
 import { expiryMs, FileSystemError, messageOf, WorkerError } from '@ottla/base';

@@ -1,6 +1,6 @@
 /**
  * Shortens a segment whose last bytes were sent to readers as ranges. Sockets may still use the pages of the file, and a
- * truncation would change them there. So a copy of the remaining bytes takes the place of the file. Readers get only
+ * truncation would change them there. So a copy of the remaining bytes replaces the file. Readers get only
  * committed records, so this happens only after an unclean election or another loss of records.
  */
 import { FileSystemError } from '@ottla/base';

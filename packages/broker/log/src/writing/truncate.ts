@@ -21,7 +21,7 @@ export function moveEnd(core: LogCore, end: number): void {
 
 /**
  * Truncates files and state to `end`, which must not be below the start offset, nor inside a batch. Runs in the log's serial queue while appends
- * are refused. The checkpoint is changed first, so that after a crash the log never has less than the checkpoint says.
+ * are refused. The checkpoint is changed first, so that after a crash the log never has less than the checkpoint records.
  */
 export async function truncateFilesAt(core: LogCore, end: number): Promise<void> {
   const last = core.segments.at(end);

@@ -1,4 +1,4 @@
-/** Says what a promotion leaves behind, in the same words before it and in its report. */
+/** Describes what a promotion leaves behind, in the same words before it and in its report. */
 import { ErrorCode } from '@ottla/base';
 import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
 import type { DescribeMirrorResponse, PlannedPromotion } from '@ottla/rpc';

@@ -148,7 +148,7 @@ export class PartitionCopier {
       return 'busy';
     }
     if (partition.refusalOf('mirror') !== undefined) return 'idle';
-    // The skip forgets the open transactions. Their records must be gone by then, or they would look committed.
+    // The skip forgets the open transactions. Their records must be gone by then, or they would appear committed.
     if (cursor.position.kind === 'skipping' && this.#hasUndecidedRecords) return 'idle';
     return highWatermark < log.endOffset && log.sizeFrom(highWatermark) > uncommittedBytesMax ? 'busy' : cursor;
   }

@@ -8,9 +8,9 @@
  * or removed that batch, the epoch comes from the checkpoint.
  *
  * A new replica of the source learns its epochs from the batches that it copies. So it does not know an epoch whose batches were all
- * compacted away, and reports a divergence. The copy then probes whether the source has other batches in their place.
+ * compacted away, and reports a divergence. The copy then probes whether the source has other batches at their offsets.
  * With a gap from offset 5 to 9 between two epochs, a new replica of Kafka ends the first epoch at 9, and one of Ottla at 5. For a copy that
- * ends at 7, the latter looks like an unclean election whose records were compacted. So it counts as one if the topic allows them.
+ * ends at 7, the latter resembles an unclean election whose records were compacted. So it counts as one if the topic allows them.
  *
  * INV-MIRROR-1: each record of a mirror has the offset that it has in the source.
  */
@@ -53,7 +53,7 @@ export interface CopyFacts {
   /** Whether the source is an Ottla, and the topic allows no unclean elections. */
   readonly mayEndEpochEarly?: boolean;
   readonly hasOpenTransactions: boolean;
-  /** Whether a replica may still have records of them. A reset of the producers would make those look committed. */
+  /** Whether a replica may still have records of them. A reset of the producers would make those appear committed. */
   readonly hasUndecidedRecords: boolean;
   /** Whether the copy is so far behind that the source's compaction may have removed tombstones or markers ahead of it. */
   readonly mayMissTombstones: boolean;

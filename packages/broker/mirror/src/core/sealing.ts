@@ -20,7 +20,7 @@ export interface SealingFacts {
   /** False if no batch can have had a producer id. Expired states count, because a new replica reads them from the batches again. */
   readonly hadProducers: boolean;
   /**
-   * Whether another replica may have copied batches that this leader lacks. Say this leader was elected with an empty log, and a replica
+   * Whether another replica may have copied batches that this leader lacks. Suppose this leader was elected with an empty log, and a replica
    * with 63 uncommitted batches leads next. Their producers would survive a seal without a marker. A committed marker rules that replica out.
    */
   readonly mayLackBatches: boolean;

@@ -242,7 +242,7 @@ function whyNotCopied(image: MetadataImage, acl: Acl, groupPrefixes: readonly st
 }
 
 /**
- * Operators revoke the rights of a client at the source when it has moved. An ACL of a group or a transactional id does not say which
+ * Operators revoke the rights of a client at the source when it has moved. An ACL of a group or a transactional id does not tell which
  * topics its client uses, so all of these stay as they are from the first promotion on.
  */
 function isFrozen({ resourceType, resourceName, pattern }: Acl, promoted: ReadonlySet<string>): boolean {

@@ -16,7 +16,7 @@ import { blocker, type Notice, remark } from './notices.ts';
 export interface SourceVersion extends SchemaRequest {
   readonly id: number;
   readonly version: number;
-  /** From the listings, because not every registry says it in the version itself. */
+  /** From the listings, because not every registry includes it in the version itself. */
   readonly deleted: boolean;
   readonly hasRules: boolean;
   /** Why Ottla refuses its field `metadata`. */

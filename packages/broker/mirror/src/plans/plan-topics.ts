@@ -24,7 +24,7 @@ export interface SourceTopic {
   readonly name: string;
   readonly topicId: TopicId;
   readonly partitions: number;
-  /** A text says why the topic or its configs cannot be read. */
+  /** A text tells why the topic or its configs cannot be read. */
   readonly configs: readonly SourceTopicConfig[] | string;
 }
 

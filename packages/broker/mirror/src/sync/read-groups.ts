@@ -64,7 +64,7 @@ export async function readGroups(
   return { groups: groups.sort((one, other) => (one.groupId < other.groupId ? -1 : 1)), notices };
 }
 
-/** The notices say why groups may be missing. */
+/** The notices tell why groups may be missing. */
 async function listGroups(source: SourceClient): Promise<{ listings: Map<string, ListedGroup[]>; notices: Notice[] }> {
   const listings = new Map<string, ListedGroup[]>();
   const problems: string[] = [];

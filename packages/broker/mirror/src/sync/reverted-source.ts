@@ -1,5 +1,5 @@
 /**
- * Keeps a link from following its source backwards. The offsets, configs, ACLs and schemas of a reverted source look like ordinary changes,
+ * Keeps a link from following its source backwards. The offsets, configs, ACLs and schemas of a reverted source resemble ordinary changes,
  * and an older `retention.ms` would delete the only copy of records. Only the records show the revert, so each part asks here before it
  * changes anything.
  */

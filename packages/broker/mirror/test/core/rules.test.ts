@@ -68,7 +68,7 @@ test('M4: the source checks the stored epoch if compaction has changed or remove
   expect(decide([batch(8), batch(10)], facts)).toMatchObject({ batches: batch(10) });
 });
 
-test('M4: a source that lacks the last epoch continues the copy only if it has nothing else in its place', () => {
+test('M4: a source that lacks the last epoch continues the copy only if it has nothing else at its offsets', () => {
   const probing = (sourceEpoch: number) => ({ position: { kind: 'probing', sourceEpoch, offset: 4 } }) as const;
 
   expect(decide([batch(12)], probing(6))).toMatchObject({ kind: 'append', batches: batch(12) });

@@ -211,7 +211,7 @@ const anyAcl = fc
 const anyHistory = fc.record({
   choice: fc.record({ excludeTopics: fc.constantFrom('', 'ab', 'b'), groups: fc.constantFrom('.*', 'a') }),
   acls: fc.uniqueArray(anyAcl, { minLength: 8, maxLength: 8, selector: aclKey }),
-  /** Bit n says whether the source has ACL n in that sync. */
+  /** Bit n tells whether the source has ACL n in that sync. */
   syncs: fc.array(fc.noBias(fc.nat(255)), { minLength: 5, maxLength: 5 }),
   promotedAt: fc.nat(5),
 });

@@ -2,7 +2,7 @@ import { logsOpenedAtOnceMax, logsOpenedPerTurnMax } from '../limits.ts';
 
 /**
  * A queue that runs a bounded number of jobs at the same time. Jobs must not reject. After some jobs, other work gets
- * its turn. Without that, thousands of jobs could run in one turn if the disk answers immediately, as in memory.
+ * its turn. Without that, thousands of jobs could run in one turn if the disk responds immediately, as in memory.
  */
 export class JobQueue {
   readonly #waiting: (() => Promise<void>)[] = [];

@@ -102,7 +102,7 @@ export class MetadataPublisher {
   }
 
   /**
-   * Sets a damaged log aside, and opens an empty one in its place. Returns false and does nothing while logs of the topic are being opened,
+   * Sets a damaged log aside, and opens an empty one instead. Returns false and does nothing while logs of the topic are being opened,
    * because this one may be among them.
    */
   replaceLog(topicId: TopicId, index: PartitionIndex): boolean {

@@ -19,7 +19,7 @@ export interface PartitionLookup {
   readonly currentLeader: CurrentLeader | undefined;
 }
 
-/** Finds a partition that this broker stores. The error says whether the node or the name is wrong. */
+/** Finds a partition that this broker stores. The error tells whether the node or the name is wrong. */
 export function findPartition(
   where: { readonly partitions: PartitionTable; readonly metadata: MetadataAccess },
   topic: TopicReference,

@@ -39,7 +39,7 @@ import type { Partition } from '../partition/partition.ts';
 import { bytesOf, FollowedReplica, type ReplicaLink } from './followed-replica.ts';
 import type { ReplicationTimers } from './replication-types.ts';
 
-/** Where a leader is, and what this broker says first. */
+/** Where a leader is, and the first message of this broker. */
 export interface LeaderAddress {
   readonly host: string;
   readonly port: number;

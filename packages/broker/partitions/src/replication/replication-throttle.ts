@@ -37,7 +37,7 @@ interface Limit {
 /**
  * The throttle of replication on the leader (KIP-73). It delays the records for followers that are not in sync, according to the rates
  * of this broker and of the follower. If several brokers lead partitions that a follower copies, each of them uses an equal share of the
- * follower's rate. Its questions come with each read of a follower, so the answers are kept until the metadata changes.
+ * follower's rate. It is consulted with each read of a follower, so the results are kept until the metadata changes.
  */
 export class ReplicationThrottle {
   readonly #options: ReplicationThrottleOptions;

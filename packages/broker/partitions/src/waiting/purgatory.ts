@@ -52,7 +52,7 @@ export class Purgatory {
   }
 
   /**
-   * The broker is stopping: waiting fetches are answered with the available records, and no further fetch may wait.
+   * The broker is stopping: waiting fetches complete with the available records, and no further fetch may wait.
    * Produce requests still may.
    */
   endReads(): void {

@@ -69,7 +69,7 @@ export class PairHeap {
   retain(test: (offset: number, rank: number) => boolean): void {
     const size = this.#size;
     this.#size = 0;
-    // A push writes only to places up to the one that was just read.
+    // A push writes only to indexes up to the one that was just read.
     for (let index = 0; index < size; index += 1)
       if (test(this.#offset(index), this.#rank(index))) this.push(this.#rank(index), this.#offset(index));
     this.#chunks.splice((this.#size >> chunkBits) + 2);

@@ -15,7 +15,7 @@ interface Gap {
 }
 
 /**
- * The records that look finished although the group has skipped or lost them. The copy of such a record is all that is left of its job,
+ * The records that appear finished although the group has skipped or lost them. The copy of such a record is all that is left of its job,
  * and runs. The copy of any other finished record is dropped, so a gap must not include its neighbours, which may be cancelled.
  */
 export class Unseen {

@@ -85,7 +85,7 @@ export class QueueRate {
     // Workers may have put records back since the request.
     const returned = this.#unused;
     this.#wanted = 0;
-    // A refusal does not say when the permits at hand expire.
+    // A refusal does not tell when the permits at hand expire.
     if (permits === 0 && returned > 0) return;
     this.#permits = { count: permits + returned, endMs: this.#nowMs + endsInMs };
     this.#retryAtMs = permits > 0 ? -Infinity : this.#nowMs + Math.min(endsInMs, permitRetryMs.usedUp);

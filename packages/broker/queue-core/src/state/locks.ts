@@ -20,7 +20,7 @@ export interface LockTerms {
   readonly startedMs?: number;
   /** Whether the records are suspected of crashing their workers. */
   readonly hasSuspects: boolean;
-  /** The worker must say `begin` before it starts a handler, so none has started. */
+  /** The worker must send `begin` before it starts a handler, so none has started. */
   readonly isReserved: boolean;
 }
 

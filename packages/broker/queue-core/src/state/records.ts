@@ -132,7 +132,7 @@ export class Records {
   }
 
   /**
-   * Whether the current delivery of the record is reserved until its worker says `begin`. That costs a replicated write, so it is asked
+   * Whether the current delivery of the record is reserved until its worker sends `begin`. That costs a replicated write, so it is asked
    * only if the start decides something: the end of the record, a stall, or the back-off after a second crash.
    */
   needsBegin(offset: number): boolean {
@@ -233,7 +233,7 @@ export class Records {
     this.#end(offset, Phase.finished);
   }
 
-  /** Ends a record, because the one at `duplicateOf` runs in its place. */
+  /** Ends a record, because the one at `duplicateOf` runs instead. */
   dropDuplicate(offset: number, duplicateOf: number, customId = ''): void {
     this.totals.duplicate += 1;
     this.addEvent(offset, { kind: 'duplicate', customId, duplicateOf });

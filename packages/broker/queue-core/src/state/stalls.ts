@@ -9,7 +9,7 @@ export interface RecordStalls {
   readonly isLatest: boolean;
 }
 
-/** How often a handler has started on each unfinished record, and its worker has then stopped answering. A new checkpoint resets it. */
+/** How often a handler has started on each unfinished record, and its worker has then stopped responding. A new checkpoint resets it. */
 export class Stalls {
   readonly #records: { readonly rules: QueueRules };
   readonly #byOffset = new Map<number, RecordStalls>();

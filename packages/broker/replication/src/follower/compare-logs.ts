@@ -2,7 +2,7 @@
  * Compares the log of a follower with that of its leader by leader epochs (KIP-101, KIP-279, KIP-320). High watermarks play no
  * part: a replica may know one that is too old, and would then remove committed records.
  *
- * The follower reports the epoch of its last record and the end of its log. The leader answers with the end of that epoch in its
+ * The follower reports the epoch of its last record and the end of its log. The leader responds with the end of that epoch in its
  * own log, or of the last epoch before it. The follower truncates its log there and reports again. Each round removes at least one
  * record, so this ends. A follower that was away for so long that it has missed the deletion of records copies the whole log again.
  */
@@ -29,7 +29,7 @@ export interface ReplicaEnd {
   readonly removedTombstonesEnd: Offset;
 }
 
-/** The place up to which the leader's log agrees with the follower's, as far as one round can tell. */
+/** The offset up to which the leader's log agrees with the follower's, as far as one round can tell. */
 export interface Divergence {
   /** Negative: the logs have nothing in common, or `missedTombstones`. The follower removes everything and begins at `endOffset`. */
   readonly leaderEpoch: LeaderEpoch;

@@ -49,7 +49,7 @@ export interface LeaderState {
   /** While it is true, `acknowledgedEnd` advances only to offsets that every member of the maximal ISR has. */
   isHandingOver: boolean;
   /**
-   * Set between `held` and `released`. `ownDurable` stands still then, and `durableEnd` follows the disk in its place:
+   * Set between `held` and `released`. `ownDurable` stands still then, and `durableEnd` follows the disk instead:
    * ownDurable <= durableEnd <= logEnd.
    */
   hold: { readonly cutEnd: Offset; durableEnd: Offset } | undefined;

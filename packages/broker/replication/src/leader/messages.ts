@@ -72,7 +72,7 @@ export interface FollowerDurable {
   readonly endOffset: Offset;
 }
 
-/** The leader has requested another ISR from the metadata service. Until the answer, the members of both count. */
+/** The leader has requested another ISR from the metadata service. Until the response, the members of both count. */
 export interface IsrProposed {
   readonly kind: 'isrProposed';
   readonly isr: ReadonlySet<BrokerId>;
@@ -136,7 +136,7 @@ export interface Held {
 export type LeaderEffect =
   /** Readers may read up to `to`. */
   | { readonly kind: 'advanceHighWatermark'; readonly to: Offset }
-  /** Answer the request with success. */
+  /** Respond to the request with success. */
   | { readonly kind: 'acknowledge'; readonly wait: WaitId }
-  /** Answer the request with this error code. */
+  /** Respond to the request with this error code. */
   | { readonly kind: 'reject'; readonly wait: WaitId; readonly code: ErrorCode };

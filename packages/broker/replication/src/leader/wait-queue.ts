@@ -13,7 +13,7 @@ interface Entry {
   readonly endOffset: Offset;
 }
 
-/** Shared by all empty queues, so that a look at one does not miss the processor's cache. It always stays empty. */
+/** Shared by all empty queues, so that a read of one does not miss the processor's cache. It always stays empty. */
 const none: Entry[] = [];
 
 export class WaitQueue {
@@ -33,7 +33,7 @@ export class WaitQueue {
   /** Adds a request behind all that wait for the same or a lower offset. New appends go directly to the end. */
   push(wait: WaitId, endOffset: Offset): void {
     if (this.#entries.length === 0) {
-      // An array that grows from empty reserves 17 places, and most queues never have that many.
+      // An array that grows from empty reserves 17 slots, and most queues never have that many.
       this.#entries = [{ wait, endOffset }];
       return;
     }

@@ -91,7 +91,7 @@ export class ModelledReplicas {
     return steps.join('; ');
   }
 
-  /** The leader asks the metadata service for the ISR that it wants. `decide` answers. */
+  /** The leader asks the metadata service for the ISR that it wants. `decide` responds. */
   propose(id: BrokerId): string {
     const from = this.broker(id);
     const { leader, isr: contacts, known, brokerEpoch } = from;
@@ -149,7 +149,7 @@ export class ModelledReplicas {
     this.#publish();
   }
 
-  /** Notes what is committed now. Throws if a leader lacks such a record, or has another one in its place. */
+  /** Notes what is committed now. Throws if a leader lacks such a record, or has another one at its offset. */
   check(): void {
     const leader = this.brokers.get(this.state.leader);
     if (leader?.leader === undefined || leader.isDeaf) return;

@@ -8,7 +8,7 @@
  *   append 1 a     1 appends it without a sync
  *   fetch 2        2 compares its log with that of its leader, copies the rest, and confirms it
  *   propose 1      1 asks for the ISR that it wants
- *   decide         the metadata service answers
+ *   decide         the metadata service responds
  *   fence 2        the session of 2 has ended
  *   unfence 2      2 has a session again
  *   crash 2 1      the process of 2 ends. With a number, only as many records are left

@@ -239,7 +239,7 @@ export class ConfigsService {
   #defaultsOfAllBrokers(): ConfigDescription[] {
     const { metadata, defaults } = this.#context;
     const set = configOf(metadata.image(), allBrokers);
-    // No broker has this id, so the value of the answering broker cannot hide the common one.
+    // No broker has this id, so the value of the responding broker cannot hide the common one.
     const anyBroker = { ...defaults, brokerId: -1 as BrokerId, texts: new Map<string, string>() };
     return [...effectiveBrokerConfig(metadata.image(), anyBroker).values()]
       .filter((config) => set.has(config.declaration.name))

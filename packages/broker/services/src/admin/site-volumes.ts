@@ -83,7 +83,7 @@ export class SiteVolumes {
     } catch (error) {
       if (error instanceof FileSystemError && error.code === 'notFound') return [];
       this.#context.logger.warn('standby.set_aside_unreadable', { directory, reason: messageOf(error) });
-      // The directory may have files, so it is reported in their place.
+      // The directory may have files, so it is reported instead.
       return [directory];
     }
   }

@@ -47,7 +47,7 @@ export interface GrownTopic {
 }
 
 /**
- * Describes, creates and deletes topics, and adds partitions. A create request is answered when the topic accepts
+ * Describes, creates and deletes topics, and adds partitions. A create request completes when the topic accepts
  * writes.
  */
 export class TopicsService {

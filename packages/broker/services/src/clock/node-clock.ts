@@ -15,7 +15,7 @@ import {
  *
  * If the machine's clock jumps 30 days ahead, `expiryMs` returns -Infinity, so that nothing has reached any age. `wallMs` keeps returning
  * the time of the other brokers, if that is known. Both return the machine's time again once `stepClock` trusts it.
- * Each reading looks for a jump, so no decision can use a time before it was checked.
+ * Each reading checks for a jump, so no decision can use a time before it was checked.
  */
 export class NodeClock implements Clock {
   readonly machine: Clock;

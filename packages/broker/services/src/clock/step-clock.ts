@@ -169,7 +169,7 @@ function onCompared(state: ClockState, peers: readonly PeerClock[], pending: num
 
 /**
  * No time has a majority, as in a cluster of two. If only this clock has jumped, it is more likely wrong, so timestamps follow the peer.
- * A long stop only looks like a jump, so it does not prove this clock wrong. And a peer whose time is before the jump began is wrong itself.
+ * A long stop only resembles a jump, so it does not prove this clock wrong. And a peer whose time is before the jump began is wrong itself.
  */
 function breakTie(state: ClockState, peer: PeerClock): void {
   const { jump, limits } = state;

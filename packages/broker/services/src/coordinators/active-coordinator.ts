@@ -137,7 +137,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
 
   /**
    * The broker is stopping: requests that wait for other members fail, so that they do not delay it. Those that wait for
-   * the disk are answered.
+   * the disk get their responses.
    */
   endWaits(): void {
     this.#endsWaits = true;

@@ -45,7 +45,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
     this.changed();
   }
 
-  /** Whether this node leads the partition, and cannot answer requests yet. */
+  /** Whether this node leads the partition, and cannot serve requests yet. */
   get isLoading(): boolean {
     return this.#epoch !== undefined && this.#active === undefined;
   }
@@ -91,7 +91,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
     this.#loads += 1;
     const active = this.#active;
     this.#active = undefined;
-    // Clients look for the coordinator again after this error, whatever request they sent.
+    // Clients look up the coordinator again after this error, whatever request they sent.
     active?.close(ErrorCode.NOT_COORDINATOR);
   }
 

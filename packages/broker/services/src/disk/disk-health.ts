@@ -4,7 +4,7 @@
  *     working ──one call waits for the timeout──▶ hung ──most other disks are better──▶ withdrawn
  *        ▲──────── no call waits for half of the timeout, during the calm time ──┴──────────┘
  *
- * Three rules prevent flapping. A disk that answers each call in time is working, however slow it is. A broker stays if the others wait about
+ * Three rules prevent flapping. A disk that completes each call in time is working, however slow it is. A broker stays if the others wait about
  * as long, because no other leader would be faster. The calm time begins at the timeout, and doubles with each withdrawal.
  */
 import { assert, doubledMs } from '@ottla/base';
@@ -30,7 +30,7 @@ export type DiskInput =
   /** Time has passed. The open call has waited for `waitedMs` of it. */
   | { readonly kind: 'ticked'; readonly elapsedMs: number; readonly waitedMs: number }
   /** A call has returned. An error counts too, because the logs handle a disk that fails. */
-  | { readonly kind: 'answered' }
+  | { readonly kind: 'responded' }
   /** `peak.waitMs` of one active broker of each other host; undefined if it has not responded. */
   | { readonly kind: 'compared'; readonly waitsMs: readonly (number | undefined)[] };
 
@@ -41,10 +41,10 @@ export function openDiskHealth(timeoutMs: number): DiskHealth {
 /** Handles one event. The caller acts on a change of the phase. */
 export function stepDiskHealth(state: DiskHealth, input: DiskInput): void {
   if (input.kind === 'ticked') ticked(state, input.elapsedMs, input.waitedMs);
-  else if (input.kind === 'answered') onResponse(state);
+  else if (input.kind === 'responded') onResponse(state);
   else compared(state, input.waitsMs);
   assert(state.peak.waitMs >= state.waitMs, 'the peak includes the open wait');
-  assert(state.phase !== 'working' || state.waitMs < state.timeoutMs, 'a working disk answers within the timeout');
+  assert(state.phase !== 'working' || state.waitMs < state.timeoutMs, 'a working disk responds within the timeout');
 }
 
 /** For how long the disk must be calm before it is working again. */

@@ -117,12 +117,12 @@ export class DiskWatch {
     this.#isAsked = false;
     const { clock, logger } = this.#options.platform;
     const calling = (directory: string): void => {
-      this.#step({ kind: 'answered' });
+      this.#step({ kind: 'responded' });
       this.#call = { directory, atMs: clock.monotonicMs() };
     };
     await probeDisk(calling).catch((error: unknown) => logger.debug('disk.probe_failed', { error }));
     this.#probing = undefined;
-    this.#step({ kind: 'answered' });
+    this.#step({ kind: 'responded' });
   }
 
   async #compare(): Promise<void> {

@@ -83,7 +83,7 @@ export function foundFetch(
 }
 
 /**
- * The result if the log could not be read. Only the leader may answer that an offset is out of range, because clients then reset their
+ * The result if the log could not be read. Only the leader may respond that an offset is out of range, because clients then reset their
  * position. If a follower does not have the offset, the client returns to the leader, which must not send it here again. If a batch is
  * damaged, the client asks again if another replica can take over.
  */
@@ -103,7 +103,7 @@ function unreadFetch(partition: Partition, error: ErrorCode, repairsReplicas = f
 
 /**
  * The same for a read that began at an offset. If the log ends before it, another broker may lead the partition since a moment ago and have
- * the offset. So the leader answers only with current metadata.
+ * the offset. So the leader responds only with current metadata.
  */
 export function unreadAt(
   partition: Partition,
@@ -121,8 +121,8 @@ export function unreadAt(
 }
 
 /**
- * The results of a broker that the metadata leader does not answer. Another broker may lead its partitions and have new records, so readers
- * that have reached the end, or are behind it, look for the leader. Otherwise clients would reset a position that only the new leader's log
+ * The results of a broker to which the metadata leader does not respond. Another broker may lead its partitions and have new records, so readers
+ * that have reached the end, or are behind it, look up the leader. Otherwise clients would reset a position that only the new leader's log
  * contains. All others get their records: if there is no metadata leader, nobody else has them.
  */
 export function withoutLeader(

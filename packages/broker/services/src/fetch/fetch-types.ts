@@ -22,13 +22,13 @@ export interface FetchRequest {
   readonly mayUseReserve?: boolean;
   /** Whether partitions without records in this response come first in the next request. Default: false. */
   readonly takesTurns?: boolean;
-  /** Set if the listener can send ranges of files. It must then release the `bufferRefs` of the answer. */
+  /** Set if the listener can send ranges of files. It must then release the `bufferRefs` of the reply. */
   readonly rangeReader?: RangeRequest['reader'];
   /** Whether the client supports zstd. If not, topics that are stored with zstd are refused. Default: true. */
   readonly knowsZstd?: boolean;
   /**
    * Called once before the batches are returned, with their size. If it returns false, the batches are dropped and the
-   * answer has `isWithheld`.
+   * reply has `isWithheld`.
    */
   readonly mayGive?: (bytes: number) => boolean;
 }
@@ -94,9 +94,9 @@ export interface DivergingEpoch {
   readonly endOffset: number;
 }
 
-/** The answer to a fetch. The results have the order of the request. */
+/** The reply to a fetch. The results have the order of the request. */
 export interface FetchReply {
-  /** Batches were found, but the client may not receive them: the answer is empty, without results. */
+  /** Batches were found, but the client may not receive them: the reply is empty, without results. */
   readonly isWithheld: boolean;
   /**
    * The fetch should have waited, but too many requests are already waiting. The reader should pause before its next

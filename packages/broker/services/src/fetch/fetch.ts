@@ -16,7 +16,7 @@ import { type ReadContext, readPartition } from './fetch-partition.ts';
 import { failedFetch, withoutLeader } from './fetch-results.ts';
 import type { FetchReply, FetchRequest, FetchResult } from './fetch-types.ts';
 
-/** A fetch that may still wait. After its answer neither function has an effect. */
+/** A fetch that may still wait. After its reply neither function has an effect. */
 export interface OpenFetch {
   readonly cancel: Cancel;
   /** Ends the wait: the fetch returns the available records, as at the end of its wait time. */
@@ -34,7 +34,7 @@ export interface FetchContext extends ReadContext {
   readonly soon: (task: () => void) => void;
   /** `fetch.max.bytes`. */
   readonly bytesMax: number;
-  /** Whether the metadata leader does not answer this broker, so that others may lead its partitions. */
+  /** Whether the metadata leader does not respond to this broker, so that others may lead its partitions. */
   readonly isSilent: () => boolean;
 }
 
@@ -49,7 +49,7 @@ export class FetchService {
     this.#context = context;
   }
 
-  /** Calls `answer` once, possibly before this returns, and never after a cancel. */
+  /** Calls `respond` once, possibly before this returns, and never after a cancel. */
   fetch(caller: Caller, request: FetchRequest, respond: (respond: FetchReply) => void): OpenFetch {
     return new Fetch(this.#context, { caller, request, respond }).begin();
   }
@@ -71,7 +71,7 @@ export class FetchService {
     return new StreamRights(this.#context, caller, 'read', onLost);
   }
 
-  /** Returns the response memory of an answer (`FetchReply.heldBytes`). */
+  /** Returns the response memory of a reply (`FetchReply.heldBytes`). */
   release(heldBytes: number): void {
     this.#context.admission.responseMemory.give(heldBytes);
   }
@@ -97,9 +97,9 @@ interface FetchCall {
 }
 
 /**
- * One fetch request from its first read to its answer.
+ * One fetch request from its first read to its reply.
  *
- *   reading ── enough, an error, or time over ──▶ answered
+ *   reading ── enough, an error, or time over ──▶ finished
  *      ▲ └──── too little ──▶ waiting ── bytes, change, memory, time over ──┘
  */
 class Fetch {
@@ -113,7 +113,7 @@ class Fetch {
   #reading = false;
   /** The current or last read had to wait for the disk. */
   #slow = false;
-  /** The current read is answered, whatever it finds. */
+  /** The current read ends the fetch, whatever it finds. */
   #last = false;
   /** The current read has left out records that are available. */
   #hasMore = false;
@@ -153,7 +153,7 @@ class Fetch {
     this.#unpark();
   }
 
-  /** Reads all partitions, and then answers or waits. */
+  /** Reads all partitions, and then responds or waits. */
   #read(last: boolean): void {
     this.#memory.take();
     this.#results = [];
@@ -337,7 +337,7 @@ class Fetch {
     if (this.#slow) delayed.wakeNow();
   }
 
-  /** It runs after the turn of the event. So producers get their answers first, and one response has all batches of that turn. */
+  /** It runs after the turn of the event. So producers get their responses first, and one response has all batches of that turn. */
   #woken(): void {
     if (!this.#over && !this.#reading) this.#read(false);
   }

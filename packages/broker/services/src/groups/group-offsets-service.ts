@@ -154,7 +154,7 @@ export class GroupOffsetsService {
     let error: ErrorCode = ErrorCode.NONE;
     if (member === undefined) return error;
     const check = { groupId, memberId: member.id, epoch: member.epoch };
-    // The coordinator answers immediately.
+    // The coordinator responds immediately.
     this.#context.groups.ask(caller, 'checkMember', check, (result) => {
       error = result.ok ? result.reply : result.outcome.code;
     });
@@ -217,7 +217,7 @@ const nowhere: FoundTopic = {
   partitions: [],
 };
 
-/** The codes of the coordinator in the places of the partitions that were passed to it. */
+/** The codes of the coordinator in the positions of the partitions that were passed to it. */
 function merged(found: readonly FoundTopic[], codes: readonly ErrorCode[]): readonly ErrorCode[] {
   // All partitions were passed to it.
   if (found.length === codes.length) return codes;

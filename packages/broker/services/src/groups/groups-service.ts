@@ -164,7 +164,7 @@ export class GroupsService implements HostedCoordinator {
     return { error: ErrorCode.NONE, message: '', nodeId: leader, partition };
   }
 
-  /** Passes a request to the coordinator of its group. `answer` may be called immediately. */
+  /** Passes a request to the coordinator of its group. `respond` may be called immediately. */
   ask<Kind extends GroupRequestKind>(
     caller: Caller,
     kind: Kind,
@@ -198,7 +198,7 @@ export class GroupsService implements HostedCoordinator {
       this.#problems.warn('memory', 'groups.memory.full', { usedBytes, bytesMax, hint: fullHint });
     const partition = partitionOfGroup(groupId, this.#topic.partitions.length);
     const receiver: ReplyReceiver<GroupReply> = {
-      // The coordinator answers each kind of request with its own kind of reply.
+      // The coordinator responds to each kind of request with its own kind of reply.
       replied: (reply) => respond({ ok: true, reply: reply as GroupReplies[Kind] }),
       failed: (code) => respond(failure(code)),
     };
@@ -285,7 +285,7 @@ export class GroupsService implements HostedCoordinator {
     const seesAll = admission.permits(caller, 'describe', clusterResource);
     const groups: ListedGroup[] = [];
     const errors: ErrorCode[] = [];
-    // The coordinators answer this request immediately.
+    // The coordinators serve this request immediately.
     for (const index of this.#topic.partitions.keys()) {
       this.#runtime.ask(index, (to) => ({ kind: 'list', to }), {
         replied: (reply) => {
@@ -340,7 +340,7 @@ export class GroupsService implements HostedCoordinator {
     return authorizedOperations(this.#context.admission, caller, { kind: 'group', name: groupId });
   }
 
-  /** The broker is stopping: members that wait for others look for another coordinator. Commits are still served. */
+  /** The broker is stopping: members that wait for others look up another coordinator. Commits are still served. */
   endWaits(): void {
     this.#runtime.endWaits();
   }

@@ -193,7 +193,7 @@ export class GroupLagMetrics {
     });
   }
 
-  /** A node that does not answer in time has no lags in this scrape. */
+  /** A node that does not respond in time has no lags in this scrape. */
   #lagsAt(leader: BrokerId, positions: readonly LagPosition[], offsetsOnly: boolean): Promise<readonly MeasuredLag[]> {
     const { peers, timers } = this.#context;
     return new Promise((resolve) => {

@@ -5,7 +5,7 @@ import type { ProduceResult } from './produce-types.ts';
 
 /**
  * A produce request between its appends and its acknowledgements. It counts the partitions that it waits for, and
- * answers once: when none is left, or at the timeout. In both cases it removes itself from the partitions.
+ * responds once: when none is left, or at the timeout. In both cases it removes itself from the partitions.
  */
 export class DelayedProduce implements AppendWaiter, Deadline {
   #atMs = Number.POSITIVE_INFINITY;
@@ -69,7 +69,7 @@ export class DelayedProduce implements AppendWaiter, Deadline {
     if (wait === undefined) this.#close(slot);
   }
 
-  /** All slots have begun. From this moment on, the last result or the deadline triggers the answer. */
+  /** All slots have begun. From this moment on, the last result or the deadline triggers the response. */
   seal(atMs: number): void {
     this.#atMs = atMs;
     this.#sealed = true;
@@ -92,7 +92,7 @@ export class DelayedProduce implements AppendWaiter, Deadline {
     this.#respond(this);
   }
 
-  /** Stops waiting without an answer. */
+  /** Stops waiting without a response. */
   abandon(): void {
     for (const open of this.#open) {
       if (open?.wait !== undefined) open.partition.forget(open.wait);

@@ -54,7 +54,7 @@ export interface ProduceContext extends OpenerContext, ValidationContext {
 /**
  * Appends the batches of produce requests, partition by partition, in the order of the calls. The append is done when
  * the call returns, unless this batch or an earlier one is still being prepared by the worker pool, or waits
- * for the coordinator of its transaction, or among `WideRequests`. The answer is given
+ * for the coordinator of its transaction, or among `WideRequests`. The response is sent
  * once: when every partition has the durability that `acks` demands, or at the timeout. It never contains
  * UNKNOWN_SERVER_ERROR, because Kafka's producers then send the batch again under a new producer id.
  */
@@ -67,7 +67,7 @@ export class ProduceService {
     this.#wide = new WideRequests(context);
   }
 
-  /** The results have the order of the request. `answer` may be called before this returns. */
+  /** The results have the order of the request. `respond` may be called before this returns. */
   produce(caller: Caller, request: ProduceRequest, respond: Respond): Cancel {
     if (request.guard === undefined && this.#wide.takes(request))
       return this.#produceInSlices(caller, request, respond);
@@ -136,7 +136,7 @@ export class ProduceService {
     }
   }
 
-  /** After the last slot has begun. Returns false if the request was answered at once. */
+  /** After the last slot has begun. Returns false if the request completed at once. */
   #await(request: ProduceRequest, delayed: DelayedProduce, respond: Respond): boolean {
     const { waiting } = this.#context;
     if (!delayed.isOpen) {

@@ -82,7 +82,7 @@ export class WideRequests {
     const { request, from } = first;
     const end = request.partitions.length;
     first.from = isWide(request) ? Math.min(end, from + batchesPerSlice) : end;
-    // Before the append, whose answer may bring the next request.
+    // Before the append, whose response may bring the next request.
     if (first.from === end) {
       this.#waiting.shift();
       this.#count(first.topics, -1);

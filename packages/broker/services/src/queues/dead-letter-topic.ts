@@ -1,4 +1,4 @@
-/** Looks after the topic for the dead letters of a queue. The role of a worker has no right to change that topic, so the node does it. */
+/** Maintains the topic for the dead letters of a queue. The role of a worker has no right to change that topic, so the node does it. */
 import { deadLetterTopicOf, succeeded } from '@ottla/base';
 import {
   ConfigResourceType,

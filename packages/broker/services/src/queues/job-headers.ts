@@ -43,7 +43,7 @@ export function optionsOf(headers: Headers, invalid: (reason: string) => void): 
   return options;
 }
 
-/** A text says what the value must be. */
+/** A text tells what the value must be. */
 function optionOf(name: string, value: Uint8Array | null): RecordOptions | string | undefined {
   switch (name) {
     case 'ottla-priority': {

@@ -31,7 +31,7 @@ import { jobRetentionMs, lifeProblem } from './queue-topics.ts';
 import type { ShareGroupsService } from './share-groups-service.ts';
 
 type JobName = Pick<GetJobRequest, 'offset' | 'customId'>;
-type Access = 'look' | 'change';
+type Access = 'read' | 'change';
 type Refused = Extract<Submitted<never>, { ok: false }>;
 
 /** One call on a loaded queue. It waits for nothing beyond `untilMs`, except for its write. */
@@ -96,7 +96,7 @@ export class JobsService {
   }
 
   async get(caller: Caller, request: GetJobRequest): Promise<Submitted<GetJobResponse>> {
-    const call = await this.#open(caller, request.queue, 'look');
+    const call = await this.#open(caller, request.queue, 'read');
     if ('ok' in call) return call;
     const { queue } = call;
     const found = await this.#find(call, request);
@@ -118,7 +118,7 @@ export class JobsService {
         ErrorCode.INVALID_REQUEST,
         `A listing needs a number of jobs, and one of the states ${allowed.join(', ')}.`,
       );
-    const call = await this.#open(caller, request.queue, 'look');
+    const call = await this.#open(caller, request.queue, 'read');
     if ('ok' in call) return call;
     const { queue } = call;
     const withoutResults = states.join() === 'completed' ? await this.#resultsProblem(queue) : undefined;
@@ -176,7 +176,7 @@ export class JobsService {
     const action = (['cancel', 'promote', 'freeId'] as const).find((one) => JobChange[one] === request.change);
     if (action === undefined) return refused(ErrorCode.INVALID_REQUEST, 'The request names no change.');
     const wakes = action === 'promote' && this.#writesJournal(caller, request.queue);
-    const call = await this.#open(caller, request.queue, wakes ? 'look' : 'change');
+    const call = await this.#open(caller, request.queue, wakes ? 'read' : 'change');
     if ('ok' in call) return call;
     const { queue } = call;
     const found = await this.#find(call, request);
@@ -233,7 +233,7 @@ export class JobsService {
     caller: Caller,
     { queue: name, sequence }: ReadJobEventsRequest,
   ): Promise<Submitted<ReadJobEventsResponse>> {
-    const call = await this.#open(caller, name, 'look');
+    const call = await this.#open(caller, name, 'read');
     if ('ok' in call) return call;
     const { queue, untilMs } = call;
     const withoutResults = await this.#resultsProblem(queue);
@@ -243,7 +243,7 @@ export class JobsService {
     if (jobs === undefined) return loading;
     const page = jobs.events(sequence ?? jobs.nextSequence, jobResponseBytesMax);
     // The right may have been revoked during the wait.
-    const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName, 'look');
+    const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName, 'read');
     return refusal ?? (page.nextSequence === sequence ? { ok: true, reply: page } : confirm(queue, page));
   }
 
@@ -292,7 +292,7 @@ export class JobsService {
   #refusal(caller: Caller, groupId: string, topic: string, access: Access): Refused | undefined {
     // The right to read a group also allows a drain, so a user who only watches needs less.
     const onlyWatches =
-      access === 'look' && !this.#host.admission.permits(caller, 'read', { kind: 'group', name: groupId });
+      access === 'read' && !this.#host.admission.permits(caller, 'read', { kind: 'group', name: groupId });
     const problem =
       this.#groups.refusal(caller, groupId, onlyWatches ? 'describe' : 'read', [topic]) ??
       levelProblem(this.#host.metadata.image(), 'jobOptions');
@@ -373,7 +373,7 @@ function statesOf(names: readonly string[], allowed: readonly ListableState[]): 
   return states.length > 0 && states.length === new Set(names).size ? states : undefined;
 }
 
-/** The stored state does not say whether a waiting job is ready, delayed or blocked. Its key and its delay are in the log. */
+/** The stored state does not tell whether a waiting job is ready, delayed or blocked. Its key and its delay are in the log. */
 function needsLog(states: readonly ListableState[]): boolean {
   return states.some((state) => state === 'ready' || state === 'delayed' || state === 'blocked');
 }

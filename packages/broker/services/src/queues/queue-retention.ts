@@ -7,7 +7,7 @@ import { waitsForFirstGroup } from './queue-topics.ts';
 
 /**
  * Tells the logs of jobs and dead letters how far all share groups have finished them. Only leaders are told;
- * followers delete what their leader has deleted. While a coordinator does not answer, the offsets stay. The timer
+ * followers delete what their leader has deleted. While a coordinator does not respond, the offsets stay. The timer
  * ends if this node has no such topic.
  */
 export class QueueRetention {

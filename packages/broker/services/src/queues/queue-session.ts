@@ -111,7 +111,7 @@ export class QueueSession {
     return [...this.#queues.values()].reduce((sum, { core }) => sum + (core?.readyKeyCount ?? 0), 0);
   }
 
-  /** Says who works on the next records. A worker that gives itself no name is named by its client id and address. */
+  /** Sets who works on the next records. A worker that gives itself no name is named by its client id and address. */
   identify(
     { clientId, host }: Caller,
     own: {
@@ -263,7 +263,7 @@ export class QueueSession {
     this.#host.admission.responseMemory.give(bytes);
   }
 
-  /** Releases the records that the session holds. `lost`: the worker has not said that it stops. `kept`: they stay locked. */
+  /** Releases the records that the session holds. `lost`: the worker has not announced that it stops. `kept`: they stay locked. */
   close(how: 'closed' | 'lost' | 'kept'): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -59,7 +59,7 @@ export async function loadState(
   }
 }
 
-/** The share groups of the whole cluster, or the one with this id. An error if a coordinator does not answer. */
+/** The share groups of the whole cluster, or the one with this id. An error if a coordinator does not respond. */
 export async function listShares(
   context: Pick<QueuesContext, 'groups' | 'peers'>,
   groupId = '',
@@ -69,7 +69,7 @@ export async function listShares(
   return responses.flatMap((response) => response?.shares ?? []);
 }
 
-/** The share groups with these ids, without those whose coordinator does not answer. */
+/** The share groups with these ids, without those whose coordinator does not respond. */
 export async function listAvailableShares(context: QueuesContext, groupIds: readonly string[]): Promise<ListedShare[]> {
   const wanted = new Set(groupIds);
   const responses = await requestShares(context, groupIds, '');

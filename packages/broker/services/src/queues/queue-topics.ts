@@ -1,4 +1,4 @@
-/** What the metadata says about the topics of a queue. */
+/** The metadata of the topics of a queue. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
   ConfigResourceType,

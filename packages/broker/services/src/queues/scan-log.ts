@@ -136,7 +136,7 @@ function hashOf(key: Uint8Array): number {
   return (hash[0] as number) * 2 ** 20 + ((hash[1] as number) >>> 12);
 }
 
-/** A batch that cannot be read is delivered as it is, so that its records fail where users look. */
+/** A batch that cannot be read is delivered as it is, so that its records fail where users see it. */
 async function runsOf(
   context: QueuesContext,
   partition: Partition,

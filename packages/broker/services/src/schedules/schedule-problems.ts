@@ -1,4 +1,4 @@
-/** The reasons why a cluster has no place for a schedule that is valid in itself. */
+/** The reasons why a cluster cannot run a schedule that is valid in itself. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
   type KeyState,

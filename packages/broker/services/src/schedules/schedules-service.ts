@@ -169,7 +169,7 @@ async function planOf(schedule: Schedule, nowMs: number): Promise<Pick<StoredSch
   return { nextMs, runsPerSecond: await runsPerSecondOf(schedule, nextMs) };
 }
 
-/** The last run may be claimed and not written yet, so it keeps its place when the key changes. */
+/** The last run may be claimed and not written yet, so it keeps its partition and key when the key changes. */
 function partitionAfterChange(
   before: StoredSchedule | undefined,
   { key, name }: Schedule,

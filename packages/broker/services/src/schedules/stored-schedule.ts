@@ -18,7 +18,7 @@ export interface ClaimedRun {
   readonly offset: number;
   /** Set where a later leader might not find the record: on compacted topics, and before a change of the partition. */
   readonly isWritten?: true;
-  /** The place of the run, if the schedule has got another key since the claim. */
+  /** The partition and key of the run, if the schedule has got another key since the claim. */
   readonly before?: Pick<StoredSchedule, 'partition' | 'key'>;
 }
 

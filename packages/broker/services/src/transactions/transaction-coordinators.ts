@@ -123,7 +123,7 @@ export class TransactionCoordinators {
         replied: (reply: TransactionReply): void => {
           if (lacksMemory(reply))
             this.#problems.warn('memory', 'transactions.memory.full', { ...this.#memory, hint: noMemoryMessage });
-          // The coordinator answers each kind of request with its own kind of reply.
+          // The coordinator responds to each kind of request with its own kind of reply.
           resolve({ ok: true, reply: reply as TransactionReplies[Kind] });
         },
         failed: (error: ErrorCode): void => resolve(failure(error)),
@@ -137,7 +137,7 @@ export class TransactionCoordinators {
   list(): Submitted<readonly Transaction[]> {
     const lists: (readonly Transaction[])[] = [];
     const errors: ErrorCode[] = [];
-    // The coordinators answer this request immediately.
+    // The coordinators serve this request immediately.
     for (const index of this.topic.partitions.keys())
       this.#runtime.ask(index, (to) => ({ kind: 'list', to }), {
         replied: (reply) => void lists.push(reply as TransactionReplies['list']),

@@ -100,7 +100,7 @@ export class TransactionsService {
     const refusal = this.#offsetsRefusal(caller, producer, groupId);
     if (refusal !== undefined) return refusal;
     const { partition } = await this.#context.groups.findCoordinator(nodeCaller, groupId);
-    // This error does not make the producer look for its own coordinator.
+    // This error does not make the producer look up its own coordinator.
     if (partition < 0) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const partitions = [{ topic: offsetsTopicName, partition }];
     const result = await this.#context.coordinators.ask('enlist', { ...producer, partitions, verifyOnly: false });

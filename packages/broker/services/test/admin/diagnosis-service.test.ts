@@ -1,4 +1,4 @@
-/** The examination of a node answers also if its disk cannot be measured. */
+/** The examination of a node responds also if its disk cannot be measured. */
 
 import { startTestNode, testCaller } from '@ottla/broker/testing';
 import { PartitionTable } from '@ottla/partitions';
@@ -53,7 +53,7 @@ test('the free space that writes need is a whole number, which the response can 
   await node.stop();
 });
 
-test('a disk that does not answer is named, and does not hold up the examination', async () => {
+test('a disk that does not respond is named, and does not hold up the examination', async () => {
   const node = await startTestNode();
 
   const found = serviceOf(node, () => new Promise(() => undefined)).examine(testCaller);

@@ -1,6 +1,6 @@
 /**
  * The runtime of coordinators, with a simple one that adds numbers. FAULT-117: after the end of the leadership it
- * refuses requests, and its waiting requests fail. FAULT-118: while it loads, it returns an error that says so.
+ * refuses requests, and its waiting requests fail. FAULT-118: while it loads, it returns an error for that.
  */
 import { type BrokerId, ErrorCode, type LeaderEpoch, type PartitionIndex, type TopicId } from '@ottla/base';
 import { startTestNode } from '@ottla/broker/testing';
@@ -168,7 +168,7 @@ test('after a failed append, the state is loaded from the log again', async () =
   await node.stop();
 });
 
-test('a read that depends on a record is answered as soon as enough replicas have the record', async () => {
+test('a read that depends on a record completes as soon as enough replicas have the record', async () => {
   const { node, partition, coordinator } = await setUp();
   partition.requireReplicas(2);
   const written = add(coordinator, 5);

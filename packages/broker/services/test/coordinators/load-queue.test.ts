@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LoadQueue } from '../../src/coordinators/load-queue.ts';
 import { coordinatorsLoadedAtOnceMax } from '../../src/limits.ts';
 
-test('a few coordinators load at a time, in order, and one that fails gives its place to the next', async () => {
+test('a few coordinators load at a time, in order, and one that fails gives its slot to the next', async () => {
   const queue = new LoadQueue();
   const begun: number[] = [];
   const ends: ((error?: Error) => void)[] = [];

@@ -8,10 +8,10 @@ function wait(state: DiskHealth, seconds: number): DiskHealth {
 }
 
 function work(state: DiskHealth, seconds: number): void {
-  stepDiskHealth(state, { kind: 'answered' });
+  stepDiskHealth(state, { kind: 'responded' });
   for (let second = 0; second < seconds; second += 1) {
     stepDiskHealth(state, { kind: 'ticked', elapsedMs: 1000, waitedMs: 0 });
-    stepDiskHealth(state, { kind: 'answered' });
+    stepDiskHealth(state, { kind: 'responded' });
   }
 }
 
@@ -60,7 +60,7 @@ test('a comparison that ends after the hang changes nothing', () => {
   expect(compared(wait(state, 1), [0, 0])).toBe('hung');
 });
 
-test('a disk that answers only now and then does not bring its broker back', () => {
+test('a disk that responds only now and then does not bring its broker back', () => {
   const state = wait(openDiskHealth(10_000), 10);
   compared(state, [0, 0]);
 

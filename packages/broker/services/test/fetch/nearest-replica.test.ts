@@ -29,7 +29,7 @@ const racks = new Map([
 let node: TestNode;
 let partition: Partition;
 let fetch: FetchService;
-/** Whether the metadata leader does not answer this broker. */
+/** Whether the metadata leader does not respond to this broker. */
 let isSilent: boolean;
 
 beforeEach(async () => {
@@ -245,7 +245,7 @@ test('a follower without the offset sends the client back, and reports the range
   expect(reported).toEqual([1]);
 });
 
-test('a broker that the metadata leader does not answer returns its records, and then sends readers away', async () => {
+test('a broker to which the metadata leader does not respond returns its records, and then sends readers away', async () => {
   partition.takeRole(stateOf(self, 1, [self]), 1);
   await append('client');
   isSilent = true;
@@ -261,7 +261,7 @@ test('a broker that the metadata leader does not answer returns its records, and
   expect(waiting.result).toMatchObject({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, currentLeader: undefined });
 });
 
-test('a broker that the metadata leader does not answer tells nobody that an offset behind its log is out of range', async () => {
+test('a broker to which the metadata leader does not respond tells nobody that an offset behind its log is out of range', async () => {
   partition.takeRole(stateOf(self, 1, [self]), 1);
   await append('client');
   const before = read('', 5);
@@ -284,7 +284,7 @@ test('an offset behind the log is out of range only if the metadata is current, 
   expect(found.result?.error).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
-test('a partition without other replicas keeps its readers, although the metadata leader does not answer', async () => {
+test('a partition without other replicas keeps its readers, although the metadata leader does not respond', async () => {
   partition.takeRole({ ...stateOf(self, 1, [self]), replicas: [self] }, 1);
   isSilent = true;
 

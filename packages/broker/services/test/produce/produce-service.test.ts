@@ -72,7 +72,7 @@ test('a request for many partitions lets one for another topic pass, but none fo
 test('it does not wait for a slow acknowledgement, and appends everything after its client has gone', async () => {
   const { node, produce, cancels, written } = await withWideTopic(50);
 
-  void produce('wide', all).then(() => expect.fail('a cancelled request gets no answer'));
+  void produce('wide', all).then(() => expect.fail('a cancelled request gets no response'));
   cancels[0]!();
 
   expect(await node.settle(produce('other', [0]).then(written))).toBe(301);

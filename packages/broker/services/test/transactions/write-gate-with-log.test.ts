@@ -1,4 +1,4 @@
-/** The gate for transactional writes, with a coordinator that responds when the test says so. INV-TXN-3, FAULT-97. */
+/** The gate for transactional writes, with a coordinator that responds when the test allows it. INV-TXN-3, FAULT-97. */
 import { ErrorCode, type LeaderEpoch, type ProducerId } from '@ottla/base';
 import { batchOf, self, startTestNode, type TestNode, testPartition } from '@ottla/broker/testing';
 import type { Partition } from '@ottla/partitions';

@@ -1,11 +1,11 @@
 /**
- * Makes a standby follow a primary that has lost data. Say the primary was started from an old snapshot: it lacks the last 40 records of
+ * Makes a standby follow a primary that has lost data. Suppose the primary was started from an old snapshot: it lacks the last 40 records of
  * `orders`, and the whole topic `refunds`. The standby sets both aside, which means that it saves them in files, and then removes them.
  *
  * 1. The state `rewinding` is stored, because the next step removes records of the standby's recovery point.
  * 2. The leaders set aside all records that the primary does not have, and the coordinator sets the metadata aside.
  * 3. One commit removes the topics and partitions that the primary does not have. It also stores the primary's serial and generation as
- *    seen, so that its next point no longer looks like a revert. The usual copying does the rest.
+ *    seen, so that its next point no longer resembles a revert. The usual copying does the rest.
  *
  * If the coordinating broker fails, the next one repeats the rewind from its start.
  */

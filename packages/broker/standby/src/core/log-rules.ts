@@ -2,7 +2,7 @@
  * Decides which records the leader of a partition removes on a site that is closed to clients, such as a standby. Every removal of records
  * by this package has its rule here.
  *
- * A standby has one complete recovery point, and copies the next. A point has a range of offsets in each partition, called a cut. Say the
+ * A standby has one complete recovery point, and copies the next. A point has a range of offsets in each partition, called a cut. Suppose the
  * complete point has the offsets 10 to 99, the next one 60 to 199, and the log has reached 150:
  *
  * - The log keeps 10 to 59 until the next point is complete, because a promotion would use the complete one (`decideStart`).
@@ -69,7 +69,7 @@ export function decideStart(
   freesSpace: boolean,
 ): NewStart | undefined {
   assert(!freesSpace || site.phase === 'following', 'only a following site has a next point');
-  // The point may be from another history than this log, so its start says nothing about these records.
+  // The point may be from another history than this log, so its start proves nothing about these records.
   if (decodeSyncState(site).kind === 'rewinding') return undefined;
   const range = rangeOf(site, cut) ?? { startOffset: 0, endOffset: 0 };
   const offset = Math.min(Math.max(range.startOffset, freesSpace ? cut.startOffset : 0), log.highWatermark);

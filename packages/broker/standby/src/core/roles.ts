@@ -27,7 +27,7 @@ export function phaseAfterReport(site: Site, other: SiteReport): 'replaced' | 'p
 }
 
 /**
- * The reason why a standby stops if the other site has fallen back to an earlier era; undefined otherwise. Say west was promoted to era 4,
+ * The reason why a standby stops if the other site has fallen back to an earlier era; undefined otherwise. Suppose west was promoted to era 4,
  * and is then started from a disk snapshot of era 3. West does not know that it is the primary, and offers no recovery point. So the
  * message cannot advise a rewind, which takes the standby back to such a point.
  */

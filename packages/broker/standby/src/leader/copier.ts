@@ -2,7 +2,7 @@
  * Copies logs from one broker of the primary, each up to its cut: the range of offsets that it has in the next recovery point. Each batch
  * keeps its offsets, its producer and its leader epoch.
  *
- * A read works like the fetch of a follower. It reports that the log here ends at offset 100 in epoch 5, say, and the primary responds with
+ * A read works like the fetch of a follower. For example, it reports that the log here ends at offset 100 in epoch 5, and the primary responds with
  * the next batches, or with a divergence if its own log does not continue that one. A follower would then truncate. A standby may have the
  * only copy of these records, so it throws a `DivergenceError` instead.
  */
@@ -113,7 +113,7 @@ function appendBatches(
 }
 
 /**
- * Continues a log after records that the primary has deleted before their copy, as stream applications do all the time. Say the log ends at
+ * Continues a log after records that the primary has deleted before their copy, as stream applications do all the time. Suppose the log ends at
  * 100, and the primary now starts at 500. Emptying the log would destroy the complete point. So a marker at offset 499 closes the gap, and
  * resets the producers, whose transactions may have ended in it. It lies below the start of the next point, so no client sees it.
  */

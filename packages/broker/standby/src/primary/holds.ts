@@ -27,7 +27,7 @@ function ledPartitions({ partitions }: StandbyContext): Partition[] {
 }
 
 function cutsOf(led: readonly Partition[]): ReturnType<PointKind['cuts']> {
-  // The next point of a standby comes within a second, so it does not take the place of a backup point.
+  // The next point of a standby comes within a second, so it does not replace a backup point.
   if (led.some(({ currentHold }) => currentHold !== undefined)) return 'it is held for another point';
   return new Map(led.map((partition) => [partition, pointCutOf(partition)]));
 }

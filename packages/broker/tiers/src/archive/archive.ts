@@ -20,7 +20,7 @@ export interface ArchiveLocation {
   readonly folder: string;
 }
 
-/** What a commit says besides the segments. */
+/** The fields of a commit besides its segments. */
 export interface Commit extends Pick<ArchivePointer, 'version' | 'era' | 'isTiered' | 'startOffset' | 'uploadedAtMs'> {
   readonly topic: string;
   readonly newName: () => string;

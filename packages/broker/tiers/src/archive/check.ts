@@ -82,7 +82,7 @@ export class ArchiveCheck {
   }
 
   /**
-   * Finds records that a point needs, but that were deleted before their upload. Say the point needs 0 to 19, and the partition began at 15
+   * Finds records that a point needs, but that were deleted before their upload. Suppose the point needs 0 to 19, and the partition began at 15
    * when its manifest was written. Then a segment from 10 on whose first batch is 15 is a gap. Lost objects are left to `losses`.
    */
   async gap(name: string, wanted: Offsets): Promise<Loss | undefined> {

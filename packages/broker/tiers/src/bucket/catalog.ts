@@ -36,7 +36,7 @@ export interface Claim {
   readonly restored?: BucketState['restored'];
 }
 
-/** What a bucket says about its owner. */
+/** What a bucket records about its owner. */
 export interface Claims {
   /** The number in the key of the newest claim; 0 if there is none. */
   readonly newestNumber: number;

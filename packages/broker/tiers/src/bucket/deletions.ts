@@ -23,7 +23,7 @@ export const comparedPoints = 4;
 /**
  * `earlier` are the newest points before `point` that stay in any case, the oldest first.
  *
- * A point does not say why records are gone, and the marked points are limited. So two cases get no mark. Ordinary retention deletes only
+ * A point does not tell why records are gone, and the marked points are limited. So two cases get no mark. Ordinary retention deletes only
  * records that an earlier point has too. A repartition topic, or one with a retention of minutes, loses new records all the time: after
  * two such intervals in a row, its marks would only displace those of real mistakes.
  */

@@ -9,7 +9,7 @@ export interface FailedRequest {
   readonly damagedAttempts: number;
   /** The time that the request has spent in pauses and timeouts. */
   readonly waitedMs: number;
-  /** Whether the store has answered any request. If not, the URL is probably wrong, and the user must learn that at once. */
+  /** Whether the store has responded to any request. If not, the URL is probably wrong, and the user must learn that at once. */
   readonly wasReached: boolean;
   /** From 0 to 1. It keeps requests that were throttled together from returning together. */
   readonly jitter: number;

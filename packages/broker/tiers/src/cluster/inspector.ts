@@ -1,5 +1,5 @@
 /**
- * Looks for damage in the bucket while this broker is the coordinator. It runs two kinds of reader: a sweep lists all objects and deletes
+ * Checks for damage in the bucket while this broker is the coordinator. It runs two kinds of reader: a sweep lists all objects and deletes
  * the unused ones, and a proof downloads the objects of a backup point and checks them.
  *
  * Both only yield suspects. For example, a slow proof misses a segment because its point has expired and a sweep has deleted it. So an
@@ -49,7 +49,7 @@ export class Inspector {
   constructor(context: StorageContext, deps: InspectorDeps) {
     this.#context = context;
     this.#deps = deps;
-    // Continues the last cycle. Otherwise each restart would download the whole backup, whatever `backup.verify.interval.ms` says.
+    // Continues the last cycle. Otherwise each restart would download the whole backup, whatever `backup.verify.interval.ms` is.
     const { points } = context.metadata.image().bucket;
     const beganAtMs = Math.max(...points.map(({ readSinceMs = 0 }) => readSinceMs));
     const last = points.findLast(({ readSinceMs }) => readSinceMs === beganAtMs);
@@ -78,7 +78,7 @@ export class Inspector {
     return { ...point, ...this.#findings.get(point.id) };
   }
 
-  /** Lets the doctor report an objection before the next sweep. Never rejects: that sweep looks again, and reports a failure. */
+  /** Lets the doctor report an objection before the next sweep. Never rejects: that sweep checks again, and reports a failure. */
   async findObjection(): Promise<void> {
     const { bucket, metadata } = this.#context;
     const state = metadata.image().bucket;

@@ -179,7 +179,7 @@ export class Ownership {
     return true;
   }
 
-  /** `image` must be newer than `claims`. Otherwise, a take-over by another node of this cluster would look like a successor. */
+  /** `image` must be newer than `claims`. Otherwise, a take-over by another node of this cluster would resemble a successor. */
   async #objectIfReplaced(claims: Claims, image: MetadataImage): Promise<void> {
     const { bucket, problems } = this.#context;
     const { readable, newestNumber } = claims;

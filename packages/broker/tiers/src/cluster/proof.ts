@@ -75,7 +75,7 @@ export class ProofCycle {
   async #readPartition(part: PointPartition): Promise<void> {
     const { topicId, partition, manifest } = part;
     const folder = partitionFolder(topicId, partition);
-    // A gap depends on the offsets of the point, so an earlier proof of the same objects says nothing about it.
+    // A gap depends on the offsets of the point, so an earlier proof of the same objects proves nothing about it.
     const gap = await new ArchiveCheck({ bucket: this.#context.bucket, folder }, {}).gap(manifest, part);
     if (gap !== undefined) this.suspects.add(folder, [nonceOf(gap.key)]);
     const stamp = stampOf(manifest);

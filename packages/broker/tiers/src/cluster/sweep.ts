@@ -24,7 +24,7 @@ interface SweepResult {
   deleted: number;
   /** Whether the former owner of the bucket has objected to its take-over, and may still need the objects. Only old claims go then. */
   isContested: boolean;
-  /** Objects of partitions about which the metadata says nothing, and those that a take-over has left out. */
+  /** Objects of partitions that the metadata does not have, and those that a take-over has left out. */
   unknown: number;
   readonly suspects: Suspects;
 }

@@ -7,7 +7,7 @@
  * 4. The point is committed to the metadata as incomplete. From now on, its objects are safe from sweeps, the garbage collection of the bucket.
  * 5. The object `points/<id>` is written, by which a restore finds the point. A second commit marks the point as complete.
  *
- * Until step 4, a sweep would not know that the point needs its objects. Say a leader responds with manifest A in step 2, and then replaces
+ * Until step 4, a sweep would not know that the point needs its objects. Suppose a leader responds with manifest A in step 2, and then replaces
  * it by B: a sweep that starts now deletes A. Each sweep starts with a commit that raises the version of the bucket's state in the metadata.
  * So step 4 expects the version of step 1, and the point is taken again if that has changed.
  */

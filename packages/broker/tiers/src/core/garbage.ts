@@ -40,7 +40,7 @@ export interface Reachability {
   readonly keptEra: number;
 }
 
-/** `unknown` objects stay too: the metadata says nothing about their partition, or a take-over has left them out. */
+/** `unknown` objects stay too: the metadata does not have their partition, or a take-over has left them out. */
 export function judgeObject(
   object: PartitionObject,
   { isListed, areListsWhole, keptEra }: Reachability,

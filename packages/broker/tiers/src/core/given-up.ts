@@ -2,7 +2,7 @@
  * A restore that takes the bucket over gives up everything that was written after its backup point. These rules count those records, and
  * keep them away from the new cluster.
  *
- * Points and take-overs get their numbers from one counter, and the number of a take-over is called its era. Say the bucket has the points
+ * Points and take-overs get their numbers from one counter, and the number of a take-over is called its era. Suppose the bucket has the points
  * 40 and 50, and an operator restores 40, in era 1050. Point 50 is then given up, and so are the uploads after 40: the new cluster writes
  * other records at these offsets. The rules delete nothing, so the old cluster can take the bucket back until the new one collects garbage.
  */

@@ -1,7 +1,7 @@
 /**
  * Decides whether a leader has uploaded the records that a backup point needs of its partition, or never will.
  *
- * A point needs a range of offsets, called its cut: say 10 to 99. The leader pins them, so that retention does not delete them, and uploads
+ * A point needs a range of offsets, called its cut: for example 10 to 99. The leader pins them, so that retention does not delete them, and uploads
  * them to the partition's archive in the bucket. Once the archive reaches 100, the result is its manifest, the object that lists its
  * segments. If a new leader has truncated the log at 90 meanwhile, the pin is lost, and the point is taken again.
  */

@@ -41,7 +41,7 @@ export interface OffsetRange {
   readonly endOffset: number;
 }
 
-/** The point with this id or name, or the newest one. If that is lost, no other is taken in its place: the error names one. */
+/** The point with this id or name, or the newest one. If that is lost, no other is taken instead: the error names one. */
 export async function openPoint(bucket: Bucket, wanted?: number | string): Promise<OpenPoint> {
   // The claim is read first, because a sweep may delete its newest point only after later ones are listed.
   const {

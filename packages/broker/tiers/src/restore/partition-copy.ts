@@ -22,7 +22,7 @@ export interface CopyOptions {
 
 /**
  * Copies one partition of a point into a log. The log may have what an interrupted restore of the same point has left. Its recovery has
- * cut off what was torn, so its end says where to continue, and no other record of the progress is needed.
+ * cut off what was torn, so its end tells where to continue, and no other record of the progress is needed.
  */
 export class PartitionCopy {
   readonly part: Part;

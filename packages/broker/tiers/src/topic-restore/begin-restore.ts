@@ -263,7 +263,7 @@ function offsetsIn(ranges: readonly Pick<Part, 'startOffset' | 'endOffset'>[]): 
   return ranges.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
 }
 
-/** A queue begins at the start of its topic, so without its state it would run all jobs again. Its group has a config that says so. */
+/** A queue begins at the start of its topic, so without its state it would run all jobs again. Its group has a config that marks it as a queue. */
 function mayHaveQueues(open: OpenPoint, image: MetadataImage): boolean {
   const [before, now] = [open.image, image].map((one) => topicByName(one, offsetsTopicName)?.partitions.length);
   const hasQueue = [...open.image.configs.values()].some((own) => own.has(shareConfigs.start.name));

@@ -81,7 +81,7 @@ function condition(range: Versions, within: Versions): string {
   return low !== '' && high !== '' ? `${low} && ${high}` : low + high;
 }
 
-/** The expression that says whether the version is a flexible one. */
+/** The expression that tells whether the version is a flexible one. */
 function compactOf(field: Field | undefined, struct: Struct, model: Model): string {
   const flexible = intersect(model.message.flexible, field === undefined ? struct.live : rangeOf(field, struct));
   if (isEmpty(flexible) || field?.plain === true) return 'false';

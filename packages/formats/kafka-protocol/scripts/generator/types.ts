@@ -47,7 +47,7 @@ export function fieldType(field: Field, struct: Struct, model: Model, suffix = '
   return isEmpty(nullableRange(field, struct)) && field.default !== 'null' ? whole : `${whole} | null`;
 }
 
-/** The value of the field when nothing says otherwise, as an expression. */
+/** The value of the field when it is not set, as an expression. */
 export function defaultOf(field: Field, model: Model): string {
   if (field.default === 'null') return 'null';
   if (field.isArray) return '[]';
@@ -69,7 +69,7 @@ function numberDefault(field: Field): string {
   return safeMax;
 }
 
-/** An expression that says whether `value` is other than the default. */
+/** An expression that tells whether `value` is other than the default. */
 export function differs(field: Field, value: string, model: Model): string {
   if (field.default === 'null') return `${value} !== null`;
   if (field.isArray) return `${value}${isEmpty(field.nullable) ? '' : '?'}.length !== 0`;

@@ -123,7 +123,7 @@ export class ProduceOutline {
     if (isFlexible) yield* this.#tags();
   }
 
-  /** Skips records, and writes null in their place. */
+  /** Skips records, and writes null instead. */
   *#records(isFlexible: boolean): Generator<Step, void> {
     const before = this.#outlineBytes;
     const bytes = yield* this.#count(isFlexible);

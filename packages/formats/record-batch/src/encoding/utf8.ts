@@ -15,7 +15,7 @@ export function utf8Bytes(text: string): number {
   return bytes;
 }
 
-/** Writes a text at `at` and answers the position behind it. The caller has made room for `utf8Bytes`. */
+/** Writes a text at `at` and returns the position behind it. The caller has made room for `utf8Bytes`. */
 export function writeUtf8(bytes: Uint8Array, at: number, text: string): number {
   let position = at;
   for (let index = 0; index < text.length; index += 1) {

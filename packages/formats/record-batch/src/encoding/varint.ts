@@ -22,7 +22,7 @@ function smallBytes(zigzag: number): number {
   return zigzag < 0x1000_0000 ? 4 : 5;
 }
 
-/** Writes a safe integer at `at` and answers the position behind it. The caller has made room for `varintBytes`. */
+/** Writes a safe integer at `at` and returns the position behind it. The caller has made room for `varintBytes`. */
 export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
   if (value <= smallMax && value >= -smallMax) return writeSmall(bytes, at, (value << 1) ^ (value >> 31));
   const magnitude = value < 0 ? -value - 1 : value;

@@ -3,7 +3,7 @@
  * requested, so a caller that needs only offsets and timestamps does not pay for them.
  *
  * INV-BATCH-1: offsets strictly increase and lie between the batch's base and last offset. INV-BATCH-2: no byte outside
- * of the batch's records is read, whatever the records say.
+ * of the batch's records is read, whatever the records claim.
  */
 import { CodecId, type Offset } from '@ottla/base';
 import { batchHeaderBytes } from '../layout.ts';

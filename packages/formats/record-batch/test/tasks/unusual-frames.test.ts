@@ -1,5 +1,5 @@
 /**
- * `golden/frame-verdicts.json` says who has accepted each frame: a broker of Kafka 4.4, and the check of Ottla 0.7.0 on Node 20, 24 or 26.
+ * `golden/frame-verdicts.json` records who has accepted each frame: a broker of Kafka 4.4, and the check of Ottla 0.7.0 on Node 20, 24 or 26.
  * Both reject the frames that it leaves out.
  */
 import { readFileSync } from 'node:fs';

@@ -65,7 +65,7 @@ export class OpenSessions {
     }
   }
 
-  /** Returns whether this version of Node has the native part at the expected place. */
+  /** Returns whether this version of Node has the native part under the expected key. */
   add(session: ServerHttp2Session): boolean {
     const native = nativePartOf(session);
     this.#sessions.set(session, native);
@@ -92,7 +92,7 @@ export class OpenSessions {
   /** Drops all connections, including data that their clients have not read. */
   destroy(): void {
     for (const session of [...this.#sessions.keys()]) session.destroy();
-    // A session that was asked to close only ends its socket, and waits for the other side. A machine that was lost never answers.
+    // A session that was asked to close only ends its socket, and waits for the other side. A machine that was lost never responds.
     for (const socket of this.#sockets) socket.destroy();
   }
 }

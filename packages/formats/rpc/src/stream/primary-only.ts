@@ -20,7 +20,7 @@ export function isNotPrimaryRefusal({ code, kafkaCode }: RpcError): boolean {
 }
 
 /**
- * A client with several addresses also says which cluster it expects, with these keys. Any other cluster refuses the call before it
+ * A client with several addresses also states which cluster it expects, with these keys. Any other cluster refuses the call before it
  * begins. The values are encoded with `encodeURI`.
  */
 export const expectedClusterKeys = {

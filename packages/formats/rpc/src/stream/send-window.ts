@@ -4,7 +4,7 @@
  */
 import { streamQueueBytesMax } from '../limits.ts';
 
-/** INV-SEND-1: `drained` fires once after each time `take` answered false, when at most half of the mark is left. */
+/** INV-SEND-1: `drained` fires once after each time `take` returned false, when at most half of the mark is left. */
 export class SendWindow {
   readonly #drained: () => void;
   #queuedBytes = 0;

@@ -15,7 +15,7 @@ import {
 } from '../../src/limits.ts';
 import { clock, timers } from '../real-ports.ts';
 
-/** The deadlines of logins pass only when a test says so. */
+/** The deadlines of logins pass only when a test advances the time. */
 const deadlines = new Set<() => void>();
 const steered: Timers = {
   ...timers,
@@ -29,7 +29,7 @@ let listener: RpcListener;
 let calls = 0;
 const sessions: ClientHttp2Session[] = [];
 
-/** A call with the header `authorization` logs in. No call is read or answered. */
+/** A call with the header `authorization` logs in. No call is read or gets a response. */
 async function listen(connectionsMax = 100): Promise<void> {
   const nothing = (): void => undefined;
   const limits = {

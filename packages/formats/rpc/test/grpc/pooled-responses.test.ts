@@ -25,7 +25,7 @@ interface Taken {
   readonly bufferRef: BufferRef | undefined;
 }
 
-/** The server answers a request with these messages. */
+/** The server responds to a request with these messages. */
 async function receive(
   messages: readonly Uint8Array[],
   { buffers, borrowsResponses }: { readonly buffers: BufferPool; readonly borrowsResponses: boolean },

@@ -17,7 +17,7 @@ it.each([
   expect(error.message).toContain(listener);
 });
 
-it('a call that has waited in vain for a connection says so', () => {
+it('a call that has waited in vain for a connection reports that', () => {
   const details = 'Channel closed before call started';
   const { message } = errorOf({ code: status.UNAVAILABLE, details, metadata: new Metadata() }, '/ottla.v1.A/B');
 

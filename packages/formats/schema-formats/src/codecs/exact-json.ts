@@ -80,7 +80,7 @@ export function stringifyExact(value: unknown): string {
   return typeof text === 'string' ? text : fail(`JSON cannot hold a value of type ${typeof value}`);
 }
 
-/** The text of a value, which the JSON codec accepts in its place. */
+/** The text of a value, which the JSON codec accepts instead of the value. */
 export class WrittenJson {
   readonly text: string;
 

@@ -166,7 +166,7 @@ test('generated patterns with lookaround and backreferences have the verdicts of
   }
 });
 
-test('a large value comes back as the type of its schema says, or is refused', async () => {
+test('a large value comes back as the type in its schema, or is refused', async () => {
   const schema = {
     properties: {
       mass: { type: 'number' },

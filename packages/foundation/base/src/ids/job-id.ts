@@ -2,7 +2,7 @@
  * A job's id is the partition and offset of its record, such as `0-42`. A restored or recreated topic reuses offsets, so an id may also
  * name the incarnation of the topic (its `TopicLife`) in which the job was added.
  *
- * Say a topic has the jobs `0-0` to `0-99`, and is restored to offset 50:
+ * Suppose a topic has the jobs `0-0` to `0-99`, and is restored to offset 50:
  *
  * - `0-42` has survived, and keeps its id.
  * - `0-70` is gone. Looking it up finds nothing, also after offset 70 is used again.

@@ -2,7 +2,7 @@
  * Within one incarnation of a topic, each offset refers to one record. A topic that is restored or recreated reuses offsets, and so
  * starts a new incarnation. The API calls it a life. A program that stores a position stores the `lifeId` beside it.
  *
- * Say incarnation A has the offsets 0 to 99, and a restore to offset 50 starts incarnation B:
+ * Suppose incarnation A has the offsets 0 to 99, and a restore to offset 50 starts incarnation B:
  *
  *     { id: B, originId: A, continues: [{ id: A, endOffsets: [50] }] }
  *

@@ -30,7 +30,7 @@ export class ThrottledLog {
   /**
    * Reports an occurrence of the problem with this key, and logs it if that is due. Pass `graceMs` if healthy operation has the same
    * effect: the level is then `info` until the problem has lasted that long. Only the value of the first occurrence counts, because the
-   * failed retries after a planned stop look like those after a crash.
+   * failed retries after a planned stop resemble those after a crash.
    */
   warn(key: string, event: string, fields: LogFields, graceMs = 0): void {
     const nowMs = this.#clock.monotonicMs();

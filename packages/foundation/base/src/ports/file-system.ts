@@ -103,7 +103,7 @@ export interface FileHandle {
 
 /** The cached pages of an open file. All calls are synchronous, and none waits for the disk. None throws. */
 export interface FilePages {
-  /** Undefined if the file is closed, or if the system does not answer. */
+  /** Undefined if the file is closed, or if the system does not respond. */
   version(): FileVersion | undefined;
   /** How many bytes from `position` on can be read now without a wait; at most `length`, and possibly fewer than there are. */
   cachedBytes(position: number, length: number): number;

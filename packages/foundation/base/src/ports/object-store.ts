@@ -9,7 +9,7 @@ import type { CancelSignal } from '../budget.ts';
  * tell a slow store from a silent one.
  */
 export interface ObjectStore {
-  /** The place of the objects, for messages. It contains no secret. */
+  /** The location of the objects, for messages. It contains no secret. */
   readonly url: string;
   /**
    * The last object for which the provider has announced a deletion, and the id of that lifecycle rule. A rule may have a filter, so

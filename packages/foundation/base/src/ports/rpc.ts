@@ -138,7 +138,7 @@ export interface RpcChannelOptions {
   readonly port: number;
   readonly messageBytesMax: number;
   /**
-   * The maximum time without any data from the server while a call is open, in milliseconds. A healthy server answers
+   * The maximum time without any data from the server while a call is open, in milliseconds. A healthy server responds
    * pings. Afterwards the connection counts as lost, and its calls fail with `unavailable`. Default: the network's own
    * limit, which is long.
    */

@@ -1,4 +1,4 @@
-/** Says what an error of the AWS SDK means, for the object store of nodes and for the S3 sink. Each adds advice about its own settings. */
+/** Explains what an error of the AWS SDK means, for the object store of nodes and for the S3 sink. Each adds advice about its own settings. */
 import { systemCodeOf } from '../errors/explain-file-error.ts';
 import { isError, messageOf, OttlaError } from '../errors/ottla-error.ts';
 
@@ -49,7 +49,7 @@ const transientNames = new Set([
 /** STS and KMS throttle with the status 400. */
 const throttlingName = /Throttl|^(SlowDown|RequestLimitExceeded|TooManyRequests)/;
 
-/** Its cause is no response of the bucket, so a 403 or 404 in it says nothing about the bucket. */
+/** Its cause is no response of the bucket, so a 403 or 404 in it proves nothing about the bucket. */
 class S3CredentialsError extends OttlaError<S3FailureKind> {
   static override readonly ottlaName: string = 'S3CredentialsError';
 }
@@ -89,7 +89,7 @@ function credentialsFailureOf(error: unknown, environment: Environment): S3Failu
     return { kind: mayPass ? 'busy' : 'roleRefused', reason: `STS has issued no credentials (${name}: ${reason})` };
   }
   const hasAgent = ['FULL', 'RELATIVE'].some((form) => environment[`AWS_CONTAINER_CREDENTIALS_${form}_URI`]);
-  // The SDK drops the response of the agent, and reports the failure of the next source that it tries. So a 503 looks like a 403.
+  // The SDK drops the response of the agent, and reports the failure of the next source that it tries. So a 503 resembles a 403.
   if (hasAgent && name === 'CredentialsProviderError')
     return {
       kind: 'busy',

@@ -2,7 +2,7 @@
 
 /**
  * Whether `setTimeout` or one of its relatives may be a fake. Those of Vitest, Jest and Sinon have the field `clock`, Jest's legacy
- * ones are mock functions, and those of `node:test` are bound. A spy looks the same, so only a timer that does not fire is proof.
+ * ones are mock functions, and those of `node:test` are bound. A spy appears the same, so only a timer that does not fire is proof.
  */
 export function mayBeFakeTimer(timer: (...values: never[]) => unknown): boolean {
   return 'clock' in timer || '_isMockFunction' in timer || timer.name.startsWith('bound ');

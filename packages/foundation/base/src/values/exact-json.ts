@@ -55,7 +55,7 @@ export function unmarkedJson(value: unknown): unknown {
   return replaceMarks(value, undefined, 0, asBigints);
 }
 
-/** Whether 16 digits or points follow each other. It looks at few characters, because each other one rules out 16 places. */
+/** Whether 16 digits or points follow each other. It reads few characters, because each other one rules out 16 positions. */
 export function hasLongNumber(text: string): boolean {
   for (let start = 0, at = 15; at < text.length; ) {
     const code = text.charCodeAt(at);

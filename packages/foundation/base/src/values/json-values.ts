@@ -240,7 +240,7 @@ function withDigits(value: unknown, replacer: Replacer, marksNumbers: boolean, m
     return digits;
   });
   if (marks === 0) return unmarked;
-  // A string of the value looks like a marked number.
+  // A string of the value resembles a marked number.
   let longer = mark;
   while (text.includes(longer)) longer += '#'.repeat(longer.length);
   return withDigits(value, replacer, marksNumbers, longer);

@@ -183,7 +183,7 @@ export class RangeSender {
     };
   }
 
-  /** The size of the response was sent already, so nothing else can take the place of these bytes. */
+  /** The size of the response was sent already, so nothing else can replace these bytes. */
   #fail(range: FileRange, reason: string): void {
     const { file } = range;
     // A read also fails if the file was closed after the connection.

@@ -1,4 +1,4 @@
-/** Reads gzip member by member, by the rules of Java's `GZIPInputStream`. Node's `gunzipSync` does not say where a member ends. */
+/** Reads gzip member by member, by the rules of Java's `GZIPInputStream`. Node's `gunzipSync` does not tell where a member ends. */
 import { crc32, inflateRawSync } from 'node:zlib';
 import { asBuffer, corrupt, isOverBound, tooLarge, tooManyFrames } from './codec.ts';
 import { FRAMES_MAX, GZIP_CHUNK_BYTES } from './limits.ts';

@@ -27,7 +27,7 @@ export interface ZstdFrame {
   readonly at: number;
   /** Beyond the end of the data if the frame is cut. */
   readonly endsAt: number;
-  /** The field can only say that there is no dictionary. Readers of 0.7.0 may reject it all the same. */
+  /** The field can only state that there is no dictionary. Readers of 0.7.0 may reject it all the same. */
   readonly hasDictionaryField: boolean;
   readonly windowBytes: number;
   /** The decompressed size that the header states. Streaming encoders, such as Java's, state none. */

@@ -95,7 +95,7 @@ async function lossCheckOf(lockPath: string): Promise<() => Promise<boolean>> {
 }
 
 /**
- * Changes if the locked file is deleted or replaced, or if another process names itself as the holder. Undefined after an error that says
+ * Changes if the locked file is deleted or replaced, or if another process names itself as the holder. Undefined after an error that tells
  * nothing about that, such as too many open files.
  */
 async function fingerprintOf(lockPath: string): Promise<string | undefined> {

@@ -126,7 +126,7 @@ export class FileScheduler {
     });
   }
 
-  /** Two calls to a network volume that does not answer must not stop the calls to all other volumes. */
+  /** Two calls to a network volume that does not respond must not stop the calls to all other volumes. */
   #watchForHungCalls(): void {
     if (this.#isWatching) return;
     this.#isWatching = true;

@@ -60,7 +60,7 @@ const statxFlags = 0x1000 | 0x4000;
 const statxFields = 0x3c0;
 /** Positions in `struct statx`, in words of 32 bits. */
 const statxAt = { mask: 0, inode: 8, size: 10, ctime: 24, mtime: 28, end: 64 };
-/** Pages that one call of `cachedBytes` looks at. */
+/** Pages that one call of `cachedBytes` examines. */
 const pagesMax = 4096;
 
 /** The calls, or the reason why this process has none. */
@@ -78,7 +78,7 @@ export const linuxCalls: () => LinuxCalls | string = lazily(() => {
 });
 
 function bind(koffi: Koffi): LinuxCalls | string {
-  // musl answers to this name too.
+  // musl accepts this name too.
   const libc = koffi.load('libc.so.6');
   const statx = libc.func('int statx(int, const void *, int, unsigned int, void *)');
   const mmap = libc.func('long mmap(long, size_t, int, int, int, long)');

@@ -36,7 +36,7 @@ export class NodeFilePages implements FilePages {
   readonly #lockedFile: number | undefined;
   /** Undefined when the file is closed, because the next opened file gets the same number. */
   #descriptor: number | undefined;
-  /** The mapping through which the system says which pages it has, or -1. To make one costs more than the question, so it is kept. */
+  /** The mapping through which the system reports which pages it has, or -1. To make one costs more than the question, so it is kept. */
   #address = -1;
   #mappedStart = 0;
 

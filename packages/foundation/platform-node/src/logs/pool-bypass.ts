@@ -2,7 +2,7 @@
  * `fs.write` that also works while a hung disk blocks all threads of Node's pool. Otherwise the line that names the disk would wait for the
  * disk. A synchronous write is no way out, because the log may be a file on that disk.
  *
- * A write in the pool cannot be taken back. So the lines of the one that was blocked appear a second time when the disk answers.
+ * A write in the pool cannot be taken back. So the lines of the one that was blocked appear a second time when the disk responds.
  */
 import fs from 'node:fs';
 import { Worker } from 'node:worker_threads';
@@ -72,7 +72,7 @@ export class PoolBypass {
   }
 }
 
-/** A write also takes long if nobody reads the pipe. Then the pool still answers another call. Returns a function that ends the watch. */
+/** A write also takes long if nobody reads the pipe. Then the pool still completes another call. Returns a function that ends the watch. */
 function whenPoolIsBlocked(descriptor: number, blocked: () => void): () => void {
   let timer = setTimeout(() => {
     timer = setTimeout(blocked, logPoolWaitMsMax).unref();

@@ -34,7 +34,7 @@ export function serverFault({ error, refusal, servername, own }: FailedHandshake
   const distrust = `does not trust the CA of this node (${own.issuer.replaceAll('\n', ', ')})`;
   if (code.includes('UNKNOWN_CA')) return `the client ${distrust}`;
   const causes = `probably it ${distrust}, or it used another host than ${hosts}`;
-  // A client that is closed right after its start, such as that of a failing connector, looks the same.
+  // A client that is closed right after its start, such as that of a failing connector, appears the same.
   if (code === 'ECONNRESET')
     return `the client closed the connection during the handshake; unless it was just stopping, ${causes}`;
   return `the client sent "${reasonOf(error)}"; ${causes}`;

@@ -43,7 +43,7 @@ export function readPem(setting: string, path: string): Pem {
   );
 }
 
-/** Throws a `PemError`. `defaults` apply where the set says nothing. */
+/** Throws a `PemError`. `defaults` apply where the set has no value. */
 export function materialOf(set: PemSet, defaults: SecureContextOptions = {}): TlsMaterial {
   const { certificate, options: own } = contentOf(set);
   const options: SecureContextOptions = { minVersion: 'TLSv1.2', ...defaults, ...own };

@@ -16,7 +16,7 @@ export interface TlsClientOptions {
   /** The name that the server's certificate must have. Default: the host of the address. */
   readonly servername?: string | undefined;
   /**
-   * Takes the place of the check of the host: nodes know each other by the names in their certificates, at any address. Gets the DNS
+   * Replaces the check of the host: nodes know each other by the names in their certificates, at any address. Gets the DNS
    * names of the verified certificate, or undefined for plain text. A result refuses the server.
    */
   readonly connected?: (names: readonly string[] | undefined) => string | undefined;

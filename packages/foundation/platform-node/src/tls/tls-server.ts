@@ -120,7 +120,7 @@ class Acceptor {
     const { allowsPlaintext, port } = this.#options;
     if (!this.#settle(socket)) return;
     if (allowsPlaintext) socket[securityKey] = { protocol: 'PLAINTEXT' };
-    // The HTTP port answers probes in plain text, and reports the other requests itself.
+    // The HTTP port serves probes in plain text, and reports the other requests itself.
     else if (port !== 'http') {
       this.#warn(remoteOf(socket), 'the client sent plain text, and this port requires TLS');
       if (port === 'kafka') {

@@ -92,7 +92,7 @@ test('old records in a reused disk block after the last record are not reported 
   const bytes = await readFile(log);
   const second = bytes.byteLength / 2;
 
-  // The second record was never written. Its place has the content of an older file, in which a record starts.
+  // The second record was never written. Its range has the content of an older file, in which a record starts.
   await writeFile(log, Buffer.concat([bytes.subarray(0, second), new Uint8Array(512), bytes.subarray(0, second)]));
 
   expect(await damageOfLevelStore(`${root}/s`)).toBeUndefined();
@@ -111,7 +111,7 @@ test('a store with a flipped bit in a table, a manifest or CURRENT is refused', 
   expect((await unnoticedFlips(table, 1_009)).filter((bit) => bit < footer)).toEqual([]);
 });
 
-test('a store with a missing file is refused, and no new one is created in its place', async () => {
+test('a store with a missing file is refused, and no new one is created instead', async () => {
   await write([1, 2, 3], 9_000);
   await write([4], 10);
   await cp(`${root}/s`, `${root}/whole`, { recursive: true });

@@ -44,7 +44,7 @@ test('a stale read returns the data on the medium', async () => {
   expect([...target]).toEqual([1, 1, 1, 1]);
 });
 
-test('a lost write is acknowledged but missing, and a misdirected one is at another place', async () => {
+test('a lost write is acknowledged but missing, and a misdirected one is at another position', async () => {
   const disk = new VirtualDisk();
   const file = await disk.open('/a', 'create');
   disk.faults.add({ operation: 'write', effect: { kind: 'lost' } });

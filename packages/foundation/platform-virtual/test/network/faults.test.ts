@@ -102,7 +102,7 @@ test('a host without power drops its connections and listeners', async () => {
   await expect(time.settle(again)).rejects.toMatchObject({ code: 'refused' });
 });
 
-test('the same seed splits the chunks at the same places', async () => {
+test('the same seed splits the chunks at the same positions', async () => {
   const run = async (seed: number) => {
     const timeline = new VirtualTime();
     const randomness = createSeededRandomness(seed);

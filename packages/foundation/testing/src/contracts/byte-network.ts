@@ -240,14 +240,14 @@ export function byteNetworkContract(create: () => ByteNetworkSubject): void {
       expect(text(far.received)).toBe('question');
 
       far.act((end) => {
-        end.write([bytes('answer')]);
+        end.write([bytes('response')]);
         end.end();
       });
       await subject.wait(
         Promise.all([near.until(() => near.hasEvent('closed')), far.until(() => far.hasEvent('closed'))]),
       );
 
-      expect(text(near.received)).toBe('answer');
+      expect(text(near.received)).toBe('response');
       expect([near.error, far.error]).toEqual([undefined, undefined]);
       expect(near.events.at(-1)).toBe('closed');
       await subject.wait(listener.close());

@@ -8,7 +8,7 @@ import type { MoveReason } from '../state/partition.ts';
 export interface BalancerAccess {
   /** A report that reaches no leader is dropped, because the next one replaces it. */
   report(report: DiskReport): Promise<void>;
-  /** An error if no leader answers. */
+  /** An error if no leader responds. */
   status(): Promise<BalancerStatus | ProtocolOutcome>;
 }
 

@@ -29,7 +29,7 @@ export interface BalancerInput {
   readonly version: string;
 }
 
-/** A computation that can be interrupted. It yields the number of replicas that it has looked at since the last time. */
+/** A computation that can be interrupted. It yields the number of replicas that it has examined since the last time. */
 export type Steps<Result = void> = Generator<number, Result, void>;
 
 /** A broker, or an id in replica lists that is not registered. */

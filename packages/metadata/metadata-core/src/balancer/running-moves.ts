@@ -1,4 +1,4 @@
-/** Judges the moves that have begun. The metadata says which of them are the balancer's, so a new leader continues them. */
+/** Judges the moves that have begun. The metadata tells which of them are the balancer's, so a new leader continues them. */
 import type { MoveReason } from '../state/partition.ts';
 import type { Cause, Draft, Move } from './draft.ts';
 import type { Layout, PartitionPlacement, Steps } from './layout.ts';

@@ -43,7 +43,7 @@ function volumeOf(reports: readonly KnownDisk[]): Volume {
   const { usedBytes, freeBytes } = reports.reduce((newest, one) => (one.receivedMs > newest.receivedMs ? one : newest));
   const logBytes = reports.reduce((sum, report) => sum + report.logBytes, 0);
   const otherBytes = Math.max(0, usedBytes - logBytes);
-  // An older report may list a log that is deleted by now. Against the newest use, that would look like compression.
+  // An older report may list a log that is deleted by now. Against the newest use, that would resemble compression.
   const mostUsedBytes = Math.max(...reports.map((report) => report.usedBytes));
   const compression = logBytes > mostUsedBytes ? logBytes / mostUsedBytes : 1;
   return {

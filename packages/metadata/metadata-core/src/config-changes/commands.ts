@@ -1,5 +1,5 @@
 /**
- * The commands that change configs, with the checks of their shapes. Say a topic has `retention.ms` and `cleanup.policy`, and a command
+ * The commands that change configs, with the checks of their shapes. Suppose a topic has `retention.ms` and `cleanup.policy`, and a command
  * sets only `retention.ms`. `IncrementalAlterConfigs` keeps the cleanup policy, and `AlterConfigs` resets it to its default.
  */
 import type { ProtocolOutcome } from '@ottla/base';

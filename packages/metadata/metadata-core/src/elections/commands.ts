@@ -6,7 +6,7 @@ import type { Revision } from '../state/revision.ts';
 import type { SessionId } from '../state/session.ts';
 
 /**
- * Joins the queue of an election or lock. A session can be in a queue once. A repeated command returns its place, and
+ * Joins the queue of an election or lock. A session can be in a queue once. A repeated command returns its position, and
  * replaces its value if that has changed.
  */
 export const Campaign = variant('campaign', {

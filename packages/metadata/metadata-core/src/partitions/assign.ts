@@ -108,7 +108,7 @@ function replicasProblem(
 
 /**
  * Refuses a second replica while the cluster may have brokers of a version that does not replicate partitions. Their
- * replicas would never be updated, but look like valid copies.
+ * replicas would never be updated, but resemble valid copies.
  */
 function replicationProblem(image: MetadataImage, replicationFactor: number): Assigned | undefined {
   const level = image.cluster.metadataLevel;

@@ -47,7 +47,7 @@ export function topicRecordOf(image: MetadataImage, { node }: PlanContext, move:
   return minimum && { kind: 'configSet', resource, ...minimum };
 }
 
-/** An operator changes the number of replicas, or confirms the present ones (see `resize`). A move to another broker says nothing about it. */
+/** An operator changes the number of replicas, or confirms the present ones (see `resize`). A move to another broker proves nothing about it. */
 function isChoice({ command, state }: Move, replicas: readonly number[]): boolean {
   if (!command.allowReplicationFactorChange) return false;
   if (replicas.length !== state.replicas.length - (state.reassignment?.removing.length ?? 0)) return true;

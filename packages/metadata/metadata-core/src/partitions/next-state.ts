@@ -51,7 +51,7 @@ export interface PartitionChangeWanted {
 export interface PartitionRules {
   /** Whether a broker can lead partitions now. */
   readonly isActive: (id: BrokerId) => boolean;
-  /** Whether its node does not answer the metadata leader. Such a broker leads only if no other replica can. */
+  /** Whether its node does not respond to the metadata leader. Such a broker leads only if no other replica can. */
   readonly isSilent: (id: BrokerId) => boolean;
   /** `minInsyncReplicas` counts hosts, here as on the leader (`canCommit`). */
   readonly hostCountOf: (ids: readonly BrokerId[]) => number;

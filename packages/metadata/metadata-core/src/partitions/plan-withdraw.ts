@@ -34,7 +34,7 @@ export function planWithdrawReplica(
 }
 
 /**
- * Whether another broker leads and answers. With `flush.policy=os` it may have crashed a moment ago and lost records that only this
+ * Whether another broker leads and responds. With `flush.policy=os` it may have crashed a moment ago and lost records that only this
  * replica has. So a member of the ISR waits until the leader has removed it, which shows that the leader runs.
  */
 function hasSource(

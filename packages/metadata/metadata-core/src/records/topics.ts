@@ -1,7 +1,7 @@
 /**
  * The metadata records that create, delete and restore topics. `state/topic.ts` explains the fields.
  *
- * Say an operator replaces `orders` by its state in a recovery point. `topicSealSet` first stops the writes to the old topic. The new topic
+ * Suppose an operator replaces `orders` by its state in a recovery point. `topicSealSet` first stops the writes to the old topic. The new topic
  * reuses offsets, so `topicLifeSet` gives it a new incarnation (`TopicLife`). `topicRestoreSet` lists the partitions to fill, and each
  * `topicRestoreAdvanced` takes one off the list. The progress is in the metadata, so a new leader continues the restore.
  *

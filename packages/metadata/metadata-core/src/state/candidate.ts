@@ -32,7 +32,7 @@ export function electionPrefix({ purpose, name }: ElectionId): string {
   return `${purpose === 'lock' ? 'l' : 'e'}${name}\u0000`;
 }
 
-/** The key of a candidate. The candidates of one election sort by their place in the queue. */
+/** The key of a candidate. The candidates of one election sort by their position in the queue. */
 export function candidateKey(candidate: ElectionId & { readonly campaigned: Revision }): string {
   return electionPrefix(candidate) + sortable(candidate.campaigned);
 }

@@ -23,7 +23,7 @@ export type SessionEnd = 'closed' | 'expired';
 
 /**
  * The result of a keep-alive. `alive`: the timeout has started again. `gone`: the session has ended or is about to end.
- * `notLeader`: no leader answered.
+ * `notLeader`: no leader responded.
  */
 export type KeepAliveResult = 'alive' | 'gone' | 'notLeader';
 

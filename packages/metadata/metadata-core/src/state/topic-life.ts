@@ -1,4 +1,4 @@
-/** Computes the life of a topic. `TopicLife` says what it means for a position. */
+/** Computes the life of a topic. `TopicLife` explains what it means for a position. */
 import { type ContinuedLife, firstLife, openEndOffset, sharedEndOffset, type TopicLife } from '@ottla/base';
 import { continuedLivesMax } from '../limits.ts';
 import type { TopicState } from './topic.ts';

@@ -79,7 +79,7 @@ export interface ReplacedTopic {
   readonly endOffsets: readonly number[];
 }
 
-/** The topic that a restore has put in the place of a deleted one. */
+/** The topic that a restore has created to replace a deleted one. */
 export function replacementOf(topics: Iterable<TopicState>, topicId: TopicId): TopicState | undefined {
   for (const topic of topics) if (topic.restore?.replaced?.topicId === topicId) return topic;
   return undefined;

@@ -36,7 +36,7 @@ export class World {
   readonly damaged = new Set<string>();
   /** The number of moves that the balancer has begun. */
   begun = 0;
-  /** The most replicas that the last plan has looked at without an interruption. */
+  /** The most replicas that the last plan has examined without an interruption. */
   longestStep = 0;
 
   constructor(racks: number | readonly (string | undefined)[]) {

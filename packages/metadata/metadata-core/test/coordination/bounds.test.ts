@@ -36,7 +36,7 @@ test('the number of sessions is limited', () => {
   expect(records).toEqual([]);
 });
 
-test('the number of candidates in a queue is limited; an existing candidate can still request its place', () => {
+test('the number of candidates in a queue is limited; an existing candidate can still request its position', () => {
   const first = run(withSessions(2), campaign).image;
   let { candidates } = first.coordination;
   const [at, candidate] = [...candidates][0] ?? [];

@@ -37,7 +37,7 @@ test('the first candidate leads immediately with a token, and the others wait an
   expect(third.reply).toMatchObject({ token: 0, campaigned: 6, ahead: 2, leader: { session: 1 } });
 });
 
-test('a second campaign of a session does not add a place in the queue', () => {
+test('a second campaign of a session does not add an entry to the queue', () => {
   const first = run(three, campaign(1));
   const second = run(first.image, campaign(2));
 

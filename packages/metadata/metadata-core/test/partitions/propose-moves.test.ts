@@ -47,7 +47,7 @@ test('with fewer replicas, those that are not in sync are removed first', () => 
   expect(moves).toEqual([{ topic: 't', partition: 0, from: [1, 2, 3], to: [1, 3] }]);
 });
 
-test('a decommission replaces the broker at its place in each partition, and touches no other one', () => {
+test('a decommission replaces the broker at its position in each partition, and touches no other one', () => {
   const image = assigned([none, none, none, none], [1, 2], [2, 3], [3, 4]);
 
   const moves = movesOf(image, { kind: 'decommission', brokerId: id(2) });

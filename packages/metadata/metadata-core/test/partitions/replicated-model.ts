@@ -97,7 +97,7 @@ export class ReplicatedModel {
     this.do({ kind: 'setBrokerState', brokerId: id, brokerEpoch: broker.epoch, ...more });
   }
 
-  /** The node of this broker does not answer the metadata leader. It may still run, and reach the other brokers. */
+  /** The node of this broker does not respond to the metadata leader. It may still run, and reach the other brokers. */
   silence(id: BrokerId | undefined): void {
     this.#silent = id;
     this.do({ kind: 'continueElections', leaving: id === undefined ? [] : [id] });

@@ -1,4 +1,4 @@
-/** Elections while the node of a broker does not answer the metadata leader. The broker is not fenced. */
+/** Elections while the node of a broker does not respond to the metadata leader. The broker is not fenced. */
 import type { BrokerEpoch, BrokerId, PartitionIndex } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { type MetadataCommand, type MetadataImage, type PartitionState, topicByName } from '../../src/index.ts';
@@ -86,7 +86,7 @@ test('a silent leader that has left the ISR to itself is replaced by an eligible
   expect(partition(image)).toMatchObject({ leader: 2, isr: [2], eligibleLeaders: [1, 3] });
 });
 
-test('a silent follower that acknowledges records returns to the ISR, and leads when it answers the metadata leader', () => {
+test('a silent follower that acknowledges records returns to the ISR, and leads when it responds to the metadata leader', () => {
   const { image } = without(replicated(ids(1, 2, 3)), 1);
 
   const joined = run(image, isrOf(image, ids(1, 2, 3))).image;

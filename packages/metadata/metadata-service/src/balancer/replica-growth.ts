@@ -26,7 +26,7 @@ interface ReplicaGrowthOptions {
 
 export class ReplicaGrowth {
   readonly #options: ReplicaGrowthOptions;
-  /** Undefined if the brokers or their configs have changed since the last look, which reads all partitions. */
+  /** Undefined if the brokers or their configs have changed since the last check, which reads all partitions. */
   #isDue: boolean | undefined;
   #timer: Timer | undefined;
   #isInRound = false;

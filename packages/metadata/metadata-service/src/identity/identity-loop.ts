@@ -57,7 +57,7 @@ export interface IdentityLoopOptions {
 interface IdentityWatcher {
   /** Called at most once. The node must stop. */
   readonly refused: (error: IdentityError) => void;
-  /** Another member says that this node was removed. It may be added again. */
+  /** Another member reports that this node was removed. It may be added again. */
   readonly removed: (removal: Removal) => void;
 }
 

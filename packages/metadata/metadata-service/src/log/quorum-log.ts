@@ -67,7 +67,7 @@ export interface QuorumLogOptions {
   readonly bootstrap?: BootstrapGate;
   /**
    * Records outside of the store that the store is bootstrapped. From the next start on, `expectExisting` is true. This
-   * happens before the node can vote. Otherwise a store that is lost after a vote would look like a new one, and the node
+   * happens before the node can vote. Otherwise a store that is lost after a vote would resemble a new one, and the node
    * could vote twice in a term (FAULT-27).
    */
   readonly remember?: () => Promise<void>;

@@ -18,7 +18,7 @@ export interface StoredMetadataOptions {
 /** The metadata after all entries of the log, also after those that may not have been committed. */
 export interface StoredMetadata {
   readonly image: MetadataImage;
-  /** The place of the last entry. Of two members, the one with the larger term knows more, then the larger position. */
+  /** The id of the last entry. Of two members, the one with the larger term knows more, then the larger position. */
   readonly term: number;
   readonly position: number;
   /** The ids of all members. */

@@ -53,7 +53,7 @@ export function forwardServer(options: ForwardServerOptions): RpcRegistration {
 /**
  * One stream from another node.
  *
- *     new ──valid hello──▶ taking ──node stops, or the sender was removed──▶ ending ──all requests answered──▶ over
+ *     new ──valid hello──▶ taking ──node stops, or the sender was removed──▶ ending ──all responses sent──▶ over
  */
 class ForwardStream implements RpcStreamHandler<ForwardRequest> {
   readonly #options: ForwardServerOptions;

@@ -8,7 +8,7 @@
  * A request is repeated only if it certainly had no effect, and only until its timeout. Waiting requests are sent in their order, so
  * commands of this node take effect in order while the leader stays the same. After a change of leader, commands in flight may be reordered.
  *
- * INV-FWD-1: a request is in exactly one place: waiting, at the gate, on a link, or with its reply among those to be read back.
+ * INV-FWD-1: a request is in exactly one state: waiting, at the gate, on a link, or with its reply among those to be read back.
  * INV-FWD-2: a committed reply is settled only when the position of the image is above its own.
  */
 import {

@@ -66,7 +66,7 @@ export class KeepAliveBatches {
       batch.settle[at]?.(notLeader ? 'notLeader' : over.has(id) ? 'gone' : 'alive');
   }
 
-  /** Stops sending. Batches in flight may still be answered. */
+  /** Stops sending. Batches in flight may still get a response. */
   retire(): void {
     this.#isClosed = true;
     this.#timer?.cancel();

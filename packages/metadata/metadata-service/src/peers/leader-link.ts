@@ -4,7 +4,7 @@
  *     opening --welcome--> open --new leader--> retired --nothing in flight, or timeout--> closed
  *        '------------------ broken or closed, in any state ----------------------------------^
  *
- * Commands that were not sent had no effect. If the leader ends the stream in order, it has answered everything that it has started, so the
+ * Commands that were not sent had no effect. If the leader ends the stream in order, it has responded to everything that it has started, so the
  * other commands had no effect either. Otherwise the results are unknown. Pings detect a dead connection.
  */
 import { type Repeater, type RpcChannel, RpcError, type RpcStream, repeat, type Timer, type Timers } from '@ottla/base';
@@ -31,7 +31,7 @@ import { ReplyParts } from './reply-parts.ts';
 import { encodeLeaderCommand } from './wire/leader-command.ts';
 import { sizeOfWire } from './wire/wire-value.ts';
 
-/** The number of pings that may remain unanswered, over all links of a node. */
+/** The number of pings that may be missed, over all links of a node. */
 export class PingLimit {
   #silentLinks = 0;
 
@@ -42,7 +42,7 @@ export class PingLimit {
     return true;
   }
 
-  /** The leader has answered after this number of pings. */
+  /** The leader has responded after this number of pings. */
   responded(missedPings: number): void {
     if (missedPings <= leaderPingsMissedMax) this.#silentLinks = 0;
   }
@@ -231,7 +231,7 @@ export class LeaderLink {
     if (this.#phase !== 'opening') this.#stream.write({ commands: [], signs: [] });
   }
 
-  /** The stream has ended. `inOrder`: the leader ended it normally, after it had answered all commands that it had begun. */
+  /** The stream has ended. `inOrder`: the leader ended it normally, after it had responded to all commands that it had begun. */
   #onStreamEnd(error: RpcError, inOrder: boolean): void {
     if (this.#phase === 'closed') return;
     const missedPings = inOrder ? [...this.#inFlight.values()].map(({ request }) => request) : [];

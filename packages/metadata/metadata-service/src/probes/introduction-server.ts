@@ -1,4 +1,4 @@
-/** Answers probes with the ids of this node, its role in the quorum and its metadata level. Every node serves this, so that a wrong address is detected. */
+/** Responds to probes with the ids of this node, its role in the quorum and its metadata level. Every node serves this, so that a wrong address is detected. */
 import type { RpcRegistration } from '@ottla/base';
 import { metadataLevel } from '@ottla/metadata-core';
 import { isVoter, membersOf, type RaftStatus } from '@ottla/raft-core';

@@ -146,7 +146,7 @@ export class PeerChecks {
       logger.warn('peer.port_unreachable', { reason: this.#unreachableBecause });
   }
 
-  /** Undefined if that node does not respond, which says nothing about the own port. */
+  /** Undefined if that node does not respond, which proves nothing about the own port. */
   async #ask(peer: Peer): Promise<PeerProbe | undefined> {
     const { clusterId, nodeId } = this.#options;
     const response = await this.#call(peer, (channel) =>

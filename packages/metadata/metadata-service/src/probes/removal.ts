@@ -37,7 +37,7 @@ export function isLeftBehindByRestore(
 
 /**
  * Whether a majority of the voters has the same voters as this node, and has this node as a member. Each change of members reaches one of
- * them. So a node that says otherwise is a cluster of its own, such as an old copy from the time when it was the only voter.
+ * them. So a node that claims otherwise is a cluster of its own, such as an old copy from the time when it was the only voter.
  */
 export function isKeptByMajority(
   { id, membership, isMembershipCommitted }: Pick<RaftStatus, 'id' | 'membership' | 'isMembershipCommitted'>,

@@ -84,7 +84,7 @@ export function validateNewMember(
   return { kind: 'fine' };
 }
 
-/** The verdict about a node that has not answered. */
+/** The verdict about a node that has not responded. */
 export function validateUnreached({ id, address }: NewMember, error: RpcError): NewMemberVerdict {
   if (error.code === 'unimplemented')
     return refused(

@@ -97,7 +97,7 @@ export class MemberChanges {
     });
   }
 
-  /** FAULT-906: a standby's request to join can wait on a node that is cut off, until the standby has taken a lost voter's place. */
+  /** FAULT-906: a standby's request to join can wait on a node that is cut off, until the standby has replaced a lost voter. */
   async #keepsVote({ id, address }: MemberChange['add'][number]): Promise<boolean> {
     const { peers, leading } = this.#options;
     if (peers === undefined || !isVoter(leading()?.status().membership ?? emptyMembership, id as NodeId)) return false;

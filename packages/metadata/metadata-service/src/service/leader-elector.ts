@@ -56,7 +56,7 @@ export class LeaderElector {
     this.#silence = new SilenceWatch({ ...options, elect: (leaving) => this.#elect(leaving) });
   }
 
-  /** Whether the node of this broker does not answer the metadata leader. Always false on other nodes. */
+  /** Whether the node of this broker does not respond to the metadata leader. Always false on other nodes. */
   isSilent(id: BrokerId): boolean {
     return this.#silence.isSilent(id);
   }
@@ -172,7 +172,7 @@ export class LeaderElector {
     if (this.#isElecting) return;
     this.#isElecting = true;
     while (this.#periodicBalance !== undefined) {
-      // A broker may have answered since the last attempt.
+      // A broker may have responded since the last attempt.
       const leaving = this.#leaving.filter((id) => this.isSilent(id));
       this.#leaving = leaving;
       const result = await this.#options.submit({ kind: 'continueElections', leaving });

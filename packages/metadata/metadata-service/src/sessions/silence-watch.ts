@@ -28,7 +28,7 @@ export class SilenceWatch {
     this.#options = options;
   }
 
-  /** Whether the node of this broker does not answer. Always false on a node that is not the leader. */
+  /** Whether the node of this broker does not respond. Always false on a node that is not the leader. */
   isSilent(id: BrokerId): boolean {
     return this.#brokers.has(id);
   }

@@ -1,9 +1,9 @@
 /**
- * The active brokers whose nodes do not answer the metadata leader, although most other nodes do. Such a node is
+ * The active brokers whose nodes do not respond to the metadata leader, although most other nodes do. Such a node is
  * suspended, its machine is dead, or other nodes cannot reach it. Elections avoid these brokers long before their sessions
  * expire. They are not fenced: a broker that was only slow keeps its epoch and catches up. Pure.
  *
- *     answering --silent for brokerSilenceMs--> silent --answers, or its session has ended--> answering
+ *     responsive --silent for brokerSilenceMs--> silent --responds, or its session has ended--> responsive
  *
  * Only the metadata leader has this state. Each new leader begins without silent brokers.
  */
@@ -28,7 +28,7 @@ export interface SilenceChanges {
 
 export class SilentBrokers {
   readonly #silent = new Map<BrokerId, SessionId | undefined>();
-  /** Brokers that answered again in the same session, with the time. */
+  /** Brokers that responded again in the same session, with the time. */
   readonly #returned = new Map<BrokerId, { readonly sessionId: SessionId | undefined; readonly atMs: number }>();
 
   get size(): number {
@@ -46,7 +46,7 @@ export class SilentBrokers {
 
   check({ brokers }: MetadataImage, { followers, tickMs, nowMs }: Contacts): SilenceChanges {
     const silenceMs = new Map(followers.map((one) => [one.id as number, one.ticksSinceContact * tickMs]));
-    // The first node stands for its host. Otherwise one dead machine with most of the brokers would look like a busy cluster.
+    // The first node stands for its host. Otherwise one dead machine with most of the brokers would resemble a busy cluster.
     const hosts = [...silenceMs].filter(([id]) => brokers.get(id as BrokerId)?.hostId === undefined);
     const responsive = hosts.filter(([, ms]) => ms < brokerResponsiveMs).length + 1;
     // If most nodes are slow, the machines or the network are busy, and another leader would not be faster.

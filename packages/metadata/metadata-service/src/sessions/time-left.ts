@@ -1,4 +1,4 @@
-/** The request for the remaining times of sessions: the answer of the leader, and its conversion by the node that asked. */
+/** The request for the remaining times of sessions: the response of the leader, and its conversion by the node that asked. */
 
 import { ErrorCode, outcome } from '@ottla/base';
 import type { TimeLeftQuery, TimeLeftReply } from '@ottla/metadata-core';
@@ -13,7 +13,7 @@ export function timeLeftOf(sessions: SessionKeeper, { sessionIds }: TimeLeftQuer
   return { kind: 'committed', reply: reply as never, position: -1 as never };
 }
 
-/** Undefined if no leader answered. */
+/** Undefined if no leader responded. */
 export function timeLeftIn(result: Result): readonly (number | undefined)[] | undefined {
   if (result.kind !== 'committed') return undefined;
   const { leftMs } = result.reply as unknown as TimeLeftReply;

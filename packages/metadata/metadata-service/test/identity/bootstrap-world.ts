@@ -123,7 +123,7 @@ export class BootstrapWorld {
     });
   }
 
-  /** A power loss: unsynced data is lost, or kept as `choice` says. */
+  /** A power loss: unsynced data is lost, or kept as `choice` selects. */
   crash(id: number, choice: CrashChoice = allLost, keep: (unsynced: number) => number = () => 0): void {
     const machine = this.machine(id);
     machine.state = 'down';

@@ -1,4 +1,4 @@
-/** The table of `decideIdentity`: what the directory, the settings and the peers say, and what the node does. FAULT-27. */
+/** The table of `decideIdentity`: the facts from the directory, the settings and the peers, and what the node does. FAULT-27. */
 import { type EntryId, type Membership, membershipOf, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding, type RaftHello } from '@ottla/rpc';
 import { expect, test } from 'vitest';
@@ -199,7 +199,7 @@ test.each([accident, created])('no node probes an unverified caller (%#)', (node
     expect(addressesToProbe(factsOf({ node, log, calls: [call(2, 'foreign', unverified)] }))).toEqual([]);
 });
 
-test('a refusal repeats nothing that an unverified caller has said', () => {
+test('a refusal repeats nothing that an unverified caller has claimed', () => {
   const calls = [call(777, 'foreign', { ...unverified, clusterId: '777', to: 777 })];
   for (const log of [alone, { kind: 'none' } as const])
     expect(decideIdentity(factsOf({ node: created, log, calls }))).toMatchObject({

@@ -75,7 +75,7 @@ test.each([
   expect(isFenced()).toBe(true);
 });
 
-test('a node that answers a second late keeps its leaderships', async () => {
+test('a node that responds a second late keeps its leaderships', async () => {
   const { cluster, victim, rest } = await ledBy((leader) => (leader % 3) + 1);
 
   cluster.wires.delayMs = (from, to) => ([from, to].includes(hostOf(victim)) ? 500 : 0);

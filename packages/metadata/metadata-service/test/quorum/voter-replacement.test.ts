@@ -45,7 +45,7 @@ function planFor({ silentMs, match, matchBefore, racks = '', found, isMembership
   );
 }
 
-test('the lost voter and its successor change places', () => {
+test('the lost voter and its successor swap roles', () => {
   expect(planFor({})?.target).toEqual({ voters: [1, 2, 4], learners: [5, 3] });
 });
 

@@ -118,7 +118,7 @@ test('a new metadata leader continues the elections of the earlier one', async (
   expect(submitted.map(([kind]) => kind)).toEqual(['continueElections', 'continueElections']);
 });
 
-test('a broker that answers again before an election succeeds stays in the ISRs', async () => {
+test('a broker that responds again before an election succeeds stays in the ISRs', async () => {
   const time = new VirtualTime();
   const active = (id: number) => [id, { id, fenced: false, shuttingDown: false }] as unknown as [BrokerId, never];
   const brokers = [active(2), active(3)].reduce((all, [id, broker]) => all.set(id, broker), emptyImage.brokers);

@@ -1,4 +1,4 @@
-/** The brokers whose nodes do not answer the metadata leader. */
+/** The brokers whose nodes do not respond to the metadata leader. */
 import type { BrokerId } from '@ottla/base';
 import { type BrokerRegistration, emptyImage, type MetadataImage, type SessionId } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
@@ -25,7 +25,7 @@ function after(nowMs: number, ...silenceMs: readonly number[]) {
   return { followers, tickMs, nowMs };
 }
 
-test('a broker is silent when its node has not answered for 2.5 s, until it answers', () => {
+test('a broker is silent when its node has not responded for 2.5 s, until it responds', () => {
   const silent = new SilentBrokers();
   const image = imageWith();
 

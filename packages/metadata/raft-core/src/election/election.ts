@@ -1,4 +1,4 @@
-/** Elections (Raft §5.2, dissertation 9.6): campaigns of this node, and its answers to the campaigns of others. */
+/** Elections (Raft §5.2, dissertation 9.6): campaigns of this node, and its responses to the campaigns of others. */
 import { type NodeId, nextTerm } from '../ids.ts';
 import { campaignSpacingTicks, suspicionTicks } from '../limits.ts';
 import { isVoter } from '../membership/membership.ts';
@@ -106,7 +106,7 @@ function otherVoters(raft: RaftState): readonly NodeId[] {
 }
 
 /**
- * Answers a pre-vote. This changes neither the state nor the election timer. A refusal contains the term of this node:
+ * Responds to a pre-vote. This changes neither the state nor the election timer. A refusal contains the term of this node:
  * a candidate with the better log but an older term needs it, or all its pre-votes would be refused.
  */
 export function onPreVote(raft: RaftState, request: PreVote): void {

@@ -35,7 +35,7 @@ export function commitTermOf({ log, commit }: RaftState): Term {
   return log.termAt(commit) ?? log.base.term;
 }
 
-/** Terms never decrease along a log, which also decides about places before and after the entries that the follower has. */
+/** Terms never decrease along a log, which also decides about indexes before and after the entries that the follower has. */
 function contradictsCommitted(raft: RaftState, { index, term }: EntryId): boolean {
   if (index > raft.commit) return term < commitTermOf(raft);
   const own = raft.log.termAt(index);

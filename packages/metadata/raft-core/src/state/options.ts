@@ -11,7 +11,7 @@ export interface RaftOptions {
   readonly electionTicks?: number;
   readonly heartbeatTicks?: number;
   /**
-   * Ticks that a leader adds to the heartbeat interval while all followers have its log and answer its heartbeats. The
+   * Ticks that a leader adds to the heartbeat interval while all followers have its log and respond to its heartbeats. The
    * shortest election timeout and check-quorum get as many, so that the same pause of a node is tolerated. Default: 0.
    */
   readonly idleTicks?: number;

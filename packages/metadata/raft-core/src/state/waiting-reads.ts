@@ -1,4 +1,4 @@
-/** Reads that wait: at a leader for a quorum, and at a follower for the answer of the leader. */
+/** Reads that wait: at a leader for a quorum, and at a follower for the response of the leader. */
 import type { LogIndex, NodeId } from '../ids.ts';
 
 /** The node and the read that wait for the result. */
@@ -18,15 +18,15 @@ interface Batch {
 }
 
 /**
- * Reads that wait at a leader. The leader answers them when it has committed an entry of its own term, and a quorum has
- * answered a round of heartbeats that began after the read arrived (dissertation 6.4).
+ * Reads that wait at a leader. The leader serves them when it has committed an entry of its own term, and a quorum has
+ * acknowledged a round of heartbeats that began after the read arrived (dissertation 6.4).
  */
 export class LeaderReads {
   #arrived: ReadOrigin[] = [];
   #batches: Batch[] = [];
   #waiting = 0;
 
-  /** The number of reads without an answer. */
+  /** The number of reads without a response. */
   get waiting(): number {
     return this.#waiting;
   }
@@ -47,7 +47,7 @@ export class LeaderReads {
     this.#arrived = [];
   }
 
-  /** A quorum has answered this round, which confirms all earlier rounds too. */
+  /** A quorum has acknowledged this round, which confirms all earlier rounds too. */
   confirm(round: number): readonly ConfirmedRead[] {
     const confirmed: ConfirmedRead[] = [];
     while (this.#batches[0] !== undefined && this.#batches[0].round <= round) {

@@ -142,7 +142,7 @@ it('FAULT-8: a leader that can send but not receive steps down, and none of its 
   cluster.elect(1);
   cluster.isCut = ({ to }) => to === 1;
   const { commit } = cluster.node(1).status();
-  cluster.propose(1, 'nobody answers');
+  cluster.propose(1, 'nobody responds');
 
   cluster.pass(10);
 

@@ -14,7 +14,7 @@ function heartbeatsIn(cluster: Cluster, ticks: number): number {
   return cluster.sent.slice(from).filter(({ kind, to }) => kind === 'heartbeat' && to === 2).length;
 }
 
-it('an idle leader sends a heartbeat at every second tick, and at each one while a follower does not answer', () => {
+it('an idle leader sends a heartbeat at every second tick, and at each one while a follower does not respond', () => {
   const cluster = idleCluster();
   expect(heartbeatsIn(cluster, 10)).toBe(5);
 

@@ -1,5 +1,5 @@
 /**
- * Answers the bootstrap requests of other initial voters. INV-FOUND-1: the directory id of an initial voter is durable
+ * Responds to the bootstrap requests of other initial voters. INV-FOUND-1: the directory id of an initial voter is durable
  * here before the response confirms it, and each initial voter has at most one. INV-FOUND-2: a node that has lost these
  * ids confirms no other one (FAULT-27).
  */
@@ -38,7 +38,7 @@ export class BootstrapResponder {
     return serveUnary(foundingService.meet, (request) => this.#respond(request));
   }
 
-  /** Starts to answer. `undefined`: the local log is not bootstrapped. */
+  /** Starts to respond. `undefined`: the local log is not bootstrapped. */
   begin(bootstrappedWith: readonly NodeId[] | undefined): void {
     this.#bootstrappedWith = bootstrappedWith ?? 'nobody';
   }

@@ -6,7 +6,7 @@
  *        ^                          |                   |
  *        `------ failure -----------'<------------------'        closed: from any state, final
  *
- * Messages wait in a bounded queue. If it is full, the oldest are dropped and reported. The receiver answers each frame
+ * Messages wait in a bounded queue. If it is full, the oldest are dropped and reported. The receiver acknowledges each frame
  * with a heartbeat. A stream without heartbeats is closed and opened again.
  */
 import { assert, backoffMs, type RpcChannel, RpcError, type RpcStream, type Timer, type Timers } from '@ottla/base';
@@ -56,13 +56,13 @@ export class PeerLink {
   #queuedBytes = 0;
   #failures = 0;
   #timer: Timer | undefined;
-  /** Runs while a frame has no answer. */
+  /** Runs while a frame has no response. */
   #silence: Timer | undefined;
   /** Additional milliseconds for large frames. */
   #graceMs = 0;
-  /** Successive streams that were closed because the other node did not answer in time. */
+  /** Successive streams that were closed because the other node did not respond in time. */
   #silentStreams = 0;
-  /** The answer is late. It gets more time if earlier streams were silent too. */
+  /** The response is late. It gets more time if earlier streams were silent too. */
   #isLate = false;
 
   constructor(options: PeerLinkOptions) {
@@ -174,7 +174,7 @@ export class PeerLink {
     });
   }
 
-  /** The additional time for a late answer. */
+  /** The additional time for a late response. */
   get #moreMs(): number {
     return Math.min(linkSilenceMsMax * this.#silentStreams, linkSilenceMsMost - linkSilenceMsMax);
   }
@@ -193,7 +193,7 @@ export class PeerLink {
     this.#isLate = false;
   }
 
-  /** Handles a heartbeat. It may answer an earlier frame than the last one. */
+  /** Handles a heartbeat. It may acknowledge an earlier frame than the last one. */
   #onHeartbeat(stream: RpcStream<DeliverRequest>): void {
     const graceMs = this.#graceMs;
     if (!this.#isLate) this.#silentStreams = 0;

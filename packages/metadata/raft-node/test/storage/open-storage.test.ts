@@ -110,7 +110,7 @@ test('the chunks of an interrupted snapshot are deleted at the start, also unrea
   expect((await piecesOf(stores)).map(([key]) => key[8])).toEqual([1, 1, 3]);
 });
 
-test('a value in the wrong place is damage', async () => {
+test('a value in the wrong location is damage', async () => {
   const content = await contentOf(await fullStores());
   const entries = content.filter(([key]) => key[0] === 0x45);
   const stores = await copyOf(content);

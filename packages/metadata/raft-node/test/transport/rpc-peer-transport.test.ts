@@ -245,7 +245,7 @@ test('a connection that drops everything silently is opened again', async () => 
   expect(commits(two.received)).toEqual([1, 3]);
 });
 
-test('a node that needs many seconds for each answer is connected after a few attempts, and remains so', async () => {
+test('a node that needs many seconds for each response is connected after a few attempts, and remains so', async () => {
   const world = time();
   world.wires.delayMs = () => 4_000;
   const one = await end(world, 1, { addresses: { 2: 'n2:1' } });

@@ -39,7 +39,7 @@ export class Host {
   findsSnapshotsSound: boolean | (() => boolean) = true;
   /** If set, the disk hangs: writes are never synced. */
   diskStandsStill = false;
-  /** If set, received snapshots are verified only by a call of `look`. */
+  /** If set, received snapshots are verified only by a call of `verifySnapshot`. */
   verifiesLater = false;
   #toVerify: Snapshot | undefined;
   #node: RaftNode | undefined;

@@ -139,7 +139,7 @@ function update(turn: Turn, group: ClassicGroup, member: Member, request: JoinGr
 }
 
 /**
- * A static member was restarted. It takes over the place and the assignment of its predecessor, which is fenced. Its
+ * A static member was restarted. It takes over the membership and the assignment of its predecessor, which is fenced. Its
  * restart causes no rebalance if the group is stable and keeps its protocol.
  */
 function replaceStaticMember(

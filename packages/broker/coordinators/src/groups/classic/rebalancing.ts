@@ -14,7 +14,7 @@ export function rebalance(turn: Turn, group: ClassicGroup): void {
   else prepare(turn, group);
 }
 
-/** Asks all members to join again. Their next heartbeats are answered with REBALANCE_IN_PROGRESS. */
+/** Asks all members to join again. Their next heartbeats get REBALANCE_IN_PROGRESS. */
 function prepare(turn: Turn, group: ClassicGroup): void {
   const isFirst = group.state === GroupState.empty;
   if (group.state === GroupState.completing) refuseWaitingSyncs(turn, group);
@@ -68,7 +68,7 @@ function becomeEmpty(turn: Turn, group: ClassicGroup): void {
   turn.append([groupRecord(group)]);
 }
 
-/** Answers all JoinGroup requests. The leader receives the subscriptions, and must send the assignment. */
+/** Responds to all JoinGroup requests. The leader receives the subscriptions, and must send the assignment. */
 function beginGeneration(turn: Turn, group: ClassicGroup): void {
   group.useProtocol(group.electedProtocol());
   group.enter(GroupState.completing, turn.now.wallMs);
@@ -82,7 +82,7 @@ function beginGeneration(turn: Turn, group: ClassicGroup): void {
   }
 }
 
-/** Answers the member's JoinGroup request with the current generation. */
+/** Responds to the member's JoinGroup request with the current generation. */
 export function respondToJoin(turn: Turn, group: ClassicGroup, member: Member): void {
   const { joinWait } = member;
   if (joinWait === undefined) return;
@@ -136,7 +136,7 @@ export function endSync(group: ClassicGroup): void {
   for (const member of group.members) member.mustSync = false;
 }
 
-/** Removes a member and answers its waiting requests. The caller continues with `rebalance`. */
+/** Removes a member and responds to its waiting requests. The caller continues with `rebalance`. */
 export function removeMember(turn: Turn, group: ClassicGroup, id: string, why: ErrorCode): void {
   const member = group.remove(id);
   if (member?.joinWait !== undefined) turn.refuseJoin(member.joinWait, why);

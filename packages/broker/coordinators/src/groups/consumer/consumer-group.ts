@@ -37,9 +37,9 @@ export class ConsumerGroup {
   epoch = 1;
   /** The epoch of the target assignment. INV-GROUP-3: assignmentEpoch <= epoch, until `nextEpoch` starts again at 1. */
   assignmentEpoch = 1;
-  /** Names, ids and sizes of the subscribed topics at the last look, as a hash. */
+  /** Names, ids and sizes of the subscribed topics at the last check, as a hash. */
   topicsHash = 0;
-  /** Whether the topics of the cluster may have changed since the last look. */
+  /** Whether the topics of the cluster may have changed since the last check. */
   isOutdated = true;
   /** When the last member left, on the wall clock. */
   emptySinceMs: number;

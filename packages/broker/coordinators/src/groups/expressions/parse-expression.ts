@@ -1,6 +1,6 @@
 /**
  * Parses regular expressions for topic names, in the syntax of RE2. All characters of topic names are ASCII, so sets of
- * characters have 128 places.
+ * characters have 128 slots.
  */
 
 /** A parsed expression. */

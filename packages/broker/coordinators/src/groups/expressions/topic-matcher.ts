@@ -6,14 +6,14 @@
 import { expressionCharsMax, expressionSizeMax, expressionWorkMax } from '../../limits.ts';
 import { type Expression, ExpressionError, parseExpression } from './parse-expression.ts';
 
-/** One place of the automaton: it goes on with a character, without one, or at one end of the name only. */
+/** One state of the automaton: it goes on with a character, without one, or at one end of the name only. */
 type State =
   | { readonly kind: 'set'; readonly codes: ReadonlySet<number>; readonly next: number }
   | { readonly kind: 'fork'; readonly next: readonly number[] }
   | { readonly kind: 'begin' | 'end'; readonly next: number }
   | { readonly kind: 'match' };
 
-/** All places that a part of a name leads to. */
+/** All states that a part of a name leads to. */
 interface Front {
   readonly states: readonly number[];
   readonly isMatch: boolean;
@@ -72,7 +72,7 @@ class Matcher {
     return front;
   }
 
-  /** All places that are reached without another character. */
+  /** All states that are reached without another character. */
   #closure(from: readonly number[], edges: { readonly isBegin: boolean; readonly isEnd: boolean }): readonly number[] {
     const reached = new Set(from);
     for (const at of reached) {
@@ -91,14 +91,14 @@ class Matcher {
   }
 }
 
-/** The places of the automaton. The last one is the first to visit. */
+/** The states of the automaton. The last one is the first to visit. */
 function statesOf(expression: Expression): readonly State[] {
   const states: State[] = [{ kind: 'match' }];
   const add = (state: State): number => {
     if (states.length === expressionSizeMax) throw new ExpressionError('it is too large');
     return states.push(state) - 1;
   };
-  /** Adds the places of a part in front of `next`. Returns the first of them. */
+  /** Adds the states of a part in front of `next`. Returns the first of them. */
   const build = (part: Expression, next: number): number => {
     switch (part.kind) {
       case 'set':

@@ -34,7 +34,7 @@ export function leaveTopic(group: ShareGroup, topicId: TopicId, topics: TopicsVi
   return records.concat(deleteTopic(group, topicId));
 }
 
-/** A restored topic has other leader epochs. Its leader drops what the pages say about offsets from `nextOffset` on. */
+/** A restored topic has other leader epochs. Its leader drops what the pages record about offsets from `nextOffset` on. */
 export function restoredHead(head: ShareHead, endOffset: number = Infinity): ShareHead {
   return {
     ...head,

@@ -16,7 +16,7 @@ import {
 import { deleteGroup, readShareRecord } from './share-records.ts';
 import { deleteShareOffsets, loadShare, setShareOffsets, writeShare } from './share-state.ts';
 
-/** Share groups. They never expire and never change their kind, because their state says which work is undone. */
+/** Share groups. They never expire and never change their kind, because their state tells which work is undone. */
 export const shareKind: GroupKind<ShareGroup> = {
   readRecord: readShareRecord,
   isStored: () => true,
@@ -57,7 +57,7 @@ export const shareKind: GroupKind<ShareGroup> = {
 };
 
 /**
- * Handles a request about a share group. Returns the group afterwards. `obstacle` says why none can be created: the id
+ * Handles a request about a share group. Returns the group afterwards. `obstacle` tells why none can be created: the id
  * belongs to a group of another kind, or the memory is full.
  */
 export function handleShare(

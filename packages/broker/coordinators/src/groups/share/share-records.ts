@@ -71,7 +71,7 @@ export function storePage(group: ShareGroup, id: PartitionId, { index, bytes }: 
   return record(RecordType.page, group, key, bytes.length === 0 ? undefined : (writer) => writer.bytes(true, bytes));
 }
 
-/** The head goes first: a head without its pages would say that their records are finished. */
+/** The head goes first: a head without its pages would imply that their records are finished. */
 export function deletePartition(group: ShareGroup, id: PartitionId): CoordinatorRecord[] {
   const known = group.partition(id.topicId, id.partition);
   if (known === undefined) return [];

@@ -3,7 +3,7 @@
  * broker, but a lower mark. Its registration then counts as one of a broker that has lost records. So the other replicas keep theirs
  * (INV-COPY-1). The file is in `logs/` because that may be a volume of its own.
  *
- * INV-MARK-1: a mark is durable before it is reported, so a crash never looks like an older copy.
+ * INV-MARK-1: a mark is durable before it is reported, so a crash never resembles an older copy.
  * INV-MARK-2: the file changes only after a registration has presented it, so a crash never hides an older copy.
  */
 import {

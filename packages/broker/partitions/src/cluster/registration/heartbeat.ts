@@ -34,7 +34,7 @@ export class Heartbeat {
   }
 
   /**
-   * Whether the session is certainly alive: a heartbeat was sent within the session timeout and was answered. The time
+   * Whether the session is certainly alive: a heartbeat was sent within the session timeout and was confirmed. The time
    * counts from the sending, on this process's own clock. So it expires here before it can expire on any other node.
    */
   get hasContact(): boolean {
@@ -44,7 +44,7 @@ export class Heartbeat {
 
   /**
    * Whether the metadata leader may have replaced this broker as a partition leader without its knowledge: it has been silent for
-   * long, or it answers again, and the changes from that time have not arrived.
+   * long, or it responds again, and the changes from that time have not arrived.
    */
   get isLate(): boolean {
     return this.#isBehind || this.#isUnconfirmed;

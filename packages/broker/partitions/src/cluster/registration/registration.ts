@@ -1,6 +1,6 @@
 /**
  * Registers a broker in the cluster. It performs the steps of `nextStep` one after another, keeps the session alive,
- * registers again after the session has ended, and unregisters at shutdown. If no node answers, it retries with pauses;
+ * registers again after the session has ended, and unregisters at shutdown. If no node responds, it retries with pauses;
  * the registration is not considered lost.
  */
 import {
@@ -126,7 +126,7 @@ export class Registration {
   }
 
   /**
-   * Whether other brokers may lead the partitions of this one without its knowledge, because the metadata leader does not answer, or
+   * Whether other brokers may lead the partitions of this one without its knowledge, because the metadata leader does not respond, or
    * did not until now. That takes less than the session timeout. This broker may be cut off, or there may be no metadata leader.
    */
   get isSilent(): boolean {

@@ -1,4 +1,4 @@
-/** How the types of Avro look in JavaScript: logical types and unions. */
+/** How the types of Avro are represented in JavaScript: logical types and unions. */
 import { type AvroType, type AvroUnion, branchName } from '../../avro/types.ts';
 import { JsonNumber } from '../../json-text.ts';
 import { digitsMax } from '../limits.ts';

@@ -112,7 +112,7 @@ class Linker {
           .reduceRight((later, option) => (match) => match.choose(option, later));
       case 'capture':
         return this.#capture(node, next, isBackward);
-      case 'look': {
+      case 'lookaround': {
         const body = this.link(node.body, accept, node.isBehind);
         return (match) => {
           const { at } = match;

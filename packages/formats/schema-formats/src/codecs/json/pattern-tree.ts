@@ -7,7 +7,7 @@ export type PatternNode =
   | { readonly kind: 'backreference'; readonly group: number | string }
   | { readonly kind: 'choice'; readonly options: readonly (readonly PatternNode[])[] }
   | { readonly kind: 'capture'; readonly group: number; readonly body: PatternNode }
-  | { readonly kind: 'look'; readonly isBehind: boolean; readonly isNegated: boolean; readonly body: PatternNode }
+  | { readonly kind: 'lookaround'; readonly isBehind: boolean; readonly isNegated: boolean; readonly body: PatternNode }
   | Repetition;
 
 export interface Repetition {
@@ -80,7 +80,7 @@ export function parsePattern(source: string): PatternTree {
     if (opening === undefined) return undefined;
     const [, plain, behind, sign, name] = opening;
     if (plain !== undefined) return choice();
-    if (sign !== undefined) return { kind: 'look', isBehind: behind === '<', isNegated: sign === '!', body: choice() };
+    if (sign !== undefined) return { kind: 'lookaround', isBehind: behind === '<', isNegated: sign === '!', body: choice() };
     return { kind: 'capture', group: names.push(name) - 1, body: choice() };
   }
 

@@ -35,7 +35,7 @@ export interface LogContent {
 }
 
 /**
- * Whether `bytes`, the beginning of a record after a damaged place, was written after `last`. Reused disk blocks may
+ * Whether `bytes`, the beginning of a record after a damaged range, was written after `last`. Reused disk blocks may
  * contain older records.
  */
 export type IsLater = (bytes: Uint8Array, last: Uint8Array | undefined) => boolean;
