@@ -57,7 +57,7 @@ export interface BrokerOptions {
   readonly replicationRules?: ReplicationRules | undefined;
   /** Undefined if the node has no bucket. */
   readonly remoteStorage?: ((parts: RemoteStorageParts) => RemoteStorage) | undefined;
-  /** Called when the cluster has a link, or at the first call about one. */
+  /** Called when the cluster has a mirror, or at the first call about one. */
   readonly mirroring?: ((parts: MirroringParts) => Promise<Mirroring>) | undefined;
   /** Loads the code for two sites. Without it, the cluster cannot be paired. */
   readonly standby?: ((parts: StandbyParts) => Promise<PairedNode>) | undefined;

@@ -55,36 +55,36 @@ interface ChargedCallParts<Request> {
 }
 
 class ChargedCall<Request> implements RpcStreamHandler<Request> {
-  readonly #of: ChargedCallParts<Request>;
+  readonly #call: ChargedCallParts<Request>;
 
-  constructor(of: ChargedCallParts<Request>) {
-    this.#of = of;
+  constructor(call: ChargedCallParts<Request>) {
+    this.#call = call;
   }
 
   message(request: Request): void {
-    const { parts, call, held, producedBytes, inner } = this.#of;
+    const { parts, call, held, producedBytes, inner } = this.#call;
     const caller = callerOf(parts, call);
     held.hold(costOfProduced(parts, caller, parts.admission.quotas.isActive ? producedBytes(request) : 0));
     held.hold(costOfWork(parts, caller, () => inner.message(request)));
   }
 
   drained(): void {
-    this.#of.inner.drained();
+    this.#call.inner.drained();
   }
 
   ended(): void {
-    this.#of.inner.ended();
+    this.#call.inner.ended();
   }
 
   /** The server is shutting down: delayed responses are sent immediately. */
   closing(): void {
-    this.#of.held.holdNoMore();
-    this.#of.inner.closing?.();
+    this.#call.held.holdNoMore();
+    this.#call.inner.closing?.();
   }
 
   failed(error: RpcError): void {
-    this.#of.held.drop();
-    this.#of.inner.failed(error);
+    this.#call.held.drop();
+    this.#call.inner.failed(error);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Platform } from '@ottla/base';
 import { openSource, type SourceConfig, type SourceSecurity, type StoredSource } from '@ottla/kafka-source';
-import type { LinkDefinition, MirrorLink } from '@ottla/metadata-core';
+import type { MirrorDefinition, MirrorState } from '@ottla/metadata-core';
 import type { MirroringParts } from '@ottla/services';
 import type { MirrorRules } from './core/rules.ts';
 
@@ -11,23 +11,23 @@ export interface MirrorContext extends MirroringParts, Omit<Platform, 'clock'> {
   readonly rules?: MirrorRules | undefined;
 }
 
-/** Begins the keys of a link's settings that belong to the connection. */
+/** Begins the keys of a mirror's settings that belong to the connection. */
 const sourcePrefix = 'source.';
 
-/** The connection as a link stores it. */
-export function linkFieldsOf({ settings, sealed }: StoredSource): Pick<LinkDefinition, 'settings' | 'secrets'> {
+/** The connection as a mirror stores it. */
+export function mirrorFieldsOf({ settings, sealed }: StoredSource): Pick<MirrorDefinition, 'settings' | 'secrets'> {
   return {
     settings: new Map(Object.entries(settings).map(([key, value]) => [sourcePrefix + key, value])),
     secrets: new TextEncoder().encode(sealed),
   };
 }
 
-/** The connection of a link, with its secrets. Throws a `SourceError` if this node cannot decrypt them. */
-export function sourceConfigOf(context: MirrorContext, link: MirrorLink): SourceConfig {
-  const own = [...link.settings].filter(([key]) => key.startsWith(sourcePrefix));
+/** The connection of a mirror, with its secrets. Throws a `SourceError` if this node cannot decrypt them. */
+export function sourceConfigOf(context: MirrorContext, mirror: MirrorState): SourceConfig {
+  const own = [...mirror.settings].filter(([key]) => key.startsWith(sourcePrefix));
   const settings = Object.fromEntries(own.map(([key, value]) => [key.slice(sourcePrefix.length), value]));
-  return openSource(context, link.name, { settings, sealed: new TextDecoder().decode(link.secrets) });
+  return openSource(context, mirror.name, { settings, sealed: new TextDecoder().decode(mirror.secrets) });
 }
 
-/** The note of a link whose source is an Ottla. The sync stores it for the leaders of the partitions. */
+/** The note of a mirror whose source is an Ottla. The sync stores it for the leaders of the partitions. */
 export const ottlaSourceNote = 'ottla-source';

@@ -1,4 +1,4 @@
-export { linkFieldsOf, type MirrorContext } from './context.ts';
+export { type MirrorContext, mirrorFieldsOf } from './context.ts';
 export type { PartitionCopy } from './copy/copy-status.ts';
 export { declareMirrorMetrics } from './copy/metrics.ts';
 export { type MirrorRules, mirrorRules } from './core/rules.ts';

@@ -28,5 +28,5 @@ export const silenceMsMax = 2000;
 export const compactedLagMsMin = 3_600_000;
 /** A compacted partition stores its progress this often within that time. So it may stop for a lag that is shorter by one such part. */
 export const checkpointsPerRetention = 24;
-/** The interval in which a broker measures its use of a link's rate, and borrows what the others leave. */
+/** The interval in which a broker measures its use of a mirror's rate, and borrows what the others leave. */
 export const rateWindowMs = 1000;

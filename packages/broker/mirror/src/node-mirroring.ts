@@ -1,7 +1,7 @@
 import type { MetadataDelta } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import type { Mirroring } from '@ottla/services';
-import { Links } from './admin/links.ts';
+import { Mirrors } from './admin/mirrors.ts';
 import type { MirrorContext } from './context.ts';
 import { Copying } from './copy/copying.ts';
 import type { HttpGet } from './sync/sync-context.ts';
@@ -9,11 +9,11 @@ import type { HttpGet } from './sync/sync-context.ts';
 /** All of mirroring on one node. */
 export class NodeMirroring implements Mirroring {
   readonly copying: Copying;
-  readonly admin: Links;
+  readonly admin: Mirrors;
 
   constructor(context: MirrorContext, httpGet: HttpGet) {
     this.copying = new Copying(context);
-    this.admin = new Links({ ...context, httpGet, describeCopies: (link) => this.copying.describe(link) });
+    this.admin = new Mirrors({ ...context, httpGet, describeCopies: (link) => this.copying.describe(link) });
   }
 
   start(): void {

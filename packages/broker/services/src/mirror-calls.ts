@@ -20,7 +20,7 @@ export type MirrorAudit = (fields: AuditFields) => void;
 export type ProposedConfigs = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 export interface MirrorAdministration {
-  /** By topic: the reason to refuse a change that its link would undo. */
+  /** By topic: the reason to refuse a change that its mirror would undo. */
   configRefusals(proposed: ProposedConfigs): Promise<ReadonlyMap<string, string>>;
   /** The caller has been authorized. */
   call<Kind extends keyof MirrorCalls>(

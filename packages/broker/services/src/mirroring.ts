@@ -14,7 +14,7 @@ export interface Mirroring {
   close(): void;
 }
 
-/** Loads mirroring when the metadata has a link, or at the first call about one. */
+/** Loads mirroring when the metadata has a mirror, or at the first call about one. */
 export class LazyMirroring {
   readonly #create: () => Promise<Mirroring>;
   readonly #logger: Logger;

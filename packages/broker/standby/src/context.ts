@@ -2,7 +2,7 @@ import { ErrorCode, errorByCode, type Platform, type RpcCallInfo, RpcError, succ
 import type { SourceSecurity } from '@ottla/kafka-source';
 import {
   type EnterPhase,
-  linkCoordinator,
+  mirrorCoordinator,
   type SitePhase,
   type StandbyChange,
   type StandbyState,
@@ -40,7 +40,7 @@ export async function describeRound({
   metadata,
   peers,
 }: StandbyContext): Promise<DescribeOwnRoundResponse | undefined> {
-  const coordinator = linkCoordinator(metadata.image());
+  const coordinator = mirrorCoordinator(metadata.image());
   return coordinator === undefined ? undefined : peers.call(coordinator, peerStandbyService.describeOwnRound, {});
 }
 

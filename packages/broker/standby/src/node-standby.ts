@@ -1,5 +1,5 @@
 import { assert, type RpcCallInfo, RpcError, type RpcStream } from '@ottla/base';
-import { linkCoordinator, type MetadataImage, type SitePhase } from '@ottla/metadata-core';
+import { type MetadataImage, mirrorCoordinator, type SitePhase } from '@ottla/metadata-core';
 import {
   type ChangeSiteRequest,
   type DescribeStandbyResponse,
@@ -109,7 +109,7 @@ export class NodeStandby implements PairedNode {
   #follow(image: MetadataImage): void {
     const { nodeId, logger } = this.#context;
     const site = image.standby;
-    const coordinates = site !== undefined && linkCoordinator(image) === nodeId;
+    const coordinates = site !== undefined && mirrorCoordinator(image) === nodeId;
     const hasNewPhase = site?.phase !== this.#phase;
     this.#phase = site?.phase;
     if (hasNewPhase) {

@@ -15,7 +15,7 @@ import { type ConfigResource, configKey, type ResourceConfig, resourceOfKey } fr
 import type { ScramCredential } from './state/credential.ts';
 import type { DeletedTopics } from './state/deleted-topics.ts';
 import type { Generation } from './state/generation.ts';
-import type { MirrorLink } from './state/mirror.ts';
+import type { MirrorState } from './state/mirror.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { ClientQuota } from './state/quota-entity.ts';
 import type { RegistryState } from './state/registry.ts';
@@ -63,7 +63,7 @@ export interface MetadataDelta {
   /** By `archiveKey`. */
   readonly archives: readonly MapChange<string, ArchivePointer>[];
   readonly bucket: BucketState | undefined;
-  readonly links: readonly MapChange<string, MirrorLink>[];
+  readonly links: readonly MapChange<string, MirrorState>[];
   readonly standby: Readonly<Record<'before' | 'after', MetadataImage['standby']>> | undefined;
 }
 

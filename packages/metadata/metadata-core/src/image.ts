@@ -15,14 +15,14 @@ import { type CoordinationState, noCoordination } from './state/coordination-sta
 import type { ScramCredential } from './state/credential.ts';
 import { type DeletedTopics, noDeletedTopics } from './state/deleted-topics.ts';
 import { firstGeneration, type Generation } from './state/generation.ts';
-import type { MirrorLink } from './state/mirror.ts';
+import type { MirrorState } from './state/mirror.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { ClientQuota } from './state/quota-entity.ts';
 import { emptyRegistry, type RegistryState } from './state/registry.ts';
 import { noRequests, type RequestNames } from './state/request-names.ts';
 import type { StandbyState } from './state/standby.ts';
 import type { TopicState } from './state/topic.ts';
-import { weighAcl, weighConfig, weighCredential, weighLink, weighQuota, weighTopic } from './state/weights.ts';
+import { weighAcl, weighConfig, weighCredential, weighMirror, weighQuota, weighTopic } from './state/weights.ts';
 
 export interface MetadataImage {
   readonly cluster: ClusterState;
@@ -60,7 +60,7 @@ export interface MetadataImage {
   readonly archives: PersistentMap<string, ArchivePointer>;
   readonly bucket: BucketState;
   /** By name. */
-  readonly links: PersistentMap<string, MirrorLink>;
+  readonly links: PersistentMap<string, MirrorState>;
   /** Undefined unless the cluster is one of two sites. */
   readonly standby: StandbyState | undefined;
 }
@@ -88,7 +88,7 @@ export const emptyImage: MetadataImage = Object.freeze({
   registry: emptyRegistry,
   archives: PersistentMap.empty<string, ArchivePointer>(),
   bucket: noBucket,
-  links: PersistentMap.empty<string, MirrorLink>(weighLink),
+  links: PersistentMap.empty<string, MirrorState>(weighMirror),
   standby: undefined,
 });
 

@@ -1,9 +1,15 @@
-/** Turns the options of a request into the definition of a link, and tries them at the source before anything is stored. */
+/** Turns the options of a request into the definition of a mirror, and tries them at the source before anything is stored. */
 import { ErrorCode } from '@ottla/base';
 import { SourceClient, type SourceConfig, sealSource } from '@ottla/kafka-source';
-import { AclOperation, type LinkDefinition, levelProblem, type MirrorLink, PersistentMap } from '@ottla/metadata-core';
+import {
+  AclOperation,
+  levelProblem,
+  type MirrorDefinition,
+  type MirrorState,
+  PersistentMap,
+} from '@ottla/metadata-core';
 import type { MirrorOptions, MirrorPlan } from '@ottla/rpc';
-import { linkFieldsOf, sourceConfigOf } from '../context.ts';
+import { mirrorFieldsOf, sourceConfigOf } from '../context.ts';
 import { changedChoice, choiceOf, choiceSetting, defaultChoice } from '../plans/choice.ts';
 import { blocker, MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
@@ -18,32 +24,32 @@ import { syncSchemas } from '../sync/sync-schemas.ts';
 import { syncTopics } from '../sync/sync-topics.ts';
 
 /** A property of the connection that is no secret. */
-export function sourceSetting({ settings }: MirrorLink, name: string): string | undefined {
+export function sourceSetting({ settings }: MirrorState, name: string): string | undefined {
   return settings.get(`source.${name}`);
 }
 
-/** Runs the planners of a sync for a link that does not exist yet. */
-export async function checkLink(
+/** Runs the planners of a sync for a mirror that does not exist yet. */
+export async function checkMirror(
   context: SyncContext,
   name: string,
   options: MirrorOptions,
-): Promise<{ definition: LinkDefinition; plan: MirrorPlan }> {
+): Promise<{ definition: MirrorDefinition; plan: MirrorPlan }> {
   const choice = changedChoice(defaultChoice, options);
   const { stored, notes } = sealSource(context, name, propertiesOf(options));
-  const { settings, secrets } = linkFieldsOf(stored);
-  const definition: LinkDefinition = {
+  const { settings, secrets } = mirrorFieldsOf(stored);
+  const definition: MirrorDefinition = {
     sourceClusterId: '',
     isPaused: false,
     bytesPerSecond: options.bytesPerSecond ?? 0,
     settings: new Map([...settings, [choiceSetting, JSON.stringify(choice)]]),
     secrets,
   };
-  const link: MirrorLink = { ...definition, name, version: 0, notes: PersistentMap.empty() };
-  const config = sourceConfigOf(context, link);
+  const mirror: MirrorState = { ...definition, name, version: 0, notes: PersistentMap.empty() };
+  const config = sourceConfigOf(context, mirror);
   const source = new SourceClient(context, config);
   try {
     const remarks = notes.map((note) => remark('source', '', note));
-    const plan = await planOf({ context, source, config, isCheck: true, link: () => link }, remarks);
+    const plan = await planOf({ context, source, config, isCheck: true, mirror: () => mirror }, remarks);
     return { definition: { ...definition, sourceClusterId: plan.sourceClusterId }, plan };
   } finally {
     source.close();
@@ -51,7 +57,7 @@ export async function checkLink(
 }
 
 async function planOf(run: SyncRun, remarks: readonly Notice[]): Promise<MirrorPlan> {
-  const { context, source, link } = run;
+  const { context, source, mirror } = run;
   const sourceClusterId = (await source.metadata([])).clusterId ?? '';
   if (sourceClusterId === context.metadata.image().cluster.clusterId)
     throw new MirrorError(
@@ -60,7 +66,7 @@ async function planOf(run: SyncRun, remarks: readonly Notice[]): Promise<MirrorP
   const [topics, access, schemas] = await Promise.all([syncTopics(run), syncAccess(run), syncSchemas(run)]);
   const names = new Set(topics.topics.map(({ name }) => name));
   const groups = await readGroups(source, {
-    pattern: choiceOf(link()).groups,
+    pattern: choiceOf(mirror()).groups,
     topics: names,
     requireStable: false,
     image: context.metadata.image(),
@@ -106,43 +112,44 @@ async function unreadable(source: SourceClient, names: ReadonlySet<string>): Pro
 /** Stored secrets are never combined with new properties. Otherwise a new address would be a way to read them. */
 export async function changedDefinition(
   context: SyncContext,
-  link: MirrorLink,
+  mirror: MirrorState,
   options: MirrorOptions,
-): Promise<Pick<LinkDefinition, 'settings' | 'secrets' | 'bytesPerSecond'> & { notices: Notice[] }> {
-  const choice = changedChoice(choiceOf(link), options);
+): Promise<Pick<MirrorDefinition, 'settings' | 'secrets' | 'bytesPerSecond'> & { notices: Notice[] }> {
+  const choice = changedChoice(choiceOf(mirror), options);
   const { settings, secrets, notices } =
-    options.source.length === 0 ? { ...link, notices: [] } : await triedConnection(context, link, options);
+    options.source.length === 0 ? { ...mirror, notices: [] } : await triedConnection(context, mirror, options);
   return {
     settings: new Map([...settings, [choiceSetting, JSON.stringify(choice)]]),
     secrets,
-    bytesPerSecond: options.bytesPerSecond ?? link.bytesPerSecond,
+    bytesPerSecond: options.bytesPerSecond ?? mirror.bytesPerSecond,
     notices,
   };
 }
 
 async function triedConnection(
   context: SyncContext,
-  link: MirrorLink,
+  mirror: MirrorState,
   options: MirrorOptions,
-): Promise<Pick<LinkDefinition, 'settings' | 'secrets'> & { notices: Notice[] }> {
+): Promise<Pick<MirrorDefinition, 'settings' | 'secrets'> & { notices: Notice[] }> {
   const addresses = ['bootstrap.servers', registrySetting];
-  const hasLogin = link.secrets.length > 0 || (sourceSetting(link, 'security.protocol') ?? 'PLAINTEXT') !== 'PLAINTEXT';
+  const hasLogin =
+    mirror.secrets.length > 0 || (sourceSetting(mirror, 'security.protocol') ?? 'PLAINTEXT') !== 'PLAINTEXT';
   if (hasLogin && options.source.every(({ name }) => addresses.includes(name)))
     throw new MirrorError(
       'a new address needs the other properties of the connection again; add --from-config',
       ErrorCode.INVALID_CONFIG,
     );
   const kept = addresses
-    .map((name) => ({ name, value: sourceSetting(link, name) ?? '' }))
+    .map((name) => ({ name, value: sourceSetting(mirror, name) ?? '' }))
     .filter(({ value }) => value !== '');
-  const { stored, notes } = sealSource(context, link.name, propertiesOf({ source: [...kept, ...options.source] }));
-  const fields = linkFieldsOf(stored);
-  const config = sourceConfigOf(context, { ...link, ...fields });
-  const source = new SourceClient(context, config, { clusterId: link.sourceClusterId });
+  const { stored, notes } = sealSource(context, mirror.name, propertiesOf({ source: [...kept, ...options.source] }));
+  const fields = mirrorFieldsOf(stored);
+  const config = sourceConfigOf(context, { ...mirror, ...fields });
+  const source = new SourceClient(context, config, { clusterId: mirror.sourceClusterId });
   try {
     await source.metadata([]);
     if (config[registrySetting] !== undefined)
-      await new RegistryReader(pacedGet(context, choiceOf(link).registryRequestsPerSecond), config).listSubjects();
+      await new RegistryReader(pacedGet(context, choiceOf(mirror).registryRequestsPerSecond), config).listSubjects();
     return { ...fields, notices: notes.map((note) => remark('source', '', note)) };
   } finally {
     source.close();

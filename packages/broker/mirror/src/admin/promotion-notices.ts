@@ -1,12 +1,12 @@
 /** Describes what a promotion leaves behind, in the same words before it and in its report. */
 import { ErrorCode } from '@ottla/base';
-import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
+import { type MirrorTopic, topicsOfMirror } from '@ottla/metadata-core';
 import type { DescribeMirrorResponse, PlannedPromotion } from '@ottla/rpc';
 import { leftAtOttla } from '../plans/left-behind.ts';
 import { blocker, MirrorError, type Notice, namesText, remark, shownNotices, warning } from '../plans/notices.ts';
-import type { LinkSync } from '../sync/link-sync.ts';
+import type { MirrorSync } from '../sync/mirror-sync.ts';
 import type { SyncContext } from '../sync/sync-context.ts';
-import { describeLink, skippedRecords } from './describe-link.ts';
+import { describeMirror, skippedRecords } from './describe-mirror.ts';
 
 /**
  * The last sync may be an hour old, so the source is read again. A forced promotion must not wait for a lost source, and a registry can
@@ -14,7 +14,7 @@ import { describeLink, skippedRecords } from './describe-link.ts';
  */
 export async function previewPromotion(
   context: SyncContext,
-  sync: LinkSync,
+  sync: MirrorSync,
   planned: PlannedPromotion,
 ): Promise<DescribeMirrorResponse> {
   if (!planned.force) await Promise.all([sync.sync('access'), sync.sync('topics').then(() => sync.sync('groups'))]);
@@ -22,7 +22,7 @@ export async function previewPromotion(
   const notices = planned.force
     ? forcedNotices(sync, topics)
     : [...obstacles(sync, topics), ...sync.notices, ...skippedRecords(topics)];
-  const status = await describeLink(context, sync);
+  const status = await describeMirror(context, sync);
   if (status.registry !== undefined && !sync.hasRun('schemas'))
     notices.push(warning('schema', '', 'the registry is still being read, so its problems are not known yet'));
   return {
@@ -32,9 +32,9 @@ export async function previewPromotion(
   };
 }
 
-/** All topics of the link if `names` is empty. Throws if it lacks one. */
-export function requestedTopics({ metadata }: SyncContext, link: string, names: readonly string[]): LinkedTopic[] {
-  const all = topicsOfLink(metadata.image(), link);
+/** All topics of the mirror if `names` is empty. Throws if it lacks one. */
+export function requestedTopics({ metadata }: SyncContext, link: string, names: readonly string[]): MirrorTopic[] {
+  const all = topicsOfMirror(metadata.image(), link);
   const known = new Set(all.map(({ name }) => name));
   const unknown = names.filter((name) => !known.has(name));
   if (unknown.length > 0 || all.length === 0) {
@@ -54,14 +54,14 @@ export function concerns({ topics }: PlannedPromotion, notice: Notice): boolean 
 }
 
 /** The states in which only a forced promotion is possible. */
-export function obstacles({ link }: LinkSync, topics: readonly LinkedTopic[]): Notice[] {
-  if (link.isPaused) return [blocker('source', '', `the mirror is paused; run "ottla mirror resume ${link.name}"`)];
+export function obstacles({ mirror }: MirrorSync, topics: readonly MirrorTopic[]): Notice[] {
+  if (mirror.isPaused) return [blocker('source', '', `the mirror is paused; run "ottla mirror resume ${mirror.name}"`)];
   return topics
     .filter(isStopped)
     .map(({ name, mirror }) => blocker('topic', name, `the copy of ${name} has stopped: ${mirror.reason}`));
 }
 
-export function forcedNotices(sync: LinkSync, topics: readonly LinkedTopic[]): Notice[] {
+export function forcedNotices(sync: MirrorSync, topics: readonly MirrorTopic[]): Notice[] {
   const agoMs = sync.groupsSyncedAgoMs;
   const when = agoMs === undefined ? 'at an unknown time' : `${Math.ceil(agoMs / 1000)} s ago`;
   // A broker that began to coordinate after the loss of the source knows neither its groups, nor whether it is an Ottla.
@@ -93,6 +93,6 @@ export function forcedNotices(sync: LinkSync, topics: readonly LinkedTopic[]): N
   ];
 }
 
-function isStopped({ mirror }: LinkedTopic): boolean {
+function isStopped({ mirror }: MirrorTopic): boolean {
   return mirror.phase === 'stopped';
 }

@@ -1,6 +1,6 @@
 import { messageOf } from '@ottla/base';
 import { SourceError } from '@ottla/kafka-source';
-import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
+import { type MirrorTopic, topicsOfMirror } from '@ottla/metadata-core';
 import type { MirrorPromotion, PromoteMirrorRequest, PromoteMirrorResponse } from '@ottla/rpc';
 import type { MirrorAudit } from '@ottla/services';
 import { awaitsPromotion, Note } from '../plans/choice.ts';
@@ -9,11 +9,11 @@ import { forcedSyncMsMax } from '../plans/limits.ts';
 import { MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
 import { type PartitionOffsets, partitionKey } from '../plans/plan-offsets.ts';
 import { isCopyOf } from '../plans/plan-topics.ts';
-import type { LinkSync, SyncPart } from '../sync/link-sync.ts';
+import type { MirrorSync, SyncPart } from '../sync/mirror-sync.ts';
 import { listTopics, readOffsets } from '../sync/read-source.ts';
-import { changeLink, changeNotes, type SyncContext } from '../sync/sync-context.ts';
+import { changeMirror, changeNotes, type SyncContext } from '../sync/sync-context.ts';
 import { moveShareGroups } from '../sync/sync-groups.ts';
-import { copiesByKey, known, skippedRecords } from './describe-link.ts';
+import { copiesByKey, known, skippedRecords } from './describe-mirror.ts';
 import { concerns, forcedNotices, obstacles, requestedTopics } from './promotion-notices.ts';
 
 type Step = Omit<PromoteMirrorResponse, 'attempt'>;
@@ -24,7 +24,7 @@ type Step = Omit<PromoteMirrorResponse, 'attempt'>;
  */
 export class Promotion {
   readonly #context: SyncContext;
-  readonly #sync: LinkSync;
+  readonly #sync: MirrorSync;
   readonly #request: PromoteMirrorRequest;
   readonly #alreadyPromoted: ReadonlySet<string>;
   /** The source has not changed since this observation. */
@@ -34,7 +34,7 @@ export class Promotion {
   /** Those of the last sync before the promotion. */
   #notices: readonly Notice[] = [];
 
-  constructor(context: SyncContext, sync: LinkSync, request: PromoteMirrorRequest) {
+  constructor(context: SyncContext, sync: MirrorSync, request: PromoteMirrorRequest) {
     this.#context = context;
     this.#sync = sync;
     this.#request = request;
@@ -68,12 +68,12 @@ export class Promotion {
     return { waitingFor: '', lagRecords: 0, begun: true, report: this.#report(notices) };
   }
 
-  #topics(): LinkedTopic[] {
+  #topics(): MirrorTopic[] {
     return requestedTopics(this.#context, this.#request.name, this.#request.topics);
   }
 
   /** A periodic sync between the last observation and the promotion could store lower offsets, which nothing would correct. */
-  #promoteIfReady(): Promise<LinkedTopic[] | string> {
+  #promoteIfReady(): Promise<MirrorTopic[] | string> {
     return this.#sync.withoutGroupSync(async () => {
       const ready = await this.#prepare().catch(unreachableText);
       return typeof ready === 'string' ? ready : ((await this.#moveShareGroups()) ?? this.#promote(ready));
@@ -100,7 +100,7 @@ export class Promotion {
   }
 
   /** The topics that can be promoted now, or the reason to wait. */
-  async #prepare(): Promise<LinkedTopic[] | string> {
+  async #prepare(): Promise<MirrorTopic[] | string> {
     const first = await this.#syncAndDecide(this.#latest === undefined ? ['topics', 'access'] : ['topics']);
     // Producers register a schema before they use it, so now the registry has those of all records. Reading it can take long, and
     // therefore the source is observed once more.
@@ -109,7 +109,7 @@ export class Promotion {
     return this.#syncAndDecide(['topics', 'schemas', 'access']);
   }
 
-  async #syncAndDecide(parts: readonly SyncPart[]): Promise<LinkedTopic[] | string> {
+  async #syncAndDecide(parts: readonly SyncPart[]): Promise<MirrorTopic[] | string> {
     const results = await Promise.all(parts.map((part) => this.#sync.sync(part)));
     const notices = results.flatMap((result) => result.notices).filter((notice) => concerns(this.#request, notice));
     const problem = notices.find(({ blocks }) => blocks);
@@ -129,7 +129,7 @@ export class Promotion {
   }
 
   /** Copies the offsets of the groups, and then reads the ends of the source. */
-  async #observe(topics: readonly LinkedTopic[]): Promise<{ observation: Observation; notices: Notice[] }> {
+  async #observe(topics: readonly MirrorTopic[]): Promise<{ observation: Observation; notices: Notice[] }> {
     const names = namesOf(topics);
     const { groups, copies, notices, diverged, isPartial = false } = await this.#sync.syncLastOffsets(names);
     const counts = await this.#readSourceEnds(topics);
@@ -155,7 +155,7 @@ export class Promotion {
   }
 
   /** Returns the numbers of partitions at the source. */
-  async #readSourceEnds(topics: readonly LinkedTopic[]): Promise<Map<string, number>> {
+  async #readSourceEnds(topics: readonly MirrorTopic[]): Promise<Map<string, number>> {
     const { source } = this.#sync.connection;
     const byName = new Map(topics.map((topic) => [topic.name, topic]));
     const listed = (await listTopics(source)).filter(({ name, topicId }) => {
@@ -167,7 +167,7 @@ export class Promotion {
   }
 
   /** Takes what a damaged source still gives, but does not wait for its timeouts. */
-  async #prepareForced(): Promise<LinkedTopic[]> {
+  async #prepareForced(): Promise<MirrorTopic[]> {
     const sync = this.#sync;
     const topics = this.#topics().filter(awaitsPromotion);
     await sync.within(
@@ -182,13 +182,13 @@ export class Promotion {
     return topics;
   }
 
-  async #promote(topics: LinkedTopic[]): Promise<LinkedTopic[]> {
+  async #promote(topics: MirrorTopic[]): Promise<MirrorTopic[]> {
     const { name } = this.#sync;
-    const waiting = topicsOfLink(this.#context.metadata.image(), name).filter(awaitsPromotion);
+    const waiting = topicsOfMirror(this.#context.metadata.image(), name).filter(awaitsPromotion);
     const notes = topics.map((topic) => Note.promoted + topic.name);
     if (waiting.length === topics.length) notes.push(Note.finished);
     await changeNotes(this.#context, name, 'add', notes);
-    await changeLink(this.#context, name, { kind: 'promote', topicIds: topics.map(({ id }) => id) });
+    await changeMirror(this.#context, name, { kind: 'promote', topicIds: topics.map(({ id }) => id) });
     return topics;
   }
 
@@ -219,7 +219,7 @@ export class Promotion {
   }
 }
 
-function namesOf(topics: readonly LinkedTopic[]): Set<string> {
+function namesOf(topics: readonly MirrorTopic[]): Set<string> {
   return new Set(topics.map(({ name }) => name));
 }
 

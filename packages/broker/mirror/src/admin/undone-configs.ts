@@ -1,9 +1,9 @@
 /**
- * Finds the config changes of mirror topics that their link would undo within seconds. That depends on the source: Kafka has no schema
- * validation, so a mirror may have its own, while another Ottla decides on it.
+ * Finds the config changes of mirror topics that their mirror would undo within seconds. That depends on the source: Kafka has no schema
+ * validation, so a mirror topic may have its own, while another Ottla decides on it.
  */
 import { SourceClient, SourceError } from '@ottla/kafka-source';
-import { ConfigResourceType, configOf, effectiveConfigOf, type MirrorLink, topicByName } from '@ottla/metadata-core';
+import { ConfigResourceType, configOf, effectiveConfigOf, type MirrorState, topicByName } from '@ottla/metadata-core';
 import type { ProposedConfigs } from '@ottla/services';
 import { sourceConfigOf } from '../context.ts';
 import { configCheckMsMax } from '../plans/limits.ts';
@@ -12,15 +12,15 @@ import type { SourceTopic } from '../plans/plan-topics.ts';
 import { listTopics, withConfigs } from '../sync/read-source.ts';
 import type { SyncContext } from '../sync/sync-context.ts';
 
-/** The reasons to refuse, by topic. A link that is paused or has lost its source undoes nothing, so a promotion can be prepared then. */
+/** The reasons to refuse, by topic. A mirror that is paused or has lost its source undoes nothing, so a promotion can be prepared then. */
 export async function configRefusals(context: SyncContext, proposed: ProposedConfigs): Promise<Map<string, string>> {
   const image = context.metadata.image();
   const inherited = effectiveConfigOf(image, new Map(), context.defaults);
   const refusals = new Map<string, string>();
-  const check = async (link: MirrorLink): Promise<void> => {
-    const names = [...proposed.keys()].filter((name) => topicByName(image, name)?.mirror?.link === link.name);
-    if (link.isPaused || names.length === 0) return;
-    for (const { name, configs } of await readSource(context, link, names)) {
+  const check = async (mirror: MirrorState): Promise<void> => {
+    const names = [...proposed.keys()].filter((name) => topicByName(image, name)?.mirror?.link === mirror.name);
+    if (mirror.isPaused || names.length === 0) return;
+    for (const { name, configs } of await readSource(context, mirror, names)) {
       const own = proposed.get(name);
       if (own === undefined || typeof configs === 'string') continue;
       const replicas = topicByName(image, name)?.partitions[0]?.replicas.length ?? 1;
@@ -29,7 +29,7 @@ export async function configRefusals(context: SyncContext, proposed: ProposedCon
       if (undone.length > 0)
         refusals.set(
           name,
-          `Topic ${name} is a mirror topic, and mirror ${link.name} would undo the change of ${undone.join(', ')}; change it on the source, or here after "ottla mirror promote ${link.name}". Nothing was changed.`,
+          `Topic ${name} is a mirror topic, and mirror ${mirror.name} would undo the change of ${undone.join(', ')}; change it on the source, or here after "ottla mirror promote ${mirror.name}". Nothing was changed.`,
         );
     }
   };
@@ -37,7 +37,7 @@ export async function configRefusals(context: SyncContext, proposed: ProposedCon
   return refusals;
 }
 
-async function readSource(context: SyncContext, link: MirrorLink, names: readonly string[]): Promise<SourceTopic[]> {
+async function readSource(context: SyncContext, mirror: MirrorState, names: readonly string[]): Promise<SourceTopic[]> {
   let source: SourceClient | undefined;
   let expire = (): void => undefined;
   const expired = new Promise<SourceTopic[]>((resolve) => (expire = () => resolve([])));
@@ -45,7 +45,7 @@ async function readSource(context: SyncContext, link: MirrorLink, names: readonl
   const read = async (client: SourceClient): Promise<SourceTopic[]> =>
     withConfigs(client, await listTopics(client, names));
   try {
-    source = new SourceClient(context, sourceConfigOf(context, link), { clusterId: link.sourceClusterId });
+    source = new SourceClient(context, sourceConfigOf(context, mirror), { clusterId: mirror.sourceClusterId });
     return await Promise.race([read(source), expired]);
   } catch (error) {
     if (error instanceof SourceError) return [];

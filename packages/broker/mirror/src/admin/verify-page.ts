@@ -20,7 +20,7 @@ import { namesShownMax, verifyPageBytes, verifyWaitMsMax } from '../plans/limits
 import { MirrorError } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
 import { isCopyOf } from '../plans/plan-topics.ts';
-import type { LinkSync } from '../sync/link-sync.ts';
+import type { MirrorSync } from '../sync/mirror-sync.ts';
 import { registrySetting } from '../sync/read-registry.ts';
 import { type ListedTopic, listTopics, readOffsets, responseText } from '../sync/read-source.ts';
 import { errorOf, type SyncContext } from '../sync/sync-context.ts';
@@ -29,7 +29,7 @@ import { sourceSetting } from './definition.ts';
 /** Rejects with a retriable error if a leader of either side changes, or if records are deleted meanwhile. */
 export async function verifyPage(
   context: SyncContext,
-  sync: LinkSync,
+  sync: MirrorSync,
   request: VerifyMirrorRequest,
 ): Promise<VerifyMirrorResponse> {
   const { topic: name, partition, endOffset } = request;
@@ -84,7 +84,7 @@ export async function verifyPage(
 
 async function compareRange(
   context: SyncContext,
-  sync: LinkSync,
+  sync: MirrorSync,
   listed: ListedTopic,
   range: VerifyMirrorRequest,
 ): Promise<Omit<VerifyMirrorResponse, 'uncopiedOffsets'>> {
@@ -94,7 +94,7 @@ async function compareRange(
     readCopy(context, range),
   ]);
   const policy = topicConfigValue(metadata.image(), range.topic, defaults, topicConfigDeclarations.cleanupPolicy);
-  const hasRegistry = sourceSetting(sync.link, registrySetting) !== undefined;
+  const hasRegistry = sourceSetting(sync.mirror, registrySetting) !== undefined;
   return {
     ...compareBatches(theirs, ours, { ...range, compression, isCompacted: policy.includes('compact') }),
     startOffset: range.startOffset,

@@ -1,11 +1,11 @@
-/** Collects the state of a link's partitions from their leaders. */
-import { topicsOfLink } from '@ottla/metadata-core';
+/** Collects the state of a mirror's partitions from their leaders. */
+import { topicsOfMirror } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { type OwnCopy, peerMirrorService } from '@ottla/rpc';
 import type { MirrorContext } from '../context.ts';
 import type { PartitionCopier } from './partition-copier.ts';
 
-/** The state of one partition of a link. Numbers are -1 while they are unknown. */
+/** The state of one partition of a mirror. Numbers are -1 while they are unknown. */
 export interface PartitionCopy {
   readonly topic: string;
   readonly partition: number;
@@ -23,7 +23,7 @@ export interface PartitionCopy {
   readonly skippedOffsets: number;
   /** Whether the leader accepts the writes of clients. */
   readonly isWritable: boolean;
-  /** Why the copy or its promotion does not advance; empty if it does, or if the link is paused. */
+  /** Why the copy or its promotion does not advance; empty if it does, or if the mirror is paused. */
   readonly problem: string;
 }
 
@@ -37,9 +37,9 @@ const unknownCopy = {
   isWritable: false,
 };
 
-/** One row for each partition of the link's topics, sorted by topic and partition. */
+/** One row for each partition of the mirror's topics, sorted by topic and partition. */
 export async function describeCopies({ metadata, peers }: MirrorContext, link: string): Promise<PartitionCopy[]> {
-  const topics = topicsOfLink(metadata.image(), link);
+  const topics = topicsOfMirror(metadata.image(), link);
   const leaders = new Set(topics.flatMap(({ partitions }) => partitions.map(({ leader }) => leader)));
   const reported = new Map<string, Omit<PartitionCopy, 'topic' | 'skippedOffsets'>>();
   await Promise.all(
@@ -72,7 +72,7 @@ export function describeOwnCopies(
   copiers: ReadonlyMap<Partition, PartitionCopier>,
 ): OwnCopy[] {
   const copies: OwnCopy[] = [];
-  for (const { id, mirror } of topicsOfLink(metadata.image(), link))
+  for (const { id, mirror } of topicsOfMirror(metadata.image(), link))
     for (const partition of partitions.topicWithId(id)?.partitions ?? []) {
       if (partition?.isLeader !== true) continue;
       const { index, records, highWatermark, mode } = partition;

@@ -1,5 +1,11 @@
 import { type Repeater, repeat, ThrottledLog, untilWoken } from '@ottla/base';
-import { isMirror, type MetadataDelta, type MetadataImage, type MirrorLink, topicsOfLink } from '@ottla/metadata-core';
+import {
+  isMirrorTopic,
+  type MetadataDelta,
+  type MetadataImage,
+  type MirrorState,
+  topicsOfMirror,
+} from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { peerMirrorService } from '@ottla/rpc';
 import type { MirrorContext } from '../context.ts';
@@ -7,8 +13,8 @@ import { mirrorRules } from '../core/rules.ts';
 import { reconcileDelayMs, upkeepMs } from '../limits.ts';
 import { describeCopies, describeOwnCopies, type PartitionCopy } from './copy-status.ts';
 import { reportToMetadata } from './leader-reports.ts';
-import { LinkFetcher } from './link-fetcher.ts';
 import { declareMirrorMetrics } from './metrics.ts';
+import { MirrorFetcher } from './mirror-fetcher.ts';
 import { type CopyContext, PartitionCopier } from './partition-copier.ts';
 
 /** Copies the records of all mirror partitions that this broker leads, and seals them when they are promoted. */
@@ -16,8 +22,8 @@ export class Copying {
   readonly #context: CopyContext;
   /** It may be behind the metadata for a moment, so a copier checks its role before each change. */
   #copiers = new Map<Partition, PartitionCopier>();
-  /** By link. Only links with partitions to fetch have one, so a paused link has no connection. */
-  readonly #fetchers = new Map<string, LinkFetcher>();
+  /** By mirror. Only mirrors with partitions to fetch have one, so a paused mirror has no connection. */
+  readonly #fetchers = new Map<string, MirrorFetcher>();
   /** No timer runs on a broker without mirror partitions. */
   readonly #dueWork: Repeater;
   #mustReconcile = false;
@@ -43,16 +49,16 @@ export class Copying {
     this.#reconcileSoon();
   }
 
-  follow({ links, topicsCreated, topicsChanged, topicsDeleted }: MetadataDelta): void {
+  follow({ links: mirrors, topicsCreated, topicsChanged, topicsDeleted }: MetadataDelta): void {
     const topics = [...topicsCreated, ...topicsChanged, ...topicsDeleted];
-    if (links.length > 0 || topics.some(({ mirror }) => mirror !== undefined)) this.#reconcileSoon();
+    if (mirrors.length > 0 || topics.some(({ mirror }) => mirror !== undefined)) this.#reconcileSoon();
   }
 
   roleChanged(partition: Partition): void {
     if (partition.mode.kind === 'mirror') this.#reconcileSoon();
   }
 
-  /** Asks the leaders of all partitions of the link. Never rejects. */
+  /** Asks the leaders of all partitions of the mirror. Never rejects. */
   describe(link: string): Promise<PartitionCopy[]> {
     return describeCopies(this.#context, link);
   }
@@ -89,33 +95,33 @@ export class Copying {
     const copiers = new Map<Partition, PartitionCopier>();
     for (const partition of this.#context.partitions) {
       const topic = image.topics.get(partition.topicId);
-      if (!partition.isLeader || topic?.mirror === undefined || !isMirror(topic)) continue;
+      if (!partition.isLeader || topic?.mirror === undefined || !isMirrorTopic(topic)) continue;
       copiers.set(
         partition,
         this.#copiers.get(partition) ?? new PartitionCopier(this.#context, partition, topic.mirror),
       );
     }
     this.#copiers = copiers;
-    // A link that was deleted and created again may have the same version, but has other settings.
-    for (const [name, { link }] of this.#fetchers) {
+    // A mirror that was deleted and created again may have the same version, but has other settings.
+    for (const [name, { mirror }] of this.#fetchers) {
       const current = image.links.get(name);
-      if (current?.version !== link.version || current.settings !== link.settings) this.#closeFetcher(name);
+      if (current?.version !== mirror.version || current.settings !== mirror.settings) this.#closeFetcher(name);
     }
-    for (const link of image.links.values()) this.#assign(image, link);
+    for (const mirror of image.links.values()) this.#assign(image, mirror);
   }
 
-  #assign(image: MetadataImage, link: MirrorLink): void {
+  #assign(image: MetadataImage, mirror: MirrorState): void {
     const own = [...this.#copiers.values()].filter(
-      (copier) => copier.link === link.name && copier.mirror?.phase === 'copying',
+      (copier) => copier.link === mirror.name && copier.mirror?.phase === 'copying',
     );
-    if (own.length === 0 || link.isPaused) {
-      this.#closeFetcher(link.name);
+    if (own.length === 0 || mirror.isPaused) {
+      this.#closeFetcher(mirror.name);
       return;
     }
-    const copied = topicsOfLink(image, link.name).filter(({ mirror }) => mirror.phase === 'copying');
+    const copied = topicsOfMirror(image, mirror.name).filter(({ mirror }) => mirror.phase === 'copying');
     const leaders = new Set(copied.flatMap(({ partitions }) => partitions.map(({ leader }) => leader)));
-    const fetcher = this.#fetchers.get(link.name) ?? new LinkFetcher(this.#context, link);
-    this.#fetchers.set(link.name, fetcher);
+    const fetcher = this.#fetchers.get(mirror.name) ?? new MirrorFetcher(this.#context, mirror);
+    this.#fetchers.set(mirror.name, fetcher);
     const peerIds = [...leaders].filter((id) => id >= 0 && id !== this.#context.nodeId);
     fetcher.assign(new Set(own), peerIds);
   }

@@ -7,8 +7,8 @@ import { type CopiedPartition, forcedPromotionOf } from '../core/stop-reasons.ts
 import { busyWaitMs, fetchWaitMs, partitionsPerPauseMs, retryMsMin } from '../limits.ts';
 import type { CopyContext, Cursor, PartitionCopier } from './partition-copier.ts';
 
-/** The parts that the loops of one link share. */
-export interface LoopLink {
+/** The parts that the loops of one mirror share. */
+export interface LoopMirror {
   readonly client: SourceClient;
   readonly rate: RateLimit;
   /** The partition needs new metadata of the source before its next fetch. */
@@ -27,12 +27,12 @@ type Request = Map<string, Requested>;
 const earliestTimestamp = -2;
 
 /**
- * Fetches all partitions of a link that one broker of the source leads. The offsets of a request follow from the previous response, so
+ * Fetches all partitions of a mirror that one broker of the source leads. The offsets of a request follow from the previous response, so
  * one request is in flight. Meanwhile the disk and the followers work on up to two earlier responses.
  */
 export class FetchLoop {
   readonly #context: CopyContext;
-  readonly #link: LoopLink;
+  readonly #mirror: LoopMirror;
   readonly #brokerId: number;
   /** With their leader epochs in the source. A partition that gets records moves to the end, so each has its turn. */
   readonly #copiers = new Map<PartitionCopier, number>();
@@ -40,9 +40,9 @@ export class FetchLoop {
   /** Resolves when the disk has the latest response. */
   #written: Promise<unknown> | undefined;
 
-  constructor(context: CopyContext, link: LoopLink, brokerId: number) {
+  constructor(context: CopyContext, mirror: LoopMirror, brokerId: number) {
     this.#context = context;
-    this.#link = link;
+    this.#mirror = mirror;
     this.#brokerId = brokerId;
   }
 
@@ -63,7 +63,7 @@ export class FetchLoop {
   async #run(): Promise<void> {
     const { clock, timers } = this.#context;
     while (this.#copiers.size > 0) {
-      const limitedMs = Math.min(this.#link.rate.waitMs(clock.monotonicMs()), fetchWaitMs);
+      const limitedMs = Math.min(this.#mirror.rate.waitMs(clock.monotonicMs()), fetchWaitMs);
       const pauseMs = limitedMs > 0 ? limitedMs : await this.#round();
       if (pauseMs > 0) await wait(timers, Math.ceil(pauseMs));
     }
@@ -84,7 +84,7 @@ export class FetchLoop {
     try {
       const earlier = this.#written;
       const body = this.#bodyOf(request, isBusy ? busyWaitMs : fetchWaitMs);
-      const { response, buffer } = await this.#link.client.fetch(this.#brokerId, body);
+      const { response, buffer } = await this.#mirror.client.fetch(this.#brokerId, body);
       const { outOfRange, hasBacklog } = this.#take(request, response, buffer);
       if (outOfRange.size > 0) await this.#findStarts(outOfRange);
       await earlier;
@@ -96,7 +96,7 @@ export class FetchLoop {
   }
 
   #bodyOf(request: Request, maxWaitMs: number): FetchRequestInput {
-    const maxBytes = this.#link.rate.requestBytesMax;
+    const maxBytes = this.#mirror.rate.requestBytesMax;
     const topics = byTopic(
       request,
       ({ copier: { partition }, cursor: { position, endOffset }, sourceLeaderEpoch }) => ({
@@ -145,7 +145,7 @@ export class FetchLoop {
 
   #noteReceived(copier: PartitionCopier, bytes: number): void {
     if (bytes === 0) return;
-    this.#link.rate.noteReceived(bytes, this.#context.clock.monotonicMs());
+    this.#mirror.rate.noteReceived(bytes, this.#context.clock.monotonicMs());
     const sourceLeaderEpoch = this.#copiers.get(copier) ?? -1;
     this.#copiers.delete(copier);
     this.#copiers.set(copier, sourceLeaderEpoch);
@@ -158,7 +158,7 @@ export class FetchLoop {
       currentLeaderEpoch: sourceLeaderEpoch,
       timestamp: earliestTimestamp,
     })).map(({ topic: name, partitions }) => ({ name, partitions }));
-    const response = await this.#link.client.request(this.#brokerId, 'ListOffsets', {
+    const response = await this.#mirror.client.request(this.#brokerId, 'ListOffsets', {
       replicaId: -1,
       isolationLevel: 0,
       topics,
@@ -173,7 +173,7 @@ export class FetchLoop {
   }
 
   #lose(copier: PartitionCopier, problem: string): void {
-    if (this.#copiers.has(copier)) this.#link.lostRoute(copier, problem);
+    if (this.#copiers.has(copier)) this.#mirror.lostRoute(copier, problem);
   }
 }
 

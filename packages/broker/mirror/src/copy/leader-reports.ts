@@ -11,17 +11,17 @@ export async function reportToMetadata(context: CopyContext, copiers: readonly P
 }
 
 async function changePhases(context: CopyContext, copiers: readonly PartitionCopier[]): Promise<void> {
-  const reportsByLink = new Map<string, MirrorEndReport[]>();
+  const reportsByMirror = new Map<string, MirrorEndReport[]>();
   const stopping: PartitionCopier[] = [];
   for (const copier of copiers) {
     if (copier.pendingStop !== undefined) stopping.push(copier);
     const report = seal(context, copier);
     if (report === undefined) continue;
-    const reports = reportsByLink.get(copier.link) ?? [];
+    const reports = reportsByMirror.get(copier.link) ?? [];
     if (reports.length < reportsPerCommandMax) reports.push(report);
-    reportsByLink.set(copier.link, reports);
+    reportsByMirror.set(copier.link, reports);
   }
-  for (const [link, reports] of reportsByLink)
+  for (const [link, reports] of reportsByMirror)
     await context.metadata.submit({ kind: 'changeMirror', link, change: { kind: 'advance', reports } });
   for (const copier of stopping) if (!(await storeStop(context, copier))) return;
 }

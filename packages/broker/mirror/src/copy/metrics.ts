@@ -1,7 +1,7 @@
 import type { Metrics } from '@ottla/base';
 import type { CopyContext, PartitionCopier } from './partition-copier.ts';
 
-/** Declares the metrics of the mirror partitions that this broker leads. Returns the counters of a link. */
+/** Declares the metrics of the mirror partitions that this broker leads. Returns the counters of a mirror. */
 export function declareMirrorMetrics(
   metrics: Metrics,
   copiers: () => Iterable<PartitionCopier>,

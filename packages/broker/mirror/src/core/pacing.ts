@@ -2,11 +2,11 @@
 import { assert } from '@ottla/base';
 import { fetchBytesMax, rateWindowMs } from '../limits.ts';
 
-/** The time whose bytes one request may ask for, and the most that an idle link saves up. */
+/** The time whose bytes one request may ask for, and the most that an idle mirror saves up. */
 const burstMs = 250;
 
 /**
- * A broker's part of the rate of a link. Each broker that leads partitions has an equal share, and those that need more divide what the
+ * A broker's part of the rate of a mirror. Each broker that leads partitions has an equal share, and those that need more divide what the
  * others have left in their last window. A response is paid after its arrival, because one batch may exceed any requested size.
  */
 export class RateLimit {

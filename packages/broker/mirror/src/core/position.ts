@@ -12,7 +12,7 @@
  * With a gap from offset 5 to 9 between two epochs, a new replica of Kafka ends the first epoch at 9, and one of Ottla at 5. For a copy that
  * ends at 7, the latter resembles an unclean election whose records were compacted. So it counts as one if the topic allows them.
  *
- * INV-MIRROR-1: each record of a mirror has the offset that it has in the source.
+ * INV-MIRROR-1: each record of a mirror topic has the offset that it has in the source.
  */
 import { assert } from '@ottla/base';
 import { resetProducerId } from '@ottla/log';
@@ -82,7 +82,7 @@ export interface Append {
 
 export type Decision =
   | Append
-  /** The next batch is a reset by a source that is a mirror itself, and has skipped records. Ours must be deleted first, like its own. */
+  /** The next batch is a reset by a source that is a mirror topic itself, and has skipped records. Ours must be deleted first, like its own. */
   | { readonly kind: 'resetIsEarly' }
   /** The response had no room for this partition. */
   | { readonly kind: 'repeat' }

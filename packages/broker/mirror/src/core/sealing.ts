@@ -1,5 +1,5 @@
 /**
- * Decides the steps by which the leader of a partition ends its time as a mirror. They follow from the log and the metadata alone, so
+ * Decides the steps by which the leader of a partition ends its copying. They follow from the log and the metadata alone, so
  * the next leader continues after a crash at any point.
  *
  *     commit the copied batches ─▶ store their end ─▶ append and commit the markers ─▶ report the partition as sealed

@@ -1,7 +1,7 @@
 /** The sentences with which a mirror topic stops. */
 import type { StopCause } from './position.ts';
 
-/** Each command names the link and the topic, because a promotion without a topic ends the copies of all. */
+/** Each command names the mirror and the topic, because a promotion without a topic ends the copies of all. */
 export interface CopiedPartition {
   readonly link: string;
   readonly topic: string;

@@ -1,7 +1,7 @@
-/** The things that a link copies, as its administrator has chosen them, and the link's notes about its own progress. */
+/** The things that a mirror copies, as its administrator has chosen them, and the mirror's notes about its own progress. */
 import { ErrorCode, messageOf } from '@ottla/base';
 import { matchingTopics } from '@ottla/coordinators';
-import { type MetadataImage, type MirrorLink, type TopicState, topicsOfLink } from '@ottla/metadata-core';
+import { type MetadataImage, type MirrorState, type TopicState, topicsOfMirror } from '@ottla/metadata-core';
 import type { MirrorOptions } from '@ottla/rpc';
 import { syncIntervalMsMax, syncIntervalMsMin } from './limits.ts';
 import { MirrorError } from './notices.ts';
@@ -29,10 +29,10 @@ export const defaultChoice: Choice = {
   registryRequestsPerSecond: 50,
 };
 
-/** The setting of a link that has its choice as JSON. A link without it copies only records. */
+/** The setting of a mirror that has its choice as JSON. A mirror without it copies only records. */
 export const choiceSetting = 'choice';
 
-export function choiceOf({ settings }: MirrorLink): Choice {
+export function choiceOf({ settings }: MirrorState): Choice {
   return { ...defaultChoice, ...(JSON.parse(settings.get(choiceSetting) ?? '{}') as Partial<Choice>) };
 }
 
@@ -110,15 +110,15 @@ export function chosenTopics(choice: Choice, names: readonly string[]): Set<stri
   );
 }
 
-/** The keys of a link's notes begin with these. Each note is stored before the change that it is about. */
+/** The keys of a mirror's notes begin with these. Each note is stored before the change that it is about. */
 export const Note = {
-  /** With `aclKey`: the link has created this ACL, and may delete it. */
+  /** With `aclKey`: the mirror has created this ACL, and may delete it. */
   acl: 'acl:',
-  /** With `aclKey`: both clusters had this right, but the link has not created it. So its revocation is only named. */
+  /** With `aclKey`: both clusters had this right, but the mirror has not created it. So its revocation is only named. */
   commonAcl: 'common-acl:',
-  /** With a name: the link writes this subject, and has set its mode. */
+  /** With a name: the mirror writes this subject, and has set its mode. */
   subject: 'subject:',
-  /** With `TOPIC:GROUP`: the link has copied offsets, so it asks for them even if the source no longer lists the group. */
+  /** With `TOPIC:GROUP`: the mirror has copied offsets, so it asks for them even if the source no longer lists the group. */
   offsets: 'offsets:',
   /** With a name: the topic was promoted, so it is not copied again after its deletion. */
   promoted: 'promoted:',
@@ -127,7 +127,7 @@ export const Note = {
 } as const;
 
 /** The rest of each key that begins with `prefix`. */
-export function noted({ notes }: MirrorLink, prefix: string): Set<string> {
+export function noted({ notes }: MirrorState, prefix: string): Set<string> {
   return new Set([...notes.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
 }
 
@@ -136,13 +136,13 @@ export function awaitsPromotion({ mirror }: TopicState): boolean {
 }
 
 /** The names of the topics whose promotion has begun, also of those that were deleted since. */
-export function promotedTopics(image: MetadataImage, link: MirrorLink): Set<string> {
-  const names = noted(link, Note.promoted);
-  for (const topic of topicsOfLink(image, link.name)) if (awaitsPromotion(topic)) names.delete(topic.name);
+export function promotedTopics(image: MetadataImage, mirror: MirrorState): Set<string> {
+  const names = noted(mirror, Note.promoted);
+  for (const topic of topicsOfMirror(image, mirror.name)) if (awaitsPromotion(topic)) names.delete(topic.name);
   return names;
 }
 
-/** A finished link copies nothing, not even new topics. It only watches the source for further writes. */
-export function isFinished(image: MetadataImage, link: MirrorLink): boolean {
-  return link.notes.has(Note.finished) && !topicsOfLink(image, link.name).some(awaitsPromotion);
+/** A finished mirror copies nothing, not even new topics. It only watches the source for further writes. */
+export function isFinished(image: MetadataImage, mirror: MirrorState): boolean {
+  return mirror.notes.has(Note.finished) && !topicsOfMirror(image, mirror.name).some(awaitsPromotion);
 }

@@ -1,4 +1,4 @@
-/** The things that a link cannot copy, or that do not work here. */
+/** The things that a mirror cannot copy, or that do not work here. */
 import { topicConfigDeclarations } from '@ottla/metadata-core';
 import { forMove, type Notice, remark, warning } from './notices.ts';
 import type { SourceTopic } from './plan-topics.ts';

@@ -1,10 +1,10 @@
-/** The bounds of the sync, and of the calls about links. */
+/** The bounds of the sync, and of the calls about mirrors. */
 
 /** Names in one message. Further ones are counted. */
 export const namesShownMax = 10;
 /** Notices of one kind that a response about a mirror lists. Additional notices are only counted. */
 export const noticesPerKindMax = 200;
-/** Milliseconds between two syncs of a link. A shorter interval is refused. */
+/** Milliseconds between two syncs of a mirror. A shorter interval is refused. */
 export const syncIntervalMsMin = 100;
 /** A longer interval is refused. */
 export const syncIntervalMsMax = 3_600_000;
@@ -19,11 +19,11 @@ export const registryRefusalsMax = 8;
  * this.
  */
 export const registryPauseMsMax = 30_000;
-/** Responses in a row without status 429. Then a reading that was slowed doubles its rate, up to that of the link. */
+/** Responses in a row without status 429. Then a reading that was slowed doubles its rate, up to that of the mirror. */
 export const registryResponsesToRecover = 100;
 /** Milliseconds that a forced promotion waits for a last sync. Then it continues with what has been copied. */
 export const forcedSyncMsMax = 5000;
-/** Milliseconds that an update of a link waits for the next sync. Then it responds, and the sync continues. */
+/** Milliseconds that an update of a mirror waits for the next sync. Then it responds, and the sync continues. */
 export const updateSyncMsMax = 5000;
 /** Promotions whose progress a coordinator remembers. An older one begins its quiet time again. */
 export const promotionAttemptsMax = 16;

@@ -1,4 +1,4 @@
-/** Decides which ACLs a link creates and deletes, and names the users that cannot log in here. */
+/** Decides which ACLs a mirror creates and deletes, and names the users that cannot log in here. */
 import { counted } from '@ottla/base';
 import {
   type Acl,
@@ -10,7 +10,7 @@ import {
   aclProblem,
   anyPrincipal,
   type MetadataImage,
-  type MirrorLink,
+  type MirrorState,
   wildcard,
 } from '@ottla/metadata-core';
 import { choiceOf, defaultChoice, isFinished, matching, Note, noted, promotedTopics } from './choice.ts';
@@ -23,7 +23,7 @@ export interface AclsPlan {
   /** Denials come first here and last in `remove`, so that nobody has a right in between that neither state gives. */
   readonly create: readonly Acl[];
   readonly remove: readonly Acl[];
-  /** The keys of ACLs that the link no longer owns. */
+  /** The keys of ACLs that the mirror no longer owns. */
   readonly forget: readonly string[];
   /** The changes of the notes about rights that both clusters had. */
   readonly common: { readonly add: readonly string[]; readonly remove: readonly string[] };
@@ -48,17 +48,17 @@ const sharedOperations: ReadonlySet<number> = new Set([
 /** No step of the plan gives a right that the source denies. `groupPrefixes` are those of the issuers whose tokens have groups here. */
 export function planAcls(
   image: MetadataImage,
-  link: MirrorLink,
+  mirror: MirrorState,
   listed: readonly Acl[],
   groupPrefixes: readonly string[] = [],
 ): AclsPlan {
   const source = listed.map((acl) => confirmingRule(image, acl, groupPrefixes) ?? acl);
   const notices: Notice[] = [];
-  const promoted = promotedTopics(image, link);
-  const hasEnded = isFinished(image, link);
-  const ownedKeys = [...noted(link, Note.acl)];
+  const promoted = promotedTopics(image, mirror);
+  const hasEnded = isFinished(image, mirror);
+  const ownedKeys = [...noted(mirror, Note.acl)];
   const owned = ownedKeys.flatMap((key) => image.acls.get(key) ?? []);
-  const needed = withDenials(chosenAcls(image, link, source), owned, source);
+  const needed = withDenials(chosenAcls(image, mirror, source), owned, source);
   const wanted = needed.filter((acl) => {
     const notice = whyNotCopied(image, acl, groupPrefixes);
     if (notice !== undefined) notices.push(notice);
@@ -83,7 +83,7 @@ export function planAcls(
   const create = missing.filter((acl) => !omitted.has(acl)).sort((one, other) => one.permission - other.permission);
   const remove = surplus.filter((acl) => !omitted.has(acl)).sort((one, other) => other.permission - one.permission);
   const forget = [...ownedKeys.filter((key) => !atSource.has(key) && !image.acls.has(key)), ...remove.map(aclKey)];
-  const { revoked, ...common } = commonRights(image, link, wanted, atSource);
+  const { revoked, ...common } = commonRights(image, mirror, wanted, atSource);
   notices.push(
     ...omission(revoked, 'the source has revoked them, but the mirror deletes only ACLs that it has created'),
   );
@@ -108,15 +108,15 @@ export function onlyRevocations(image: MetadataImage, plan: AclsPlan, allowsWith
   return { ...plan, create, remove, forget: remove.map(aclKey), notices };
 }
 
-/** On the way back after a failover, this cluster has all older rights before the link exists. */
+/** On the way back after a failover, this cluster has all older rights before the mirror exists. */
 function commonRights(
   image: MetadataImage,
-  link: MirrorLink,
+  mirror: MirrorState,
   wanted: readonly Acl[],
   atSource: ReadonlySet<string>,
 ): AclsPlan['common'] & { revoked: Acl[] } {
-  const known = noted(link, Note.commonAcl);
-  const isOfOperator = (key: string): boolean => image.acls.has(key) && !link.notes.has(Note.acl + key);
+  const known = noted(mirror, Note.commonAcl);
+  const isOfOperator = (key: string): boolean => image.acls.has(key) && !mirror.notes.has(Note.acl + key);
   const noteOf = (key: string): string => Note.commonAcl + key;
   const keys = wanted.filter((acl) => !isDenial(acl)).map(aclKey);
   return {
@@ -185,18 +185,18 @@ function omission(acls: readonly Acl[], reason: string): Notice[] {
 }
 
 /** Only an ACL with the exact name of a topic or group that is not chosen is left out. A prefix may cover a future one. */
-function chosenAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl[]): Acl[] {
+function chosenAcls(image: MetadataImage, mirror: MirrorState, source: readonly Acl[]): Acl[] {
   const names = [...new Set(source.map(({ resourceName }) => resourceName))];
-  const topics = new Set([...followedTopics(image, link, names), ...promotedTopics(image, link)]);
+  const topics = new Set([...followedTopics(image, mirror, names), ...promotedTopics(image, mirror)]);
   // Consumers need their rights also if their offsets are not copied.
-  const groups = matching(choiceOf(link).groups || defaultChoice.groups, names);
+  const groups = matching(choiceOf(mirror).groups || defaultChoice.groups, names);
   return source.filter((acl) => {
     const { resourceType, resourceName } = acl;
     if (!isOfOneName(acl)) return true;
     if (resourceType === AclResourceType.group) return groups.has(resourceName);
     if (resourceType !== AclResourceType.topic) return true;
     const id = image.topicIds.get(resourceName);
-    return topics.has(resourceName) && (id === undefined || image.topics.get(id)?.mirror?.link === link.name);
+    return topics.has(resourceName) && (id === undefined || image.topics.get(id)?.mirror?.link === mirror.name);
   });
 }
 

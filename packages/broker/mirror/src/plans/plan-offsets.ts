@@ -1,6 +1,6 @@
 /** Decides the offsets that a group gets in this cluster. */
 import type { TopicId } from '@ottla/base';
-import type { MirrorLink } from '@ottla/metadata-core';
+import type { MirrorState } from '@ottla/metadata-core';
 import type { MirroredOffset } from '@ottla/rpc';
 import { Note, noted } from './choice.ts';
 
@@ -45,10 +45,10 @@ export interface OffsetsPlan {
   isComplete: boolean;
 }
 
-/** By group, those of the topics in which the link has copied its offsets. */
-export function copiedGroups(link: MirrorLink, topics: ReadonlySet<string>): Map<string, Set<string>> {
+/** By group, those of the topics in which the mirror has copied its offsets. */
+export function copiedGroups(mirror: MirrorState, topics: ReadonlySet<string>): Map<string, Set<string>> {
   const groups = new Map<string, Set<string>>();
-  for (const key of noted(link, Note.offsets)) {
+  for (const key of noted(mirror, Note.offsets)) {
     const topic = key.slice(0, key.indexOf(':'));
     const groupId = key.slice(topic.length + 1);
     if (topics.has(topic)) groups.set(groupId, (groups.get(groupId) ?? new Set<string>()).add(topic));

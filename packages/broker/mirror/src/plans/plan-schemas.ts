@@ -1,7 +1,7 @@
 /** Decides the changes that make subjects equal to those of the source. A plan after these changes is empty. */
 import {
   type MetadataImage,
-  type MirrorLink,
+  type MirrorState,
   type RegistryState,
   type SubjectConfig,
   settingsInEffect,
@@ -41,18 +41,18 @@ export type SchemaStep = { readonly subject: string } & (
 );
 
 export interface SchemasPlan {
-  /** The subjects that the link writes from now on. */
+  /** The subjects that the mirror writes from now on. */
   readonly adopt: readonly string[];
   readonly steps: readonly SchemaStep[];
   readonly versions: number;
   readonly notices: readonly Notice[];
 }
 
-/** A subject belongs to a topic if it has its name with `-key` or `-value`. The others follow until the link is finished. */
-export function followedSubjects(image: MetadataImage, link: MirrorLink, names: readonly string[]): Set<string> {
-  if (isFinished(image, link)) return new Set();
-  const excluded = matching(choiceOf(link).excludeSubjects, names);
-  const promoted = promotedTopics(image, link);
+/** A subject belongs to a topic if it has its name with `-key` or `-value`. The others follow until the mirror is finished. */
+export function followedSubjects(image: MetadataImage, mirror: MirrorState, names: readonly string[]): Set<string> {
+  if (isFinished(image, mirror)) return new Set();
+  const excluded = matching(choiceOf(mirror).excludeSubjects, names);
+  const promoted = promotedTopics(image, mirror);
   return new Set(
     names.filter((name) => !excluded.has(name) && !promoted.has(/^(.*)-(key|value)$/.exec(name)?.[1] ?? '')),
   );
@@ -61,14 +61,14 @@ export function followedSubjects(image: MetadataImage, link: MirrorLink, names: 
 /** `takenIds` are the ids of the source that mean another schema here. */
 export function planSchemas(
   image: MetadataImage,
-  link: MirrorLink,
+  mirror: MirrorState,
   source: readonly SourceSubject[],
   takenIds: ReadonlySet<number>,
 ): SchemasPlan {
   const { registry } = image;
-  const owned = noted(link, Note.subject);
+  const owned = noted(mirror, Note.subject);
   const listed = new Set(source.map(({ name }) => name));
-  const followed = followedSubjects(image, link, [...listed, ...owned]);
+  const followed = followedSubjects(image, mirror, [...listed, ...owned]);
   const notices: Notice[] = [];
   const subjects: SourceSubject[] = [];
   for (const subject of source.filter(({ name }) => followed.has(name))) {
@@ -85,7 +85,7 @@ export function planSchemas(
       );
   }
   const versions = inOrderOfReferences(subjects);
-  // A listing also lacks the subjects that the link may no longer read. So their versions are deleted softly, and their ids still work.
+  // A listing also lacks the subjects that the mirror may no longer read. So their versions are deleted softly, and their ids still work.
   const vanished = [...owned].filter((name) => followed.has(name) && !listed.has(name));
   const steps = [
     ...versions.toReversed().flatMap((version) => removalOfReplaced(registry, version)),
@@ -113,7 +113,7 @@ function whyNotCopied({ name, versions }: SourceSubject, takenIds: ReadonlySet<n
   return subjectNameProblem(name)?.message;
 }
 
-/** A link takes over an existing subject only if the source has all its versions, as on the way back to a first site. */
+/** A mirror takes over an existing subject only if the source has all its versions, as on the way back to a first site. */
 function conflictOf(registry: RegistryState, { name, versions }: SourceSubject): string | undefined {
   const ids = new Map(versions.map(({ version, id }) => [version, id]));
   const own = subjectOf(registry, name).versions.find(({ version, id }) => ids.get(version) !== id);

@@ -7,7 +7,7 @@ import { partitionKey, type SourceGroup } from './plan-offsets.ts';
 
 export interface SourceShare {
   readonly groupId: string;
-  /** Undefined if the link's user may not read them. */
+  /** Undefined if the mirror's user may not read them. */
   readonly configs: readonly SourceTopicConfig[] | undefined;
   /** All partitions of the topics that the group reads. */
   readonly partitions: readonly {

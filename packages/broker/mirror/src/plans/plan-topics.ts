@@ -8,7 +8,7 @@ import {
   effectiveConfigOf,
   levelProblem,
   type MetadataImage,
-  type MirrorLink,
+  type MirrorState,
   type NewTopic,
   type NodeDefaults,
   type PartitionGrowth,
@@ -37,20 +37,20 @@ export interface TopicsPlan {
 
 interface Planning {
   readonly image: MetadataImage;
-  readonly link: MirrorLink;
+  readonly mirror: MirrorState;
   readonly node: NodeDefaults;
   readonly inherited: ReadonlyMap<string, EffectiveConfig>;
   readonly plan: TopicsPlan;
 }
 
-/** The names at the source that the link follows. A mirror topic stays one if the pattern changes. */
-export function followedTopics(image: MetadataImage, link: MirrorLink, names: readonly string[]): Set<string> {
-  const chosen = chosenTopics(choiceOf(link), names);
-  const promoted = promotedTopics(image, link);
+/** The names at the source that the mirror follows. A mirror topic stays one if the pattern changes. */
+export function followedTopics(image: MetadataImage, mirror: MirrorState, names: readonly string[]): Set<string> {
+  const chosen = chosenTopics(choiceOf(mirror), names);
+  const promoted = promotedTopics(image, mirror);
   return new Set(
     names.filter((name) => {
       const topic = topicByName(image, name);
-      return topic?.mirror?.link === link.name ? awaitsPromotion(topic) : chosen.has(name) && !promoted.has(name);
+      return topic?.mirror?.link === mirror.name ? awaitsPromotion(topic) : chosen.has(name) && !promoted.has(name);
     }),
   );
 }
@@ -62,14 +62,14 @@ export function isCopyOf({ mirror }: TopicState, sourceTopicId: TopicId): boolea
 
 export function planTopics(
   image: MetadataImage,
-  link: MirrorLink,
+  mirror: MirrorState,
   source: readonly SourceTopic[],
   node: NodeDefaults,
 ): TopicsPlan {
   const plan: TopicsPlan = { create: [], grow: [], alter: [], notices: [] };
-  const planning = { image, link, node, plan, inherited: effectiveConfigOf(image, new Map(), node) };
+  const planning = { image, mirror, node, plan, inherited: effectiveConfigOf(image, new Map(), node) };
   const names = source.map(({ name }) => name);
-  const followed = followedTopics(image, link, names);
+  const followed = followedTopics(image, mirror, names);
   const skips = new Map<string, { name: string; reason: string; topics: string[] }>();
   for (const topic of source.filter(({ name }) => followed.has(name))) {
     for (const [name, reason] of planTopic(planning, topic) ?? []) {
@@ -80,7 +80,7 @@ export function planTopics(
   }
   for (const { name, reason, topics } of skips.values())
     plan.notices.push(remark('config', name, `${name} of ${namesText(topics)} is not copied: ${reason}`));
-  const chosen = chosenTopics(choiceOf(link), names);
+  const chosen = chosenTopics(choiceOf(mirror), names);
   const kept = [...followed].filter((name) => !chosen.has(name));
   if (kept.length > 0) {
     const message = `the patterns no longer choose ${namesText(kept)}, but a mirror topic is copied until you delete it here`;
@@ -91,10 +91,10 @@ export function planTopics(
 
 /** Returns the configs that are skipped. */
 function planTopic(planning: Planning, source: SourceTopic): ReadonlyMap<string, string> | undefined {
-  const { image, link, plan, inherited } = planning;
+  const { image, mirror, plan, inherited } = planning;
   const { name, configs } = source;
   const topic = topicByName(image, name);
-  if (topic !== undefined && topic.mirror?.link !== link.name) {
+  if (topic !== undefined && topic.mirror?.link !== mirror.name) {
     const message = `topic ${name} exists here and does not belong to this mirror; delete it here, or leave it out with --exclude-topics`;
     plan.notices.push(blocker('topic', name, message));
     return undefined;
@@ -126,11 +126,11 @@ function operationOf([name, value]: readonly [string, string | undefined]): Conf
 }
 
 function planNewTopic(
-  { image, link, node, plan, inherited }: Planning,
+  { image, mirror, node, plan, inherited }: Planning,
   { name, partitions, topicId }: SourceTopic,
   sourceConfigs: readonly SourceTopicConfig[],
 ): ReadonlyMap<string, string> {
-  const { replicationFactor } = choiceOf(link);
+  const { replicationFactor } = choiceOf(mirror);
   const topic: NewTopic = { name, partitions, replicationFactor, assignments: [], configs: new Map() };
   const replicas = withReplication(image, topic, { node }).replicationFactor;
   const trustProblem = levelProblem(image, 'trustedProducers')?.message;
@@ -138,7 +138,8 @@ function planNewTopic(
   const configs = new Map([...changes].map(([key, value]) => [key, value ?? null]));
   // With this cluster's default in place of such a config, records would be deleted that the source keeps.
   const lost = [...skipped].find(([key]) => /^(cleanup\.policy|retention\.(ms|bytes))$/.test(key));
-  if (lost === undefined) plan.create.push({ ...topic, configs, mirror: { link: link.name, sourceTopicId: topicId } });
+  if (lost === undefined)
+    plan.create.push({ ...topic, configs, mirror: { link: mirror.name, sourceTopicId: topicId } });
   else plan.notices.push(blocker('topic', name, `topic ${name} cannot be mirrored: ${lost[1]}`));
   return skipped;
 }

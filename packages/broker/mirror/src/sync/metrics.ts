@@ -1,8 +1,8 @@
 import type { Metrics } from '@ottla/base';
-import type { LinkSync } from './link-sync.ts';
+import type { MirrorSync } from './mirror-sync.ts';
 
-/** Only the coordinator of links has notices, so the other brokers report 0. */
-export function declareSyncMetrics(metrics: Metrics, syncs: () => Iterable<LinkSync>): void {
+/** Only the coordinator of mirrors has notices, so the other brokers report 0. */
+export function declareSyncMetrics(metrics: Metrics, syncs: () => Iterable<MirrorSync>): void {
   const declare = (name: string, help: string, ofWrites: boolean): void =>
     metrics.reading({ name, help, labels: ['link'] }, (report) => {
       for (const sync of syncs())

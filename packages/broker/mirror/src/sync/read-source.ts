@@ -26,7 +26,7 @@ export function ifUnsupported(error: unknown): undefined {
   throw error;
 }
 
-/** Default: all that the link's user may describe. */
+/** Default: all that the mirror's user may describe. */
 export async function listTopics(source: SourceClient, names?: readonly string[]): Promise<ListedTopic[]> {
   const { topics } = await source.metadata(names);
   const listed = topics.filter((topic): topic is ListedTopic => topic.name !== null && !topic.isInternal);

@@ -9,11 +9,11 @@ import type { RegistryReader } from './read-registry.ts';
 import type { SyncRun } from './sync-run.ts';
 
 export async function reserveExcludedIds(
-  { context: { metadata, services }, link, isCheck }: SyncRun,
+  { context: { metadata, services }, mirror, isCheck }: SyncRun,
   reader: RegistryReader,
   names: readonly string[],
 ): Promise<Notice[]> {
-  const excluded = matching(choiceOf(link()).excludeSubjects, names);
+  const excluded = matching(choiceOf(mirror()).excludeSubjects, names);
   if (excluded.size === 0) return [];
   const notices = [remark('schema', '', `--exclude-subjects leaves out ${namesText(excluded)}`)];
   const warn = (subjects: string, reason: string): void =>
@@ -21,8 +21,8 @@ export async function reserveExcludedIds(
   let highest = 0;
   await forEachParallel(excluded, syncRequestsMax, async (name) => {
     // Throws if the sync has ended, which is no fault of the subject.
-    link();
-    // A subject may be excluded because the link cannot read it.
+    mirror();
+    // A subject may be excluded because the mirror cannot read it.
     const id = await reader.readHighestId(name).catch(messageOf);
     if (typeof id === 'string') warn(name, id);
     else highest = Math.max(highest, id);

@@ -1,9 +1,9 @@
 /**
- * Keeps a link from following its source backwards. The offsets, configs, ACLs and schemas of a reverted source resemble ordinary changes,
+ * Keeps a mirror from following its source backwards. The offsets, configs, ACLs and schemas of a reverted source resemble ordinary changes,
  * and an older `retention.ms` would delete the only copy of records. Only the records show the revert, so each part asks here before it
  * changes anything.
  */
-import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
+import { type MirrorTopic, topicsOfMirror } from '@ottla/metadata-core';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { hasDiverged } from '../core/stop-reasons.ts';
 import { sourceStartMsMax } from '../plans/limits.ts';
@@ -15,9 +15,9 @@ import type { SyncRun } from './sync-run.ts';
 
 /** Call it after the reading of the source. `described` saves a call if the caller has just asked the leaders of the copies. */
 export async function whyNotFollowed(run: SyncRun, described?: readonly PartitionCopy[]): Promise<Notice | undefined> {
-  const { context, source, link, isCheck } = run;
+  const { context, source, mirror, isCheck } = run;
   if (isCheck) return undefined;
-  const { name } = link();
+  const { name } = mirror();
   // The copies are read first, so a source that only grows is never behind them.
   const copies = described ?? (await context.describeCopies(name));
   const atSource = await listTopics(source);
@@ -56,8 +56,8 @@ export async function whyNotFollowed(run: SyncRun, described?: readonly Partitio
  * The topics that can show a revert, as they were at the start of the run and as they are now. A forced promotion during the run would otherwise
  * leave none to compare, and a plan from before it would grant a revoked permission again.
  */
-function witnessesOf({ context, link, topicsAtStart = [] }: SyncRun): readonly LinkedTopic[] {
-  return [...topicsAtStart, ...topicsOfLink(context.metadata.image(), link().name)];
+function witnessesOf({ context, mirror, topicsAtStart = [] }: SyncRun): readonly MirrorTopic[] {
+  return [...topicsAtStart, ...topicsOfMirror(context.metadata.image(), mirror().name)];
 }
 
 /** A source that has just started lists its ACLs before its partitions have leaders, and those that show a revert may be the last ones. */

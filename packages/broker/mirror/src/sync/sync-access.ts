@@ -38,7 +38,7 @@ export async function syncAccess(run: SyncRun): Promise<SyncResult> {
   };
 }
 
-/** For a link that has ended: the rights that differ at the source since. */
+/** For a mirror that has ended: the rights that differ at the source since. */
 export async function unfollowedAcls(run: SyncRun): Promise<Notice[]> {
   const result = await syncAcls({ ...run, isCheck: true }).catch(messageOf);
   if (typeof result === 'string')
@@ -48,20 +48,20 @@ export async function unfollowedAcls(run: SyncRun): Promise<Notice[]> {
 
 /** ACLs that cannot be read are not deleted here. */
 async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notices'>> {
-  const { context, source, link, config } = run;
+  const { context, source, mirror, config } = run;
   const without = (...messages: string[]): Pick<AclsPlan, 'wanted' | 'notices'> => ({
     wanted: [],
     notices: messages.map((message) => warning('acl', '', message)),
   });
-  if (!choiceOf(link()).acls) {
+  if (!choiceOf(mirror()).acls) {
     const message = 'the copied ACLs do not follow the source, because of --no-acls; revoke rights in both clusters';
-    return { wanted: [], notices: noted(link(), Note.acl).size === 0 ? [] : [remark('acl', '', message)] };
+    return { wanted: [], notices: noted(mirror(), Note.acl).size === 0 ? [] : [remark('acl', '', message)] };
   }
   const response = await source.request('any', 'DescribeAcls', everyAcl).catch(ifUnsupported);
   if (response === undefined) return without('no ACLs are copied, because the source has no API for them');
   if (response.errorCode === ErrorCode.SECURITY_DISABLED && run.isCheck)
     return { wanted: [], notices: [remark('acl', '', 'no ACLs are copied, because the source does not enforce any')] };
-  if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(link()).acls) return without();
+  if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(mirror()).acls) return without();
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
     return without(
       "no ACLs are copied, and users may be overlooked: the mirror's user lacks the Describe permission on the source cluster",
@@ -75,7 +75,7 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
         ({ resourceType, resourceName, pattern, principal, host, operation, permission }) as Acl,
     ),
   );
-  const plan = planAcls(context.metadata.image(), link(), acls, context.services.acls.groupPrefixes);
+  const plan = planAcls(context.metadata.image(), mirror(), acls, context.services.acls.groupPrefixes);
   const notices = [...plan.notices];
   const held =
     plan.create.length + plan.remove.length === 0
@@ -96,20 +96,20 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
 async function revoke(run: SyncRun, plan: AclsPlan): Promise<readonly Notice[]> {
   const { metadata, services, logger } = run.context;
   const revocations = onlyRevocations(metadata.image(), plan, services.acls.allowsWithoutAcls);
-  const link = run.link().name;
+  const link = run.mirror().name;
   for (const acl of revocations.remove) logger.warn('mirror.acl.revoked', { link, acl: aclText(acl) });
   await perform(run, revocations);
   return revocations.notices;
 }
 
-async function perform({ context, link }: SyncRun, { create, remove, forget, common }: AclsPlan): Promise<void> {
-  await changeNotes(context, link().name, 'add', common.add);
-  await changeNotes(context, link().name, 'remove', common.remove);
+async function perform({ context, mirror }: SyncRun, { create, remove, forget, common }: AclsPlan): Promise<void> {
+  await changeNotes(context, mirror().name, 'add', common.add);
+  await changeNotes(context, mirror().name, 'remove', common.remove);
   // One ACL of a command can fail alone, so no right is given before all denials exist.
   for (const acls of [...chunksOf(create.filter(isDenial)), ...chunksOf(create.filter((acl) => !isDenial(acl)))]) {
     await changeNotes(
       context,
-      link().name,
+      mirror().name,
       'add',
       acls.map((acl) => Note.acl + aclKey(acl)),
     );
@@ -121,15 +121,15 @@ async function perform({ context, link }: SyncRun, { create, remove, forget, com
       if (!succeeded(outcome)) throw errorOf(outcome);
   await changeNotes(
     context,
-    link().name,
+    mirror().name,
     'remove',
     forget.map((key) => Note.acl + key),
   );
 }
 
 /** Without the Describe permission on the cluster, ListGroups omits groups and reports no error. DescribeAcls needs the same right. */
-async function hiddenGroups({ source, link }: SyncRun): Promise<Notice[]> {
-  if (choiceOf(link()).groups === '') return [];
+async function hiddenGroups({ source, mirror }: SyncRun): Promise<Notice[]> {
+  if (choiceOf(mirror()).groups === '') return [];
   const ofCluster = { ...everyAcl, resourceTypeFilter: AclResourceType.cluster };
   const response = await source.request('any', 'DescribeAcls', ofCluster).catch(ifUnsupported);
   if (response?.errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return [];

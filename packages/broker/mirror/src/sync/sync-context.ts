@@ -14,7 +14,7 @@ export type HttpGet = (
 
 export interface SyncContext extends MirrorContext {
   readonly httpGet: HttpGet;
-  /** Asks the leaders of the link's partitions. */
+  /** Asks the leaders of the mirror's partitions. */
   readonly describeCopies: (link: string) => Promise<readonly PartitionCopy[]>;
 }
 
@@ -28,7 +28,7 @@ export async function submit<Command extends MetadataCommand>(
   return result.reply;
 }
 
-export async function changeLink(context: SyncContext, link: string, change: MirrorChange): Promise<void> {
+export async function changeMirror(context: SyncContext, link: string, change: MirrorChange): Promise<void> {
   const { outcome } = await submit(context, { kind: 'changeMirror', link, change });
   if (!succeeded(outcome)) throw errorOf(outcome);
 }
@@ -41,7 +41,7 @@ export async function changeNotes(
 ): Promise<void> {
   const value = action === 'add' ? 'true' : null;
   for (const chunk of chunksOf(keys))
-    await changeLink(context, link, { kind: 'note', notes: new Map(chunk.map((key) => [key, value])) });
+    await changeMirror(context, link, { kind: 'note', notes: new Map(chunk.map((key) => [key, value])) });
 }
 
 export function errorOf({ message, code }: ProtocolOutcome): MirrorError {

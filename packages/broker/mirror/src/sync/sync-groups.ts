@@ -2,7 +2,7 @@
 import { nodeCaller } from '@ottla/admission';
 import { type BrokerId, ErrorCode, errorByCode, forEachParallel, type TopicId } from '@ottla/base';
 import type { ShareGroupDescription } from '@ottla/coordinators';
-import { linkCoordinator, topicByName } from '@ottla/metadata-core';
+import { mirrorCoordinator, topicByName } from '@ottla/metadata-core';
 import { mirrorOffsetsService, type StoreMirroredOffsetsRequest, type StoreMirroredOffsetsResponse } from '@ottla/rpc';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { choiceOf } from '../plans/choice.ts';
@@ -32,11 +32,11 @@ interface SyncedGroups extends SyncResult {
 
 /** With `promoting`, it copies only the offsets in these topics, and none that an open transaction may change. */
 export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>): Promise<SyncedGroups> {
-  const { context, source, link } = run;
+  const { context, source, mirror } = run;
   const names = new Set([...(await copyingTopics(run)).keys()].filter((name) => promoting?.has(name) !== false));
-  const before = copiedGroups(link(), names);
+  const before = copiedGroups(mirror(), names);
   const { groups: all, notices } = await readGroups(source, {
-    pattern: choiceOf(link()).groups,
+    pattern: choiceOf(mirror()).groups,
     topics: names,
     requireStable: promoting !== undefined,
     image: context.metadata.image(),
@@ -44,7 +44,7 @@ export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>):
   });
   // The source omits the offsets of a topic that was deleted or hidden meanwhile, and these must not count as deleted.
   const remaining = await copyingTopics(run);
-  const copies = await context.describeCopies(link().name);
+  const copies = await context.describeCopies(mirror().name);
   const groups = all.filter(({ offsets }) => offsets.length > 0);
   const held = all.length === 0 ? undefined : await whyNotFollowed(run, copies);
   if (held !== undefined)
@@ -55,7 +55,7 @@ export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>):
     .map((group) => planOffsets(group, topics, before.get(group.groupId)));
   await changeNotes(
     context,
-    link().name,
+    mirror().name,
     'add',
     plans.flatMap(({ remember }) => remember),
   );
@@ -74,7 +74,7 @@ export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>):
     const message = `group ${groupId} keeps its own offsets in ${namesText(result)}, because a client has used it here; if that was only a test, run "ottla group delete ${groupId}" before the promotion, or "ottla group reset-offsets" if the group has moved with other topics`;
     notices.push(warning('group', groupId, message));
   });
-  await changeNotes(context, link().name, 'remove', forget);
+  await changeNotes(context, mirror().name, 'remove', forget);
   const isPartial = plans.some(({ isComplete }) => !isComplete) || names.size < (promoting?.size ?? 0);
   return { count: groups.length, notices, isPartial, groups, copies, diverged };
 }
@@ -102,11 +102,11 @@ export async function moveShareGroups(
 }
 
 /** The ids here of the topics that are being copied and that the source still has. */
-async function copyingTopics({ context, source, link }: SyncRun): Promise<Map<string, TopicId>> {
+async function copyingTopics({ context, source, mirror }: SyncRun): Promise<Map<string, TopicId>> {
   const topics = new Map<string, TopicId>();
   for (const { name, topicId } of await listTopics(source)) {
     const topic = topicByName(context.metadata.image(), name);
-    if (topic?.mirror?.phase === 'copying' && topic.mirror.link === link().name && isCopyOf(topic, topicId))
+    if (topic?.mirror?.phase === 'copying' && topic.mirror.link === mirror().name && isCopyOf(topic, topicId))
       topics.set(name, topic.id);
   }
   return topics;
@@ -146,7 +146,7 @@ export async function storeOffsets(
     return { errorCode: share.outcome.code, ownedTopics: [] };
   const image = metadata.image();
   const isKnown = request.offsets.every(({ topicId }) => image.topics.has(topicId as TopicId));
-  if (linkCoordinator(image) !== request.from || !isKnown)
+  if (mirrorCoordinator(image) !== request.from || !isKnown)
     return { errorCode: ErrorCode.NOT_COORDINATOR, ownedTopics: [] };
   const offsets = request.offsets.flatMap((offset) => {
     const topic = image.topics.get(offset.topicId as TopicId);

@@ -1,6 +1,6 @@
 /** The input and the result of one part of a sync. Each part reads the source, plans, and performs the plan. */
 import type { SourceClient, SourceConfig } from '@ottla/kafka-source';
-import type { LinkedTopic, MirrorLink } from '@ottla/metadata-core';
+import type { MirrorState, MirrorTopic } from '@ottla/metadata-core';
 import type { Notice } from '../plans/notices.ts';
 import type { SyncContext } from './sync-context.ts';
 
@@ -8,14 +8,14 @@ export interface SyncRun {
   readonly context: SyncContext;
   readonly source: SourceClient;
   readonly config: SourceConfig;
-  /** If true, the link is not in the metadata, and nothing may be changed. */
+  /** If true, the mirror is not in the metadata, and nothing may be changed. */
   readonly isCheck: boolean;
   /** The last time, on the monotonic clock, at which the source did not respond, had no leaders, or was shorter than a copy. Missing in a check. */
   readonly outage?: { lastMs: number };
-  /** The topics of the link when this run began. Missing in a check. */
-  readonly topicsAtStart?: readonly LinkedTopic[];
-  /** The link as it is now. Throws if this broker may no longer sync it, so call it after each wait for the source. */
-  readonly link: () => MirrorLink;
+  /** The topics of the mirror when this run began. Missing in a check. */
+  readonly topicsAtStart?: readonly MirrorTopic[];
+  /** The mirror as it is now. Throws if this broker may no longer sync it, so call it after each wait for the source. */
+  readonly mirror: () => MirrorState;
 }
 
 export interface SyncResult {

@@ -2,7 +2,7 @@
 import { nodeCaller } from '@ottla/admission';
 import { messageOf, noTopicId } from '@ottla/base';
 import {
-  type MirrorLink,
+  type MirrorState,
   plan as planCommand,
   RegistryCode,
   replayAll,
@@ -24,7 +24,7 @@ import { changeNotes, type HttpGet, type SyncContext } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
 export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
-  const { context, config, link, isCheck } = run;
+  const { context, config, mirror, isCheck } = run;
   const { metadata } = context;
   if (config[registrySetting] === undefined) {
     const message = 'no schemas are copied; if your records have some, add --from-registry URL';
@@ -32,21 +32,23 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
   }
   // A reading can take minutes. `link` throws at a pause, a promotion or the stop of this node, and so ends it.
   const httpGet: HttpGet = (url, options) => {
-    link();
+    mirror();
     return context.httpGet(url, options);
   };
   const reader = new RegistryReader(
-    pacedGet({ ...context, httpGet }, choiceOf(link()).registryRequestsPerSecond),
+    pacedGet({ ...context, httpGet }, choiceOf(mirror()).registryRequestsPerSecond),
     config,
   );
   const names = await reader.listSubjects();
-  const { version } = link();
-  const { subjects, compatibility } = await reader.readSubjects([...followedSubjects(metadata.image(), link(), names)]);
+  const { version } = mirror();
+  const { subjects, compatibility } = await reader.readSubjects([
+    ...followedSubjects(metadata.image(), mirror(), names),
+  ]);
   const takenIds = await findTakenIds(context, subjects);
-  const plan = planSchemas(metadata.image(), link(), subjects, takenIds);
+  const plan = planSchemas(metadata.image(), mirror(), subjects, takenIds);
   const { steps, held } = await withoutBackwardSteps(run, plan.steps);
   // With another pattern, the subjects that were not read would count as deleted.
-  if (link().version !== version) return syncSchemas(run);
+  if (mirror().version !== version) return syncSchemas(run);
   const notices = held === undefined ? [...plan.notices] : [...plan.notices, held];
   const ours = settingsInEffect(metadata.image().registry, wholeRegistry).compatibility;
   if ((compatibility ?? ours) !== ours)
@@ -60,7 +62,7 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
   if (!isCheck) {
     await changeNotes(
       context,
-      link().name,
+      mirror().name,
       'add',
       plan.adopt.map((name) => Note.subject + name),
     );
@@ -70,7 +72,7 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
   return {
     count: plan.versions,
     notices,
-    pauseMs: (1000 * reader.requests) / choiceOf(link()).registryRequestsPerSecond,
+    pauseMs: (1000 * reader.requests) / choiceOf(mirror()).registryRequestsPerSecond,
   };
 }
 
@@ -156,22 +158,22 @@ function isRefusal(error: unknown): error is RegistryError {
   return error instanceof RegistryError && error.code < RegistryCode.busy;
 }
 
-/** Lets clients register schemas in the subjects that the link no longer follows, or in all. It does not need the source. */
+/** Lets clients register schemas in the subjects that the mirror no longer follows, or in all. It does not need the source. */
 export async function releaseSubjects(
   context: SyncContext,
-  link: MirrorLink,
+  mirror: MirrorState,
   which: 'unfollowed' | 'all',
 ): Promise<void> {
   const { metadata, services } = context;
-  const owned = [...noted(link, Note.subject)];
-  const followed = followedSubjects(metadata.image(), link, which === 'all' ? [] : owned);
+  const owned = [...noted(mirror, Note.subject)];
+  const followed = followedSubjects(metadata.image(), mirror, which === 'all' ? [] : owned);
   const released = owned.filter((name) => !followed.has(name));
   for (const name of released)
     if (subjectOf(metadata.image().registry, name).settings.mode === 'IMPORT')
       await services.schemas.change(nodeCaller, name, { kind: 'setMode', mode: undefined, force: false });
   await changeNotes(
     context,
-    link.name,
+    mirror.name,
     'remove',
     released.map((name) => Note.subject + name),
   );

@@ -8,7 +8,7 @@ import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
 import { followedTopics, planTopics, type TopicsPlan } from '../plans/plan-topics.ts';
 import { type ListedTopic, listTopics, withConfigs } from './read-source.ts';
 import { whyNotFollowed } from './reverted-source.ts';
-import { changeLink, changeNotes, chunksOf, submit } from './sync-context.ts';
+import { changeMirror, changeNotes, chunksOf, submit } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
 export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly topics: readonly ListedTopic[] }> {
@@ -16,11 +16,11 @@ export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly 
   const { metadata } = context;
   const listed = await listTopics(source);
   const names = listed.map(({ name }) => name);
-  const followed = followedTopics(metadata.image(), run.link(), names);
+  const followed = followedTopics(metadata.image(), run.mirror(), names);
   const topics = listed.filter(({ name }) => followed.has(name));
   const described = await withConfigs(source, topics);
-  if (isFinished(metadata.image(), run.link())) return { count: 0, topics: [], notices: [] };
-  const plan = planTopics(metadata.image(), run.link(), described, context.defaults);
+  if (isFinished(metadata.image(), run.mirror())) return { count: 0, topics: [], notices: [] };
+  const plan = planTopics(metadata.image(), run.mirror(), described, context.defaults);
   // New topics and partitions take nothing away, so they are copied also from a source that has gone backwards.
   const held = plan.alter.length === 0 ? undefined : await whyNotFollowed(run);
   const performed = await perform(run, held === undefined ? plan : { ...plan, alter: [] });
@@ -28,13 +28,13 @@ export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly 
   if (held !== undefined) notices.push(held);
   if (described.some(isOfOttla)) {
     notices.push(...leftAtOttla);
-    if (!run.isCheck && !run.link().notes.has(ottlaSourceNote))
-      await changeNotes(context, run.link().name, 'add', [ottlaSourceNote]);
+    if (!run.isCheck && !run.mirror().notes.has(ottlaSourceNote))
+      await changeNotes(context, run.mirror().name, 'add', [ottlaSourceNote]);
   }
   return { count: topics.length, topics, notices };
 }
 
-async function perform({ context, link, isCheck: validateOnly }: SyncRun, plan: TopicsPlan): Promise<Notice[]> {
+async function perform({ context, mirror, isCheck: validateOnly }: SyncRun, plan: TopicsPlan): Promise<Notice[]> {
   const notices: Notice[] = [];
   const report = (what: string, items: readonly { name: string; outcome: ProtocolOutcome }[]): void => {
     for (const { name, outcome } of items)
@@ -45,7 +45,7 @@ async function perform({ context, link, isCheck: validateOnly }: SyncRun, plan: 
     report("cannot get the source's configs", reply.resources);
   }
   for (const topics of chunksOf(plan.grow)) {
-    const reply = await submit(context, { kind: 'createPartitions', topics, validateOnly, link: link().name });
+    const reply = await submit(context, { kind: 'createPartitions', topics, validateOnly, link: mirror().name });
     report("cannot get the source's new partitions", reply.topics);
     // A topic with an index by key cannot grow. Its keys are in other partitions at the source now, so reads of a key would be stale.
     for (const [index, { name, outcome }] of reply.topics.entries()) {
@@ -55,19 +55,19 @@ async function perform({ context, link, isCheck: validateOnly }: SyncRun, plan: 
         topic !== undefined &&
         topic.partitions.length < (topics[index]?.count ?? 0)
       )
-        await changeLink(context, link().name, { kind: 'stop', topicId: topic.id, reason: outcome.message });
+        await changeMirror(context, mirror().name, { kind: 'stop', topicId: topic.id, reason: outcome.message });
     }
   }
-  // The metadata refuses the mirror of a link that does not exist yet.
+  // The metadata refuses the topic of a mirror that does not exist yet.
   const created = validateOnly ? plan.create.map(({ mirror: _, ...topic }) => topic) : plan.create;
   for (const topics of chunksOf(created))
     report('cannot be created', (await submit(context, { kind: 'createTopics', topics, validateOnly })).topics);
   return notices;
 }
 
-function unchosen({ context, link }: SyncRun, names: readonly string[], followed: ReadonlySet<string>): Notice[] {
-  const { topics: pattern, excludeTopics } = choiceOf(link());
-  const promoted = promotedTopics(context.metadata.image(), link());
+function unchosen({ context, mirror }: SyncRun, names: readonly string[], followed: ReadonlySet<string>): Notice[] {
+  const { topics: pattern, excludeTopics } = choiceOf(mirror());
+  const promoted = promotedTopics(context.metadata.image(), mirror());
   const excluded = matching(excludeTopics, names);
   const others = names.filter((name) => !followed.has(name) && !promoted.has(name) && !excluded.has(name));
   if (followed.size + promoted.size === 0) {

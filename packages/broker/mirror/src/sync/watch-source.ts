@@ -1,5 +1,5 @@
-/** Names the changes of the source that a link does not follow, because of a promotion or a pause. It changes nothing. */
-import { topicsOfLink } from '@ottla/metadata-core';
+/** Names the changes of the source that a mirror does not follow, because of a promotion or a pause. It changes nothing. */
+import { topicsOfMirror } from '@ottla/metadata-core';
 import { isFinished, promotedTopics } from '../plans/choice.ts';
 import { laterWrites } from '../plans/decide-promotion.ts';
 import { uncopiedTopics } from '../plans/uncopied-topics.ts';
@@ -8,11 +8,11 @@ import { unfollowedAcls } from './sync-access.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
 export async function watchSource(run: SyncRun): Promise<SyncResult> {
-  const { source, link } = run;
+  const { source, mirror } = run;
   const { metadata } = run.context;
-  if (promotedTopics(metadata.image(), link()).size === 0 && !link().isPaused) return { count: 0, notices: [] };
+  if (promotedTopics(metadata.image(), mirror()).size === 0 && !mirror().isPaused) return { count: 0, notices: [] };
   const promoted = new Map(
-    topicsOfLink(metadata.image(), link().name)
+    topicsOfMirror(metadata.image(), mirror().name)
       .filter(({ mirror }) => mirror.phase === 'promoted')
       .map((topic) => [topic.name, topic]),
   );
@@ -24,7 +24,7 @@ export async function watchSource(run: SyncRun): Promise<SyncResult> {
     const topic = promoted.get(name);
     return topic === undefined ? [] : laterWrites(topic, { topicId, partitions: partitions.length }, ends);
   });
-  const acls = isFinished(metadata.image(), link()) ? await unfollowedAcls(run) : [];
+  const acls = isFinished(metadata.image(), mirror()) ? await unfollowedAcls(run) : [];
   const names = all.map(({ name }) => name);
-  return { count: promoted.size, notices: [...writes, ...uncopiedTopics(metadata.image(), link(), names), ...acls] };
+  return { count: promoted.size, notices: [...writes, ...uncopiedTopics(metadata.image(), mirror(), names), ...acls] };
 }

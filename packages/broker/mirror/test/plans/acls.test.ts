@@ -27,7 +27,7 @@ const acl = (type: keyof typeof AclResourceType, resourceName: string, more: Par
 const prefixed = { pattern: AclPattern.prefixed };
 
 function sync(target: Target, source: readonly Acl[], groupPrefixes = ['']): AclsPlan {
-  const plan = planAcls(target.image, target.link, source, groupPrefixes);
+  const plan = planAcls(target.image, target.mirror, source, groupPrefixes);
   target.note(plan.create.map((one) => Note.acl + aclKey(one)));
   target.run({ kind: 'createAcls', acls: plan.create });
   target.run({ kind: 'deleteAcls', filters: plan.remove });
@@ -59,7 +59,7 @@ test('revocations add denials and remove grants, but open no resource to everybo
   const [last, other] = [acl('topic', 'a'), acl('topic', 'b')];
   sync(target, [last, other, acl('topic', 'b', { ...deny, principal: 'User:intern' })]);
   const denial = acl('topic', 'c', deny);
-  const plan = planAcls(target.image, target.link, [denial, acl('topic', 'a', { principal: 'User:new' })]);
+  const plan = planAcls(target.image, target.mirror, [denial, acl('topic', 'a', { principal: 'User:new' })]);
 
   const closed = onlyRevocations(target.image, plan, false);
   const open = onlyRevocations(target.image, plan, true);
@@ -69,7 +69,7 @@ test('revocations add denials and remove grants, but open no resource to everybo
   expect(open.notices[0]?.message).toMatch(/open their resources to all users: "allow User:app all on topic a"/);
 });
 
-test('M24: a revoked ACL is deleted here only if the link has created it', () => {
+test('M24: a revoked ACL is deleted here only if the mirror has created it', () => {
   const target = new Target();
   const own = acl('topic', 'a');
   target.run({ kind: 'createAcls', acls: [own] });
@@ -77,7 +77,7 @@ test('M24: a revoked ACL is deleted here only if the link has created it', () =>
 
   sync(target, []);
 
-  expect([[...target.image.acls.values()], target.link.notes.size]).toEqual([[own], 0]);
+  expect([[...target.image.acls.values()], target.mirror.notes.size]).toEqual([[own], 0]);
 });
 
 test('M18: the rights that clients of a promoted topic may need no longer follow', () => {

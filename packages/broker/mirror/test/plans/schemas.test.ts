@@ -16,7 +16,7 @@ function subject(name: string, ...versions: (Partial<SourceVersion> & { id: numb
 }
 
 function sync(target: Target, ...source: SourceSubject[]): SchemasPlan {
-  const plan = planSchemas(target.image, target.link, source, new Set([99]));
+  const plan = planSchemas(target.image, target.mirror, source, new Set([99]));
   target.note(plan.adopt.map((name) => Note.subject + name));
   for (const step of plan.steps) {
     if (step.kind !== 'import') {

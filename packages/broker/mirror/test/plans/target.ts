@@ -1,6 +1,6 @@
-/** The metadata of a cluster with three brokers and the link `old`. */
+/** The metadata of a cluster with three brokers and the mirror `old`. */
 import { noTopicId } from '@ottla/base';
-import type { MetadataCommand, MetadataImage, MirrorChange, MirrorLink } from '@ottla/metadata-core';
+import type { MetadataCommand, MetadataImage, MirrorChange, MirrorState } from '@ottla/metadata-core';
 import { clusterOf, createTopics, newTopic, run } from '../../../../metadata/metadata-core/test/cluster-of-tests.ts';
 import { type Choice, choiceSetting, Note } from '../../src/plans/choice.ts';
 
@@ -19,7 +19,7 @@ export class Target {
     this.#change({ kind: 'create', definition });
   }
 
-  get link(): MirrorLink {
+  get mirror(): MirrorState {
     return this.image.links.get('old')!;
   }
 

@@ -17,7 +17,7 @@ const configsOf = ({ image }: Target) =>
 
 function sync(target: Target, topic: Partial<SourceTopic> = {}): TopicsPlan {
   const source = { name: 't', topicId: 'a'.repeat(32) as TopicId, partitions: 2, configs: [], ...topic };
-  const plan = planTopics(target.image, target.link, [source], node);
+  const plan = planTopics(target.image, target.mirror, [source], node);
   target.run({ kind: 'createTopics', topics: plan.create, validateOnly: false });
   target.run({ kind: 'createPartitions', topics: plan.grow, validateOnly: false, link: 'old' });
   target.run({ kind: 'incrementalAlterConfigs', resources: plan.alter, validateOnly: false });
@@ -54,16 +54,16 @@ test.each([['no right'], [[config('cleanup.policy', 'archive')]]])(
 );
 
 test('below feature level 12, a topic is mirrored without batch.validation, and the config is named', () => {
-  const { image, link } = new Target();
+  const { image, mirror } = new Target();
   const older = { ...image, cluster: { ...image.cluster, metadataLevel: 11 } };
   const configs = [config('batch.validation', 'relaxed')];
   const source = { name: 't', topicId: 'a'.repeat(32) as TopicId, partitions: 2, configs };
 
-  const { create, notices } = planTopics(older, link, [source], node);
+  const { create, notices } = planTopics(older, mirror, [source], node);
 
   expect(create.map((topic) => topic.configs.has('batch.validation'))).toEqual([false]);
   expect(notices).toMatchObject([{ name: 'batch.validation', blocks: false }]);
-  expect(planTopics(image, link, [source], node).create[0]?.configs.get('batch.validation')).toBe('relaxed');
+  expect(planTopics(image, mirror, [source], node).create[0]?.configs.get('batch.validation')).toBe('relaxed');
 });
 
 test('a config that is removed at the source is removed here, and one that cannot move is named', () => {

@@ -105,7 +105,7 @@ function standbyModeOf({ standby }: MetadataImage): PartitionMode | undefined {
   return { kind: 'standby', message: closed.message, errorCode };
 }
 
-/** The mode of a topic that a restore or a link fills; undefined if it is open to clients. */
+/** The mode of a topic that a restore or a mirror fills; undefined if it is open to clients. */
 export function copyingModeOf(topic: TopicState | undefined): PartitionMode | undefined {
   if (isRestoring(topic)) return { kind: 'restoring' };
   const reason = whyReadOnly(topic);

@@ -12,7 +12,7 @@ import type { SchemaRule } from './schema-rule.ts';
 export type PartitionMode =
   /** Clients and coordinators write. `schemaRule` is the validation that the topic demands of produced records. See also `TopicSeal`. */
   | { readonly kind: 'open'; readonly schemaRule: SchemaRule | undefined; readonly isSealed?: boolean }
-  /** A link writes, and clients only read. */
+  /** A mirror writes, and clients only read. */
   | { readonly kind: 'mirror'; readonly whyReadOnly: string }
   /** A backup point is copied in, and `findPartition` hides the partition from clients. */
   | { readonly kind: 'restoring' }

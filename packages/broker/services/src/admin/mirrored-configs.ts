@@ -1,4 +1,4 @@
-/** Refuses the config changes of mirror topics that would be reported as done, and then be undone by their link. */
+/** Refuses the config changes of mirror topics that would be reported as done, and then be undone by their mirror. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
   type ConfigOperation,

@@ -1,7 +1,7 @@
 import type { Admission } from '@ottla/admission';
 import { ErrorCode, messageOf } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
-import { linkCoordinator, type MetadataAccess } from '@ottla/metadata-core';
+import { type MetadataAccess, mirrorCoordinator } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import type { ListMirrorsResponse } from '@ottla/rpc';
 import type { MirrorCalls } from '../mirror-calls.ts';
@@ -13,7 +13,7 @@ interface MirrorsContext {
   readonly mirroring: () => Promise<Mirroring>;
 }
 
-/** Authorizes the requests about links. */
+/** Authorizes the requests about mirrors. */
 export class MirrorsService {
   readonly #context: MirrorsContext;
 
@@ -21,16 +21,19 @@ export class MirrorsService {
     this.#context = context;
   }
 
-  /** `ottla doctor` and the console ask every cluster for its links, so this does not load mirroring. */
+  /** `ottla doctor` and the console ask every cluster for its mirrors, so this does not load mirroring. */
   async list(caller: Caller): Promise<Submitted<ListMirrorsResponse>> {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
     if (refusal !== undefined) return failure(refusal);
     const image = metadata.image();
-    return { ok: true, reply: { names: [...image.links.keys()].sort(), coordinatorId: linkCoordinator(image) ?? -1 } };
+    return {
+      ok: true,
+      reply: { names: [...image.links.keys()].sort(), coordinatorId: mirrorCoordinator(image) ?? -1 },
+    };
   }
 
-  /** A link creates ACLs, and even a check makes the broker connect to an address of the caller's choice. So both need `alter`. */
+  /** A mirror creates ACLs, and even a check makes the broker connect to an address of the caller's choice. So both need `alter`. */
   async call<Kind extends keyof MirrorCalls>(
     caller: Caller,
     kind: Kind,

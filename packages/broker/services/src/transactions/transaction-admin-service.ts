@@ -2,7 +2,7 @@ import type { Admission } from '@ottla/admission';
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import type { Transaction } from '@ottla/coordinators';
 import { type Caller, clusterResource, type Resource } from '@ottla/login';
-import { isMirror, levelProblem, topicByName } from '@ottla/metadata-core';
+import { isMirrorTopic, levelProblem, topicByName } from '@ottla/metadata-core';
 import { failure, findPartition, type Submitted, topicNamed } from '@ottla/partitions';
 import type { AbortOpenTransactionRequest, OpenTransaction, WriteMarkersRequest } from '@ottla/rpc';
 import type { BlockedReaders } from './blocked-readers.ts';
@@ -90,7 +90,7 @@ export class TransactionAdminService {
     const error = this.#markerRefusal(caller)?.code ?? (isValid ? undefined : ErrorCode.INVALID_REQUEST);
     if (error !== undefined) return partitions.map(() => error);
     const image = this.#context.metadata.image();
-    if (partitions.some(({ topic }) => isMirror(topicByName(image, topic))))
+    if (partitions.some(({ topic }) => isMirrorTopic(topicByName(image, topic))))
       return partitions.map(() => ErrorCode.POLICY_VIOLATION);
     const codes = await writeMarkers(this.#context, request);
     for (const { topic, partition } of partitions.filter((_, slot) => codes[slot] === ErrorCode.NONE))

@@ -3,7 +3,7 @@ import { ErrorCode, journalTopicOf, outcome, type ProtocolOutcome, succeeded, ty
 import type { Caller } from '@ottla/login';
 import {
   hasCapability,
-  isMirror,
+  isMirrorTopic,
   type KeyOperation,
   levelProblem,
   type MetadataImage,
@@ -159,7 +159,7 @@ export class UsesService {
       if (topicConfigValue(image, topic, this.#context.defaults, topicConfigDeclarations.keyIndexEnable))
         yield { topic, kind: 'keyIndex', name: '', role: 'reads' };
       const state = topicByName(image, topic);
-      if (state?.mirror !== undefined && isMirror(state))
+      if (state?.mirror !== undefined && isMirrorTopic(state))
         yield { topic, kind: 'link', name: state.mirror.link, role: 'owns' };
       else if (state !== undefined && topic === outboxTopic) yield { topic, kind: 'outbox', name: '', role: 'owns' };
     }

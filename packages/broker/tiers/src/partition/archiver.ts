@@ -28,7 +28,7 @@ export class Archiver {
   deletedEnd = 0;
   /** The last cut that this replica has made for a backup point. */
   ownCut: (SiteCut & { readonly attempt: string }) | undefined;
-  readonly #of: PartitionArchive;
+  readonly #partitionArchive: PartitionArchive;
   /** The pin, while it has no result. */
   readonly #pin: () => Pin | undefined;
   /** Valid while this manifest is the committed one. */
@@ -36,14 +36,14 @@ export class Archiver {
   /** The report of lost objects after which this node last replaced all that it could. */
   #mendedReport = '';
 
-  constructor(of: PartitionArchive, pin: () => Pin | undefined) {
-    this.#of = of;
+  constructor(partitionArchive: PartitionArchive, pin: () => Pin | undefined) {
+    this.#partitionArchive = partitionArchive;
     this.#pin = pin;
   }
 
   /** Whether the partition needs an archive. A recent point counts too, because the nodes may differ in `backup.enable`. */
   get isWanted(): boolean {
-    const { context, wantsTiers } = this.#of;
+    const { context, wantsTiers } = this.#partitionArchive;
     const { backupEnable, backupIntervalMs } = context.config();
     const pointMs = context.metadata.image().bucket.points.at(-1)?.takenAtMs ?? -Infinity;
     return (
@@ -56,7 +56,7 @@ export class Archiver {
 
   /** The first offset that is not uploaded. */
   get pendingOffset(): number {
-    const { log, pointer, isTiered } = this.#of;
+    const { log, pointer, isTiered } = this.#partitionArchive;
     return isTiered || !contradicts(log, pointer) ? Math.max(pointer.endOffset, log.startOffset) : log.startOffset;
   }
 
@@ -66,14 +66,14 @@ export class Archiver {
   }
 
   async round(): Promise<void> {
-    const of = this.#of;
+    const partitionArchive = this.#partitionArchive;
     const round = dueRound(this.#facts());
-    if (round === 'reattach') return reattach(of);
-    if (of.isTiered && contradicts(of.log, of.pointer))
+    if (round === 'reattach') return reattach(partitionArchive);
+    if (partitionArchive.isTiered && contradicts(partitionArchive.log, partitionArchive.pointer))
       throw new Error('the log contradicts its archive; elect another leader, or restart this node');
-    const change = { ...of.beginChange(), wantsTiers: of.wantsTiers };
-    if (round === 'rewrite') return this.#extend(change, Archive.empty(of.location, 0), true);
-    if (!of.isTiered) return this.#extend(change, await this.#continuedBackup(), false);
+    const change = { ...partitionArchive.beginChange(), wantsTiers: partitionArchive.wantsTiers };
+    if (round === 'rewrite') return this.#extend(change, Archive.empty(partitionArchive.location, 0), true);
+    if (!partitionArchive.isTiered) return this.#extend(change, await this.#continuedBackup(), false);
     try {
       await (round === 'mend' ? this.#mendReported(change) : this.#extendTiered(change));
     } catch (error) {
@@ -84,7 +84,7 @@ export class Archiver {
   }
 
   #facts(): RoundFacts {
-    const { pointer, context, wantsTiers, log, partition, startOffset, location } = this.#of;
+    const { pointer, context, wantsTiers, log, partition, startOffset, location } = this.#partitionArchive;
     const { era, points } = context.metadata.image().bucket;
     const { pendingOffset, isWanted } = this;
     const config = context.config();
@@ -114,8 +114,8 @@ export class Archiver {
 
   /** A loss that cannot be mended must not stop the uploads. The coordinator goes on reporting it. */
   async #mendReported(change: Change): Promise<void> {
-    const reported = this.#of.context.lostObjects(this.#of.location.folder) ?? [];
-    await unlessLost(mend(this.#of, change, reported));
+    const reported = this.#partitionArchive.context.lostObjects(this.#partitionArchive.location.folder) ?? [];
+    await unlessLost(mend(this.#partitionArchive, change, reported));
     this.#mendedReport = reported.join();
   }
 
@@ -123,18 +123,18 @@ export class Archiver {
   async #extendTiered(change: RoundChange): Promise<void> {
     let archive: Archive | undefined;
     try {
-      archive = await this.#of.open();
+      archive = await this.#partitionArchive.open();
       await this.#extend(change, archive, false);
     } catch (error) {
       if (!isLost(error)) throw error;
       const last = archive?.manifest.segments.slice(-1).map(({ name }) => nonceOf(name));
-      if (!(await mend(this.#of, change, last ?? []))) throw error;
+      if (!(await mend(this.#partitionArchive, change, last ?? []))) throw error;
     }
   }
 
   async #extend(change: RoundChange, continued: Archive, isRewrite: boolean): Promise<void> {
-    const of = this.#of;
-    const { log, context, partition, isTiered } = of;
+    const partitionArchive = this.#partitionArchive;
+    const { log, context, partition, isTiered } = partitionArchive;
     const { clock } = context;
     const { before, newName } = change;
     const facts = this.#facts();
@@ -146,7 +146,8 @@ export class Archiver {
     const isPinLost = context.rules.losesPin(continued.manifest.endOffset, logStart);
     const kept = keptOffset({ startOffset, pin: isPinLost ? undefined : facts.pin });
     let archive = await continued.from(kept);
-    if (archive.isEmpty) archive = Archive.empty(of.location, Math.max(kept, logStart), log.removedTombstonesEnd);
+    if (archive.isEmpty)
+      archive = Archive.empty(partitionArchive.location, Math.max(kept, logStart), log.removedTombstonesEnd);
     const trimmed = archive;
     const hasGap = archive.manifest.endOffset < logStart;
     const compactedOffset = Math.min(
@@ -189,7 +190,7 @@ export class Archiver {
    * alone, any gap from before the cut would spoil the point. A follower or a mirror may have got further gaps from its source.
    */
   #completeOffset(): number {
-    const { log, partition } = this.#of;
+    const { log, partition } = this.#partitionArchive;
     const cut = this.ownCut;
     if (cut === undefined || cut.attempt !== this.#pin()?.attempt) return log.endOffset;
     const hasLedSince = partition.leaderEpoch === cut.leaderEpoch && partition.mode.kind === 'open';
@@ -198,7 +199,7 @@ export class Archiver {
 
   /** The archive to which a round adds. The backup of a partition that is not tiered can always begin again with the log. */
   async #continuedBackup(): Promise<Archive> {
-    const { log, pointer, wantsTiers, location } = this.#of;
+    const { log, pointer, wantsTiers, location } = this.#partitionArchive;
     const isUsable = this.isWanted && !contradicts(log, pointer) && pointer.endOffset >= log.startOffset;
     const archive = isUsable ? await unlessLost(this.#openBackup()) : undefined;
     if (archive === undefined || lacksTombstones(archive, log) || (wantsTiers && archive.manifest.isCompacted))
@@ -207,8 +208,8 @@ export class Archiver {
   }
 
   async #openBackup(): Promise<Archive> {
-    const { manifest, endOffset } = this.#of.pointer;
-    const archive = await this.#of.open();
+    const { manifest, endOffset } = this.#partitionArchive.pointer;
+    const archive = await this.#partitionArchive.open();
     if (archive.isEmpty) return archive;
     await archive.historyAt(endOffset);
     const { compactedOffset = 0, removedTombstonesEnd } = archive.manifest;
@@ -218,7 +219,7 @@ export class Archiver {
   }
 
   #reportGap(from: number): void {
-    const { context, partition, log } = this.#of;
+    const { context, partition, log } = this.#partitionArchive;
     const hint = 'these offsets are neither in the bucket nor in the log, and readers skip them';
     context.logger.error('remote.records.missing', {
       topic: partition.topicName,

@@ -8,22 +8,22 @@ type Role = CatchUpFacts['role'];
 
 /** Carries out `nextCatchUp` for one replica. */
 export class LogCatchUp {
-  readonly #of: PartitionArchive;
+  readonly #partitionArchive: PartitionArchive;
   #acceptedEnd = -1;
 
-  constructor(of: PartitionArchive) {
-    this.#of = of;
+  constructor(partitionArchive: PartitionArchive) {
+    this.#partitionArchive = partitionArchive;
   }
 
   next(role: Role): CatchUp | undefined {
-    const { isTiered, log, pointer, isVerified, context } = this.#of;
+    const { isTiered, log, pointer, isVerified, context } = this.#partitionArchive;
     if (!isTiered) return undefined;
     return nextCatchUp({ role, log, pointer, isVerified, acceptedEnd: this.#acceptedEnd }, context.rules);
   }
 
   /** One step. The caller asks `next` again afterwards. */
   async run(role: Role): Promise<void> {
-    const { context, log, partition } = this.#of;
+    const { context, log, partition } = this.#partitionArchive;
     if (!(await context.metadata.caughtUp())) throw new Error('the metadata has no leader');
     const step = this.next(role);
     if (step === undefined) return;
@@ -36,23 +36,23 @@ export class LogCatchUp {
   }
 
   async #take(step: CatchUp): Promise<void> {
-    const of = this.#of;
-    const { log, pointer, context } = of;
+    const partitionArchive = this.#partitionArchive;
+    const { log, pointer, context } = partitionArchive;
     switch (step) {
       case 'reattach': {
         const problem = context.whyNotOwner();
         if (problem !== undefined) throw new Error(problem);
-        return reattach(of);
+        return reattach(partitionArchive);
       }
       case 'skip':
         return log.startAt(pointer.startOffset as Offset);
       case 'download': {
         const { stableOffset: startOffset, endOffset } = pointer;
-        await downloadInto(log, await of.open(), { startOffset, endOffset, clock: context.clock });
+        await downloadInto(log, await partitionArchive.open(), { startOffset, endOffset, clock: context.clock });
         return;
       }
       case 'join': {
-        const archive = await of.open();
+        const archive = await partitionArchive.open();
         const { endOffset } = await archive.segmentAt(log.endOffset - 1);
         return log.startAt(endOffset as Offset, await archive.historyToContinueAt(endOffset));
       }

@@ -13,8 +13,12 @@ import { nonceOf } from '../bucket/layout.ts';
 import type { Change, PartitionArchive } from './partition-archive.ts';
 
 /** `reported` has the nonces of objects with a wrong checksum; missing and short ones are found here. Resolves with whether it has committed. */
-export async function mend(of: PartitionArchive, change: Change, reported: readonly number[]): Promise<boolean> {
-  const { location, context, partition } = of;
+export async function mend(
+  partitionArchive: PartitionArchive,
+  change: Change,
+  reported: readonly number[],
+): Promise<boolean> {
+  const { location, context, partition } = partitionArchive;
   const { before } = change;
   const sizes = new Map<string, number>();
   for await (const { key, bytes } of location.bucket.objects(location.folder)) sizes.set(key, bytes);
@@ -33,7 +37,7 @@ export async function mend(of: PartitionArchive, change: Change, reported: reado
   let archive = listed ?? (await relist(location, before, [...sizes.keys()], { uploadedAtMs: nowMs, arrivedMs }));
   let segments = 0;
   for (const lost of archive.manifest.segments.filter((one) => isLost(`segments/${one.name}`, objectBytesOf(one)))) {
-    const replaced = await unlessLost(replace(of, change, archive, lost));
+    const replaced = await unlessLost(replace(partitionArchive, change, archive, lost));
     archive = replaced ?? archive;
     segments += Number(replaced !== undefined);
   }
@@ -57,12 +61,12 @@ async function withoutPages(archive: Archive): Promise<Archive> {
 
 /** Undefined unless the log has all records of the segment that clients can still read. */
 async function replace(
-  of: PartitionArchive,
+  partitionArchive: PartitionArchive,
   { newName, before }: Change,
   archive: Archive,
   lost: SegmentEntry,
 ): Promise<Archive | undefined> {
-  const { log, context, location } = of;
+  const { log, context, location } = partitionArchive;
   const { endOffset, uploadedAtMs } = lost;
   const from = Math.max(lost.startOffset, before.startOffset);
   if (from < log.startOffset || from >= endOffset) return undefined;

@@ -9,13 +9,13 @@ import { isGivenUpArchive } from '../core/given-up.ts';
 import type { PartitionArchive } from './partition-archive.ts';
 
 /** The commit is refused if the pointer, the era or the leader has changed since the call. */
-export async function reattach(of: PartitionArchive): Promise<void> {
-  const { partition, location, context } = of;
-  const change = of.beginChange();
+export async function reattach(partitionArchive: PartitionArchive): Promise<void> {
+  const { partition, location, context } = partitionArchive;
+  const change = partitionArchive.beginChange();
   const mark = keptMarkKey(location.folder, context.metadata.image().bucket.era);
   const { candidate, startOffset, endOffset, isTiered, needsMark } = await choose(
-    of,
-    await findArchives(of, change.before),
+    partitionArchive,
+    await findArchives(partitionArchive, change.before),
   );
   const archive =
     candidate === undefined
@@ -30,17 +30,17 @@ export async function reattach(of: PartitionArchive): Promise<void> {
 }
 
 /** Each repetition has one more page of the two manifests. */
-async function choose(of: PartitionArchive, found: FoundArchives): Promise<ChosenArchive> {
-  const { log, pointer, startOffset, wantsTiers, partition, location } = of;
+async function choose(partitionArchive: PartitionArchive, found: FoundArchives): Promise<ChosenArchive> {
+  const { log, pointer, startOffset, wantsTiers, partition, location } = partitionArchive;
   const choice = chooseArchive(found, { log, pointer, startOffset, wantsTiers, isLeader: partition.isLeader });
   if (choice.kind === 'chosen') return choice;
   if (choice.kind === 'refused') throw new Error(choice.reason);
   const segments = await new Archive(location, choice.candidate.manifest).page(choice.page);
-  return choose(of, { ...found, pages: new Map(found.pages).set(choice.page.name, segments) });
+  return choose(partitionArchive, { ...found, pages: new Map(found.pages).set(choice.page.name, segments) });
 }
 
-async function findArchives(of: PartitionArchive, pointer: ArchivePointer): Promise<FoundArchives> {
-  const { location, context } = of;
+async function findArchives(partitionArchive: PartitionArchive, pointer: ArchivePointer): Promise<FoundArchives> {
+  const { location, context } = partitionArchive;
   const { bucket } = context.metadata.image();
   const committed = await Archive.salvage(location, pointer.manifest);
   const own = committed && { manifest: committed.manifest, era: pointer.era };
@@ -65,8 +65,8 @@ async function findArchives(of: PartitionArchive, pointer: ArchivePointer): Prom
     hasBranches ||= manifest.isTiered;
     givenUpEra = era;
   }
-  const needsArchive = isOwnLost && of.isTiered;
-  const other = needsArchive ? await unlessLost(archiveAtRestore(of)) : undefined;
+  const needsArchive = isOwnLost && partitionArchive.isTiered;
+  const other = needsArchive ? await unlessLost(archiveAtRestore(partitionArchive)) : undefined;
   if (needsArchive && other === undefined)
     for await (const key of location.bucket.keys(`${location.folder}segments/`))
       throw new Error(

@@ -6,11 +6,16 @@ import { segmentsPerPage } from '../limits.ts';
 import type { PartitionArchive } from './partition-archive.ts';
 
 /** The oldest segments of the archive, at most a page of them. Undefined if none can have expired, which needs no download. */
-export async function oldestSegments(of: PartitionArchive): Promise<ManifestFacts | undefined> {
-  const { pointer, startOffset } = of;
-  if (!of.isTiered || pointer.manifest === '' || startOffset >= pointer.endOffset || !mayHaveExpired(of))
+export async function oldestSegments(partitionArchive: PartitionArchive): Promise<ManifestFacts | undefined> {
+  const { pointer, startOffset } = partitionArchive;
+  if (
+    !partitionArchive.isTiered ||
+    pointer.manifest === '' ||
+    startOffset >= pointer.endOffset ||
+    !mayHaveExpired(partitionArchive)
+  )
     return undefined;
-  const archive = await (await of.open()).from(startOffset);
+  const archive = await (await partitionArchive.open()).from(startOffset);
   const segments: StoredSegment[] = [];
   for await (const segment of archive.segments(startOffset)) {
     const { endOffset, batchBytes, maxTimestampMs } = segment;

@@ -25,7 +25,7 @@ import { TieredRecords } from './tiered-records.ts';
 export class TieredPartition implements PartitionTiers {
   readonly partition: Partition;
   readonly #context: StorageContext;
-  readonly #of: PartitionArchive;
+  readonly #partitionArchive: PartitionArchive;
   readonly #archiver: Archiver;
   readonly #catchUp: LogCatchUp;
   readonly #state = newReplicaState();
@@ -39,20 +39,20 @@ export class TieredPartition implements PartitionTiers {
   constructor(context: StorageContext, partition: Partition) {
     this.#context = context;
     this.partition = partition;
-    this.#of = new PartitionArchive(context, partition);
-    this.#archiver = new Archiver(this.#of, () => openPin(this.#state));
-    this.#catchUp = new LogCatchUp(this.#of);
+    this.#partitionArchive = new PartitionArchive(context, partition);
+    this.#archiver = new Archiver(this.#partitionArchive, () => openPin(this.#state));
+    this.#catchUp = new LogCatchUp(this.#partitionArchive);
   }
 
   get records(): StoredRecords | undefined {
-    if (!this.#of.isTiered) this.#records = undefined;
-    else if (this.#records?.era !== this.#of.pointer.era)
-      this.#records = { era: this.#of.pointer.era, view: new TieredRecords(this.#of) };
+    if (!this.#partitionArchive.isTiered) this.#records = undefined;
+    else if (this.#records?.era !== this.#partitionArchive.pointer.era)
+      this.#records = { era: this.#partitionArchive.pointer.era, view: new TieredRecords(this.#partitionArchive) };
     return this.#records?.view;
   }
 
   get uploadedEndOffset(): Offset | undefined {
-    const { isTiered, pointer, startOffset } = this.#of;
+    const { isTiered, pointer, startOffset } = this.#partitionArchive;
     return isTiered && pointer.endOffset > startOffset ? (pointer.endOffset as Offset) : undefined;
   }
 
@@ -61,18 +61,18 @@ export class TieredPartition implements PartitionTiers {
   }
 
   get whyNoAppends(): string | undefined {
-    const of = this.#of;
-    if (!of.isTiered) return undefined;
+    const partitionArchive = this.#partitionArchive;
+    if (!partitionArchive.isTiered) return undefined;
     if (this.#context.metadata.image().bucket.owner === '')
       return 'The metadata was restored, so the bucket may have newer records of this partition; run "ottla storage take-over".';
-    const isReady = of.isVerified && !contradicts(of.log, of.pointer);
+    const isReady = partitionArchive.isVerified && !contradicts(partitionArchive.log, partitionArchive.pointer);
     return isReady
       ? undefined
       : 'The leader is comparing its log with the bucket; if this lasts, see "ottla storage status".';
   }
 
   get archive(): ArchiveFacts {
-    const { pointer, isVerified } = this.#of;
+    const { pointer, isVerified } = this.#partitionArchive;
     return {
       isTiered: pointer.isTiered,
       isVerified,
@@ -86,13 +86,18 @@ export class TieredPartition implements PartitionTiers {
 
   /** Periodic work, and the work after each event that may have made a round due. */
   runDueWork(): void {
-    const of = this.#of;
+    const partitionArchive = this.#partitionArchive;
     const { partition } = this;
-    if (partition.isLeader && of.isVerified && of.isTiered && lacksArchived(of.log, of.pointer))
+    if (
+      partition.isLeader &&
+      partitionArchive.isVerified &&
+      partitionArchive.isTiered &&
+      lacksArchived(partitionArchive.log, partitionArchive.pointer)
+    )
       partition.pauseLeading();
     if (partition.isLeader) {
       // The result of the pin decides whether a round is due.
-      if (openPin(this.#state) !== undefined) this.#step({ kind: 'pinChecked', facts: of });
+      if (openPin(this.#state) !== undefined) this.#step({ kind: 'pinChecked', facts: partitionArchive });
       this.#step({ kind: 'leads', facts: this.#leaderFacts() });
     } else {
       this.#archiver.deletedEnd = 0;
@@ -108,7 +113,7 @@ export class TieredPartition implements PartitionTiers {
     const problem = await this.#catchUp.run(role).then(() => undefined, messageOf);
     this.#step({ kind: 'fetched', problem });
     if (problem === undefined) return;
-    this.#of.warn('remote.replica.waiting', problem);
+    this.#partitionArchive.warn('remote.replica.waiting', problem);
     await this.#context.bucket.pause(pauseMs(this.#state, chanceOf(this.#context.randomness), 8 * failurePauseMsMin));
   }
 
@@ -121,10 +126,13 @@ export class TieredPartition implements PartitionTiers {
 
   /** On the leader: the records of a point, which are pinned from here on. */
   cut(attempt: string): SiteCut {
-    const { pointer, isVerified } = this.#of;
+    const { pointer, isVerified } = this.#partitionArchive;
     // An earlier leader may have deleted more than this replica.
     const archiveStart = isVerified && !contradicts(this.partition.log, pointer) ? pointer.firstOffset : 0;
-    const cut = { ...pointCutOf(this.partition), startOffset: Math.max(this.#of.startOffset, archiveStart) };
+    const cut = {
+      ...pointCutOf(this.partition),
+      startOffset: Math.max(this.#partitionArchive.startOffset, archiveStart),
+    };
     this.#archiver.ownCut = { ...cut, attempt };
     // The version is known only after the hold, so the pin has no result before `collect`.
     if (cut.startOffset < cut.endOffset)
@@ -142,7 +150,7 @@ export class TieredPartition implements PartitionTiers {
 
   /** Undefined unless this broker is to lead the partition, and it has an archive or needs one. */
   describe(): StoredPartition | undefined {
-    const { log, pointer, wantsTiers, startOffset } = this.#of;
+    const { log, pointer, wantsTiers, startOffset } = this.#partitionArchive;
     const { topicName: topic, index: partition, state, highWatermark } = this.partition;
     if (state.leader !== this.#context.nodeId || !this.#archiver.isWanted) return undefined;
     const isCopied = log.settings.tiers?.uploads !== false || this.#context.config().backupEnable;
@@ -171,7 +179,7 @@ export class TieredPartition implements PartitionTiers {
   }
 
   #leaderFacts(): LeaderFacts {
-    const { pointer, wantsTiers, log } = this.#of;
+    const { pointer, wantsTiers, log } = this.#partitionArchive;
     const isRoundDue = this.#archiver.isDue;
     // Switching an archive off needs no bucket.
     const needsBucket =
@@ -185,7 +193,7 @@ export class TieredPartition implements PartitionTiers {
   }
 
   async #runRound(): Promise<void> {
-    const before = this.#of.pointer;
+    const before = this.#partitionArchive.pointer;
     this.#hurry = new AbortController();
     const giveBack = await this.#context.uploadTurns.take(1, this.#hurry.signal).catch(() => () => undefined);
     try {
@@ -193,33 +201,35 @@ export class TieredPartition implements PartitionTiers {
       this.#step({ kind: 'roundEnded' });
     } catch (error) {
       const reason = error instanceof UploadOutdated || !this.partition.isLeader ? undefined : messageOf(error);
-      if (reason !== undefined) this.#of.warn('remote.upload.failed', reason);
+      if (reason !== undefined) this.#partitionArchive.warn('remote.upload.failed', reason);
       this.#step({ kind: 'roundFailed', reason, chance: chanceOf(this.#context.randomness) });
     }
     giveBack();
-    if (this.#of.pointer !== before && !this.#context.bucket.isClosed) this.runDueWork();
+    if (this.#partitionArchive.pointer !== before && !this.#context.bucket.isClosed) this.runDueWork();
   }
 
   async #checkRetention(): Promise<void> {
-    const of = this.#of;
-    const { era } = of.pointer;
-    let nextInMs = Math.min(of.log.settings.retentionCheckIntervalMs, retentionCheckMsMax);
+    const partitionArchive = this.#partitionArchive;
+    const { era } = partitionArchive.pointer;
+    let nextInMs = Math.min(partitionArchive.log.settings.retentionCheckIntervalMs, retentionCheckMsMax);
     try {
-      const manifest = await oldestSegments(of);
+      const manifest = await oldestSegments(partitionArchive);
       // After a take-over, the same offsets may have other records.
-      const startOffset = era === of.pointer.era ? await this.#advanceStart({ manifest }) : undefined;
+      const startOffset = era === partitionArchive.pointer.era ? await this.#advanceStart({ manifest }) : undefined;
       const mayHaveMore = startOffset !== undefined && startOffset === manifest?.segments.at(-1)?.endOffset;
       if (mayHaveMore) nextInMs = 0;
     } catch (error) {
       nextInMs = 4 * failurePauseMsMin;
-      if (this.partition.isLeader) of.warn('remote.retention.failed', messageOf(error));
+      if (this.partition.isLeader) partitionArchive.warn('remote.retention.failed', messageOf(error));
     }
     this.#step({ kind: 'retentionEnded', nextInMs });
   }
 
   /** Returns the new start, if there is one. */
   async #advanceStart(facts: Pick<DeletionFacts, 'manifest' | 'request'>): Promise<number | undefined> {
-    const advance = await this.#of.log.advanceTieredStart(facts, (offset) => this.#of.raiseStart(offset));
+    const advance = await this.#partitionArchive.log.advanceTieredStart(facts, (offset) =>
+      this.#partitionArchive.raiseStart(offset),
+    );
     this.#archiver.deletedEnd = Math.max(this.#archiver.deletedEnd, advance?.to ?? 0);
     return advance?.to;
   }

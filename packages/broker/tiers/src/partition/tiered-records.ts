@@ -17,19 +17,19 @@ import type { PartitionArchive } from './partition-archive.ts';
 /** The records of a tiered partition: from the log where it has them, and from the archive below that. */
 export class TieredRecords implements StoredRecords {
   #lastDownload: { readonly problem: string | undefined; readonly atMs: number } | undefined;
-  readonly #of: PartitionArchive;
+  readonly #partitionArchive: PartitionArchive;
   readonly #reader: RemoteReader;
 
-  constructor(of: PartitionArchive) {
-    this.#of = of;
+  constructor(partitionArchive: PartitionArchive) {
+    this.#partitionArchive = partitionArchive;
     this.#reader = new RemoteReader({
-      cache: of.context.cache,
-      archive: () => of.open(),
+      cache: partitionArchive.context.cache,
+      archive: () => partitionArchive.open(),
       remoteEnd: () => this.#remoteEnd,
       downloaded: (problem) => {
-        this.#lastDownload = { problem, atMs: of.context.clock.monotonicMs() };
-        if (problem !== undefined) of.warn('remote.read.failed', problem);
-        of.partition.wakeReaders();
+        this.#lastDownload = { problem, atMs: partitionArchive.context.clock.monotonicMs() };
+        if (problem !== undefined) partitionArchive.warn('remote.read.failed', problem);
+        partitionArchive.partition.wakeReaders();
       },
     });
   }
@@ -37,25 +37,25 @@ export class TieredRecords implements StoredRecords {
   /** The error of the last download for a fetch, if that was recent. */
   get problem(): string | undefined {
     const { problem, atMs = 0 } = this.#lastDownload ?? {};
-    return this.#of.context.clock.monotonicMs() - atMs < readProblemMs ? problem : undefined;
+    return this.#partitionArchive.context.clock.monotonicMs() - atMs < readProblemMs ? problem : undefined;
   }
 
   get startOffset(): Offset {
-    return this.#of.startOffset;
+    return this.#partitionArchive.startOffset;
   }
 
   /** The metadata of a follower may be older than the deletions in its log. */
   get #remoteEnd(): number {
-    const { partition, log, pointer } = this.#of;
+    const { partition, log, pointer } = this.#partitionArchive;
     return Math.min(log.startOffset, partition.isLeader ? pointer.endOffset : pointer.stableOffset);
   }
 
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
-    const { log } = this.#of;
+    const { log } = this.#partitionArchive;
     if (request.startOffset < Math.max(log.startOffset, this.startOffset))
       return this.#shown(this.#readOlder(request), request);
     const finish = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
-      if (found.kind === 'damaged' && request.startOffset < this.#of.pointer.stableOffset)
+      if (found.kind === 'damaged' && request.startOffset < this.#partitionArchive.pointer.stableOffset)
         return this.#shown(this.#reader.read(request), request);
       // The file may have been deleted during the read.
       return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
@@ -66,37 +66,39 @@ export class TieredRecords implements StoredRecords {
 
   /** A transaction with a batch below the start of the log has its marker in the archive. */
   async abortedTransactions(startOffset: Offset, endOffset: Offset): Promise<readonly AbortedTransaction[]> {
-    const { log } = this.#of;
+    const { log } = this.#partitionArchive;
     if (startOffset >= this.#remoteEnd) return log.abortedTransactions(startOffset, endOffset);
     const remote = await this.#reader.aborted(startOffset, endOffset);
-    if (endOffset <= this.#of.pointer.stableOffset) return remote;
+    if (endOffset <= this.#partitionArchive.pointer.stableOffset) return remote;
     const local = await log.abortedTransactions(startOffset, endOffset);
     return [...remote, ...local.filter((one) => !remote.some(({ markerOffset }) => markerOffset === one.markerOffset))];
   }
 
   /** For the index by key, which reads the records if their rows are missing or damaged. */
   async keyRows(offset: number): Promise<KeyRows | undefined> {
-    return offset < this.#remoteEnd ? unlessLost((await this.#of.open()).keyRows(offset)) : undefined;
+    return offset < this.#remoteEnd ? unlessLost((await this.#partitionArchive.open()).keyRows(offset)) : undefined;
   }
 
   offsetForTime(timestampMs: number, endOffset: Offset): Promise<TimestampedOffset | undefined> {
     return this.#lookUp(
       async () =>
         (await this.#search({ startOffset: 0, endOffset, timestampMs })) ??
-        this.#of.log.offsetForTime(timestampMs, endOffset),
+        this.#partitionArchive.log.offsetForTime(timestampMs, endOffset),
     );
   }
 
   offsetOfMaxTimestamp(endOffset: Offset): Promise<TimestampedOffset | undefined> {
     return this.#lookUp(async () => {
-      const best = await this.#of.log.offsetOfMaxTimestamp(endOffset);
+      const best = await this.#partitionArchive.log.offsetOfMaxTimestamp(endOffset);
       return this.#search({ startOffset: 0, endOffset, timestampMs: undefined, best });
     });
   }
 
   recordFrom(startOffset: Offset, endOffset: Offset): Promise<TimestampedOffset | undefined> {
     const search = { startOffset, endOffset, timestampMs: -Infinity, skipsAborted: true };
-    return this.#lookUp(async () => (await this.#search(search)) ?? this.#of.log.recordFrom(startOffset, endOffset));
+    return this.#lookUp(
+      async () => (await this.#search(search)) ?? this.#partitionArchive.log.recordFrom(startOffset, endOffset),
+    );
   }
 
   #shown(outcome: ReadOutcome | Promise<ReadOutcome>, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
@@ -106,7 +108,7 @@ export class TieredRecords implements StoredRecords {
   }
 
   #readOlder(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
-    const { partition, log, isVerified } = this.#of;
+    const { partition, log, isVerified } = this.#partitionArchive;
     const { startOffset } = this;
     const isRemote = request.startOffset < this.#remoteEnd;
     if (request.startOffset < startOffset || !(isRemote || partition.isLeader))
@@ -121,11 +123,14 @@ export class TieredRecords implements StoredRecords {
   /** Repeats a lookup during which records have left the log. The log must also have reached a start that is in the metadata. */
   async #lookUp(lookUp: () => Promise<TimestampedOffset | undefined>): Promise<TimestampedOffset | undefined> {
     for (;;) {
-      const localStart = this.#of.log.startOffset;
+      const localStart = this.#partitionArchive.log.startOffset;
       const found = await lookUp();
-      if (found !== undefined && found.offset < this.#of.pointer.startOffset)
-        await this.#of.log.deleteRecordsBefore(this.#of.pointer.startOffset as Offset, 'start');
-      else if (this.#of.log.startOffset === localStart) return found;
+      if (found !== undefined && found.offset < this.#partitionArchive.pointer.startOffset)
+        await this.#partitionArchive.log.deleteRecordsBefore(
+          this.#partitionArchive.pointer.startOffset as Offset,
+          'start',
+        );
+      else if (this.#partitionArchive.log.startOffset === localStart) return found;
     }
   }
 
@@ -133,6 +138,10 @@ export class TieredRecords implements StoredRecords {
     const startOffset = Math.max(search.startOffset, this.startOffset);
     const endOffset = Math.min(search.endOffset, this.#remoteEnd);
     if (startOffset >= endOffset) return search.best;
-    return searchArchive(await this.#of.open(), this.#reader, this.#of.context, { ...search, startOffset, endOffset });
+    return searchArchive(await this.#partitionArchive.open(), this.#reader, this.#partitionArchive.context, {
+      ...search,
+      startOffset,
+      endOffset,
+    });
   }
 }

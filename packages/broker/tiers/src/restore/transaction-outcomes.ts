@@ -2,7 +2,7 @@
 import type { LeaderEpoch } from '@ottla/base';
 import type { FormerProducers } from '@ottla/coordinators';
 import type { LogManager, PartitionLog } from '@ottla/log';
-import { isMirror, leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
+import { isMirrorTopic, leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
 import { replayLog, transactionTopicName } from '@ottla/services';
 import type { StoragePorts } from '../context.ts';
 import { markerAt } from '../core/restored-batches.ts';
@@ -40,7 +40,7 @@ export async function endTransactions(
     const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) +
       leaderEpochsPerGeneration) as LeaderEpoch;
     // The source ends the transactions of a mirror. A marker of ours would take the offset of its next record.
-    const producers = isMirror(topic) ? [] : log.producers.describe();
+    const producers = isMirrorTopic(topic) ? [] : log.producers.describe();
     for (const marker of former.endingMarkers({ topic: topic?.name ?? '', partition: log.partition }, producers)) {
       const nowMs = clock.wallMs();
       const outcome = log.append(markerAt(0, marker, nowMs, crc32c), { origin: 'coordinator', leaderEpoch, nowMs });

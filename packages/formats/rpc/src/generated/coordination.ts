@@ -1620,7 +1620,7 @@ export function readElectionName(reader: ProtoReader): ElectionName {
   return { name, lock };
 }
 
-/** Joins the queue of an election or lock. A session has at most one place in a queue: a repeated request returns the existing candidacy. */
+/** Joins the queue of an election or lock. A session has at most one position in a queue: a repeated request returns the existing candidacy. */
 export interface Campaign {
   readonly election?: ElectionName | undefined;
   readonly sessionId: number;
@@ -2079,7 +2079,7 @@ export interface ListSessionsRequest {
   readonly after: number;
   /** The maximum number of sessions; 0: 1,000, the maximum of a page. */
   readonly limit: number;
-  /** Answer from the state of this node, which may be older, and without the remaining times. */
+  /** Read from the state of this node, which may be older, and without the remaining times. */
   readonly stale: boolean;
 }
 
@@ -2195,7 +2195,7 @@ export interface SessionDetails {
   readonly age?: Age | undefined;
   /**
    * The time until the session ends without another keep-alive, from the metadata leader. Absent: unknown, because the request was
-   * stale, or no leader answered.
+   * stale, or no leader responded.
    */
   readonly remainingMs?: number | undefined;
   /** The keys and candidacies that belong to it and end with it. */
@@ -2296,7 +2296,7 @@ export interface ListElectionsRequest {
   readonly limit: number;
   /** The maximum number of candidates of each election, up to 100; 0: only the leader. */
   readonly candidates: number;
-  /** Answer from the state of this node, which may be older, and without the remaining times. */
+  /** Read from the state of this node, which may be older, and without the remaining times. */
   readonly stale: boolean;
 }
 

@@ -141,7 +141,7 @@ export function readFileOutline(reader: ProtoReader): FileOutline {
   return { name, packageName, dependency, messageType, enumType, service };
 }
 
-/** A message; what is nested deeper than one level is not looked into. */
+/** A message; what is nested deeper than one level is not decoded. */
 export interface TypeOutline {
   readonly name: string;
   readonly nestedType: readonly NameOutline[];

@@ -404,7 +404,7 @@ export interface ExamineNodeResponse {
   readonly readPath?: ReadPath | undefined;
   /** Why nothing expires by time on this node; empty if its clock counts as right. */
   readonly expiryPausedBecause: string;
-  /** The disk of this node if it does not answer, and those that other brokers have reported to it. */
+  /** The disk of this node if it does not respond, and those that other brokers have reported to it. */
   readonly hungDisks: readonly HungDisk[];
   /** The result of a new connection to the peer port of each other member. */
   readonly peers: readonly PeerProbe[];
@@ -1081,10 +1081,10 @@ export function readKafkaAddress(reader: ProtoReader): KafkaAddress {
 
 /** The methods of the service ottla.v1.Diagnosis. */
 export const diagnosisService: {
-  /** The answering node measures its disk and counts its partitions. Takes some milliseconds. */
+  /** The responding node measures its disk and counts its partitions. Takes some milliseconds. */
   readonly examineNode: RpcMethod<ExamineNodeRequest, ExamineNodeResponse>;
   /**
-   * The last hour of the answering node: the writes to partitions that it has led, and the lag of groups that it has
+   * The last hour of the responding node: the writes to partitions that it has led, and the lag of groups that it has
    * coordinated. The sums leave out topics and groups that the user may not describe.
    */
   readonly describeHistory: RpcMethod<DescribeHistoryRequest, DescribeHistoryResponse>;

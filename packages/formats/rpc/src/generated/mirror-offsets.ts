@@ -5,7 +5,7 @@ import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
 
 /** The message StoreMirroredOffsetsRequest. */
 export interface StoreMirroredOffsetsRequest {
-  /** The sender. A former coordinator of links is refused. */
+  /** The sender. A former coordinator of mirrors is refused. */
   readonly from: number;
   readonly groupId: string;
   readonly offsets: readonly MirroredOffset[];

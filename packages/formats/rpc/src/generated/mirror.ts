@@ -257,9 +257,9 @@ export function readDescribeSpareRateResponse(reader: ProtoReader): DescribeSpar
 
 /** Carried by `PeerCalls.Carry`. */
 export const peerMirrorService: {
-  /** The partitions of a link that this broker leads. */
+  /** The partitions of a mirror that this broker leads. */
   readonly describeOwnCopies: RpcMethod<DescribeOwnCopiesRequest, DescribeOwnCopiesResponse>;
-  /** The part of its share of a link's rate that this broker has not used lately. */
+  /** The part of its share of a mirror's rate that this broker has not used lately. */
   readonly describeSpareRate: RpcMethod<DescribeSpareRateRequest, DescribeSpareRateResponse>;
 } = {
   describeOwnCopies: {

@@ -3,7 +3,7 @@ import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
 
-/** An absent field has its default in a new link, and stays as it is in an update. */
+/** An absent field has its default in a new mirror, and stays as it is in an update. */
 export interface MirrorOptions {
   /** Kafka's client properties. An update replaces all of them, but keeps the two addresses if it has none. */
   readonly source: readonly MirrorProperty[];
@@ -710,7 +710,7 @@ export function readUpdateMirrorResponse(reader: ProtoReader): UpdateMirrorRespo
 /** The message DescribeMirrorRequest. */
 export interface DescribeMirrorRequest {
   readonly name: string;
-  /** With this, the notices say what this promotion would leave behind. Nothing is promoted. */
+  /** With this, the notices tell what this promotion would leave behind. Nothing is promoted. */
   readonly promotion?: PlannedPromotion | undefined;
 }
 
@@ -757,7 +757,7 @@ export function readDescribeMirrorRequest(reader: ProtoReader): DescribeMirrorRe
 
 /** The message PlannedPromotion. */
 export interface PlannedPromotion {
-  /** Empty: all topics of the link. */
+  /** Empty: all topics of the mirror. */
   readonly topics: readonly string[];
   readonly force: boolean;
 }
@@ -984,7 +984,7 @@ export function readDescribeMirrorResponse(reader: ProtoReader): DescribeMirrorR
 /** The message MirroredTopic. */
 export interface MirroredTopic {
   readonly name: string;
-  /** As for the link, or promoting. */
+  /** As for the mirror, or promoting. */
   readonly state: string;
   readonly lagRecords?: number | undefined;
   readonly lagMs?: number | undefined;
@@ -1153,7 +1153,7 @@ export interface VerifyMirrorRequest {
   /** Deleted offsets are skipped. */
   readonly startOffset: number;
   readonly endOffset: number;
-  /** Only looks for unknown schema ids, and does not ask the source. */
+  /** Only checks for unknown schema ids, and does not ask the source. */
   readonly schemasOnly: boolean;
 }
 
@@ -1235,7 +1235,7 @@ export interface VerifyMirrorResponse {
   /** Records of a compacted topic that only one side has. */
   readonly compactedRecords: number;
   readonly difference?: string | undefined;
-  /** Ids and GUIDs in the records that this cluster's registry lacks. Empty if the link has no registry. */
+  /** Ids and GUIDs in the records that this cluster's registry lacks. Empty if the mirror has no registry. */
   readonly unknownSchemaIds: readonly string[];
   /** Offsets of the source behind the end of the request. */
   readonly uncopiedOffsets: number;
@@ -1739,7 +1739,7 @@ export function readDeleteMirrorResponse(reader: ProtoReader): DeleteMirrorRespo
  */
 export const mirrorsService: {
   readonly listMirrors: RpcMethod<ListMirrorsRequest, ListMirrorsResponse>;
-  /** Says what a link would copy, and changes nothing. */
+  /** Reports what a mirror would copy, and changes nothing. */
   readonly checkMirror: RpcMethod<CheckMirrorRequest, CheckMirrorResponse>;
   /** Responds after the first sync. Refused if a chosen topic or schema cannot be copied. */
   readonly createMirror: RpcMethod<CreateMirrorRequest, CreateMirrorResponse>;
@@ -1749,7 +1749,7 @@ export const mirrorsService: {
   readonly verifyMirror: RpcMethod<VerifyMirrorRequest, VerifyMirrorResponse>;
   /** One step of a promotion. Repeat it until the response has a report. */
   readonly promoteMirror: RpcMethod<PromoteMirrorRequest, PromoteMirrorResponse>;
-  /** Refused while the link has topics that are not promoted. */
+  /** Refused while the mirror has topics that are not promoted. */
   readonly deleteMirror: RpcMethod<DeleteMirrorRequest, DeleteMirrorResponse>;
 } = {
   listMirrors: {

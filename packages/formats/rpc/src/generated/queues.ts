@@ -270,12 +270,12 @@ export interface WorkOutcome {
   readonly delayMs?: number | undefined;
   /**
    * JSON of at most 65,536 characters, for a single record. With ACCEPT its result, and with RENEW its progress, which
-   * needs `reads_options`. An acceptance with a `reason` says why its result is missing.
+   * needs `reads_options`. An acceptance with a `reason` tells why its result is missing.
    */
   readonly value?: string | undefined;
   /** The stack trace that belongs to `reason`; cut at 4,096 characters. */
   readonly stack?: string | undefined;
-  /** With PUT_BACK and POSTPONE: from the inquiry on this stream that the outcome answers. Later locks are not affected. */
+  /** With PUT_BACK and POSTPONE: from the inquiry on this stream that the outcome responds to. Later locks are not affected. */
   readonly lockedBeforeMs?: number | undefined;
 }
 
@@ -385,7 +385,7 @@ export interface WorkResponse {
   readonly lockMs: number;
   readonly attemptsMax: number;
   readonly deliveries: readonly WorkDelivery[];
-  /** Answers the oldest such message that has no confirmation yet. */
+  /** Confirms the oldest such message that has no confirmation yet. */
   readonly confirmation?: WorkConfirmation | undefined;
   /** The leaders or the number of the topic's partitions have changed. */
   readonly leadersChanged: boolean;

@@ -447,7 +447,7 @@ export function readErrorResponse(reader: ProtoReader): ErrorResponse {
 
 /** The methods of the service grpc.reflection.v1.ServerReflection. */
 export const serverReflectionService: {
-  /** Answers one question after another. */
+  /** Responds to one request after another. */
   readonly serverReflectionInfo: RpcMethod<ServerReflectionRequest, ServerReflectionResponse>;
 } = {
   serverReflectionInfo: {

@@ -813,7 +813,7 @@ export const replicasService: {
   readonly electLeaders: RpcMethod<ElectLeadersRequest, ElectLeadersResponse>;
   /** Computes which replicas to move for an aim, and changes nothing. */
   readonly proposeMoves: RpcMethod<ProposeMovesRequest, ProposeMovesResponse>;
-  /** Begins to move replicas, or cancels it. Answers before the replicas are copied. */
+  /** Begins to move replicas, or cancels it. Responds before the replicas are copied. */
   readonly reassignPartitions: RpcMethod<ReassignPartitionsRequest, ReassignPartitionsResponse>;
   /** The partitions whose replicas are being moved. */
   readonly listReassignments: RpcMethod<ListReassignmentsRequest, ListReassignmentsResponse>;

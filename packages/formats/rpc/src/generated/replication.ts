@@ -3,7 +3,7 @@ import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, partsWith, type ProtoWriter } from '../codec/proto-writer.ts';
 
-/** Everything that a follower has to say in one turn. */
+/** Everything that a follower has to send in one turn. */
 export interface ReplicateRequest {
   /** Only in the first request. */
   readonly hello?: ReplicationHello | undefined;

@@ -1187,7 +1187,7 @@ export function readDescribeEraResponse(reader: ProtoReader): DescribeEraRespons
 /** The message ReachCutsRequest. */
 export interface ReachCutsRequest {
   readonly attempt: string;
-  /** The work ends when the site has another version. Its phase says whether the leader copies, or cuts back. */
+  /** The work ends when the site has another version. Its phase tells whether the leader copies, or cuts back. */
   readonly version: number;
   readonly cuts: readonly SiteCut[];
   readonly nodes: readonly SiteNode[];

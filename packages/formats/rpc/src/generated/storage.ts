@@ -37,7 +37,7 @@ export interface DescribeStorageResponse {
   /** The complete points, the newest first. */
   readonly points: readonly StoredBackupPoint[];
   readonly nodes: readonly BucketUser[];
-  /** The tiered partitions, and with a backup all others, as far as their leaders have answered. */
+  /** The tiered partitions, and with a backup all others, as far as their leaders have responded. */
   readonly partitions: readonly StoredPartition[];
   /** The records that new points lack too, because their objects are lost. Empty if the last sweep has found none. */
   readonly backupDamage: string;
@@ -1320,7 +1320,7 @@ export function readRestoredTopic(reader: ProtoReader): RestoredTopic {
   return { topic, topicId, sourceTopic, pointId, takenAtMs, finished, offsets, copiedOffsets, markers, groups, skippedGroups, problem, skipped };
 }
 
-/** Any node answers. */
+/** Any node responds. */
 export const storageService: {
   readonly describeStorage: RpcMethod<DescribeStorageRequest, DescribeStorageResponse>;
   /** Asks for a backup point, and does not wait for it. */

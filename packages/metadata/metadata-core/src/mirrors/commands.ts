@@ -13,7 +13,7 @@ import {
   union,
   variant,
 } from '../checks.ts';
-import { linkDefinition, mirrorCheckpoint, mirrorEnd } from '../records/mirrors.ts';
+import { mirrorCheckpoint, mirrorDefinition, mirrorEnd } from '../records/mirrors.ts';
 
 const leaderFields = { topicId: text<TopicId>(), partition: integer(), leaderEpoch: integer<LeaderEpoch>() };
 
@@ -23,19 +23,19 @@ export type MirrorCheckpointReport = TypeOf<typeof MirrorCheckpointReport>;
 export const MirrorEndReport = object({ ...leaderFields, end: mirrorEnd });
 export type MirrorEndReport = TypeOf<typeof MirrorEndReport>;
 
-export const LinkUpdate = object({
+export const MirrorUpdate = object({
   isPaused: optional(flag()),
   bytesPerSecond: optional(integer()),
   settings: optional(map(text())),
   secrets: optional(bytes()),
 });
-export type LinkUpdate = TypeOf<typeof LinkUpdate>;
+export type MirrorUpdate = TypeOf<typeof MirrorUpdate>;
 
 export const MirrorChange = union(
-  variant('create', { definition: linkDefinition }),
+  variant('create', { definition: mirrorDefinition }),
   /** Missing fields stay. With `isPaused: false`, stopped topics are compared with the source again. */
-  variant('update', { definition: LinkUpdate }),
-  /** Refused while the link has topics that are not promoted. */
+  variant('update', { definition: MirrorUpdate }),
+  /** Refused while the mirror has topics that are not promoted. */
   variant('delete', {}),
   /** Null removes a note. */
   variant('note', { notes: map(orNull(text())) }),
@@ -55,7 +55,7 @@ export const MirrorChange = union(
 );
 export type MirrorChange = TypeOf<typeof MirrorChange>;
 
-/** Changes a link or its topics, completely or not at all. `createTopics` creates the topics. */
+/** Changes a mirror or its topics, completely or not at all. `createTopics` creates the topics. */
 export const ChangeMirror = variant('changeMirror', { link: text(), change: MirrorChange });
 export type ChangeMirror = TypeOf<typeof ChangeMirror>;
 

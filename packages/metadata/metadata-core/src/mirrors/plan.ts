@@ -1,4 +1,4 @@
-/** Plans the changes of links, and of the phases of their topics. */
+/** Plans the changes of mirrors, and of the phases of their topics. */
 import { ErrorCode, outcome, type ProtocolOutcome, success, type TopicId, unreachable } from '@ottla/base';
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
@@ -8,18 +8,18 @@ import type { Plan, PlanContext } from '../plan-context.ts';
 import type { RecordOf } from '../record.ts';
 import type { MirrorRecord } from '../records/mirrors.ts';
 import { replayAll } from '../replay.ts';
-import { isMirror, type LinkDefinition, type MirrorLink, type MirrorPhase } from '../state/mirror.ts';
+import { isMirrorTopic, type MirrorDefinition, type MirrorPhase, type MirrorState } from '../state/mirror.ts';
 import { lifeOf } from '../state/topic-life.ts';
-import { weighLinkNote } from '../state/weights.ts';
+import { weighMirrorNote } from '../state/weights.ts';
 import type {
   ChangeMirror,
   ChangeMirrorReply,
-  LinkUpdate,
   MirrorChange,
   MirrorCheckpointReport,
   MirrorEndReport,
+  MirrorUpdate,
 } from './commands.ts';
-import { type LinkedTopic, topicsOfLink, unknownLink } from './read.ts';
+import { type MirrorTopic, topicsOfMirror, unknownMirror } from './read.ts';
 
 type Planned = (MirrorRecord | RecordOf<'topicLifeSet'>)[] | ProtocolOutcome;
 
@@ -36,15 +36,15 @@ export function planChangeMirror(
 
 function planChange(image: MetadataImage, { link: name, change }: ChangeMirror, context: PlanContext): Planned {
   if (change.kind === 'create') return planCreate(image, name, change.definition);
-  const link = image.links.get(name);
-  if (link === undefined) return unknownLink(name);
+  const mirror = image.links.get(name);
+  if (mirror === undefined) return unknownMirror(name);
   switch (change.kind) {
     case 'update':
-      return planUpdate(image, link, change.definition);
+      return planUpdate(image, mirror, change.definition);
     case 'delete':
       return planDelete(image, name);
     case 'note':
-      return planNotes(link, change.notes, new HeapBudget(image, context));
+      return planNotes(mirror, change.notes, new HeapBudget(image, context));
     case 'stop':
       return planStop(image, name, change);
     case 'checkpoint':
@@ -58,7 +58,7 @@ function planChange(image: MetadataImage, { link: name, change }: ChangeMirror, 
   }
 }
 
-function planCreate(image: MetadataImage, name: string, definition: LinkDefinition): Planned {
+function planCreate(image: MetadataImage, name: string, definition: MirrorDefinition): Planned {
   if (!/^[a-zA-Z0-9][\w.-]{0,63}$/.test(name))
     return invalid(
       'The name of a mirror has 1 to 64 letters, digits, ".", "_" and "-", and begins with a letter or digit.',
@@ -69,21 +69,21 @@ function planCreate(image: MetadataImage, name: string, definition: LinkDefiniti
   return definitionProblem(definition) ?? [{ kind: 'linkSet', name, version: 1, definition }];
 }
 
-function planUpdate(image: MetadataImage, link: MirrorLink, changed: LinkUpdate): Planned {
-  const definition: LinkDefinition = {
-    sourceClusterId: link.sourceClusterId,
-    isPaused: changed.isPaused ?? link.isPaused,
-    bytesPerSecond: changed.bytesPerSecond ?? link.bytesPerSecond,
-    settings: changed.settings ?? link.settings,
-    secrets: changed.secrets ?? link.secrets,
+function planUpdate(image: MetadataImage, mirror: MirrorState, changed: MirrorUpdate): Planned {
+  const definition: MirrorDefinition = {
+    sourceClusterId: mirror.sourceClusterId,
+    isPaused: changed.isPaused ?? mirror.isPaused,
+    bytesPerSecond: changed.bytesPerSecond ?? mirror.bytesPerSecond,
+    settings: changed.settings ?? mirror.settings,
+    secrets: changed.secrets ?? mirror.secrets,
   };
-  const records: MirrorRecord[] = [{ kind: 'linkSet', name: link.name, version: link.version + 1, definition }];
-  for (const topic of changed.isPaused === false ? topicsOfLink(image, link.name) : [])
+  const records: MirrorRecord[] = [{ kind: 'linkSet', name: mirror.name, version: mirror.version + 1, definition }];
+  for (const topic of changed.isPaused === false ? topicsOfMirror(image, mirror.name) : [])
     if (topic.mirror.phase === 'stopped') records.push(phaseRecord(topic, 'copying', ''));
   return definitionProblem(definition) ?? records;
 }
 
-function definitionProblem({ bytesPerSecond, settings, secrets }: LinkDefinition): ProtocolOutcome | undefined {
+function definitionProblem({ bytesPerSecond, settings, secrets }: MirrorDefinition): ProtocolOutcome | undefined {
   if (!Number.isSafeInteger(bytesPerSecond) || bytesPerSecond < 0)
     return invalid('The rate of a mirror is a whole number of bytes per second, or 0 for no limit.');
   const bytes = [...settings].reduce((sum, [key, value]) => sum + key.length + value.length, secrets.length);
@@ -93,9 +93,9 @@ function definitionProblem({ bytesPerSecond, settings, secrets }: LinkDefinition
   );
 }
 
-/** Without its link, a mirror topic could never become writable. */
+/** Without its mirror, a mirror topic could never become writable. */
 function planDelete(image: MetadataImage, name: string): Planned {
-  const [first, ...others] = topicsOfLink(image, name).filter(isMirror);
+  const [first, ...others] = topicsOfMirror(image, name).filter(isMirrorTopic);
   if (first === undefined) return [...livesOfPromoted(image, name), { kind: 'linkDeleted', name }];
   const topics = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
   return outcome(
@@ -104,23 +104,23 @@ function planDelete(image: MetadataImage, name: string): Planned {
   );
 }
 
-/** Positions from the source stay valid when the topic forgets that it was a mirror. */
+/** Positions from the source stay valid when the topic forgets that it was a mirror topic. */
 function livesOfPromoted(image: MetadataImage, link: string): RecordOf<'topicLifeSet'>[] {
   if (!hasCapability(image, 'topicLives')) return [];
-  return topicsOfLink(image, link).map((topic) => ({ kind: 'topicLifeSet', topicId: topic.id, life: lifeOf(topic) }));
+  return topicsOfMirror(image, link).map((topic) => ({ kind: 'topicLifeSet', topicId: topic.id, life: lifeOf(topic) }));
 }
 
-function planNotes(link: MirrorLink, notes: ReadonlyMap<string, string | null>, budget: HeapBudget): Planned {
+function planNotes(mirror: MirrorState, notes: ReadonlyMap<string, string | null>, budget: HeapBudget): Planned {
   if (notes.size > itemsPerCommandMax) return invalid(`One command changes at most ${itemsPerCommandMax} notes.`);
   const records: MirrorRecord[] = [];
   let bytes = 0;
   for (const [key, given] of notes) {
     const value = given ?? undefined;
-    if (link.notes.get(key) === value) continue;
-    if (value !== undefined) bytes += weighLinkNote(key, value);
-    records.push({ kind: 'linkNoteSet', name: link.name, key, value });
+    if (mirror.notes.get(key) === value) continue;
+    if (value !== undefined) bytes += weighMirrorNote(key, value);
+    records.push({ kind: 'linkNoteSet', name: mirror.name, key, value });
   }
-  return budget.take('links', bytes, `With more state of mirror ${link.name}`) ?? records;
+  return budget.take('links', bytes, `With more state of mirror ${mirror.name}`) ?? records;
 }
 
 function planStop(
@@ -128,7 +128,7 @@ function planStop(
   link: string,
   { topicId, reason, warnsOfTombstones = false }: Extract<MirrorChange, { kind: 'stop' }>,
 ): Planned {
-  const topic = linkedTopic(image, link, topicId);
+  const topic = mirrorTopic(image, link, topicId);
   if (topic?.mirror.phase !== 'copying') return [];
   const records = [phaseRecord(topic, 'stopped', reason)];
   for (const [partition, stored] of warnsOfTombstones ? topic.mirror.checkpoints : [])
@@ -139,7 +139,7 @@ function planStop(
 function planCheckpoints(image: MetadataImage, link: string, reports: readonly MirrorCheckpointReport[]): Planned {
   const records: MirrorRecord[] = [];
   for (const { topicId, partition, leaderEpoch, checkpoint } of reports) {
-    const topic = linkedTopic(image, link, topicId);
+    const topic = mirrorTopic(image, link, topicId);
     if (topic?.mirror.phase !== 'copying' || topic.partitions[partition]?.leaderEpoch !== leaderEpoch) continue;
     const { sourceEpoch, completeAtMs, ...offsets } = checkpoint;
     if (Math.min(sourceEpoch + 1, completeAtMs + 1, ...Object.values(offsets)) < 0)
@@ -155,7 +155,7 @@ function planCheckpoints(image: MetadataImage, link: string, reports: readonly M
 function planPromote(image: MetadataImage, link: string, topicIds: readonly TopicId[]): Planned {
   const records: MirrorRecord[] = [];
   for (const topicId of new Set(topicIds)) {
-    const topic = linkedTopic(image, link, topicId);
+    const topic = mirrorTopic(image, link, topicId);
     if (topic === undefined) {
       const name = image.topics.get(topicId)?.name ?? `with the id ${topicId}`;
       return outcome(
@@ -174,7 +174,7 @@ function planAdvance(image: MetadataImage, link: string, reports: readonly Mirro
   const records: MirrorRecord[] = [];
   const advanced = new Set<TopicId>();
   for (const { topicId, partition, leaderEpoch, end } of reports) {
-    const topic = linkedTopic(image, link, topicId);
+    const topic = mirrorTopic(image, link, topicId);
     if (topic?.mirror.phase !== 'promoting' || topic.partitions[partition]?.leaderEpoch !== leaderEpoch) continue;
     if (Math.min(end.endOffset, end.sourceEndOffset + 1, end.abortedTransactions) < 0)
       return invalid('The end of a mirror partition has a negative number.');
@@ -185,19 +185,19 @@ function planAdvance(image: MetadataImage, link: string, reports: readonly Mirro
   }
   const next = replayAll(image, records);
   for (const topicId of advanced) {
-    const topic = linkedTopic(next, link, topicId);
+    const topic = mirrorTopic(next, link, topicId);
     if (topic?.partitions.every((_, index) => topic.mirror.ends.get(index)?.isSealed === true) === true)
       records.push(phaseRecord(topic, 'promoted', topic.mirror.reason));
   }
   return records;
 }
 
-function linkedTopic(image: MetadataImage, link: string, topicId: TopicId): LinkedTopic | undefined {
+function mirrorTopic(image: MetadataImage, link: string, topicId: TopicId): MirrorTopic | undefined {
   const topic = image.topics.get(topicId);
-  return topic?.mirror?.link === link ? (topic as LinkedTopic) : undefined;
+  return topic?.mirror?.link === link ? (topic as MirrorTopic) : undefined;
 }
 
-function phaseRecord({ id: topicId, mirror }: LinkedTopic, phase: MirrorPhase, reason: string): MirrorRecord {
+function phaseRecord({ id: topicId, mirror }: MirrorTopic, phase: MirrorPhase, reason: string): MirrorRecord {
   return { kind: 'topicMirrorSet', topicId, link: mirror.link, sourceTopicId: mirror.sourceTopicId, phase, reason };
 }
 

@@ -4,21 +4,21 @@ import { isActive } from '../state/broker.ts';
 import type { TopicMirror } from '../state/mirror.ts';
 import type { TopicState } from '../state/topic.ts';
 
-export type LinkedTopic = TopicState & { readonly mirror: TopicMirror };
+export type MirrorTopic = TopicState & { readonly mirror: TopicMirror };
 
-/** The topics of a link in all phases, sorted by name. */
-export function topicsOfLink(image: MetadataImage, link: string): LinkedTopic[] {
+/** The topics of a mirror in all phases, sorted by name. */
+export function topicsOfMirror(image: MetadataImage, link: string): MirrorTopic[] {
   return [...image.topics.values()]
-    .filter((topic): topic is LinkedTopic => topic.mirror?.link === link)
+    .filter((topic): topic is MirrorTopic => topic.mirror?.link === link)
     .sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 /** The broker that follows the topics, configs and ACLs of all sources. Brokers with different images may disagree for a moment. */
-export function linkCoordinator({ brokers }: MetadataImage): BrokerId | undefined {
+export function mirrorCoordinator({ brokers }: MetadataImage): BrokerId | undefined {
   return [...brokers.values()].filter(isActive).sort((one, other) => one.id - other.id)[0]?.id;
 }
 
-export function unknownLink(name: string): ProtocolOutcome {
+export function unknownMirror(name: string): ProtocolOutcome {
   return outcome(
     ErrorCode.RESOURCE_NOT_FOUND,
     `There is no mirror ${printable(name)}; "ottla mirror status" lists the mirrors.`,

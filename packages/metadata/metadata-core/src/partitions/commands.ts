@@ -14,7 +14,7 @@ export type PartitionGrowth = TypeOf<typeof PartitionGrowth>;
 /** Adds partitions to topics. */
 export const CreatePartitions = variant('createPartitions', {
   topics: list(PartitionGrowth),
-  /** Set only by a link, which grows exactly the topics that it is copying. */
+  /** Set only by a mirror, which grows exactly the topics that it is copying. */
   link: optional(text()),
   validateOnly: flag(),
 });

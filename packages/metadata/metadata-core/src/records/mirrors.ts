@@ -1,4 +1,4 @@
-/** The records of links to other clusters, and of the topics that they copy. */
+/** The records of mirrors to other clusters, and of the topics that they copy. */
 import type { TopicId } from '@ottla/base';
 import * as check from '../checks.ts';
 import {
@@ -15,7 +15,7 @@ import {
   text,
   textOrUndefined,
 } from '../encoding/fields.ts';
-import { type LinkDefinition, type MirrorCheckpoint, type MirrorEnd, mirrorPhases } from '../state/mirror.ts';
+import { type MirrorCheckpoint, type MirrorDefinition, type MirrorEnd, mirrorPhases } from '../state/mirror.ts';
 
 const linkSettings = converted(
   check.map(check.text()),
@@ -26,7 +26,7 @@ const linkSettings = converted(
   },
 );
 
-export const linkDefinition = struct<LinkDefinition>({
+export const mirrorDefinition = struct<MirrorDefinition>({
   sourceClusterId: text(3),
   isPaused: flag(4),
   bytesPerSecond: number(5),
@@ -51,13 +51,13 @@ export const mirrorCheckpoint = struct<MirrorCheckpoint>({
 });
 
 export const mirrorKinds = {
-  /** Adds a link, or replaces its definition. Its notes stay. */
-  linkSet: recordKind(70, { name: text(1), version: number(2), definition: linkDefinition }),
+  /** Adds a mirror, or replaces its definition. Its notes stay. */
+  linkSet: recordKind(70, { name: text(1), version: number(2), definition: mirrorDefinition }),
 
-  /** Deletes a link. Its promoted topics become ordinary ones. */
+  /** Deletes a mirror. Its promoted topics become ordinary ones. */
   linkDeleted: recordKind(71, { name: text(1) }),
 
-  /** Sets one of the `notes` of a link; undefined deletes it. */
+  /** Sets one of the `notes` of a mirror; undefined deletes it. */
   linkNoteSet: recordKind(72, { name: text(1), key: text(2), value: textOrUndefined(3) }),
 
   /** Sets these fields of a topic's `TopicMirror`. The ends and checkpoints of its partitions stay. */

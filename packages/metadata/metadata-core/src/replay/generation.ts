@@ -8,7 +8,7 @@ import { leadership } from '../state/partition.ts';
 import { isRestoring } from '../state/topic.ts';
 import { lifeInGeneration } from '../state/topic-life.ts';
 import { isInternalTopic } from '../state/topic-name.ts';
-import { pausedLinks } from './mirrors.ts';
+import { pausedMirrors } from './mirrors.ts';
 
 /**
  * Keeps only keys without a session. Partition logs may be newer than the restored metadata. They refuse a leader epoch
@@ -28,7 +28,7 @@ export function replayGenerationBegun(image: MetadataImage, record: RecordOf<'ge
     nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
     // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
     bucket: image.bucket.owner === '' ? image.bucket : { ...image.bucket, owner: '' },
-    links: pausedLinks(image),
+    links: pausedMirrors(image),
     standby: image.standby && { ...image.standby, generation: revision },
     coordination: atRevision(coordination, revision),
     generation: { number: generation, due: Math.max(generation, image.generation.due) },
@@ -45,7 +45,7 @@ function withoutMarks(brokers: MetadataImage['brokers']): MetadataImage['brokers
   return result;
 }
 
-/** A link or a restore that still fills a topic writes the same records at the same offsets again, so that life goes on. */
+/** A mirror or a restore that still fills a topic writes the same records at the same offsets again, so that life goes on. */
 function withNewLives(image: MetadataImage, revision: number): MetadataImage {
   if (!hasCapability(image, 'topicLives')) return image;
   let { topics } = image;

@@ -1,28 +1,28 @@
-/** Applies the records about links and mirror topics, and creates those of a snapshot. */
+/** Applies the records about mirrors and mirror topics, and creates those of a snapshot. */
 import { unreachable } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MirrorRecord } from '../records/mirrors.ts';
 import type { MirrorCheckpoint, MirrorEnd, TopicMirror } from '../state/mirror.ts';
 import type { TopicState } from '../state/topic.ts';
-import { weighLinkNote } from '../state/weights.ts';
+import { weighMirrorNote } from '../state/weights.ts';
 
 export function replayMirror(image: MetadataImage, record: MirrorRecord): MetadataImage {
-  const { links, topics } = image;
+  const { links: mirrors, topics } = image;
   switch (record.kind) {
     case 'linkSet': {
       const { name, version, definition } = record;
-      const notes = links.get(name)?.notes ?? PersistentMap.empty<string, string>(weighLinkNote);
-      return { ...image, links: links.set(name, { ...definition, name, version, notes }) };
+      const notes = mirrors.get(name)?.notes ?? PersistentMap.empty<string, string>(weighMirrorNote);
+      return { ...image, links: mirrors.set(name, { ...definition, name, version, notes }) };
     }
     case 'linkDeleted':
-      return withoutLink(image, record.name);
+      return withoutMirror(image, record.name);
     case 'linkNoteSet': {
       const { name, key, value } = record;
-      const link = links.get(name);
-      if (link === undefined) return image;
-      const notes = value === undefined ? link.notes.delete(key) : link.notes.set(key, value);
-      return { ...image, links: links.set(name, { ...link, notes }) };
+      const mirror = mirrors.get(name);
+      if (mirror === undefined) return image;
+      const notes = value === undefined ? mirror.notes.delete(key) : mirror.notes.set(key, value);
+      return { ...image, links: mirrors.set(name, { ...mirror, notes }) };
     }
     case 'topicMirrorSet': {
       const { topicId, link, sourceTopicId, phase, reason } = record;
@@ -52,7 +52,7 @@ function withMirror(image: MetadataImage, topic: TopicState, mirror: TopicMirror
   return { ...image, topics: image.topics.set(topic.id, { ...topic, mirror }) };
 }
 
-function withoutLink(image: MetadataImage, name: string): MetadataImage {
+function withoutMirror(image: MetadataImage, name: string): MetadataImage {
   let { topics } = image;
   for (const { mirror, ...topic } of image.topics.values())
     if (mirror?.link === name) topics = topics.set(topic.id, topic);
@@ -60,17 +60,18 @@ function withoutLink(image: MetadataImage, name: string): MetadataImage {
 }
 
 /**
- * Restored metadata may be older than a promotion. A running link would then overwrite the offsets of groups that have moved here, and
+ * Restored metadata may be older than a promotion. A running mirror would then overwrite the offsets of groups that have moved here, and
  * repeat the source's deletions.
  */
-export function pausedLinks({ links }: MetadataImage): MetadataImage['links'] {
-  let paused = links;
-  for (const [name, link] of links) paused = paused.set(name, { ...link, isPaused: true, version: link.version + 1 });
+export function pausedMirrors({ links: mirrors }: MetadataImage): MetadataImage['links'] {
+  let paused = mirrors;
+  for (const [name, mirror] of mirrors)
+    paused = paused.set(name, { ...mirror, isPaused: true, version: mirror.version + 1 });
   return paused;
 }
 
-export function* linkRecords({ links }: MetadataImage): IterableIterator<MirrorRecord> {
-  const sorted = [...links.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
+export function* linkRecords({ links: mirrors }: MetadataImage): IterableIterator<MirrorRecord> {
+  const sorted = [...mirrors.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
   for (const { name, version, notes, ...definition } of sorted) {
     yield { kind: 'linkSet', name, version, definition };
     for (const key of [...notes.keys()].sort()) yield { kind: 'linkNoteSet', name, key, value: notes.get(key) };

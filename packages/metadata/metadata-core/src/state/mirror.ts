@@ -1,9 +1,9 @@
-/** Links to other clusters, and the topics that they copy. */
+/** Mirrors to other clusters, and the topics that they copy. */
 import type { TopicId } from '@ottla/base';
 import type { PersistentMap } from '../collections/persistent-map.ts';
 
-/** The part of a link that an administrator sets. */
-export interface LinkDefinition {
+/** The part of a mirror that an administrator sets. */
+export interface MirrorDefinition {
   /** Nothing is copied from a cluster with another id, even if it has taken over the addresses. */
   readonly sourceClusterId: string;
   readonly isPaused: boolean;
@@ -15,11 +15,11 @@ export interface LinkDefinition {
   readonly secrets: Uint8Array;
 }
 
-export interface MirrorLink extends LinkDefinition {
+export interface MirrorState extends MirrorDefinition {
   readonly name: string;
   /** Grows with each change of the definition. */
   readonly version: number;
-  /** Facts that must outlast the link's coordinator, such as the ACLs that it has created. */
+  /** Facts that must outlast the mirror's coordinator, such as the ACLs that it has created. */
   readonly notes: PersistentMap<string, string>;
 }
 
@@ -71,8 +71,8 @@ export interface MirrorEnd {
   readonly isSealed: boolean;
 }
 
-/** Whether only a link may write to the topic. */
-export function isMirror(topic: { readonly mirror?: TopicMirror } | undefined): boolean {
+/** Whether only a mirror may write to the topic. */
+export function isMirrorTopic(topic: { readonly mirror?: TopicMirror } | undefined): boolean {
   return topic?.mirror !== undefined && topic.mirror.phase !== 'promoted';
 }
 
@@ -80,7 +80,7 @@ export function isMirror(topic: { readonly mirror?: TopicMirror } | undefined): 
 export function whyReadOnly(
   topic: { readonly name: string; readonly mirror?: TopicMirror } | undefined,
 ): string | undefined {
-  if (topic?.mirror === undefined || !isMirror(topic)) return undefined;
+  if (topic?.mirror === undefined || !isMirrorTopic(topic)) return undefined;
   const { link, phase } = topic.mirror;
   if (phase === 'promoting')
     return `Topic ${topic.name} is read-only until its promotion has finished; see "ottla mirror status ${link}".`;

@@ -18,7 +18,7 @@ export interface TopicState {
   readonly seal?: TopicSeal;
   /** Missing unless the topic was made from a backup point. It stays after the end, so that a repeated request finds the result. */
   readonly restore?: TopicRestore;
-  /** Missing unless a link has created the topic. It stays after a promotion, until the link is deleted. */
+  /** Missing unless a mirror has created the topic. It stays after a promotion, until the mirror is deleted. */
   readonly mirror?: TopicMirror;
 }
 

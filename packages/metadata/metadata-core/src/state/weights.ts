@@ -6,7 +6,7 @@
 import { isAscii } from '../utf8.ts';
 import type { Candidate } from './candidate.ts';
 import type { KeyState } from './key.ts';
-import type { MirrorLink } from './mirror.ts';
+import type { MirrorState } from './mirror.ts';
 
 /** The engine stores one byte for each character, or two if a string has other characters than Latin-1. */
 const textBytes = (text: string): number => (isAscii(text) ? text.length : 2 * text.length);
@@ -45,7 +45,7 @@ export const weighCandidate = ({ name }: Pick<Candidate, 'name'>): number => 900
 /** For the bytes that the registry counts itself, with one for each character. */
 export const weighSchemas = (bytes: number): number => 2 * bytes;
 
-export const weighLinkNote = (key: string, value: string): number => 200 + 3 * (textBytes(key) + textBytes(value));
+export const weighMirrorNote = (key: string, value: string): number => 200 + 3 * (textBytes(key) + textBytes(value));
 
-export const weighLink = (name: string, { settings, notes }: MirrorLink): number =>
+export const weighMirror = (name: string, { settings, notes }: MirrorState): number =>
   weighConfig(name, settings) + notes.weight;

@@ -28,7 +28,7 @@ export const NewTopic = object({
   configs: map(orNull(text())),
   /** Also a chosen factor of 3 or more gets `min.insync.replicas=2`. Not set for a copy, which has the configs of its source. */
   wantsSafeMinimum: optional(flag()),
-  /** Set only by a link. The topic is read-only from its first moment. */
+  /** Set only by a mirror. The topic is read-only from its first moment. */
   mirror: optional(object({ link: text(), sourceTopicId: text<TopicId>() })),
 });
 export type NewTopic = TypeOf<typeof NewTopic>;

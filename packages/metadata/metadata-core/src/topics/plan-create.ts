@@ -20,7 +20,7 @@ import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
-import { unknownLink } from '../mirrors/read.ts';
+import { unknownMirror } from '../mirrors/read.ts';
 import { type Assigned, assignByHand, assignByPlacement } from '../partitions/assign.ts';
 import { clusterSizeProblem, replicasOf, topicSizeProblem } from '../partitions/quantity.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -131,7 +131,7 @@ function mirrorProblem(image: MetadataImage, { name, mirror }: NewTopic): Protoc
   if (mirror === undefined) return undefined;
   if (isInternalTopic(name))
     return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, `The internal topic ${name} cannot be a mirror.`);
-  return image.links.has(mirror.link) ? undefined : unknownLink(mirror.link);
+  return image.links.has(mirror.link) ? undefined : unknownMirror(mirror.link);
 }
 
 function configsProblem(configs: NewTopic['configs']): ProtocolOutcome | undefined {

@@ -13,7 +13,7 @@ import {
   replayAll,
   snapshotRecords,
   topicByName,
-  topicsOfLink,
+  topicsOfMirror,
 } from '../../src/index.ts';
 import { clusterOf, createTopics, newTopic, run } from '../cluster-of-tests.ts';
 
@@ -29,8 +29,8 @@ const change = (image: MetadataImage, one: MirrorChange, link = 'old') =>
   run(image, { kind: 'changeMirror', link, change: one });
 const mirrorOf = (image: MetadataImage) => topicByName(image, 't')?.mirror;
 
-const linked = change(clusterOf([undefined]), { kind: 'create', definition }).image;
-const copying = run(linked, createTopics(newTopic('t', { partitions: 2, mirror }))).image;
+const mirrored = change(clusterOf([undefined]), { kind: 'create', definition }).image;
+const copying = run(mirrored, createTopics(newTopic('t', { partitions: 2, mirror }))).image;
 const topicId = copying.topicIds.get('t') as TopicId;
 const promoting = change(copying, { kind: 'promote', topicIds: [topicId] }).image;
 
@@ -46,22 +46,22 @@ function report(
   }).image;
 }
 
-test('a link needs level 10, a free and valid name, and a valid rate', () => {
-  const earlier = { ...linked, cluster: { ...linked.cluster, metadataLevel: 9 } };
+test('a mirror needs level 10, a free and valid name, and a valid rate', () => {
+  const earlier = { ...mirrored, cluster: { ...mirrored.cluster, metadataLevel: 9 } };
   const create = { kind: 'create', definition } as const;
 
   expect(change(earlier, create, 'new').reply.outcome.code).toBe(ErrorCode.UNSUPPORTED_VERSION);
-  expect(change(linked, create).reply.outcome.code).toBe(ErrorCode.DUPLICATE_RESOURCE);
-  expect(change(linked, create, 'a b').reply.outcome.code).toBe(ErrorCode.INVALID_REQUEST);
-  expect(change(linked, { kind: 'update', definition: { bytesPerSecond: -1 } }).records).toEqual([]);
+  expect(change(mirrored, create).reply.outcome.code).toBe(ErrorCode.DUPLICATE_RESOURCE);
+  expect(change(mirrored, create, 'a b').reply.outcome.code).toBe(ErrorCode.INVALID_REQUEST);
+  expect(change(mirrored, { kind: 'update', definition: { bytesPerSecond: -1 } }).records).toEqual([]);
 });
 
-test('a mirror topic needs its link, and is not internal', () => {
+test('a mirror topic needs its mirror, and is not internal', () => {
   expect(run(clusterOf([undefined]), createTopics(newTopic('t', { mirror }))).records).toEqual([]);
-  expect(run(linked, createTopics(newTopic('__consumer_offsets', { mirror }))).records).toEqual([]);
+  expect(run(mirrored, createTopics(newTopic('__consumer_offsets', { mirror }))).records).toEqual([]);
 });
 
-test('only its link adds partitions to a mirror, and only before the promotion', () => {
+test('only its mirror adds partitions to a mirror topic, and only before the promotion', () => {
   const added = (image: MetadataImage, link?: string): number =>
     run(image, {
       kind: 'createPartitions',
@@ -75,14 +75,14 @@ test('only its link adds partitions to a mirror, and only before the promotion',
 
 test('M14: one command promotes thousands of topics, and its repetition changes nothing', () => {
   const { image } = run(
-    linked,
+    mirrored,
     createTopics(...Array.from({ length: 2000 }, (_, index) => newTopic(`t${index}`, { mirror }))),
   );
   const promote = { kind: 'promote', topicIds: [...image.topics.keys()] } as const;
 
   const first = change(image, promote);
 
-  expect(topicsOfLink(first.image, 'old').filter((topic) => topic.mirror.phase === 'promoting')).toHaveLength(2000);
+  expect(topicsOfMirror(first.image, 'old').filter((topic) => topic.mirror.phase === 'promoting')).toHaveLength(2000);
   expect(change(first.image, promote)).toMatchObject({ records: [], reply: { outcome: { code: ErrorCode.NONE } } });
 });
 
@@ -139,7 +139,7 @@ test('a late stop does not undo a promotion', () => {
   expect(change(promoting, { kind: 'stop', topicId, reason: 'late' }).records).toEqual([]);
 });
 
-test('a link can be deleted when its topics are promoted, which become ordinary ones', () => {
+test('a mirror can be deleted when its topics are promoted, which become ordinary ones', () => {
   expect(change(promoting, { kind: 'delete' }).reply.outcome.message).toContain('still has mirror topics: t.');
 
   const { image } = change(report(report(promoting, 0), 1), { kind: 'delete' });
@@ -147,7 +147,7 @@ test('a link can be deleted when its topics are promoted, which become ordinary 
   expect([image.links.size, image.topics.size, mirrorOf(image)]).toEqual([0, 1, undefined]);
 });
 
-test('snapshots and deltas have links, notes and an unfinished promotion', () => {
+test('snapshots and deltas have mirrors, notes and an unfinished promotion', () => {
   const { image } = change(report(promoting, 1), { kind: 'note', notes: new Map([['acl', '']]) });
 
   const read = replayAll(emptyImage, decodeRecords(encodeRecords(snapshotRecords(image))));
@@ -161,7 +161,7 @@ test('snapshots and deltas have links, notes and an unfinished promotion', () =>
   expect(imageHash(applyDelta(emptyImage, deltaBetween(emptyImage, image)))).toBe(imageHash(image));
 });
 
-test('restored metadata has its links paused', () => {
+test('restored metadata has its mirrors paused', () => {
   const image = replayAll(copying, [{ kind: 'generationBegun', generation: 1, revision: 100 as Revision }]);
 
   expect(image.links.get('old')?.isPaused).toBe(true);

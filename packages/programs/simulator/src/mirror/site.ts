@@ -9,7 +9,7 @@ import {
   type TopicState,
   topicByName,
 } from '@ottla/metadata-core';
-import { linkFieldsOf, type MirrorContext, type MirrorRules, NodeMirroring, type PartitionCopy } from '@ottla/mirror';
+import { type MirrorContext, type MirrorRules, mirrorFieldsOf, NodeMirroring, type PartitionCopy } from '@ottla/mirror';
 import type { Partition, PartitionTable } from '@ottla/partitions';
 import { nodeHashing } from '@ottla/platform-node';
 import { type Life, type SeededRandomness, VirtualObjectStore } from '@ottla/testing';
@@ -132,7 +132,7 @@ export class Site {
       sourceClusterId: name,
       isPaused: false,
       bytesPerSecond: 0,
-      ...linkFieldsOf({ settings, sealed: '' }),
+      ...mirrorFieldsOf({ settings, sealed: '' }),
     };
     return this.change({ kind: 'create', definition });
   }

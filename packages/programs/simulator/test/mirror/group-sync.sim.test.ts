@@ -1,7 +1,7 @@
 /** The offsets of groups follow a source while both clusters have faults, up to a promotion by the calls of an administrator. */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import { type BrokerServices, nodeCaller } from '@ottla/broker';
-import { linkCoordinator } from '@ottla/metadata-core';
+import { mirrorCoordinator } from '@ottla/metadata-core';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { ClusterNemesis } from '../../src/cluster/nemesis.ts';
@@ -137,7 +137,7 @@ class Run {
   }
 
   #mirrors(): BrokerServices['mirrors'] | undefined {
-    return servicesOf(this.target, linkCoordinator(this.target.image))?.mirrors;
+    return servicesOf(this.target, mirrorCoordinator(this.target.image))?.mirrors;
   }
 }
 

@@ -2,7 +2,7 @@
 import type { BrokerId, ByteConnection, ByteNetwork, PartitionIndex } from '@ottla/base';
 import { nodeCaller } from '@ottla/broker';
 import { ApiKey } from '@ottla/kafka-protocol';
-import { ConfigResourceType, configOf, linkCoordinator } from '@ottla/metadata-core';
+import { ConfigResourceType, configOf, mirrorCoordinator } from '@ottla/metadata-core';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { drawClusterSwarm } from '../../src/cluster/swarm.ts';
@@ -83,7 +83,7 @@ async function linkedSites() {
   const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
   await settle(source.create('orders', configs, { partitions: -1, replicationFactor: -1, assignments }));
   await settle(source.create('steady', { 'retention.ms': newerMs }));
-  const { mirrors } = machineOf(target, linkCoordinator(target.image)!).node!.broker.services;
+  const { mirrors } = machineOf(target, mirrorCoordinator(target.image)!).node!.broker.services;
   await settle(mirrors.call(nodeCaller, 'update', { name: 'other', options: { source: [], syncIntervalMs: 200 } }));
   await write('orders', 'kept');
   machineOf(source, 2).kill();

@@ -80,7 +80,8 @@ export function parsePattern(source: string): PatternTree {
     if (opening === undefined) return undefined;
     const [, plain, behind, sign, name] = opening;
     if (plain !== undefined) return choice();
-    if (sign !== undefined) return { kind: 'lookaround', isBehind: behind === '<', isNegated: sign === '!', body: choice() };
+    if (sign !== undefined)
+      return { kind: 'lookaround', isBehind: behind === '<', isNegated: sign === '!', body: choice() };
     return { kind: 'capture', group: names.push(name) - 1, body: choice() };
   }
 

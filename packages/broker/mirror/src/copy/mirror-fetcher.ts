@@ -1,7 +1,7 @@
 import { type BrokerId, ErrorCode, messageOf, noTopicId } from '@ottla/base';
 import type { MetadataResponse } from '@ottla/kafka-protocol';
 import { SourceClient } from '@ottla/kafka-source';
-import type { MirrorLink } from '@ottla/metadata-core';
+import type { MirrorState } from '@ottla/metadata-core';
 import { peerMirrorService } from '@ottla/rpc';
 import { sourceConfigOf } from '../context.ts';
 import { RateLimit } from '../core/pacing.ts';
@@ -12,12 +12,12 @@ import type { CopyContext, PartitionCopier } from './partition-copier.ts';
 
 type SourceTopic = MetadataResponse['topics'][number];
 
-/** One version of a link on this broker. It finds the leader of each partition in the source, and gives it to the loop of that broker. */
-export class LinkFetcher {
-  readonly link: MirrorLink;
+/** One version of a mirror on this broker. It finds the leader of each partition in the source, and gives it to the loop of that broker. */
+export class MirrorFetcher {
+  readonly mirror: MirrorState;
   readonly #context: CopyContext;
   readonly #rate: RateLimit;
-  /** The other brokers of this cluster that lead partitions of the link. */
+  /** The other brokers of this cluster that lead partitions of the mirror. */
   #peerIds: readonly BrokerId[] = [];
   /** By the id of the source's broker. */
   readonly #loops = new Map<number, FetchLoop>();
@@ -27,9 +27,9 @@ export class LinkFetcher {
   #routedAtMs = -Infinity;
   #isRouting = false;
 
-  constructor(context: CopyContext, link: MirrorLink) {
+  constructor(context: CopyContext, mirror: MirrorState) {
     this.#context = context;
-    this.link = link;
+    this.mirror = mirror;
     this.#rate = new RateLimit(context.clock.monotonicMs());
   }
 
@@ -37,10 +37,10 @@ export class LinkFetcher {
     return this.#rate.spare;
   }
 
-  /** Sets the partitions to copy. The rate of the link is divided among the brokers that have any. */
+  /** Sets the partitions to copy. The rate of the mirror is divided among the brokers that have any. */
   assign(copiers: ReadonlySet<PartitionCopier>, peerIds: readonly BrokerId[]): void {
     this.#peerIds = peerIds;
-    this.#rate.share = this.link.bytesPerSecond / (1 + peerIds.length);
+    this.#rate.share = this.mirror.bytesPerSecond / (1 + peerIds.length);
     for (const [copier, loop] of this.#routes) {
       if (copiers.has(copier)) continue;
       loop?.remove(copier);
@@ -53,7 +53,7 @@ export class LinkFetcher {
   async borrowRateIfDue(): Promise<void> {
     const { clock, peers } = this.#context;
     if (!this.#rate.tick(clock.monotonicMs())) return;
-    const request = { link: this.link.name };
+    const request = { link: this.mirror.name };
     const responses = await Promise.all(
       this.#peerIds.map((id) => peers.call(id, peerMirrorService.describeSpareRate, request)),
     );
@@ -81,8 +81,8 @@ export class LinkFetcher {
     // Each reads its last batch meanwhile, and so knows its lag even if the source is gone.
     for (const copier of copiers) copier.next();
     try {
-      this.#client ??= new SourceClient(this.#context, sourceConfigOf(this.#context, this.link), {
-        clusterId: this.link.sourceClusterId,
+      this.#client ??= new SourceClient(this.#context, sourceConfigOf(this.#context, this.mirror), {
+        clusterId: this.mirror.sourceClusterId,
       });
       const client = this.#client;
       const response = await client.metadata([...new Set(copiers.map(({ partition }) => partition.topicName))]);

@@ -1,34 +1,34 @@
-/** The status of a link, from the metadata, the leaders of its partitions, and the last sync. */
+/** The status of a mirror, from the metadata, the leaders of its partitions, and the last sync. */
 import { counted } from '@ottla/base';
-import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
+import { type MirrorTopic, topicsOfMirror } from '@ottla/metadata-core';
 import type { DescribeMirrorResponse, MirroredPartition, MirroredTopic } from '@ottla/rpc';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { choiceOf, isFinished } from '../plans/choice.ts';
 import { type Notice, shownNotices, warning } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
-import type { LinkSync } from '../sync/link-sync.ts';
+import type { MirrorSync } from '../sync/mirror-sync.ts';
 import { registrySetting } from '../sync/read-registry.ts';
 import type { SyncContext } from '../sync/sync-context.ts';
 import { sourceSetting } from './definition.ts';
 
 type Lag = Pick<MirroredTopic, 'lagRecords' | 'lagMs'>;
 
-export async function describeLink(context: SyncContext, sync: LinkSync): Promise<DescribeMirrorResponse> {
+export async function describeMirror(context: SyncContext, sync: MirrorSync): Promise<DescribeMirrorResponse> {
   const copies = await context.describeCopies(sync.name);
   const image = context.metadata.image();
-  const { link } = sync;
+  const { mirror } = sync;
   const byKey = copiesByKey(copies);
-  const linked = topicsOfLink(image, link.name);
-  const topics = linked.map((topic) => describeTopic(topic, byKey, link.isPaused));
-  const notices = [...sync.notices, ...skippedRecords(linked)].filter(({ isForMove }) => isForMove !== true);
+  const mirrored = topicsOfMirror(image, mirror.name);
+  const topics = mirrored.map((topic) => describeTopic(topic, byKey, mirror.isPaused));
+  const notices = [...sync.notices, ...skippedRecords(mirrored)].filter(({ isForMove }) => isForMove !== true);
   const isFailing = notices.some(({ blocks }) => blocks) || topics.some(({ state }) => state === 'failing');
-  const running = link.isPaused ? 'paused' : isFailing ? 'failing' : 'mirroring';
+  const running = mirror.isPaused ? 'paused' : isFailing ? 'failing' : 'mirroring';
   return {
-    name: link.name,
-    source: sourceSetting(link, 'bootstrap.servers') ?? '',
-    registry: sourceSetting(link, registrySetting),
-    paused: link.isPaused,
-    state: isFinished(image, link) && topics.every(({ state }) => state === 'promoted') ? 'promoted' : running,
+    name: mirror.name,
+    source: sourceSetting(mirror, 'bootstrap.servers') ?? '',
+    registry: sourceSetting(mirror, registrySetting),
+    paused: mirror.isPaused,
+    state: isFinished(image, mirror) && topics.every(({ state }) => state === 'promoted') ? 'promoted' : running,
     ...lagOf(topics),
     syncedAgoMs: sync.groupsSyncedAgoMs,
     topics,
@@ -36,7 +36,7 @@ export async function describeLink(context: SyncContext, sync: LinkSync): Promis
     acls: sync.count('access'),
     schemas: sync.count('schemas'),
     notices: shownNotices(notices),
-    options: { ...choiceOf(link), source: [], bytesPerSecond: link.bytesPerSecond },
+    options: { ...choiceOf(mirror), source: [], bytesPerSecond: mirror.bytesPerSecond },
   };
 }
 
@@ -49,7 +49,7 @@ export function known(value: number | undefined): number | undefined {
   return value === undefined || value < 0 ? undefined : Math.round(value);
 }
 
-export function skippedRecords(topics: readonly LinkedTopic[]): Notice[] {
+export function skippedRecords(topics: readonly MirrorTopic[]): Notice[] {
   return topics.flatMap(({ name, partitions, mirror }) =>
     partitions.flatMap((_, partition) => {
       const skipped = mirror.checkpoints.get(partition)?.skippedOffsets ?? 0;
@@ -64,7 +64,7 @@ export function skippedRecords(topics: readonly LinkedTopic[]): Notice[] {
 }
 
 function describeTopic(
-  topic: LinkedTopic,
+  topic: MirrorTopic,
   copies: ReadonlyMap<string, PartitionCopy>,
   isPaused: boolean,
 ): MirroredTopic {

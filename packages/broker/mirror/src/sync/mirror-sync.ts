@@ -1,6 +1,6 @@
 import { ErrorCode, messageOf, type Repeater, repeat, SerialQueues } from '@ottla/base';
 import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
-import { linkCoordinator, type MirrorLink, topicsOfLink, unknownLink } from '@ottla/metadata-core';
+import { type MirrorState, mirrorCoordinator, topicsOfMirror, unknownMirror } from '@ottla/metadata-core';
 import { sourceConfigOf } from '../context.ts';
 import { choiceOf, choiceSetting, isFinished } from '../plans/choice.ts';
 import { blocker, MirrorError, type Notice, remark, warning } from '../plans/notices.ts';
@@ -25,19 +25,19 @@ const parts: Readonly<Record<SyncPart, (run: SyncRun) => Promise<SyncResult>>> =
 const nothing: SyncResult = { count: 0, notices: [] };
 
 /**
- * One link on one broker. On the coordinator of links, each part of the sync has a loop of its own, so a slow registry does not delay the
+ * One mirror on one broker. On the coordinator of mirrors, each part of the sync has a loop of its own, so a slow registry does not delay the
  * offsets of groups. Other brokers use only the connection, for `verify`.
  */
-export class LinkSync {
+export class MirrorSync {
   readonly name: string;
   readonly #context: SyncContext;
   /** The runs of one part never overlap: offsets from a periodic run must not overwrite the last ones of a promotion. */
   readonly #queues = new SerialQueues<SyncPart>();
-  /** One for each part. Empty unless this broker coordinates the link. */
+  /** One for each part. Empty unless this broker coordinates the mirror. */
   #loops: readonly Repeater[] = [];
   readonly #results = new Map<SyncPart, SyncResult>();
   #connection: { readonly source: SourceClient; readonly config: SourceConfig } | undefined;
-  /** The version of the link that the connection and the loops belong to. */
+  /** The version of the mirror that the connection and the loops belong to. */
   #version = 0;
   #groupsSyncedMs: number | undefined;
   readonly #outage = { lastMs: Number.NEGATIVE_INFINITY };
@@ -51,17 +51,17 @@ export class LinkSync {
   }
 
   /** Throws if it has been deleted. */
-  get link(): MirrorLink {
-    const link = this.#context.metadata.image().links.get(this.name);
-    if (link === undefined) throw errorOf(unknownLink(this.name));
-    return link;
+  get mirror(): MirrorState {
+    const mirror = this.#context.metadata.image().links.get(this.name);
+    if (mirror === undefined) throw errorOf(unknownMirror(this.name));
+    return mirror;
   }
 
   get connection(): Pick<SyncRun, 'source' | 'config'> {
     if (this.#isClosed) throw notCoordinator();
     if (this.#connection === undefined) {
-      const config = sourceConfigOf(this.#context, this.link);
-      const source = new SourceClient(this.#context, config, { clusterId: this.link.sourceClusterId });
+      const config = sourceConfigOf(this.#context, this.mirror);
+      const source = new SourceClient(this.#context, config, { clusterId: this.mirror.sourceClusterId });
       this.#connection = { source, config };
     }
     return this.#connection;
@@ -87,12 +87,12 @@ export class LinkSync {
     return this.#results.get(part)?.count ?? 0;
   }
 
-  /** The link or the coordinator may have changed. */
+  /** The mirror or the coordinator may have changed. */
   follow(): void {
-    const { link } = this;
-    const shouldRun = this.#isCoordinator && link.settings.has(choiceSetting);
-    if (link.version === this.#version && shouldRun === this.#loops.length > 0) return;
-    this.#version = link.version;
+    const { mirror } = this;
+    const shouldRun = this.#isCoordinator && mirror.settings.has(choiceSetting);
+    if (mirror.version === this.#version && shouldRun === this.#loops.length > 0) return;
+    this.#version = mirror.version;
     this.#stop();
     if (shouldRun) this.#loops = (Object.keys(parts) as SyncPart[]).map((part) => this.#startLoop(part));
     else this.#results.clear();
@@ -142,8 +142,8 @@ export class LinkSync {
   /** Opens the subjects of the promoted topics to clients, and drops the problems of parts that have no work left. */
   async finishPromotion(): Promise<void> {
     this.endRegistryReading();
-    await this.withoutImports(() => releaseSubjects(this.#context, this.link, 'unfollowed'));
-    if (!isFinished(this.#context.metadata.image(), this.link)) return;
+    await this.withoutImports(() => releaseSubjects(this.#context, this.mirror, 'unfollowed'));
+    if (!isFinished(this.#context.metadata.image(), this.mirror)) return;
     for (const part of this.#results.keys()) if (part !== 'promoted') this.#keep(part, nothing);
   }
 
@@ -164,7 +164,7 @@ export class LinkSync {
   }
 
   get #isCoordinator(): boolean {
-    return !this.#isClosed && linkCoordinator(this.#context.metadata.image()) === this.#context.nodeId;
+    return !this.#isClosed && mirrorCoordinator(this.#context.metadata.image()) === this.#context.nodeId;
   }
 
   #stop(): void {
@@ -175,7 +175,7 @@ export class LinkSync {
   }
 
   #startLoop(part: SyncPart): Repeater {
-    const { syncIntervalMs } = choiceOf(this.link);
+    const { syncIntervalMs } = choiceOf(this.mirror);
     return repeat(this.#context.timers, 0, async () => {
       const { pauseMs = 0 } = await this.sync(part, { mayBeEnded: part === 'schemas' });
       return Math.max(pauseMs, syncIntervalMs);
@@ -184,10 +184,10 @@ export class LinkSync {
 
   async #run(part: SyncPart, isEnded: () => boolean): Promise<SyncResult> {
     const { metadata, clock } = this.#context;
-    if (part === 'schemas') await releaseSubjects(this.#context, this.link, 'unfollowed');
-    if (this.link.isPaused && part !== 'promoted')
+    if (part === 'schemas') await releaseSubjects(this.#context, this.mirror, 'unfollowed');
+    if (this.mirror.isPaused && part !== 'promoted')
       return { count: this.count(part), notices: this.#lastingNotices(part) };
-    if (part !== 'promoted' && isFinished(metadata.image(), this.link)) return nothing;
+    if (part !== 'promoted' && isFinished(metadata.image(), this.mirror)) return nothing;
     const beganMs = clock.monotonicMs();
     const { count, notices, pauseMs = 0, isPartial = false } = await parts[part](this.#newRun(part, isEnded));
     if (part === 'groups' && !isPartial && !notices.some(({ blocks }) => blocks)) this.#groupsSyncedMs = beganMs;
@@ -195,14 +195,14 @@ export class LinkSync {
   }
 
   #newRun(part: SyncPart, isEnded?: () => boolean): SyncRun {
-    const link = (): MirrorLink => {
+    const mirror = (): MirrorState => {
       if (!this.#isCoordinator) throw notCoordinator();
-      if (this.link.isPaused && part !== 'promoted') throw new MirrorError(`mirror ${this.name} is paused`);
+      if (this.mirror.isPaused && part !== 'promoted') throw new MirrorError(`mirror ${this.name} is paused`);
       if (isEnded?.() === true) throw new MirrorError('a promotion has ended this reading');
-      return this.link;
+      return this.mirror;
     };
-    const topicsAtStart = topicsOfLink(this.#context.metadata.image(), this.name);
-    return { context: this.#context, ...this.connection, isCheck: false, outage: this.#outage, topicsAtStart, link };
+    const topicsAtStart = topicsOfMirror(this.#context.metadata.image(), this.name);
+    return { context: this.#context, ...this.connection, isCheck: false, outage: this.#outage, topicsAtStart, mirror };
   }
 
   #failure(part: SyncPart, error: unknown): SyncResult {

@@ -1,6 +1,6 @@
 import { ErrorCode, randomUuid, succeeded } from '@ottla/base';
 import { SourceError } from '@ottla/kafka-source';
-import { isMirror, linkCoordinator, topicsOfLink, unknownLink } from '@ottla/metadata-core';
+import { isMirrorTopic, mirrorCoordinator, topicsOfMirror, unknownMirror } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import { RegistryError } from '@ottla/registry';
 import * as rpc from '@ottla/rpc';
@@ -8,13 +8,13 @@ import type { MirrorAdministration, MirrorAudit, MirrorCalls, ProposedConfigs } 
 import { awaitsPromotion, isFinished, Note } from '../plans/choice.ts';
 import { promotionAttemptsMax, updateSyncMsMax } from '../plans/limits.ts';
 import { MirrorError, namesText, shownNotices } from '../plans/notices.ts';
-import { LinkSync, notCoordinator } from '../sync/link-sync.ts';
 import { declareSyncMetrics } from '../sync/metrics.ts';
-import { changeLink, changeNotes, chunksOf, errorOf, type SyncContext, submit } from '../sync/sync-context.ts';
+import { MirrorSync, notCoordinator } from '../sync/mirror-sync.ts';
+import { changeMirror, changeNotes, chunksOf, errorOf, type SyncContext, submit } from '../sync/sync-context.ts';
 import { storeOffsets } from '../sync/sync-groups.ts';
 import { releaseSubjects } from '../sync/sync-schemas.ts';
-import { changedDefinition, checkLink, sourceSetting } from './definition.ts';
-import { describeLink } from './describe-link.ts';
+import { changedDefinition, checkMirror, sourceSetting } from './definition.ts';
+import { describeMirror } from './describe-mirror.ts';
 import { Promotion } from './promotion.ts';
 import { previewPromotion } from './promotion-notices.ts';
 import { configRefusals } from './undone-configs.ts';
@@ -29,21 +29,21 @@ type Handlers = {
 
 const noOptions: rpc.MirrorOptions = { source: [] };
 
-/** The syncs of all links on this broker, and the calls of administrators about them. */
-export class Links implements MirrorAdministration {
+/** The syncs of all mirrors on this broker, and the calls of administrators about them. */
+export class Mirrors implements MirrorAdministration {
   readonly #context: SyncContext;
-  /** One for each link of the image. */
-  readonly #syncs = new Map<string, LinkSync>();
+  /** One for each mirror of the image. */
+  readonly #syncs = new Map<string, MirrorSync>();
   /** By attempt and request, the oldest first. */
   readonly #promotions = new Map<string, Promotion>();
   readonly #handlers: Handlers = {
-    // No link can have the empty name.
-    check: async ({ options = noOptions }) => ({ plan: (await checkLink(this.#context, '', options)).plan }),
+    // No mirror can have the empty name.
+    check: async ({ options = noOptions }) => ({ plan: (await checkMirror(this.#context, '', options)).plan }),
     create: (request, audit) => this.#create(request, audit),
     update: (request, audit) => this.#update(request, audit),
     describe: ({ name, promotion }) =>
       promotion === undefined
-        ? describeLink(this.#context, this.#syncOf(name))
+        ? describeMirror(this.#context, this.#syncOf(name))
         : previewPromotion(this.#context, this.#syncOf(name), promotion),
     verify: (request) => verifyPage(this.#context, this.#syncOf(request.name), request),
     promote: (request, audit) => this.#promote(request, audit),
@@ -56,16 +56,16 @@ export class Links implements MirrorAdministration {
     context.server.handle(rpc.mirrorOffsetsService.storeMirroredOffsets, (request) => storeOffsets(context, request));
   }
 
-  /** The links or the brokers have changed. */
+  /** The mirrors or the brokers have changed. */
   follow(): void {
-    const { links } = this.#context.metadata.image();
+    const { links: mirrors } = this.#context.metadata.image();
     for (const [name, sync] of this.#syncs) {
-      if (links.has(name)) continue;
+      if (mirrors.has(name)) continue;
       sync.close();
       this.#syncs.delete(name);
     }
-    for (const name of links.keys()) {
-      const sync = this.#syncs.get(name) ?? new LinkSync(this.#context, name);
+    for (const name of mirrors.keys()) {
+      const sync = this.#syncs.get(name) ?? new MirrorSync(this.#context, name);
       this.#syncs.set(name, sync);
       sync.follow();
     }
@@ -86,7 +86,8 @@ export class Links implements MirrorAdministration {
   ): Promise<Submitted<MirrorCalls[Kind]['response']>> {
     const { metadata, nodeId } = this.#context;
     try {
-      if (kind !== 'check' && kind !== 'verify' && linkCoordinator(metadata.image()) !== nodeId) throw notCoordinator();
+      if (kind !== 'check' && kind !== 'verify' && mirrorCoordinator(metadata.image()) !== nodeId)
+        throw notCoordinator();
       return { ok: true, reply: await this.#handlers[kind](request, audit) };
     } catch (error) {
       if (error instanceof MirrorError) return failure(error.errorCode, error.message);
@@ -98,9 +99,9 @@ export class Links implements MirrorAdministration {
     }
   }
 
-  #syncOf(name: string): LinkSync {
+  #syncOf(name: string): MirrorSync {
     const sync = this.#syncs.get(name);
-    if (sync === undefined) throw errorOf(unknownLink(name));
+    if (sync === undefined) throw errorOf(unknownMirror(name));
     return sync;
   }
 
@@ -113,14 +114,14 @@ export class Links implements MirrorAdministration {
         `mirror ${name} already exists; "ottla mirror update" changes it`,
         ErrorCode.DUPLICATE_RESOURCE,
       );
-    const { definition, plan } = await checkLink(this.#context, name, options);
+    const { definition, plan } = await checkMirror(this.#context, name, options);
     // A group's coordinator may be moving, and the next sync tries again.
     const [first, ...others] = plan.notices.filter(({ blocks, kind }) => blocks && kind !== 'group');
     const more = others.length === 0 ? '' : `. "ottla mirror check" shows ${others.length} more`;
     if (first !== undefined) throw new MirrorError(`nothing was created, because ${first.message}${more}`);
-    await changeLink(this.#context, name, { kind: 'create', definition });
+    await changeMirror(this.#context, name, { kind: 'create', definition });
     const sync = this.#syncOf(name);
-    audit({ link: name, source: sourceSetting(sync.link, 'bootstrap.servers') });
+    audit({ link: name, source: sourceSetting(sync.mirror, 'bootstrap.servers') });
     await sync.syncAll();
     // Either side may have changed since the check.
     const failures = shownNotices(sync.notices.filter(({ blocks, kind }) => blocks && kind !== 'group'));
@@ -133,14 +134,14 @@ export class Links implements MirrorAdministration {
   ): Promise<rpc.UpdateMirrorResponse> {
     const sync = this.#syncOf(name);
     const beginsStage = (options?.topics ?? options?.excludeTopics) !== undefined;
-    if (options?.groups !== undefined && !beginsStage && isFinished(this.#context.metadata.image(), sync.link))
+    if (options?.groups !== undefined && !beginsStage && isFinished(this.#context.metadata.image(), sync.mirror))
       throw new MirrorError(
         `all topics of mirror ${name} are promoted, so it copies no more offsets. Those of the source are valid here; set them with "ottla group reset-offsets"`,
       );
     const { notices, ...changed } =
-      options === undefined ? { notices: [] } : await changedDefinition(this.#context, sync.link, options);
+      options === undefined ? { notices: [] } : await changedDefinition(this.#context, sync.mirror, options);
     const definition = paused === undefined ? changed : { ...changed, isPaused: paused };
-    await changeLink(this.#context, name, { kind: 'update', definition });
+    await changeMirror(this.#context, name, { kind: 'update', definition });
     const { source, ...choice } = options ?? noOptions;
     audit({ link: name, paused, connection: source.length > 0, ...choice });
     if (beginsStage) await changeNotes(this.#context, name, 'remove', [Note.finished]);
@@ -165,24 +166,24 @@ export class Links implements MirrorAdministration {
   ): Promise<rpc.DeleteMirrorResponse> {
     const sync = this.#syncOf(name);
     if (deleteTopics) await this.#deleteTopics(sync, audit);
-    const mirrors = topicsOfLink(this.#context.metadata.image(), name).filter(isMirror);
+    const mirrors = topicsOfMirror(this.#context.metadata.image(), name).filter(isMirrorTopic);
     if (mirrors.length > 0)
       throw new MirrorError(
         `it still mirrors ${namesText(mirrors.map((topic) => topic.name))}; promote these topics, or add --delete-topics`,
       );
     await sync.withoutImports(async () => {
-      await releaseSubjects(this.#context, sync.link, 'all');
-      await changeLink(this.#context, name, { kind: 'delete' });
+      await releaseSubjects(this.#context, sync.mirror, 'all');
+      await changeMirror(this.#context, name, { kind: 'delete' });
     });
     audit({ link: name });
     return {};
   }
 
-  async #deleteTopics(sync: LinkSync, audit: MirrorAudit): Promise<void> {
-    // A running link would create them again.
-    await changeLink(this.#context, sync.name, { kind: 'update', definition: { isPaused: true } });
+  async #deleteTopics(sync: MirrorSync, audit: MirrorAudit): Promise<void> {
+    // A running mirror would create them again.
+    await changeMirror(this.#context, sync.name, { kind: 'update', definition: { isPaused: true } });
     await sync.sync('topics');
-    for (const chunk of chunksOf(topicsOfLink(this.#context.metadata.image(), sync.name).filter(awaitsPromotion))) {
+    for (const chunk of chunksOf(topicsOfMirror(this.#context.metadata.image(), sync.name).filter(awaitsPromotion))) {
       const topics = chunk.map(({ id }) => ({ name: undefined, topicId: id }));
       for (const deleted of (await submit(this.#context, { kind: 'deleteTopics', topics })).topics) {
         if (!succeeded(deleted.outcome)) throw errorOf(deleted.outcome);
