@@ -25,7 +25,7 @@ it('turns shapes into types, with their descriptions', () => {
 });
 
 it('lets only the writer of an optional member set it to undefined', () => {
-  const operations = [{ id: 'one', query: { 'asked?': text() }, response: members({ 'response?': text() }) }];
+  const operations = [{ id: 'one', query: { 'asked?': text() }, response: members({ 'returned?': text() }) }];
 
   expect(restTypes(operations)).toContain('RestTypes<UnsetInput = never, UnsetResponse = undefined>');
   expect(restTypes(operations)).toMatch(/asked\?: string \| UnsetInput;.*returned\?: string \| UnsetReturned;/s);
