@@ -28,7 +28,7 @@ it('lets only the writer of an optional member set it to undefined', () => {
   const operations = [{ id: 'one', query: { 'asked?': text() }, response: members({ 'returned?': text() }) }];
 
   expect(restTypes(operations)).toContain('RestTypes<UnsetInput = never, UnsetResponse = undefined>');
-  expect(restTypes(operations)).toMatch(/asked\?: string \| UnsetInput;.*returned\?: string \| UnsetReturned;/s);
+  expect(restTypes(operations)).toMatch(/asked\?: string \| UnsetInput;.*returned\?: string \| UnsetResponse;/s);
 });
 
 it('copies a type of the admin SDK with the types that it uses, and imports nothing', () => {
