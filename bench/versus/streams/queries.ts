@@ -55,7 +55,7 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
     topology
       .stream(bids)
       .groupByKey()
-      .windowedBy({ sizeMs: 10_000, advanceMs: 2_000 })
+      .windowedBy({ sizeMs: 10_000, advanceMs: 2_000, graceMs: 0 })
       .count('bids')
       .toStream({ coalesce: true })
       .map(({ key, start }, count) => [String(start), { auction: Number(key), bids: count! }])

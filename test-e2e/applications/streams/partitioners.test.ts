@@ -1,4 +1,4 @@
-/** Joins of topics that KafkaJS and kcat have written. They hash keys differently, so Streams must notice it, and its remedies must work. */
+/** Joins of topics that KafkaJS and kcat have written. They hash keys differently, so Streams must stop where pairs would be lost, and its remedies must work. */
 import { Admin } from '@ottla/admin';
 import { startNode } from '@ottla/node';
 import { Streams, Topology } from '@ottla/streams';
@@ -16,7 +16,7 @@ const moved = (topology: Topology, topic: string) => topology.stream(topic).repa
 
 /**
  * Each topic has each key once, with the key as its value. Each case puts its results into the store `pairs`. `misplaced`: the records that
- * Streams must notice, and whether they lose their pairs.
+ * Streams must notice, and whether they would lose their pairs.
  */
 const cases: readonly { name: string; misplaced?: 'lost' | 'joined'; build: (topology: Topology) => unknown }[] = [
   {
@@ -41,7 +41,7 @@ const cases: readonly { name: string; misplaced?: 'lost' | 'joined'; build: (top
     build: (topology) =>
       topology
         .stream('by-kafkajs', { timestamp: (_value, { timestamp }) => timestamp + 600_000 })
-        .join(moved(topology, 'by-kcat').toTable('rows'), pair, { graceMs: 1, idleTimeoutMs: 100 })
+        .join(moved(topology, 'by-kcat').toTable('rows'), pair)
         .toTable('pairs'),
   },
   {
@@ -71,7 +71,7 @@ const test = base.extend<{ filledNode: Found<string> }>({
   ],
 });
 
-describe.concurrent('a join notices misplaced records, and finds all other pairs', () => {
+describe.concurrent('a join finds all pairs, or stops at misplaced records', () => {
   for (const { name, misplaced: fate, build } of cases)
     test(name, async ({ expect, need, filledNode }) => {
       const bootstrapServers = need(filledNode);
@@ -79,12 +79,16 @@ describe.concurrent('a join notices misplaced records, and finds all other pairs
       build(topology);
       await using streams = new Streams(topology, { applicationId: name, bootstrapServers, partitionIdleMs: 200 });
 
+      if (fate === 'lost') {
+        await expect(streams.run()).rejects.toThrow("stream('by-kcat').repartition");
+        return;
+      }
       await streams.start();
       await streams.waitFor();
 
       const { misplaced } = streams.metrics();
       expect(misplaced > 0, `whether it has noticed any, with ${misplaced} misplaced`).toBe(fate !== undefined);
-      const expected = keys.length - (fate === 'lost' ? misplaced : 0);
+      const expected = keys.length;
       const pairs = (): number => [...streams.view('pairs').range()].length;
       await expect.poll(pairs, { timeout: pairsMsMax }).toBeGreaterThanOrEqual(expected);
       expect(pairs()).toBe(expected);

@@ -14,9 +14,11 @@ import {
   timeChars,
 } from './encoding/ids.ts';
 import { InternalKeys } from './encoding/keys.ts';
+import { historyShape } from './operators/history.ts';
 import { windowOf } from './operators/moving-windows.ts';
 import { readManifest } from './runtime/manifest.ts';
 import { clockId } from './state/store.ts';
+import { daysIn } from './time/calendar.ts';
 
 /**
  * Both functions throw for bytes that the application cannot have written. They return undefined for a part that has only the
@@ -82,6 +84,7 @@ function changelogOf(shape: string, keyOf: Unpack, valueOf: Unpack): InternalRec
   const entryOf = entryReaderOf(shape, keyOf);
   const dueOf = (name: string): object => {
     if (shape.endsWith('timers')) return { key: keyOf(name) };
+    if (shape === historyShape) return { entry: entryOf(name.slice(1)) };
     if (!shape.startsWith('join with a table')) return { entry: entryOf(name) };
     return name.startsWith('r')
       ? { key: keyOf(name.slice(1 + timeChars)) }
@@ -104,6 +107,11 @@ function changelogOf(shape: string, keyOf: Unpack, valueOf: Unpack): InternalRec
 }
 
 function entryReaderOf(shape: string, keyOf: Unpack): Unpack {
+  const [, timeZone] = / in days of ([^,]+)/.exec(shape) ?? [];
+  if (timeZone !== undefined) {
+    const dayOf = daysIn(timeZone);
+    return (id) => ({ key: keyOf(id.slice(timeChars)), start: dateAt(id, 0), end: dateOf(dayOf(timeAt(id, 0)).end) });
+  }
   const [, kind, size] = / in (\w+) windows of (\d+) ms/.exec(shape) ?? [];
   if (kind !== undefined)
     return (id) => {
@@ -119,7 +127,8 @@ function entryReaderOf(shape: string, keyOf: Unpack): Unpack {
       const key = sizedKeyAt(id, 1 + timeChars);
       return { key: keyOf(key), side, time: dateAt(id, 1 + timeChars + 2 + key.length) };
     };
-  if (shape !== 'subscriptions' && !shape.startsWith('join with a table')) return (id) => keyOf(packedKeyOf(id));
+  if (shape !== 'subscriptions' && shape !== historyShape && !shape.startsWith('join with a table'))
+    return (id) => keyOf(packedKeyOf(id));
   return (id) => {
     const key = sizedKeyAt(packedKeyOf(id), 0);
     const rest = packedKeyOf(id).slice(2 + key.length);

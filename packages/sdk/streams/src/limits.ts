@@ -6,6 +6,15 @@ export const eventTimeMsMax: number = 2 ** 46 - 1;
 /** The size of a key in a window or join store. A record with a larger key fails, and `onError` applies. */
 export const windowKeyBytesMax = 65_535;
 
+/** The `graceMs` of windows and of joins of streams that set none. */
+export const graceMsDefault = 5_000;
+
+/** The calendar days whose bounds an aggregation remembers. Others are computed again. */
+export const cachedDaysMax = 16;
+
+/** The computed output topics for which a task keeps its encoders. With more, it makes them again. */
+export const computedTopicsMax = 1_000;
+
 /** Hopping windows that one record can belong to. A topology with more is rejected. */
 export const windowsPerRecordMax = 10_000;
 
@@ -98,6 +107,27 @@ export const leadStepRecords = 1_000;
 
 /** Records by which a repartition topic's partition may get ahead of its slowest reader, if it feeds windows or timers. Above this limit, its writers wait. */
 export const repartitionLagMax = 500_000;
+
+/** Records by which the writers of a repartition topic before a join may get ahead of its slowest writer or reader, together. They then wait. */
+export const sortedLeadRecordsMax = 200_000;
+
+/** The least share of one writer in that lead. */
+export const sortedLeadRecordsMin = 2_000;
+
+/** That lead is measured in so many steps. */
+export const sortedLeadSteps = 16;
+
+/** Records that a task holds to sort one partition of such a topic. With more, it processes the earliest one without waiting, and logs a warning. */
+export const heldRecordsMax = 500_000;
+
+/** In these limits, a record counts once more for each so many bytes. */
+export const heldRecordBytes = 512;
+
+/** The keys of a table with which a key without a row is compared. If none of them is of its kind, the record fails. */
+export const comparedKeysMax = 1_000;
+
+/** The chance that a topic of another partitioner is taken for one of the Java client's. */
+export const partitionerChanceMax = 1e-6;
 
 /** The times of its writers that the reader of a repartition topic keeps while it catches up. With more, the last one is replaced. */
 export const waitingTimesMax = 1_000;

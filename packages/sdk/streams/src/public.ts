@@ -57,6 +57,7 @@ export {
   type StreamsOptions,
   serdes,
   type Table,
+  type TableHistoryOptions,
   type TableJoinOptions,
   type TableOptions,
   type TaskStatus,

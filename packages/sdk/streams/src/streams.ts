@@ -26,13 +26,13 @@ import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import { bytesOf } from './encoding/ids.ts';
 import { StreamsError } from './errors.ts';
-import { type StoreSpec, warnOfGraph } from './graph/graph.ts';
-import { Plan } from './graph/plan.ts';
+import type { StoreSpec } from './graph/graph.ts';
 import { progressCheckMs } from './limits.ts';
 import { setFailureExitCode } from './main.ts';
 import { prometheusText, type StreamsMetrics, type TaskStatus } from './metrics.ts';
 import type { Queryable } from './operators/processor.ts';
 import { resolveStreamsOptions, type StreamsOptions, streamsOptionNames } from './options.ts';
+import { planOf } from './planning.ts';
 import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { Instance, type InstanceInput } from './runtime/instance.ts';
 import { addressMark } from './runtime/member.ts';
@@ -85,10 +85,9 @@ export class Streams {
     const settings = resolveStreamsOptions(options);
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
-    warnOfGraph(platform.logger, graph);
     this.#guard = new CallGuard(platform, streamsOptionNames.event);
     const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
-    this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
+    this.#input = { plan: planOf(graph, settings.applicationId, platform.logger), settings, platform, counts };
     this.#leaveClient = closeWithClient(options, 'streams', this);
     onFault(platform.timers, (error) => {
       this.#failure ??= error;

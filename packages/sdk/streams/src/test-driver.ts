@@ -3,9 +3,6 @@ import type { Logger } from '@ottla/base';
 import {
   type AnyHeaders,
   type Duration,
-  type HeaderValue,
-  headerPairs,
-  InvalidOptionError,
   InvalidStateError,
   type KnownOptions,
   partitionOfKey,
@@ -17,13 +14,14 @@ import { topicOf } from './dsl/checks.ts';
 import type { InputTopic, OutputTopic } from './dsl/options.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
-import type { Header } from './encoding/codec.ts';
+import { type Header, headersOf } from './encoding/codec.ts';
 import { bufferOf } from './encoding/ids.ts';
 import { invalidTopology } from './errors.ts';
-import { checkedNumber, type StoreSpec, warnOfGraph } from './graph/graph.ts';
-import { Plan } from './graph/plan.ts';
+import { checkedNumber, type StoreSpec } from './graph/graph.ts';
 import type { Queryable } from './operators/processor.ts';
 import { checkedPolicy, timeOptionsOf } from './options.ts';
+import type { PartitionProgress } from './order/order-board.ts';
+import { planOf } from './planning.ts';
 import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { memoryStorage, type StorePartition } from './state/storage.ts';
 import { CallRunner } from './task/call-runner.ts';
@@ -32,7 +30,7 @@ import type { InputRecord } from './task/input.ts';
 import { Notices } from './task/notices.ts';
 import type { OutputRecord } from './task/records.ts';
 import { type Counts, type ErrorPolicy, newCounts, Task, type TaskSetup } from './task/task.ts';
-import { type PartitionProgress, TimeBoard } from './time/time-board.ts';
+import { TimeBoard } from './time/time-board.ts';
 import { TimePlan } from './time/time-plan.ts';
 
 export interface TestDriverOptions<Time extends Duration = number> {
@@ -108,9 +106,8 @@ export class TestDriver {
     this.counts = counts;
     this.#logger = options.logger ?? platformOf({}).logger;
     warnOfUnknownOptions(this.#logger, options, optionNames);
-    warnOfGraph(this.#logger, graphOf(topology));
     this.#setup = {
-      plan: new Plan(graphOf(topology), 'test'),
+      plan: planOf(graphOf(topology), 'test', this.#logger),
       onError: checkedPolicy(options.onError),
       recordBytesMax: 2 ** 20,
       ...{ counts, notices: new Notices(counts, this.#logger, 'test'), rules: new Map(), ...timeOptionsOf(options) },
@@ -147,7 +144,7 @@ export class TestDriver {
       throw invalidTopology(`the topology does not read ${name}; it reads ${inputs.join(', ')}`);
     warnOfUnknownOptions(this.#logger, record, recordNames);
     const { key = null, value, headers = {}, ...rest } = record;
-    const own = headerPairs(headers).map(headerOf);
+    const own = headersOf(headers);
     this.#lastWriteMs = this.#wallMs;
     const bytes = {
       key: key === null ? null : codecs.key.encode(key, own),
@@ -161,9 +158,9 @@ export class TestDriver {
   read<Key = string | null, Value = string | null>(topic: string | InputTopic<Key, Value>): TestRecord<Key, Value>[] {
     const codecs = topicOf(topic);
     const { plan, onError } = this.#setup;
-    const outputs = new Set(plan.graph.nodes.flatMap(({ sink }) => (sink?.isInternal === false ? [sink.name] : [])));
+    const outputs = new Set(plan.outputs());
     if (typeof onError === 'object') outputs.add(onError.deadLetterTopic);
-    if (!outputs.has(codecs.name))
+    if (!outputs.has(codecs.name) && !plan.graph.nodes.some(({ sink }) => sink?.isComputed === true))
       this.#logger.warn('streams.output.unknown', {
         topic: codecs.name,
         reason: `the topology does not write ${codecs.name}; it writes ${[...outputs].join(', ') || 'no topic'}`,
@@ -228,7 +225,7 @@ export class TestDriver {
     const task = new Task(this.#setup, this.#times, taskId, (topic) => this.#partitionsOf(topic));
     for (const input of task.inputs) {
       input.position = this.#endOffsets.get(`${input.topic}/${task.partition}`) ?? 0;
-      task.time.resume(input, this.#metadata.get(`${input.topic}/${task.partition}`) ?? '');
+      task.restore(input, this.#metadata.get(`${input.topic}/${task.partition}`) ?? '');
     }
     return task;
   }
@@ -252,8 +249,10 @@ export class TestDriver {
   }
 
   #run(): void {
-    for (let isBusy = true; isBusy; ) {
-      isBusy = false;
+    // A record that waits for its order needs two snapshots.
+    const roundsMin = (): number => (this.#tasks.some(({ order }) => order?.isWaiting === true) ? 3 : 1);
+    for (let quietRounds = 0; quietRounds < roundsMin(); ) {
+      let isBusy = false;
       this.#calls.step(this.#tasks);
       this.#spreadTime();
       for (const task of this.#tasks) {
@@ -266,25 +265,25 @@ export class TestDriver {
         }
         for (const output of task.outputs.splice(0)) this.#deliver(output, true);
         for (const input of task.inputs) {
-          const [id, metadata] = [`${input.topic}/${task.partition}`, task.time.metadataOf(input)];
+          const [id, metadata] = [`${input.topic}/${task.partition}`, task.metadataOf(input)];
           isBusy ||= metadata !== (this.#metadata.get(id) ?? '');
           this.#metadata.set(id, metadata);
         }
       }
+      quietRounds = isBusy ? 0 : quietRounds + 1;
     }
   }
 
   #spreadTime(): void {
-    const inputs = this.#tasks
-      .flatMap(({ inputs: own, partition }) => own.map((input) => ({ input, partition })))
-      .filter(({ input }) => this.#times.tracked.has(input.source));
-    const snapshot = new Map([...this.#times.tracked].map((source) => [source, [] as PartitionProgress[]]));
-    for (const { input, partition } of inputs) {
-      const metadata = this.#metadata.get(`${input.topic}/${partition}`) ?? '';
-      snapshot.get(input.source)?.push({ offset: input.nextOffset, endOffset: input.position, metadata });
-    }
-    const updateFor = this.#board.computeUpdates(snapshot, this.#wallMs);
-    for (const { input, partition } of inputs) input.clock.receive(updateFor(input.source, partition));
+    const snapshot = new Map([...this.#times.observed].map((source) => [source, [] as PartitionProgress[]]));
+    for (const task of this.#tasks)
+      for (const input of task.inputs) {
+        const metadata = this.#metadata.get(`${input.topic}/${task.partition}`) ?? '';
+        const offset = this.#times.order.sources.has(input.source) ? task.offsetToCommit(input) : input.nextOffset;
+        snapshot.get(input.source)?.push({ offset, endOffset: input.position, metadata });
+      }
+    const updates = this.#board.computeUpdates(snapshot, this.#wallMs);
+    for (const task of this.#tasks) task.receive(updates);
   }
 
   #deliver(output: OutputRecord, isReadable: boolean): void {
@@ -294,7 +293,7 @@ export class TestDriver {
     if (partition >= count) throw invalidTopology(`topic ${topic} has no partition ${partition}; raise partitions`);
     const offset = this.#endOffsets.get(`${topic}/${partition}`) ?? 0;
     this.#endOffsets.set(`${topic}/${partition}`, offset + 1);
-    const headers = (output.headers ?? []).map(headerOf);
+    const headers = headersOf(output.headers ?? []);
     const record = {
       topic,
       partition,
@@ -323,10 +322,4 @@ export class TestDriver {
   #partitionsOf(topic: string): number {
     return this.#setup.plan.internalPartitions(topic, this.#times.taskCounts) ?? this.#partitions;
   }
-}
-
-function headerOf(pair: readonly [string, HeaderValue] | undefined): Header {
-  if (pair === undefined) throw new InvalidOptionError('each header must be a name and a value');
-  const [key, value] = pair;
-  return { key, value: typeof value === 'string' ? Buffer.from(value) : value };
 }

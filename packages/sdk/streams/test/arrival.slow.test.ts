@@ -58,7 +58,7 @@ function counting(records: readonly number[]): Simulation {
   topology
     .stream('in')
     .groupBy(() => 'all')
-    .windowedBy({ sizeMs: 1_000, emit: 'final' })
+    .windowedBy({ sizeMs: 1_000, graceMs: 0, emit: 'final' })
     .count('counts')
     .toStream()
     .selectKey(({ start }) => String(start))
@@ -106,9 +106,9 @@ test.each([
   const keyed = (topic: string) =>
     topology.stream(topic).selectKey((_key, time) => (Number(time) % every === 0 ? 'a' : 'd'));
   keyed('left')
-    .join(keyed('right'), () => 'pair', { name: 'pairs', withinMs: 0 })
+    .join(keyed('right'), () => 'pair', { name: 'pairs', withinMs: 0, graceMs: 0 })
     .groupBy(() => 'all')
-    .windowedBy({ sizeMs: 1, emit: 'final' })
+    .windowedBy({ sizeMs: 1, graceMs: 0, emit: 'final' })
     .count('counts')
     .toStream()
     .selectKey(() => 'count')

@@ -162,7 +162,7 @@ test('windows behind calls lose no record in a crash during a slow call', async 
       words
         .mapAsync((word) => after(word === '10' ? slowMs : 1, word))
         .groupBy(() => 'all')
-        .windowedBy({ sizeMs: 10, emit: 'final' })
+        .windowedBy({ sizeMs: 10, graceMs: 0, emit: 'final' })
         .count('counts')
         .toStream()
         .map(({ start }, count) => ['', `${start}:${count}`]),

@@ -2,7 +2,7 @@
 import { type LogFields, silentLogger } from '@ottla/base';
 import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
-import { liveMap, resetApplication } from '../src/index.ts';
+import { liveMap, resetApplication, Topology } from '../src/index.ts';
 import { readManifest, writeManifest } from '../src/runtime/manifest.ts';
 import {
   admin,
@@ -138,4 +138,32 @@ test('the manifest is found before a marker', async () => {
   await pause(500);
 
   expect(await settle(readManifest(client, 'marked'))).toEqual({ topics, topicIds: {} });
+});
+
+test('a store that has run without a grace keeps that, and a new one gets the default', async () => {
+  await create(1, 'graceless');
+  const counting = (grace: { graceMs?: number }, ...names: string[]): Topology => {
+    const topology = new Topology();
+    for (const name of names) {
+      const emit = name === 'final' ? 'final' : 'updates';
+      topology
+        .stream('graceless')
+        .groupByKey()
+        .windowedBy({ sizeMs: 10, emit, ...grace })
+        .count(name);
+    }
+    return topology;
+  };
+  const write = (...times: number[]) =>
+    settle(producer.sendMany(times.map((timestamp) => ({ topic: 'graceless', key: 'a', value: 'x', timestamp }))));
+  await write(5, 15);
+  await settle((await started(counting({ graceMs: 0 }, 'final', 'updates'), 'graceless')).close());
+
+  for (let run = 0; run < 2; run += 1) {
+    await write(16, 6);
+    const streams = await started(counting({}, 'final', 'updates', 'added'), 'graceless');
+    await settle(streams.close());
+
+    expect(streams.metrics().late).toBe(2);
+  }
 });

@@ -49,7 +49,7 @@ test('an incompatible change is refused with the reason (S12), and a reset start
   windows
     .stream('change')
     .groupBy((_key, word) => word)
-    .windowedBy({ sizeMs: 5 })
+    .windowedBy({ sizeMs: 5, graceMs: 0 })
     .count('counts');
 
   await expect(started(windows, 'change')).rejects.toThrow(
@@ -113,7 +113,7 @@ test('inputs are merged by time, and a backlog behind slow calls is no idleness 
     .merge(topology.stream('early'))
     .mapAsync(() => wait(cluster.clientPlatform.timers, 400), { concurrency: 1 })
     .groupBy(() => 'all')
-    .windowedBy({ sizeMs: 5, emit: 'final', idleTimeoutMs: 200 })
+    .windowedBy({ sizeMs: 5, graceMs: 0, emit: 'final', idleTimeoutMs: 200 })
     .count('counts')
     .toStream()
     .selectKey(({ start }) => String(start))

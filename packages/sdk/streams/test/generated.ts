@@ -222,7 +222,7 @@ function combine(left: number | null, right: number | null): number {
 }
 
 /** The first and last millisecond of each window that may have one of these sorted times. */
-function windowsOf(shape: WindowShape, times: readonly number[]): [number, number][] {
+function windowsOf(shape: Exclude<WindowShape, { dayIn: string }>, times: readonly number[]): [number, number][] {
   if ('gapMs' in shape) {
     const sessions: [number, number][] = [];
     for (const time of times) {

@@ -22,7 +22,7 @@ test('an empty partition holds a window open only until it is idle', async () =>
   topology
     .stream('clicks')
     .groupBy(() => 'all')
-    .windowedBy({ sizeMs: 1_000, emit: 'final' })
+    .windowedBy({ sizeMs: 1_000, graceMs: 0, emit: 'final' })
     .count('counts')
     .toStream()
     .map((_window, count) => ['all', String(count)])

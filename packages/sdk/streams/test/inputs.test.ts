@@ -72,7 +72,10 @@ test('a payment in the backlog of a restart cancels its overdue timer', async ()
 test('an idle timeout commits the last window after each burst, and nothing more', async () => {
   await create(1, 'bursts', 'bursts-out');
   const topology = new Topology();
-  const windows = topology.stream('bursts').groupByKey().windowedBy({ sizeMs: 10, emit: 'final', idleTimeoutMs: 200 });
+  const windows = topology
+    .stream('bursts')
+    .groupByKey()
+    .windowedBy({ sizeMs: 10, graceMs: 0, emit: 'final', idleTimeoutMs: 200 });
   windows
     .count('counts')
     .toStream()
@@ -171,7 +174,7 @@ test.each(['stream', 'globalTable'] as const)('a batch that a %s cannot read sto
   await expect(settle(running)).rejects.toThrow(/maxDecompressedBatchBytes/);
 });
 
-test('with the remedy of streams.join.racing, each record of a backlog finds its repartitioned row', async () => {
+test('each record of a backlog finds its repartitioned row, without a wait for idle partitions', async () => {
   await create(3, 'racing', 'racing-rows', 'racing-out');
   const ids = Array.from({ length: 30 }, (_, id) => String(id));
   await settle(producer.sendMany(ids.map((id) => ({ topic: 'racing-rows', key: `{"id":${id}}`, value: id }))));
@@ -183,10 +186,10 @@ test('with the remedy of streams.join.racing, each record of a backlog finds its
     .toTable('rows');
   topology
     .stream('racing')
-    .join(rows, (_value, row) => row, { graceMs: '1s', idleTimeoutMs: '1s' })
+    .join(rows, (_value, row) => row)
     .to('racing-out');
 
-  const streams = await started(topology, 'racing');
+  const streams = await started(topology, 'racing', { partitionIdleMs: Infinity });
 
   expect((await readAll('racing-out')).sort()).toEqual(ids.map((id) => `${id}=${id}`).sort());
   expect(streams.metrics()).toMatchObject({ unmatched: 0, late: 0 });

@@ -157,7 +157,7 @@ test('a join does not see what the stream of its late records changes', () => {
   const users = topology.stream(jsonTopic<{ email?: string }>('users'));
   users
     .join(topology.stream('visits'), ({ email }) => email, {
-      ...{ name: 'join', withinMs: 10 },
+      ...{ name: 'join', withinMs: 10, graceMs: 0 },
       late: (late) => late.peek((_key, user) => delete (user as { email?: string }).email),
     })
     .to('out');

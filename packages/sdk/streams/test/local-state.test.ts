@@ -183,7 +183,12 @@ test('a task does not use the standby of an earlier life of its changelog', asyn
 test('a task waits for the backlog of each input, and its successor continues at its offsets and event times', async () => {
   await create(1, 'left', 'right');
   const topology = new Topology();
-  topology.stream('left').merge(topology.stream('right')).groupByKey().windowedBy({ sizeMs: 10 }).count('counts');
+  topology
+    .stream('left')
+    .merge(topology.stream('right'))
+    .groupByKey()
+    .windowedBy({ sizeMs: 10, graceMs: 0 })
+    .count('counts');
   const { parts, state, layout, stage } = await opened(topology, 'times');
   const records = (topic: string, ...times: number[]) =>
     times.map((timestamp) => ({ topic, key: 'k', value: 'x', timestamp }));

@@ -11,7 +11,7 @@ test.each(['direct', 'repartitioned', 'chained'])(
     await create(2, topic);
     const topology = new Topology();
     const input = topology.stream(topic).filter((key) => key === 'rare');
-    const windows = { sizeMs: 2_000, emit: 'final', idleTimeoutMs: 600 } as const;
+    const windows = { sizeMs: 2_000, graceMs: 0, emit: 'final', idleTimeoutMs: 600 } as const;
     const grouped = topic === 'repartitioned' ? input.groupBy((key) => key) : input.groupByKey();
     const counts = grouped.windowedBy(windows).count('counts').toStream();
     const results =
@@ -50,6 +50,7 @@ test.each([
     .leftJoin(name === 'rekeyed' ? right.selectKey((key) => key) : right, (_own, partner) => partner ?? 'miss', {
       name: 'pairs',
       withinMs: 100,
+      graceMs: 0,
     })
     .to(`${name}-out`);
   const write = (side: string, times: readonly number[]): Promise<unknown> =>

@@ -1,9 +1,10 @@
 /** The tasks of an application with topics in memory. A seed decides who runs, fetches, commits, crashes and hears of the others. */
 import { partitionOfKey } from '@ottla/client-core';
 import { graphOf } from '../src/dsl/topology.ts';
-import { Plan, type Stage } from '../src/graph/plan.ts';
+import type { Stage } from '../src/graph/plan.ts';
 import type { Topology } from '../src/index.ts';
 import { repartitionLagMax } from '../src/limits.ts';
+import { planOf } from '../src/planning.ts';
 import { memoryStorage } from '../src/state/storage.ts';
 import type { InputRecord } from '../src/task/input.ts';
 import { Notices } from '../src/task/notices.ts';
@@ -51,7 +52,7 @@ export class Simulation {
   constructor(topology: Topology, partitions: ReadonlyMap<string, number>, lagMax: number = repartitionLagMax) {
     const log = (_event: string, fields?: object): void => void this.logged.push((fields as { reason: string }).reason);
     this.#lagMax = lagMax;
-    const [plan, storage, { counts }] = [new Plan(graphOf(topology), 'app'), memoryStorage('one'), this];
+    const [plan, storage, { counts }] = [planOf(graphOf(topology), 'app', { warn: log }), memoryStorage('one'), this];
     this.#partitions = partitions;
     this.#times = new TimePlan(
       plan,
@@ -84,7 +85,7 @@ export class Simulation {
     return this.#logs.get(id)!;
   }
 
-  append({ topic, key, value, timestamp = 0, partition }: OutputRecord): void {
+  append({ topic, key, value, timestamp = 0, partition, headers = [] }: OutputRecord): void {
     const log = this.log(topic, partition ?? partitionOfKey(key!, this.#partitionsOf(topic)));
     log.push({
       topic,
@@ -92,7 +93,7 @@ export class Simulation {
       value: value && Buffer.from(value),
       timestamp,
       offset: log.length,
-      headers: [],
+      headers: headers.map(([name, bytes]) => ({ key: name, value: bytes as Uint8Array })),
     });
   }
 
@@ -123,7 +124,7 @@ export class Simulation {
     for (const input of task.inputs)
       this.committed.set(`${input.topic}/${partition}`, {
         offset: input.nextOffset,
-        metadata: task.time.metadataOf(input),
+        metadata: task.metadataOf(input),
       });
     task.committed();
     return hasChanges;
@@ -145,17 +146,15 @@ export class Simulation {
         endOffset: this.log(topic, index).length,
       }));
     const snapshot = new Map(
-      [...this.#times.tracked].map((source) => [source, progressOf(this.#setup.plan.topicOf(source.topic))]),
+      [...this.#times.observed].map((source) => [source, progressOf(this.#setup.plan.topicOf(source.topic))]),
     );
-    const updateFor = board.computeUpdates(snapshot, this.nowMs);
-    for (const { task, partition } of hearers)
-      for (const { source, clock } of task.inputs)
-        if (snapshot.has(source)) clock.receive(updateFor(source, partition));
+    const updates = board.computeUpdates(snapshot, this.nowMs);
+    for (const { task } of hearers) task.receive(updates);
   }
 
   /** Runs these tasks until none has anything left to do. */
   drain(runners: readonly Runner[] = this.runners): void {
-    for (let quietRounds = 0; quietRounds < 2; ) {
+    for (let quietRounds = 0; quietRounds < 3; ) {
       quietRounds += 1;
       runners[0]!.seen = new Map(this.committed);
       this.listen(runners[0]!, runners);
@@ -171,7 +170,7 @@ export class Simulation {
     for (const input of task.inputs) {
       const { offset = 0, metadata = '' } = this.committed.get(`${input.topic}/${taskId.partition}`) ?? {};
       input.position = offset;
-      task.time.resume(input, metadata);
+      task.restore(input, metadata);
     }
     return { task, board: new TimeBoard(this.#times, partitionIdleMs, this.#lagMax) };
   }

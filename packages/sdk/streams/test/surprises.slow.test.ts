@@ -94,7 +94,7 @@ test('two instances compute a generated topology like a batch', async () => {
 test('the first late, dropped and far-ahead record is logged with its remedy, and the others are summed up', async () => {
   await create(1, 'odd');
   const topology = new Topology();
-  topology.stream('odd', { timestamp: Number }).groupByKey().windowedBy({ sizeMs: 10 }).count('counts');
+  topology.stream('odd', { timestamp: Number }).groupByKey().windowedBy({ sizeMs: 10, graceMs: 0 }).count('counts');
   await settle(
     producer.sendMany(['9e12', '50', '1', '2', '3', '51'].map((value) => ({ topic: 'odd', key: 'k', value }))),
   );
@@ -165,7 +165,7 @@ test('a stored event time far ahead of the clock is named, and a reset mends it'
   const counts = topology
     .stream('future', { timestamp: Number })
     .groupBy(() => 'all')
-    .windowedBy({ sizeMs: 10 })
+    .windowedBy({ sizeMs: 10, graceMs: 0 })
     .count('counts');
   await send('future', '9e12');
   await settle((await started(topology, 'future', { maxAheadMs: Infinity, partitionIdleMs: 100 })).close());

@@ -13,7 +13,7 @@ test('a fixture that is written topic by topic, and a misspelled output, get war
   const topology = new Topology();
   topology
     .stream('left')
-    .join(topology.stream('right'), () => 'pair', { name: 'pairs', withinMs: 1 })
+    .join(topology.stream('right'), () => 'pair', { name: 'pairs', withinMs: 1, graceMs: 0 })
     .to('out');
   const [driver, lines] = watched(topology, { onError: { deadLetterTopic: 'dead' } });
 
@@ -141,25 +141,14 @@ test('a join counts the records without a row, and logs those that it drops', ()
   ]);
 });
 
-test('a join warns at the start if its rows pass through a repartition topic and its records do not wait', () => {
+test('a join warns at the start only if its rows come from a loop that it cannot order', () => {
   const topology = new Topology();
   const records = topology.stream('in');
   const rekeyed = topology.stream('rows').selectKey((_key, row) => row);
-  const moved = topology.stream('other').repartition({ name: 'moved' });
-  const table = rekeyed.toTable('by-id');
-  records.join(table, (value) => value, { name: 'rekeyed' });
-  records.leftJoin(
-    table.filter(() => true),
-    (value) => value,
-    { name: 'filtered' },
-  );
-  records.join(table, (value) => value, { name: 'waiting', graceMs: 1 });
-  records.join(table, (value) => value, { name: 'accepted', graceMs: 0 });
-  rekeyed.join(topology.table('direct'), (value) => value);
-  moved.join(moved.groupByKey().count('own-counts'), (value) => value);
+  const foreign = topology.table('left').join(topology.table('right'), String, { name: 'rows', foreignKey: String });
+  records.join(rekeyed.toTable('by-id'), (value) => value, { name: 'rekeyed' });
+  records.join(foreign, (value) => value, { name: 'foreign' });
+  records.join(foreign, (value) => value, { name: 'accepted', graceMs: 0 });
 
-  expect(watched(topology)[1]).toEqual([
-    expect.stringMatching(/^streams.join.racing {"in":"rekeyed".*rows of by-id.*graceMs.*idleTimeoutMs/),
-    expect.stringMatching(/"in":"filtered"/),
-  ]);
+  expect(watched(topology)[1]).toEqual([expect.stringMatching(/^streams.join.racing {"in":"foreign".*selectKey/)]);
 });

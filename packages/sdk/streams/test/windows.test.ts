@@ -1,7 +1,7 @@
 /** Windows and event time in the test driver. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { TestDriver, Topology, type WindowShape } from '../src/index.ts';
+import { TestDriver, Topology, type WindowShape, type WindowView } from '../src/index.ts';
 import { textsOf } from './texts.ts';
 
 function windowCounts(shape: WindowShape, more: object = {}): Topology {
@@ -9,7 +9,7 @@ function windowCounts(shape: WindowShape, more: object = {}): Topology {
   topology
     .stream('in')
     .groupByKey()
-    .windowedBy({ ...shape, emit: 'final', late: (late) => late.to('late'), ...more })
+    .windowedBy({ graceMs: 0, ...shape, emit: 'final', late: (late) => late.to('late'), ...more })
     .count('counts')
     .toStream()
     .selectKey(({ key, start, end }) => `${key}@${start}-${end}`)
@@ -104,7 +104,11 @@ test.each([
 
 test('a final result that fails does not take the records behind it along', () => {
   const topology = new Topology();
-  const counts = topology.stream('in').groupByKey().windowedBy({ sizeMs: 10, emit: 'final' }).count('counts');
+  const counts = topology
+    .stream('in')
+    .groupByKey()
+    .windowedBy({ sizeMs: 10, graceMs: 0, emit: 'final' })
+    .count('counts');
   counts
     .toStream()
     .map(({ key }, count) => [key, key === 'bad' ? JSON.parse('?') : count])
@@ -124,12 +128,15 @@ test('a final result that fails does not take the records behind it along', () =
 
 test('a window behind another one waits for the idle timeout of that one, and gets its last result', () => {
   const topology = new Topology();
-  const counts = topology.stream('in').groupByKey().windowedBy({ sizeMs: 10, emit: 'final', idleTimeoutMs: 500 });
+  const counts = topology
+    .stream('in')
+    .groupByKey()
+    .windowedBy({ sizeMs: 10, graceMs: 0, emit: 'final', idleTimeoutMs: 500 });
   counts
     .count('short')
     .toStream()
     .groupBy(() => 'all')
-    .windowedBy({ sizeMs: 100, emit: 'final', idleTimeoutMs: 200 })
+    .windowedBy({ sizeMs: 100, graceMs: 0, emit: 'final', idleTimeoutMs: 200 })
     .reduce((sum, count) => sum + count!, 'long')
     .toStream()
     .selectKey(({ key }) => key)
@@ -163,7 +170,7 @@ test('overlapping windows do not share the parts of a record that their results 
     .stream('in')
     .flatMapValues((word) => word!.split('').map((letter) => ({ tags: [letter] })))
     .groupByKey()
-    .windowedBy({ sizeMs: 10, advanceMs: 5 })
+    .windowedBy({ sizeMs: 10, graceMs: 0, advanceMs: 5 })
     .aggregate(
       (): string[] => [],
       (_key, value, all) => (all.length === 0 ? value.tags : (all.push(...value.tags), all)),
@@ -246,4 +253,41 @@ test('coalescing keeps windows apart that differ only in their end', () => {
   driver.write('in', { key: 'a', value: 'x', timestamp: 1 });
 
   expect(textsOf(driver).sort()).toEqual(['10=seen', '20=seen']);
+});
+
+test('by default, a window counts a record that is slightly out of order', () => {
+  const topology = new Topology();
+  const counts = topology.stream('in').groupByKey().windowedBy({ sizeMs: '1m', retentionMs: '1h' }).count('counts');
+  const driver = new TestDriver(topology);
+
+  for (const timestamp of [64_999, 59_998, 65_000, 59_999]) driver.write('in', { key: 'a', value: 'x', timestamp });
+
+  expect([
+    driver
+      .view(counts)
+      .windows('a')
+      .map(([, count]) => count),
+    driver.counts.late,
+  ]).toEqual([[1, 2], 1]);
+});
+
+test.each([
+  ['Europe/Prague', '2026-03-28T23:00:00Z', 23],
+  ['Europe/Prague', '2026-10-24T22:00:00Z', 25],
+  // This day begins at 01:00.
+  ['America/Sao_Paulo', '2018-11-04T03:00:00Z', 23],
+  ['Asia/Kathmandu', '2026-01-01T18:15:00Z', 24],
+])('in %s, the day from %s has %i hours', (dayIn, text, hours) => {
+  const start = Date.parse(text);
+  const end = start + hours * 3_600_000;
+  const driver = new TestDriver(windowCounts({ dayIn }, { retentionMs: 1 }));
+
+  for (const timestamp of [start - 1, start, end - 1, end]) driver.write('in', { key: 'a', value: 'x', timestamp });
+
+  expect(textsOf(driver)).toEqual([`a@${start - 86_400_000}-${start}=1`, `a@${start}-${end}=2`]);
+  expect((driver.view('counts') as unknown as WindowView<string, number>).windows('a')[0]).toEqual([
+    { key: 'a', start, end },
+    2,
+  ]);
+  expect(() => windowCounts({ dayIn: 'Prague' })).toThrow(/must be the name of a time zone/);
 });

@@ -4,10 +4,11 @@ import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow } from '../graph/graph.ts';
 import { coalescing } from '../operators/coalescing.ts';
 import { repartition, through } from '../operators/flows.ts';
+import { joinGlobal, joinTable } from '../operators/lookups.ts';
 import { sessionWindows, slidingWindows } from '../operators/moving-windows.ts';
 import { processed } from '../operators/processing.ts';
 import type { Processor } from '../operators/processor.ts';
-import { type JoinKind, joinGlobal, joinStreams, joinTable } from '../operators/stream-joins.ts';
+import { type JoinKind, joinStreams } from '../operators/stream-joins.ts';
 import { joinByForeignKey, joinTables } from '../operators/table-joins.ts';
 import {
   type Adder,
@@ -18,7 +19,7 @@ import {
   reaggregated,
   regrouped,
 } from '../operators/tables.ts';
-import { type Aggregation, fixedWindows, type Windowing, windowed } from '../operators/windows.ts';
+import { type Aggregation, fixedWindows, type WindowSettings, windowed } from '../operators/windows.ts';
 import {
   functionOf,
   latenessNames,
@@ -70,7 +71,7 @@ export function streamOf(flow: Flow): Untyped<Stream<unknown, unknown>> {
       functionOf('the member record of a processor', (processor as Partial<typeof processor> | undefined)?.record);
       return streamOf(processed(flow, processor));
     },
-    toTable: (store: unknown) => storedTableOf(latest(flow, storingOf('toTable', store, ['ttlMs']))),
+    toTable: (store: unknown) => storedTableOf(latest(flow, storingOf('toTable', store, ['ttlMs', 'historyMs']))),
     to: (topic: unknown) => writeTo(flow, topic),
   };
   flows.set(stream, flow);
@@ -137,7 +138,7 @@ function groupedStreamOf(flow: Flow): Untyped<GroupedStream<unknown, unknown>> {
   };
 }
 
-function windowedStreamOf(flow: Flow, windows: Windowing): Untyped<WindowedStream<unknown, unknown>> {
+function windowedStreamOf(flow: Flow, windows: WindowSettings): Untyped<WindowedStream<unknown, unknown>> {
   const kind = { fixed: fixedWindows, sliding: slidingWindows, session: sessionWindows }[windows.kind];
   const table = (store: unknown, aggregation: Aggregation): Changes => {
     const storing = storingOf(aggregation.kind, store, ['merge']);
@@ -189,8 +190,7 @@ function joinStream(flow: Flow, other: unknown, given: { kind: JoinKind; join: u
     const table = flowOf(other, 'table', flow) as Changes;
     const options = optionsOf('a join with a table', given.options, ['name', ...latenessNames]);
     const name = checkedName('a join', options['name'] ?? `${table.origins[0]?.name ?? ''}-join`);
-    const acceptsRace = options['graceMs'] !== undefined;
-    return joinTable(flow, table, { kind, name, join, acceptsRace, ...latenessOf(options, streamOf) });
+    return joinTable(flow, table, { kind, name, join, ...latenessOf(options, streamOf) });
   }
   const right = flowOf(other, 'stream', flow);
   const names = ['name', 'withinMs', 'beforeMs', 'afterMs', ...latenessNames];

@@ -4,8 +4,10 @@ import { type Codec, codecOf } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow } from '../graph/graph.ts';
 import { windowsPerRecordMax } from '../limits.ts';
+import type { Lateness } from '../operators/flows.ts';
 import type { Storing } from '../operators/tables.ts';
-import type { Windowing } from '../operators/windows.ts';
+import type { WindowSettings } from '../operators/windows.ts';
+import { daysIn } from '../time/calendar.ts';
 
 export type Options = Readonly<Record<string, unknown>>;
 
@@ -38,11 +40,15 @@ export function optionalCodec(serde: unknown, topic: string, part: 'key' | 'valu
   throw invalidTopology(`the ${part} serde of ${topic} is ${shown(serde)}; it must be a serde such as serdes.string`);
 }
 
+export function isTopicName(name: unknown): name is string {
+  return typeof name === 'string' && /^[\w.-]{1,249}$/.test(name);
+}
+
 /** A topic with its codecs; those of text if it has none. */
 export function topicOf(topic: unknown): { readonly name: string; readonly key: Codec; readonly value: Codec } {
   const given = (typeof topic === 'object' && topic !== null ? topic : { name: topic }) as Options;
   const name = given['name'];
-  if (typeof name !== 'string' || !/^[\w.-]{1,249}$/.test(name))
+  if (!isTopicName(name))
     throw invalidTopology(`a topic is ${shown(name ?? topic)}; give its name, or an object with name, key and value`);
   const codec = (part: 'key' | 'value'): Codec => optionalCodec(given[part] ?? serdes.string, name, part) as Codec;
   return { name, key: codec('key'), value: codec('value') };
@@ -53,18 +59,21 @@ export function storingOf(call: string, store: unknown, more: readonly string[])
   const options = typeof store === 'string' ? { name: store } : optionsOf(call, store, ['name', 'value', ...more]);
   const name = checkedName(`the store of ${call}`, options['name']);
   const value = optionalCodec(options['value'], name, 'value');
-  return { name, value, ttlMs: optionalNumber(options, 'ttlMs', 1), options };
+  return {
+    name,
+    value,
+    ttlMs: optionalNumber(options, 'ttlMs', 1),
+    historyMs: optionalNumber(options, 'historyMs', 1),
+    options,
+  };
 }
 
 export const latenessNames: readonly string[] = ['graceMs', 'idleTimeoutMs', 'late'];
 
-export function latenessOf(
-  options: Options,
-  wrap: (flow: Flow) => unknown,
-): Pick<Windowing, 'graceMs' | 'idleTimeoutMs' | 'late'> {
+export function latenessOf(options: Options, wrap: (flow: Flow) => unknown): Lateness {
   const late = options['late'] === undefined ? undefined : functionOf('the option late', options['late']);
   return {
-    graceMs: optionalNumber(options, 'graceMs', 0) ?? 0,
+    graceMs: optionalNumber(options, 'graceMs', 0),
     idleTimeoutMs: optionalNumber(options, 'idleTimeoutMs', 1),
     late:
       late &&
@@ -74,14 +83,15 @@ export function latenessOf(
   };
 }
 
-export function windowingOf(given: unknown, wrap: (flow: Flow) => unknown): Windowing {
-  const kinds = { sizeMs: 'fixed', slidingMs: 'sliding', gapMs: 'session' } as const;
+export function windowingOf(given: unknown, wrap: (flow: Flow) => unknown): WindowSettings {
+  const kinds = { sizeMs: 'fixed', slidingMs: 'sliding', gapMs: 'session', dayIn: 'fixed' } as const;
   const sizes = Object.keys(kinds) as (keyof typeof kinds)[];
   const options = optionsOf('windowedBy', given, [...sizes, 'advanceMs', 'emit', 'retentionMs', ...latenessNames]);
   const [size, second] = sizes.filter((name) => options[name] !== undefined);
   if (size === undefined || second !== undefined)
-    throw invalidTopology('windowedBy needs exactly one of sizeMs, slidingMs and gapMs');
-  const sizeMs = checkedNumber(size, options[size], 1);
+    throw invalidTopology('windowedBy needs exactly one of sizeMs, slidingMs, gapMs and dayIn');
+  const days = size === 'dayIn' ? daysOf(options[size]) : undefined;
+  const sizeMs = days === undefined ? checkedNumber(size, options[size], 1) : 86_400_000;
   const advanceMs = optionalNumber(options, 'advanceMs', Math.ceil(sizeMs / windowsPerRecordMax)) ?? sizeMs;
   if (advanceMs > sizeMs || (size !== 'sizeMs' && options['advanceMs'] !== undefined))
     throw invalidTopology('advanceMs needs a sizeMs that is at least as large');
@@ -89,5 +99,26 @@ export function windowingOf(given: unknown, wrap: (flow: Flow) => unknown): Wind
   if (emit !== 'updates' && emit !== 'final')
     throw invalidTopology(`emit is ${shown(emit)}; it must be 'updates' or 'final'`);
   const retentionMs = optionalNumber(options, 'retentionMs', 0) ?? 0;
-  return { kind: kinds[size], sizeMs, advanceMs, retentionMs, isFinal: emit === 'final', ...latenessOf(options, wrap) };
+  return {
+    kind: kinds[size],
+    sizeMs,
+    advanceMs,
+    days,
+    retentionMs,
+    isFinal: emit === 'final',
+    ...latenessOf(options, wrap),
+  };
+}
+
+function daysOf(timeZone: unknown): WindowSettings['days'] {
+  const refusal = invalidTopology(
+    `dayIn is ${shown(timeZone)}; it must be the name of a time zone, such as 'Europe/Prague'`,
+  );
+  if (typeof timeZone !== 'string') throw refusal;
+  try {
+    return { timeZone, dayOf: daysIn(timeZone) };
+  } catch {
+    // Intl rejects an unknown name.
+    throw refusal;
+  }
 }

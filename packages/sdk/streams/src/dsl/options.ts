@@ -23,7 +23,18 @@ export interface SourceOptions<Key, Value> {
   readonly timestamp?: (value: Value, record: { readonly key: Key; readonly timestamp: number }) => number | Date;
 }
 
-export interface TableOptions<Key, Value, Time extends Duration = number> extends SourceOptions<Key, Value> {
+/** The versions of a table. */
+export interface TableHistoryOptions<Time extends Duration = number> {
+  /**
+   * Keeps the earlier versions of each row for this long in event time. An update that is older than the current row
+   * then does not replace it, and a stream that joins the table finds the row of each record's time. Default: none.
+   */
+  readonly historyMs?: Time;
+}
+
+export interface TableOptions<Key, Value, Time extends Duration = number>
+  extends SourceOptions<Key, Value>,
+    TableHistoryOptions<Time> {
   /** The name of its store. Default: the name of the topic. */
   readonly name?: string;
   /** Deletes a key that has not changed for this long in event time. Default: never. */
@@ -49,7 +60,7 @@ export interface GroupOptions<Key> {
 
 /** When an operator stops waiting for records. */
 export interface LatenessOptions<Late, Time extends Duration = number> {
-  /** How long a window stays open after its end, in event time, for records that are out of order. Default: 0. */
+  /** How long a window stays open after its end, in event time, for records that are out of order. Default: 5 000, and none in a join with a table. */
   readonly graceMs?: Time;
   /**
    * Closes all open windows when the input topics have had no record for this long in wall-clock time, unless a record
@@ -64,7 +75,7 @@ export interface LatenessOptions<Late, Time extends Duration = number> {
   readonly late?: (records: Late) => void;
 }
 
-/** Give one of `sizeMs`, `slidingMs` and `gapMs`. */
+/** Give one of `sizeMs`, `slidingMs`, `gapMs` and `dayIn`. */
 export type WindowShape<Time extends Duration = number> =
   /**
    * Tumbling windows, or hopping ones that start every `advanceMs`. They are aligned to the Unix epoch, and exclude
@@ -74,11 +85,13 @@ export type WindowShape<Time extends Duration = number> =
   /** A window for each distinct set of records whose times differ by at most this. */
   | { readonly slidingMs: Time }
   /** Session windows, which end after a gap longer than this. */
-  | { readonly gapMs: Time };
+  | { readonly gapMs: Time }
+  /** A window for each calendar day in this time zone, such as `'Europe/Prague'`. */
+  | { readonly dayIn: string };
 
 export type WindowResults<Time extends Duration = number> = Pick<WindowOptions<Time>, 'emit' | 'retentionMs'>;
 
-/** The argument of `windowedBy`, together with `LatenessOptions`. It needs one of `sizeMs`, `slidingMs` and `gapMs`. */
+/** The argument of `windowedBy`, together with `LatenessOptions`. It needs one of `sizeMs`, `slidingMs`, `gapMs` and `dayIn`. */
 export interface WindowOptions<Time extends Duration = number> {
   /** The length of tumbling or hopping windows. They are aligned to the Unix epoch, and exclude their end. */
   readonly sizeMs?: Time;
@@ -88,6 +101,8 @@ export interface WindowOptions<Time extends Duration = number> {
   readonly slidingMs?: Time;
   /** Session windows, which end after a gap longer than this. */
   readonly gapMs?: Time;
+  /** A window for each calendar day in this time zone, such as `'Europe/Prague'`. */
+  readonly dayIn?: string;
   /** `updates`: a result after each record. `final`: one result when the window closes. Default: `updates`. */
   readonly emit?: 'updates' | 'final';
   /** How long queries can still read a closed window. Default: 0. */

@@ -2,9 +2,18 @@
 import { shown } from '@ottla/client-core';
 import { type Codec, partitionsAlike, plainOutput } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
-import type { Flow, Node, Receiver } from '../graph/graph.ts';
+import type { Flow, Node, Receiver, TaskContext } from '../graph/graph.ts';
+import { computedTopicsMax } from '../limits.ts';
 import { resultOf, sideOf, sink, through } from '../operators/flows.ts';
-import { functionOf, optionalCodec, optionalNumber, optionsOf, topicOf, type UserFunction } from './checks.ts';
+import {
+  functionOf,
+  isTopicName,
+  optionalCodec,
+  optionalNumber,
+  optionsOf,
+  topicOf,
+  type UserFunction,
+} from './checks.ts';
 
 const newValues: Partial<Flow> = { value: undefined };
 const newKeys: Partial<Flow> = { isPartitioned: false };
@@ -96,12 +105,40 @@ export function merge(one: Flow, other: Flow): Flow {
 }
 
 export function writeTo(flow: Flow, given: unknown): void {
+  if (typeof given === 'function') {
+    writeToComputed(flow, given as UserFunction);
+    return;
+  }
   const { name } = topicOf(given);
   const codec = (part: 'key' | 'value'): Codec => {
     const chosen = typeof given === 'string' ? undefined : (given as Record<string, unknown>)[part];
     return optionalCodec(chosen ?? flow[part]?.serde, name, part) ?? plainOutput;
   };
   sink(flow, { name, isInternal: false }, codec('key'), codec('value'));
+}
+
+function writeToComputed(flow: Flow, choose: UserFunction): void {
+  if ((flow.key.loadToEncode ?? flow.value?.loadToEncode) !== undefined)
+    throw invalidTopology(
+      'a computed topic cannot have a schema, which must be loaded for a known topic; use branch, and call to on each branch',
+    );
+  const { node } = through(flow, 'sink', (task) => {
+    const writers = new Map<unknown, ReturnType<TaskContext['writerTo']>>();
+    const writerOf = (topic: unknown): ReturnType<TaskContext['writerTo']> => {
+      if (!isTopicName(topic))
+        throw new TypeError(`the function of to has returned ${shown(topic)}, which is no name of a topic`);
+      const codec = (part: 'key' | 'value'): Codec => optionalCodec(flow[part]?.serde, topic, part) ?? plainOutput;
+      const write = task.writerTo({ name: topic, isInternal: false }, codec('key'), codec('value'));
+      if (writers.size >= computedTopicsMax) writers.clear();
+      writers.set(topic, write);
+      return write;
+    };
+    return (key, value, timestamp) => {
+      const topic = resultOf(choose(key, value));
+      (writers.get(topic) ?? writerOf(topic))(key, value, timestamp);
+    };
+  });
+  node.sink = { name: 'computed topics', isInternal: false, isComputed: true };
 }
 
 function forwardPair(forward: Receiver, pair: unknown, timestamp: number): void {

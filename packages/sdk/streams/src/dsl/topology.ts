@@ -9,6 +9,7 @@ import { latest } from '../operators/tables.ts';
 import { storedTableOf, streamOf } from './builders.ts';
 import { functionOf, type Options, optionalCodec, optionalNumber, optionsOf, storingOf, topicOf } from './checks.ts';
 import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions, TableOptions } from './options.ts';
+import { merge } from './stateless.ts';
 import type { GlobalTable, StoredTable, Stream } from './types.ts';
 
 const graphs = weakMapOfAllCopies<object, Graph>('graphs');
@@ -30,11 +31,18 @@ export class Topology {
     graphs.set(this, this.#graph);
   }
 
-  /** The records of a topic. A name alone means text keys and values. */
-  stream(topic: string, options?: SourceOptions<Text, Text>): Stream<Text, Text>;
-  stream<Key, Value>(topic: InputTopic<Key, Value>, options?: SourceOptions<Key, Value>): Stream<Key, Value>;
+  /** The records of a topic, or of a list of topics. A name alone means text keys and values. */
+  stream(topic: string | readonly string[], options?: SourceOptions<Text, Text>): Stream<Text, Text>;
+  stream<Key, Value>(
+    topic: InputTopic<Key, Value> | readonly InputTopic<Key, Value>[],
+    options?: SourceOptions<Key, Value>,
+  ): Stream<Key, Value>;
   stream(topic: unknown, options?: unknown): unknown {
-    return streamOf(this.#source(topic, optionsOf('stream', options, ['timestamp'])));
+    const given = optionsOf('stream', options, ['timestamp']);
+    const flows = (Array.isArray(topic) ? topic : [topic]).map((one) => this.#source(one, given));
+    if (flows.length === 0 || new Set(flows.map(({ node }) => node)).size < flows.length)
+      throw invalidTopology('a list for stream must have at least one topic, and none twice');
+    return streamOf(flows.reduce(merge));
   }
 
   /** The last value of each key of a topic. The default `name` of its store is that of the topic. */
@@ -44,9 +52,14 @@ export class Topology {
     options?: TableOptions<Key, Value, Duration>,
   ): StoredTable<NonNullable<Key>, NonNullable<Value>>;
   table(topic: unknown, options?: unknown): unknown {
-    const given = optionsOf('table', options, ['timestamp', 'name', 'ttlMs']);
+    const given = optionsOf('table', options, ['timestamp', 'name', 'ttlMs', 'historyMs']);
     const name = checkedName('a table', given['name'] ?? topicOf(topic).name);
-    const storing = { name, value: undefined, ttlMs: optionalNumber(given, 'ttlMs', 1) };
+    const storing = {
+      name,
+      value: undefined,
+      ttlMs: optionalNumber(given, 'ttlMs', 1),
+      historyMs: optionalNumber(given, 'historyMs', 1),
+    };
     if (storing.ttlMs === undefined) this.#graph.tableTopics.add(topicOf(topic).name);
     return storedTableOf(latest(this.#source(topic, given), storing));
   }

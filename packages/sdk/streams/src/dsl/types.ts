@@ -11,6 +11,7 @@ import type {
   OutputTopic,
   StoreOptions,
   StreamJoinOptions,
+  TableHistoryOptions,
   TableJoinOptions,
   Windowed,
   WindowResults,
@@ -118,10 +119,15 @@ export interface Stream<Key, Value> {
   process<NewKey = Key, NewValue = Value>(
     processor: Processor<Key, Value, NewKey, NewValue, Duration>,
   ): Stream<NewKey, NewValue>;
-  /** The last value of each key. Null deletes the key. */
-  toTable(store: string | ExpiringStoreOptions<Some<Value>, Duration>): StoredTable<Some<Key>, Some<Value>>;
-  /** Writes the records to a topic, with their event time and headers. A null key or value is written as null, without its serializer. */
-  to(topic: string | OutputTopic<Some<Key>, Some<Value>>): void;
+  /** The last value of each key. Null deletes the key. It takes `StoreOptions`, `ttlMs` and `TableHistoryOptions`. */
+  toTable(
+    store: string | (ExpiringStoreOptions<Some<Value>, Duration> & TableHistoryOptions<Duration>),
+  ): StoredTable<Some<Key>, Some<Value>>;
+  /**
+   * Writes the records to a topic, with their event time and headers. A null key or value is written as null, without its serializer. A function
+   * chooses the topic of each record.
+   */
+  to(topic: string | OutputTopic<Some<Key>, Some<Value>> | ((key: Key, value: Value) => string)): void;
 }
 
 /** A stream that is grouped by key. Without windows, records that have no value are dropped. */

@@ -2,7 +2,17 @@
 
 import { deserialize, serialize } from 'node:v8';
 import { readJson, writeJson } from '@ottla/base';
-import { copyBytes, isBytes, type Serde, serdes, serializeAndCopy, shown } from '@ottla/client-core';
+import {
+  type AnyHeaders,
+  copyBytes,
+  headerPairs,
+  InvalidOptionError,
+  isBytes,
+  type Serde,
+  serdes,
+  serializeAndCopy,
+  shown,
+} from '@ottla/client-core';
 import {
   binaryOf,
   binaryOfText,
@@ -21,6 +31,17 @@ import { checkCloneable, isJson, type LossListener } from './values.ts';
 export interface Header {
   readonly key: string;
   readonly value: Uint8Array | null;
+}
+
+/** Copies headers of any form that the SDK accepts. */
+export function headersOf(given: AnyHeaders): Header[] {
+  return headerPairs(given).map((pair) => {
+    if (pair === undefined) throw new InvalidOptionError('each header must be a name and a value');
+    const [key, value] = pair;
+    if (typeof value !== 'string' && value !== null && !isBytes(value))
+      throw new InvalidOptionError(`the header ${key} is ${shown(value)}; it must be text, bytes or null`);
+    return { key, value: typeof value === 'string' ? Buffer.from(value) : copyBytes(value) };
+  });
 }
 
 /** Null never reaches `encode` and `pack`. */

@@ -1,5 +1,4 @@
 /** The graph of operators that the DSL builds, and what an operator can ask of its task. */
-import type { Logger } from '@ottla/base';
 import { millisecondsOf, shown } from '@ottla/client-core';
 import type { Codec, Header } from '../encoding/codec.ts';
 import { InternalKeys } from '../encoding/keys.ts';
@@ -39,6 +38,8 @@ export interface TopicRef {
   readonly isOnlyCounted?: boolean;
   /** Whether its writers choose the partition, regardless of the key. */
   readonly isAddressed?: boolean;
+  /** Whether it stands for the output topics that a function chooses. */
+  readonly isComputed?: boolean;
 }
 
 export interface Source {
@@ -56,10 +57,17 @@ export interface StoreSpec {
   readonly key: Codec;
   readonly value: Codec;
   /** How queries find windows: by their fixed size, or in a timeline. */
-  readonly windows?: { readonly kind: 'fixed' | 'sliding' | 'session'; readonly sizeMs: number };
+  readonly windows?: {
+    readonly kind: 'fixed' | 'sliding' | 'session';
+    readonly sizeMs: number;
+    readonly endOf?: (start: number) => number;
+  };
   /** Set if its operator acts on event time. `delays`: it emits results that are older than its time. */
   readonly time?: 'follows' | 'delays' | undefined;
-  /** The option of its operator. */
+  /** Set if its operator has the default `graceMs`: its shape with a grace of 0. See `Plan.withoutGrace`. */
+  readonly shapeWithoutGrace?: string | undefined;
+  /** The options of its operator. A task gets the effective grace from `graceOf`. */
+  readonly graceMs?: number;
   readonly idleTimeoutMs?: number | undefined;
   /** Of a store for processors. */
   readonly ttlMs?: number | undefined;
@@ -93,7 +101,11 @@ export interface Timing {
 
 export interface TaskContext {
   readonly partition: number;
-  /** Those of the current input record. */
+  /** The tasks of its stage. */
+  readonly partitionCount: number;
+  /** The current input record. Undefined if time has caused the current result. */
+  readonly record: { readonly topic: string; readonly offset: number } | undefined;
+  /** Those of that record, unless `withHeaders` has replaced them. */
   readonly headers: readonly Header[];
   readonly wallMs: number;
   /** A later time is too far ahead of the clock to advance event time. */
@@ -101,12 +113,17 @@ export interface TaskContext {
   /** The steps that take back the current record, if failed records are skipped. */
   readonly undo: (() => void)[] | undefined;
   readonly writesDeadLetters: boolean;
+  /** The earliest time of a stored record that has yet to reach an ordered input of the task. */
+  readonly pendingMs: number;
   /** Counts and logs a record that lacks the key or value that an operator needs. */
   drop(operator: string, part: 'key' | 'value'): void;
   /** Counts a record for which a join with a table has no row. */
   unmatched(join: string, isDropped: boolean): void;
   /** Counts and logs a record whose windows have closed. */
   late(spec: StoreSpec, timestamp: number): void;
+  /** Logs an event once for each `in`. */
+  warnOnce(event: string, fields: Readonly<Record<'in' | 'reason' | 'remedy', string>>): void;
+  graceOf(spec: StoreSpec): number;
   store(spec: StoreSpec): Store;
   globalStorePartition(spec: StoreSpec): StorePartition;
   receiverOf(node: Node): Receiver;
@@ -129,6 +146,13 @@ export interface TaskContext {
   /** Only while the operator is created. */
   onTime(timing: Timing): void;
   defer(call: AsyncCall): void;
+  /** The results of `work` get these headers, also behind `mapAsync`. */
+  withHeaders(headers: readonly Header[], work: () => void): void;
+  /**
+   * Only while the operator is created. The returned function makes `step` run once, when the current record has passed all other
+   * branches. Steps run in the order of their operators, and those with `isLast` after them.
+   */
+  postponed(step: () => void, isLast?: boolean): () => void;
 }
 
 /** Records at a node. */
@@ -142,6 +166,19 @@ export interface Flow {
   readonly isPartitioned: boolean;
 }
 
+/** Two flows whose records meet by key. In a `lookup`, the left one is a stream that reads the current rows of the right one. */
+export interface Join {
+  readonly kind: 'lookup' | 'tables' | 'other';
+  readonly name: string;
+  readonly left: Node;
+  readonly right: Node;
+  /** The stores that a lookup reads. Undefined if it does not wait for its rows, because it sets a `graceMs` of 0. */
+  readonly origins?: readonly StoreSpec[];
+}
+
+/** `records`: the nodes of the same stage whose records come here. `stage`: also the tables that they read. `all`: also through repartition topics. */
+type Reach = 'records' | 'stage' | 'all';
+
 export class Graph {
   /** Parents come before their children. */
   readonly nodes: Node[] = [];
@@ -151,8 +188,13 @@ export class Graph {
   readonly stores: Map<string, StoreSpec> = new Map();
   /** Options that have nothing to act on. A topology has no logger, so the application that runs it logs them. */
   readonly ignoredOptions: { readonly option: string; readonly advice: string }[] = [];
-  /** The joins whose records may come before their rows. They are logged in the same way. */
-  readonly racingJoins: Readonly<Record<'in' | 'reason' | 'remedy', string>>[] = [];
+  readonly joins: Join[] = [];
+  /** For the store of each table: makes it keep the versions that the records on their way still need. */
+  readonly runAhead: Map<StoreSpec, () => void> = new Map();
+  /** For each store of windows that is joined: all stores of that join, including itself. They share their event time. */
+  readonly joinedWindows: Map<StoreSpec, readonly StoreSpec[]> = new Map();
+  /** The nodes whose results depend on the order in which the records of different partitions come. See `OrderPlan`. */
+  readonly needsOrder: Set<Node> = new Set();
   /** The codecs that write. */
   readonly encoders: Set<Codec> = new Set();
   /** The codec of keys without a serde. */
@@ -183,12 +225,39 @@ export class Graph {
     this.encoders.add(spec.value);
     return spec;
   }
-}
 
-/** Logs what is probably a mistake in a topology. */
-export function warnOfGraph(logger: Pick<Logger, 'warn'>, { ignoredOptions, racingJoins }: Graph): void {
-  for (const ignored of ignoredOptions) logger.warn('streams.option.unknown', ignored);
-  for (const join of racingJoins) logger.warn('streams.join.racing', join);
+  nodesOf(spec: StoreSpec): Node[] {
+    return this.nodes.filter(({ stores }) => stores.includes(spec));
+  }
+
+  /** The nodes that write a repartition topic. Empty for an input topic. */
+  writersOf({ topic }: Source): Node[] {
+    return this.nodes.filter(({ sink }) => sink === topic);
+  }
+
+  /** The sources that lead to these nodes. */
+  sourcesOf(nodes: readonly Node[], reach: Reach = 'records'): Source[] {
+    const reached = new Set(nodes);
+    const sources = new Map(this.sources.map((source) => [source.node, source]));
+    for (const node of reached) {
+      const source = sources.get(node);
+      const earlier = [
+        ...this.nodes.filter(({ children, sides }) => children.includes(node) || sides.includes(node)),
+        ...(reach === 'records' ? [] : node.reads),
+        ...(reach === 'all' && source !== undefined ? this.writersOf(source) : []),
+      ];
+      for (const one of earlier) reached.add(one);
+    }
+    return this.sources.filter(({ node }) => reached.has(node));
+  }
+
+  /** Whether one input record can reach both nodes, directly or through a repartition topic for each. */
+  haveOneCause(one: Node, other: Node): boolean {
+    const causesOf = (node: Node): Source[] =>
+      this.sourcesOf([node]).flatMap((source) => [source, ...this.sourcesOf(this.writersOf(source))]);
+    const causes = causesOf(one);
+    return causesOf(other).some((source) => causes.includes(source));
+  }
 }
 
 /** Returns a name that can be part of the name of a topic. */

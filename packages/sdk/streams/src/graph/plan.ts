@@ -19,6 +19,11 @@ export class Plan {
   readonly applicationId: string;
   readonly stages: readonly Stage[];
   readonly globals: readonly StoreSpec[];
+  /**
+   * The stores that set no `graceMs`, and have run with a grace of 0. They keep it, because the default would open their closed windows
+   * again, which have lost their contents. An instance fills it from the manifest.
+   */
+  readonly withoutGrace: Set<StoreSpec> = new Set();
 
   constructor(graph: Graph, applicationId: string) {
     this.graph = graph;
@@ -33,6 +38,10 @@ export class Plan {
     return isInternal ? `${this.applicationId}-${name}-repartition` : name;
   }
 
+  graceOf(spec: StoreSpec): number {
+    return this.withoutGrace.has(spec) ? 0 : (spec.graceMs ?? 0);
+  }
+
   changelogOf({ name }: StoreSpec): string {
     return `${this.applicationId}-${name}-changelog`;
   }
@@ -44,9 +53,15 @@ export class Plan {
       .map(({ topic }) => this.topicOf(topic));
   }
 
-  /** The topics of the user that the stages write. */
+  /** The topics of the user that the stages write, except those that a function chooses. */
   outputs(): string[] {
-    return [...new Set(this.graph.nodes.flatMap(({ sink }) => (sink?.isInternal === false ? [sink.name] : [])))];
+    return [
+      ...new Set(
+        this.graph.nodes.flatMap(({ sink }) =>
+          sink?.isInternal === false && sink.isComputed !== true ? [sink.name] : [],
+        ),
+      ),
+    ];
   }
 
   changelogs(): string[] {
@@ -56,7 +71,10 @@ export class Plan {
   /** The internal topics to which records of these topics lead directly. */
   topicsAfter(topics: readonly string[]): string[] {
     const sources = this.graph.sources.filter(({ topic }) => topics.includes(this.topicOf(topic)));
-    const reached = reachedFrom(sources.map(({ node }) => node));
+    const reached = reachedFrom(
+      sources.map(({ node }) => node),
+      childrenOf,
+    );
     return [...new Set(reached.flatMap(({ sink }) => (sink?.isInternal === true ? [this.topicOf(sink)] : [])))];
   }
 
@@ -137,7 +155,10 @@ function stagesOf({ nodes, sources }: Graph): Stage[] {
 }
 
 function overtakingOf(nodes: readonly Node[], sources: readonly Source[]): Source[] {
-  const delayed = reachedFrom(nodes.filter(({ isAsync }) => isAsync === true));
+  const delayed = reachedFrom(
+    nodes.filter(({ isAsync }) => isAsync === true),
+    childrenOf,
+  );
   const isAffected = (node: Node): boolean =>
     delayed.some(
       (one) =>
@@ -172,7 +193,7 @@ function atOnce(node: Node): Node[] {
 }
 
 /** These nodes, and all behind them. */
-export function reachedFrom(nodes: readonly Node[], nextOf: (node: Node) => Node[] = childrenOf): Node[] {
+export function reachedFrom<Item>(nodes: readonly Item[], nextOf: (node: Item) => readonly Item[]): Item[] {
   const reached = new Set(nodes);
   for (const node of reached) for (const next of nextOf(node)) reached.add(next);
   return [...reached];

@@ -7,8 +7,10 @@ import {
   type Node,
   type Receiver,
   type StoreSpec,
+  type TaskContext,
   type TopicRef,
 } from '../graph/graph.ts';
+import { graceMsDefault } from '../limits.ts';
 import { copyOf } from '../state/store.ts';
 
 /** The flow behind one more operator. */
@@ -75,6 +77,22 @@ function isHarmless({ handling, children }: Node): boolean {
   return handling === 'keeps' || (handling === 'passes' && children.every(isHarmless));
 }
 
+/** The `LatenessOptions`, checked. */
+export interface Lateness {
+  readonly graceMs: number | undefined;
+  readonly idleTimeoutMs: number | undefined;
+  readonly late: ((late: Flow) => void) | undefined;
+}
+
+/** The fields of a store whose shape depends on its grace. */
+export function withGrace(
+  given: number | undefined,
+  shapeOf: (graceMs: number) => string,
+): Pick<StoreSpec, 'shape' | 'graceMs' | 'shapeWithoutGrace'> {
+  const graceMs = given ?? graceMsDefault;
+  return { graceMs, shape: shapeOf(graceMs), shapeWithoutGrace: given === undefined ? shapeOf(0) : undefined };
+}
+
 /** Offers late records to a side flow. Call it before `create` runs. */
 export class LateRecords {
   #side: Node | undefined;
@@ -93,6 +111,13 @@ export class LateRecords {
       side?.(key, value, timestamp);
     };
   }
+}
+
+/** For a result that a postponed step passes on: it keeps its headers, and fails alone if time has made it due. */
+export function resumable(task: TaskContext, receiver: Receiver): Receiver {
+  const { headers, record } = task;
+  const receive: Receiver = (key, value, timestamp) => task.withHeaders(headers, () => receiver(key, value, timestamp));
+  return record === undefined ? (key, value, timestamp) => task.emitDue(receive, key, value, timestamp) : receive;
 }
 
 /** Users' functions may return undefined. A promise would be stored or sent as an empty object. */

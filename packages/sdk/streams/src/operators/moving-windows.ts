@@ -4,7 +4,7 @@ import { segmentMsMin } from '../limits.ts';
 import type { Entry } from '../state/store.ts';
 import { Timeline, timelineId, timeOf } from '../state/timeline.ts';
 import { resultOf } from './flows.ts';
-import { storeResult, type WindowKey, type WindowKind, type WindowParts } from './windows.ts';
+import { storeResult, type WindowKey, type WindowKind, type WindowOperator, type WindowParts } from './windows.ts';
 
 /** The segments of the timeline of these windows. */
 export function segmentMsOf({ sizeMs }: { readonly sizeMs: number }): number {
@@ -26,6 +26,7 @@ export function windowOf(id: string, kind: string, sizeMs: number): WindowKey & 
  */
 export const slidingWindows: WindowKind = {
   idOf: (windows, packedKey, { start }) => timelineId(segmentMsOf(windows), packedKey, start),
+  closesAt: ({ graceMs }, { end }) => end + graceMs + 1,
   create: (parts) => {
     const { spec, store, windows, aggregation, forward, sendsOld } = parts;
     const { sizeMs, graceMs, isFinal } = windows;
@@ -33,7 +34,7 @@ export const slidingWindows: WindowKind = {
     return {
       closedAt: (timestamp) => timestamp + sizeMs + graceMs + 1,
       resultsFrom: isFinal ? (timeMs) => timeMs - graceMs - sizeMs : undefined,
-      close: closer(parts, timeline, 3 * sizeMs + 1),
+      ...closer(parts, timeline, 3 * sizeMs + 1),
       add: (key, value, timestamp) => {
         const openFrom = store.timeMs - graceMs - sizeMs;
         if (timestamp < openFrom) return false;
@@ -81,6 +82,7 @@ export const slidingWindows: WindowKind = {
 /** A record joins all open sessions within the gap. A session is closed when the time is beyond its end plus gap and grace. */
 export const sessionWindows: WindowKind = {
   idOf: (windows, packedKey, { start, end }) => timelineId(segmentMsOf(windows), packedKey, end) + timeId(start),
+  closesAt: ({ sizeMs, graceMs }, { end }) => end + sizeMs + graceMs + 1,
   create: (parts) => {
     const { spec, store, windows, aggregation, forward, sendsOld } = parts;
     const { sizeMs: gapMs, graceMs, isFinal } = windows;
@@ -93,7 +95,7 @@ export const sessionWindows: WindowKind = {
       closedAt,
       // An update deletes the sessions that it merges, each at its own end.
       resultsFrom: (timeMs) => timeMs - gapMs - (isFinal ? graceMs : 0),
-      close: closer(parts, timeline, gapMs),
+      ...closer(parts, timeline, gapMs),
       add: (key, value, timestamp) => {
         const openFrom = store.timeMs - graceMs - gapMs;
         const packedKey = spec.key.pack(key);
@@ -134,7 +136,7 @@ export const sessionWindows: WindowKind = {
 };
 
 /** Emits final results, and deletes windows that are older than `neededMs`, grace and retention. */
-function closer(parts: WindowParts, timeline: Timeline, neededMs: number): (previousMs: number) => void {
+function closer(parts: WindowParts, timeline: Timeline, neededMs: number): Pick<WindowOperator, 'close' | 'expire'> {
   const { task, spec, store, windows, forward } = parts;
   const keptMs = neededMs + windows.graceMs + windows.retentionMs;
   const emit = (id: string): void => {
@@ -143,8 +145,10 @@ function closer(parts: WindowParts, timeline: Timeline, neededMs: number): (prev
     const window = windowOf(id, windows.kind, windows.sizeMs);
     task.emitDue(forward, { ...window, key: spec.key.unpack(window.key) }, entry.value, entry.timestamp, null);
   };
-  return (previousMs) => {
-    if (windows.isFinal) store.takeDue(emit);
-    timeline.expire(previousMs - keptMs, store.timeMs - keptMs);
+  return {
+    close: () => {
+      if (windows.isFinal) store.takeDue(emit);
+    },
+    expire: (previousMs) => timeline.expire(previousMs - keptMs, store.timeMs - keptMs),
   };
 }

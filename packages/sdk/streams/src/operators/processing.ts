@@ -1,7 +1,7 @@
 /** Runs a processor of the user. */
 
 import type { Duration } from '@ottla/client-core';
-import { anyValue, type Codec } from '../encoding/codec.ts';
+import { anyValue, type Codec, headersOf } from '../encoding/codec.ts';
 import { entriesEnd, entryId, packedKeyOf } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow, type Node, type StoreSpec } from '../graph/graph.ts';
@@ -46,6 +46,12 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
     const context: ProcessorContext<unknown, unknown, unknown> & { timestamp: number } = {
       partition: task.partition,
       timestamp: -1,
+      get topic() {
+        return task.record?.topic;
+      },
+      get offset() {
+        return task.record?.offset;
+      },
       get headers() {
         return task.headers;
       },
@@ -54,10 +60,11 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
       },
       store: (definition) =>
         (stores.get(definition.name) ?? fail(`add ${definition.name} to the stores of processor ${name}`)) as never,
-      forward: (key, value, timestamp = context.timestamp) => {
+      forward: (key, value, timestamp = context.timestamp, headers) => {
         const timeMs = eventTime(timestamp);
         if (timeMs <= task.horizonMs) forwardedMs = Math.max(forwardedMs, timeMs);
-        forward(key ?? null, resultOf(value), timeMs);
+        if (headers === undefined) forward(key ?? null, resultOf(value), timeMs);
+        else task.withHeaders(headersOf(headers), () => forward(key ?? null, resultOf(value), timeMs));
       },
       setTimer: (key, atMs) => timerStore().schedule(eventTime(atMs), flow.key.pack(key)),
       cancelTimer: (key, atMs) => timerStore().cancel(eventTime(atMs), flow.key.pack(key)),

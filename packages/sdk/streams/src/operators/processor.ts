@@ -1,5 +1,5 @@
 /** The processor API: code with its own stores and timers. */
-import type { Duration } from '@ottla/client-core';
+import type { AnyHeaders, Duration } from '@ottla/client-core';
 import type { Header } from '../encoding/codec.ts';
 
 declare const types: unique symbol;
@@ -47,12 +47,16 @@ export interface ProcessorContext<Key, KeyOut, ValueOut> {
   readonly timestamp: number;
   /** The wall-clock time, in milliseconds since 1970. `TestDriver` has its own clock. */
   readonly wallMs: number;
+  /** The topic of the input record. After a repartition, that is the internal topic. Undefined in a timer or tick. */
+  readonly topic: string | undefined;
+  /** The offset of the input record in that topic. */
+  readonly offset: number | undefined;
   /** The headers of the input record. */
   readonly headers: readonly Header[];
   /** Returns one of the `stores` of the processor, as a `KeyValueStore`. */
   store<StoreKey, Value>(definition: StoreDefinition<StoreKey, Value>): KeyValueStore<StoreKey, Value>;
-  /** Passes a record on to the next operator. Its default time is `context.timestamp`. */
-  forward(key: KeyOut, value: ValueOut, timestamp?: number): void;
+  /** Passes a record on to the next operator. Its default time is `context.timestamp`, and `headers` replace those of the input record. */
+  forward(key: KeyOut, value: ValueOut, timestamp?: number, headers?: AnyHeaders): void;
   /** Calls `timer` when the event time reaches `atMs`. Timers survive restarts. A key has one timer for each time. */
   setTimer(key: NonNullable<Key>, atMs: number): void;
   /** Removes the timer that was set with this key and time, if there is one. */

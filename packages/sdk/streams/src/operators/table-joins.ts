@@ -1,11 +1,13 @@
 /** Joins of two tables: by their keys, and by a foreign key. */
 import { anyValue, partitionsAlike } from '../encoding/codec.ts';
-import { entryId, sizedId } from '../encoding/ids.ts';
+import { entriesEnd, entryId, packedKeyOf, sizedId, sizedKeyAt } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
-import type { Flow, Node, TopicRef } from '../graph/graph.ts';
-import { internalSource, resultOf, through } from './flows.ts';
+import type { Flow, Node, Receiver, TaskContext, TopicRef } from '../graph/graph.ts';
+import { internalSource, resultOf, resumable, through } from './flows.ts';
+import { checkedSerdes, missCheck, rowMissCheck } from './key-checks.ts';
 import type { Joiner, JoinKind } from './stream-joins.ts';
-import { type Changes, resultTime, type Storing, storedTable } from './tables.ts';
+import { type Changes, orderRowsOf, resultTime, type Storing, storedTable } from './tables.ts';
+import { joinWindows, type WindowKey } from './windows.ts';
 
 /** Has no store: each change meets the current row of the other table. */
 export function joinTables(left: Changes, right: Changes, kind: JoinKind, join: Joiner): Changes {
@@ -13,51 +15,146 @@ export function joinTables(left: Changes, right: Changes, kind: JoinKind, join: 
     throw invalidTopology(
       `the tables ${namesOf(left)} and ${namesOf(right)} encode their keys differently, so equal keys are in different partitions; give both the same key serde`,
     );
+  const { graph } = left;
+  const name = `the join of ${namesOf(left)} with ${namesOf(right)}`;
+  const origins = [...left.origins, ...right.origins];
   const isRow = (one: unknown, other: unknown): boolean =>
     kind === 'outer' ? one !== null || other !== null : one !== null && (other !== null || kind === 'left');
   const rowOf: Joiner = (one, other, key) => (isRow(one, other) ? resultOf(join(one, other, key)) : null);
-  let sendsOld = false;
+  const joining: TableJoining = { left, right, name, isRow, rowOf, sendsOld: false };
+  const expirers = [left, right].flatMap(({ expirerIn }) => expirerIn ?? []);
+  const hasWindows = origins.some(({ windows }) => windows !== undefined);
+  const changesTogether = hasWindows || expirers.length > 0 || graph.haveOneCause(left.node, right.node);
+  const collectors = new WeakMap<TaskContext, ReturnType<typeof collector>>();
   const nodes = [left, right].map((own, index) => {
-    const partner = index === 0 ? right : left;
-    const pair: Joiner = index === 0 ? rowOf : (value, other, key) => rowOf(other, value, key);
-    const standsAlone = kind === 'outer' || (kind === 'left' && index === 0);
-    if (standsAlone) own.needOld();
-    const { node } = through(own, `${kind} join of tables`, (task, forward) => {
-      const read = partner.readerIn(task);
-      return (key, value, timestamp, old = null) => {
-        const row = read(key);
-        if (row === undefined && (!standsAlone || (value === null && old === null))) return;
-        const other = row?.value ?? null;
-        const time = resultTime(task, row, timestamp);
-        forward(key, pair(value, other, key), time, sendsOld ? pair(old, other, key) : null);
-      };
-    });
-    return node;
+    if (changesTogether || isRow(index === 0 ? own : null, index === 0 ? null : own)) own.needOld();
+    const input = checkedSerdes(own, (index === 0 ? right : left).key, name, hasWindows);
+    return through(input, `${kind} join of tables`, (task, forward) => {
+      if (!changesTogether) return meetingAtOnce(task, forward, joining, index);
+      const collect = collectors.get(task) ?? collector(task, forward, joining);
+      collectors.set(task, collect);
+      return (key, _value, timestamp, old = null) => collect(index, key, timestamp, old);
+    }).node;
   });
+  graph.joins.push({ kind: 'tables', name, left: left.node, right: right.node });
+  if (hasWindows) joinWindows(graph, origins);
+  for (const side of [left, right]) orderRowsOf(side);
   return {
-    ...{ graph: left.graph, key: left.key, value: undefined, isPartitioned: true },
-    node: left.graph.add('joined', nodes),
-    origins: [...left.origins, ...right.origins],
+    ...{ graph, key: left.key, value: undefined, isPartitioned: true, origins },
+    node: graph.add('joined', nodes),
     needOld: () => {
-      // One change of the store would arrive twice, each time with a previous value that never existed.
-      if (left.origins.some((origin) => right.origins.includes(origin)))
-        throw invalidTopology(
-          `both sides of a join come from ${namesOf(left)}; store its result with toStream and toTable before you filter, group or join it`,
-        );
-      sendsOld = true;
+      joining.sendsOld = true;
       left.needOld();
       right.needOld();
     },
+    expirerIn:
+      expirers.length === 0
+        ? undefined
+        : (task) => {
+            const all = expirers.map((expirerIn) => expirerIn(task));
+            return (key, atMs) => {
+              for (const expire of all) expire(key, atMs);
+            };
+          },
     readerIn: (task) => {
       const [readLeft, readRight] = [left.readerIn(task), right.readerIn(task)];
-      return (key) => {
-        const [one, other] = [readLeft(key), readRight(key)];
+      return (key, atMs) => {
+        const [one, other] = [readLeft(key, atMs), readRight(key, atMs)];
         const value = rowOf(one?.value ?? null, other?.value ?? null, key);
         return value === null
           ? undefined
           : { value, timestamp: Math.max(one?.timestamp ?? -1, other?.timestamp ?? -1) };
       };
     },
+  };
+}
+
+interface TableJoining {
+  readonly left: Changes;
+  readonly right: Changes;
+  readonly name: string;
+  readonly isRow: (left: unknown, right: unknown) => boolean;
+  readonly rowOf: Joiner;
+  sendsOld: boolean;
+}
+
+/** The operator of side 0 or 1, if no record changes both. */
+function meetingAtOnce(task: TaskContext, forward: Receiver, joining: TableJoining, side: number): Receiver {
+  const { left, right, name, isRow, rowOf, sendsOld } = joining;
+  const partner = side === 0 ? right : left;
+  const pair: Joiner = side === 0 ? rowOf : (value, other, key) => rowOf(other, value, key);
+  const standsAlone = side === 0 ? isRow(true, null) : isRow(null, true);
+  const read = partner.readerIn(task);
+  const checkMiss = rowMissCheck(task, partner, name);
+  return (key, value, timestamp, old = null) => {
+    const row = read(key);
+    if (row === undefined && value !== null) checkMiss(key);
+    if (row === undefined && (!standsAlone || (value === null && old === null))) return;
+    const other = row?.value ?? null;
+    const time = resultTime(task, row, timestamp);
+    forward(key, pair(value, other, key), time, sendsOld ? pair(old, other, key) : null);
+  };
+}
+
+/** A key that has changed on one side or both. */
+interface Change {
+  readonly key: unknown;
+  readonly emit: Receiver;
+  timestamp: number;
+  /** The value of each side before its first change. Undefined if that side has not changed. */
+  readonly olds: [unknown, unknown];
+}
+
+/**
+ * One record may change both sides, as with the count and the sum of a stream, or close windows on both, or make a row of the other side
+ * expire. The join then emits one result, when all those changes are made. In between, a mean would have the new count and the old sum.
+ */
+function collector(
+  task: TaskContext,
+  forward: Receiver,
+  { left, right, name, isRow, rowOf, sendsOld }: TableJoining,
+): (side: number, key: unknown, timestamp: number, old: unknown) => void {
+  const readers = [left.readerIn(task), right.readerIn(task)] as const;
+  const expirers = [right.expirerIn?.(task), left.expirerIn?.(task)] as const;
+  const missChecks = [rowMissCheck(task, left, name), rowMissCheck(task, right, name)] as const;
+  const hasWindows = left.origins[0]?.windows !== undefined;
+  const idOf = (key: unknown): string => {
+    if (!hasWindows) return left.key.pack(key);
+    const window = key as WindowKey;
+    return `${window.start} ${window.end} ${left.key.pack(window.key)}`;
+  };
+  const changes = new Map<string, Change>();
+  const emit: Receiver = (key, changed, timestamp) => {
+    const olds = changed as Change['olds'];
+    const [one, other] = [readers[0](key), readers[1](key)];
+    const [leftValue, rightValue] = [one?.value ?? null, other?.value ?? null];
+    if ((one === undefined) !== (other === undefined)) missChecks[one === undefined ? 0 : 1](key);
+    const leftOld = olds[0] === undefined ? (one?.value ?? null) : olds[0];
+    const rightOld = olds[1] === undefined ? (other?.value ?? null) : olds[1];
+    if (!isRow(leftValue, rightValue) && !isRow(leftOld, rightOld)) return;
+    const time = resultTime(task, other, resultTime(task, one, timestamp));
+    forward(key, rowOf(leftValue, rightValue, key), time, sendsOld ? rowOf(leftOld, rightOld, key) : null);
+  };
+  const schedule = task.postponed(() => {
+    for (const [id, change] of changes) {
+      changes.delete(id);
+      change.emit(change.key, change.olds, change.timestamp);
+    }
+  });
+  return (side, key, timestamp, old) => {
+    const id = idOf(key);
+    const change: Change = changes.get(id) ?? {
+      key,
+      timestamp,
+      emit: resumable(task, emit),
+      olds: [undefined, undefined],
+    };
+    if (!changes.has(id)) task.undo?.push(() => changes.delete(id));
+    changes.set(id, change);
+    change.timestamp = Math.max(change.timestamp, timestamp);
+    if (change.olds[side] === undefined) change.olds[side] = old;
+    schedule();
+    expirers[side]?.(key, timestamp);
   };
 }
 
@@ -92,6 +189,7 @@ export function joinByForeignKey(left: Changes, right: Changes, joining: Foreign
     value === null || value === undefined ? null : resultOf(joining.foreignKey(value, key));
   const packed = (foreignKey: unknown): string | null => (foreignKey === null ? null : right.key.pack(foreignKey));
   left.needOld();
+  for (const side of [left, right]) orderRowsOf(side);
   const subscribing = through(left, `${storing.name}: subscribe`, (task, forward) => {
     const write = task.writerTo(requests, right.key, anyValue);
     return (key, value, timestamp, old) => {
@@ -103,7 +201,7 @@ export function joinByForeignKey(left: Changes, right: Changes, joining: Foreign
     };
   });
   subscribing.node.sink = requests;
-  respond(left, right, { requests, responses });
+  respond(left, right, { requests, responses, name: storing.name });
   const arriving = graph.add('merge', [subscribing.node, internalSource(graph, responses, left.key)]);
   const flow: Flow = { ...subscribing, node: arriving };
   return storedTable(flow, `${kind} join by a foreign key`, storing, ({ task, rows, forward }) => {
@@ -126,12 +224,14 @@ export function joinByForeignKey(left: Changes, right: Changes, joining: Foreign
 function respond(
   left: Changes,
   right: Changes,
-  { requests, responses }: Record<'requests' | 'responses', TopicRef>,
+  { requests, responses, name }: Record<'requests' | 'responses', TopicRef> & { readonly name: string },
 ): void {
   const { graph } = right;
   const spec = graph.addStore({ name: requests.name, shape: 'subscriptions', key: right.key, value: anyValue });
   const prefixOf = (packedForeignKey: string): string => entryId(sizedId(packedForeignKey));
   const subscribed: Node['create'] = (task) => {
+    const checkMiss = rowMissCheck(task, right, name);
+    const expire = right.expirerIn?.(task);
     const [store, read] = [task.store(spec), right.readerIn(task)];
     const write = task.writerTo(responses, left.key, anyValue);
     return (foreignKey, subscription, timestamp) => {
@@ -142,8 +242,10 @@ function respond(
         store.delete(id);
         return;
       }
+      expire?.(foreignKey, timestamp);
       store.put(id, partition, timestamp);
       const row = read(foreignKey);
+      if (row === undefined) checkMiss(foreignKey);
       const response: Response = [packedForeignKey, row?.value ?? null];
       write(left.key.unpack(packedKey), response, resultTime(task, row, timestamp), partition);
     };
@@ -151,15 +253,25 @@ function respond(
   const changed: Node['create'] = (task) => {
     const store = task.store(spec);
     const write = task.writerTo(responses, left.key, anyValue);
+    const subscribedKeys = function* (): Generator<string> {
+      for (const { id } of store.scan('', entriesEnd)) yield sizedKeyAt(packedKeyOf(id), 0);
+    };
+    const checkMiss = missCheck(right.key, subscribedKeys, name);
     return (foreignKey, row, timestamp) => {
       const response: Response = [right.key.pack(foreignKey), row];
       const prefix = prefixOf(response[0] ?? '');
-      for (const { id, value } of store.scan(`${prefix}\0`, `${prefix}\x01`))
+      let isWanted = row === null;
+      for (const { id, value } of store.scan(`${prefix}\0`, `${prefix}\x01`)) {
         write(left.key.unpack(id.slice(prefix.length + 1)), response, timestamp, value as number);
+        isWanted = true;
+      }
+      if (!isWanted) checkMiss(foreignKey);
     };
   };
+  const subscriptions = internalSource(graph, requests, right.key);
+  graph.joins.push({ kind: 'other', name, left: subscriptions, right: right.node });
   for (const node of [
-    graph.add('respond to a subscription', [internalSource(graph, requests, right.key)], subscribed),
+    graph.add('respond to a subscription', [subscriptions], subscribed),
     graph.add('respond to a change', [right.node], changed),
   ]) {
     node.stores.push(spec);

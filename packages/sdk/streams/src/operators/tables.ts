@@ -4,13 +4,19 @@ import { entryId, packedKeyOf } from '../encoding/ids.ts';
 import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
 import type { Store, Timed } from '../state/store.ts';
 import { byKey, lending, repartition, resultOf, through } from './flows.ts';
+import { History, type HistorySettings, historyShape } from './history.ts';
 
-export type RowReader = (key: unknown) => Timed | undefined;
+/** With `atMs`, it returns the version of that time if the table keeps versions, and no row that has expired by then. */
+export type RowReader = (key: unknown, atMs?: number) => Timed | undefined;
 
 export interface Changes extends Flow {
   /** The stores from which the rows are computed. */
   readonly origins: readonly StoreSpec[];
   readonly readerIn: (task: TaskContext) => RowReader;
+  /** Set if rows expire. The function removes the row of a key if it has expired by a time, and passes that change on. */
+  readonly expirerIn?: ((task: TaskContext) => (key: unknown, atMs: number) => void) | undefined;
+  /** Set if each row expires this long after its time. */
+  readonly ttlMs?: number | undefined;
   /** Asks for the previous value with each change. */
   readonly needOld: () => void;
   /** Set if the store may keep the objects of the changes: the codec that copies them. */
@@ -22,6 +28,7 @@ export interface Storing {
   readonly name: string;
   readonly value: Codec | undefined;
   readonly ttlMs: number | undefined;
+  readonly historyMs?: number | undefined;
 }
 
 /** `current` is undefined for the first record. */
@@ -116,7 +123,7 @@ export function storedTable(
   storing: Storing,
   create: (writing: Writing) => Receiver,
 ): Changes {
-  const { name, ttlMs, value = anyValue } = storing;
+  const { name, ttlMs, historyMs, value = anyValue } = storing;
   const shape = `${kind}${ttlMs === undefined ? '' : ' with expiry'}`;
   const spec = flow.graph.addStore({
     name,
@@ -126,14 +133,43 @@ export function storedTable(
     time: ttlMs === undefined ? undefined : 'follows',
   });
   let sendsOld = false;
+  let settings: HistorySettings | undefined;
+  const rowsIn = new WeakMap<TaskContext, Rows>();
+  const histories = new WeakMap<TaskContext, History>();
+  const historyIn = (task: TaskContext): History | undefined => {
+    if (settings !== undefined && !histories.has(task)) histories.set(task, new History(task, settings));
+    return histories.get(task);
+  };
   const result: Flow = through(flow, `${kind} ${name}`, (task, forward) => {
     const lend = lending(result.node, value, forward);
-    const rows = new Rows(task, spec, ttlMs, forward);
-    if (ttlMs !== undefined)
-      task.onTime({ catchUp: () => rows.expire(), resultsFrom: (timeMs) => Math.min(timeMs, rows.store.dueMs) });
-    return create({ task, forward, lend, sendsOld, rows });
+    const history = historyIn(task);
+    const rows = new Rows(task, spec, ttlMs, (key, absent, dueMs, old) => {
+      history?.add(key, { value: old, timestamp: dueMs - (ttlMs ?? 0) }, dueMs);
+      forward(key, absent, dueMs, old);
+    });
+    rowsIn.set(task, rows);
+    if (ttlMs !== undefined || history !== undefined)
+      task.onTime({
+        catchUp: () => {
+          rows.expire();
+          history?.expire();
+        },
+        ...(ttlMs !== undefined && { resultsFrom: (timeMs) => Math.min(timeMs, rows.store.dueMs) }),
+      });
+    const write = create({ task, forward, lend, sendsOld, rows });
+    return history?.before(write) ?? write;
   });
   result.node.stores.push(spec);
+  const keepVersions = (isAhead: boolean): void => {
+    const time = historyMs === undefined ? undefined : 'follows';
+    const versions =
+      settings?.versions ??
+      flow.graph.addStore({ name: `${name}-versions`, shape: historyShape, key: flow.key, value: anyValue, time });
+    if (settings === undefined) result.node.stores.push(versions);
+    settings = { table: spec, versions, historyMs, isAhead };
+  };
+  if (historyMs !== undefined) keepVersions(false);
+  flow.graph.runAhead.set(spec, () => keepVersions(true));
   return {
     ...result,
     value: storing.value,
@@ -144,8 +180,17 @@ export function storedTable(
     },
     readerIn: (task) => {
       const store = task.store(spec);
-      return (key) => store.get(entryId(spec.key.pack(key)));
+      const history = historyIn(task);
+      const current: RowReader = (key) => store.get(entryId(spec.key.pack(key)));
+      if (ttlMs === undefined && history === undefined) return current;
+      return (key, atMs) => {
+        if (atMs === undefined || atMs > task.horizonMs) return current(key);
+        const row = history === undefined ? current(key) : history.rowAt(key, atMs);
+        return row !== undefined && row.timestamp + (ttlMs ?? Infinity) <= atMs ? undefined : row;
+      };
     },
+    ttlMs,
+    expirerIn: ttlMs === undefined ? undefined : (task) => (key, atMs) => void rowsIn.get(task)?.idAt(key, atMs),
   };
 }
 
@@ -248,17 +293,28 @@ export function mappedRows(table: Changes, map: (key: unknown, value: unknown) =
   return {
     ...through(table, isFilter ? 'filter' : 'mapValues', create, isFilter ? {} : { value: undefined }),
     origins: table.origins,
+    ttlMs: table.ttlMs,
+    expirerIn: table.expirerIn,
     needOld: () => {
       sendsOld = true;
       table.needOld();
     },
     readerIn: (task) => {
       const read = table.readerIn(task);
-      return (key) => {
-        const row = read(key);
+      return (key, atMs) => {
+        const row = read(key, atMs);
         const value = apply(key, row?.value);
         return row === undefined || value === null ? undefined : { value, timestamp: row.timestamp };
       };
     },
   };
+}
+
+/**
+ * The rows of a joined table may depend on the order of records from several partitions, as after `selectKey` and `toTable`. The result of
+ * a join by a foreign key does not, and sorting its responses would only delay a chain of such joins.
+ */
+export function orderRowsOf({ graph, node, origins }: Changes): void {
+  const isForeign = graph.sourcesOf([node], 'all').some(({ topic }) => topic.isAddressed === true);
+  if (!isForeign || origins.some(({ shape }) => shape.startsWith('table'))) graph.needsOrder.add(node);
 }

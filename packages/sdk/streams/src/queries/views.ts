@@ -85,7 +85,7 @@ function windowsOf(
     from = timeId(start + 1);
     if (kind === 'fixed') {
       const stored = storePartition.get(timeId(start) + packedKey);
-      if (stored !== undefined) found.push({ start, end: start + sizeMs, stored });
+      if (stored !== undefined) found.push({ start, end: windows.endOf?.(start) ?? start + sizeMs, stored });
       continue;
     }
     const prefix = timeId(start) + sizedId(packedKey);

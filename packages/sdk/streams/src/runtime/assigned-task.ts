@@ -5,7 +5,7 @@
  */
 import type { Consumer, OffsetToCommit, PartitionPosition, TopicPartition } from '@ottla/consumer';
 import type { Stage } from '../graph/plan.ts';
-import { behindCallsMsMax, hungCallMsMax, pollRecordsMax } from '../limits.ts';
+import { behindCallsMsMax, hungCallMsMax } from '../limits.ts';
 import type { Input } from '../task/input.ts';
 import { Task } from '../task/task.ts';
 import type { IdleHook } from '../task/task-time.ts';
@@ -80,7 +80,7 @@ export class AssignedTask {
         metadata = '',
       } = bounds[this.partitions.findIndex(({ topic }) => topic === input.topic)] ?? {};
       input.position = start;
-      task.time.resume(input, metadata);
+      task.restore(input, metadata);
       return {
         input,
         topic: input.topic,
@@ -106,7 +106,7 @@ export class AssignedTask {
   /** Pauses partitions with many waiting records, and resumes the others. */
   regulate(): void {
     for (const feed of this.#feeds) {
-      const isFull = feed.input.size >= pollRecordsMax;
+      const { isFull } = feed.input;
       if (isFull && !feed.isPaused) this.#consumer.pause([feed]);
       if (!isFull && feed.isPaused) this.#consumer.resume([feed]);
       feed.isPaused = isFull;
@@ -159,7 +159,7 @@ export class AssignedTask {
       topic,
       partition,
       offset: this.#offsetOf(input),
-      metadata: this.task?.time.metadataOf(input) ?? '',
+      metadata: this.task?.metadataOf(input) ?? '',
     }));
   }
 

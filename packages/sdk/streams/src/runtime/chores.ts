@@ -48,17 +48,25 @@ export function repeat(
 export function startChores(parts: InstanceParts, member: Member, state: LocalState, progress: Progress): () => void {
   const { times } = member.layout;
   let spreadMs = -Infinity;
+  let spreadCount = -1;
   const spreadIfDue = async (): Promise<void> => {
     const nowMs = parts.platform.clock.monotonicMs();
     // The times change only with commits.
     if (member.isBehind && nowMs - spreadMs < parts.settings.backlogCommitIntervalMs) return;
+    // Only event time moves without records, when a partition becomes idle.
+    const isQuiet =
+      parts.counts.processed === spreadCount && !member.assigned.some(({ hasWaitingRecords }) => hasWaitingRecords);
+    if (isQuiet && times.tracked.size === 0) return;
     spreadMs = nowMs;
+    spreadCount = parts.counts.processed;
     await spreadTime(parts, member, progress);
+    // A record is released only by a snapshot that has begun after an earlier one has seen it.
+    if (member.assigned.some(({ task }) => task?.order?.isWaiting === true)) await spreadTime(parts, member, progress);
   };
   const activity = new InputActivity();
   const hasWallTimers = [...parts.plan.graph.stores.values()].some(({ shape }) => shape === 'wall timers');
   const stops = [
-    ...(times.tracked.size === 0 ? [] : [repeat(parts, timeCheckMs, spreadIfDue)]),
+    ...(times.observed.size === 0 ? [] : [repeat(parts, timeCheckMs, spreadIfDue)]),
     repeat(parts, pollMsMax, () => closeIdle(parts, member, progress, activity)),
     ...(hasWallTimers ? [repeat(parts, pollMsMax, () => releaseWallTimers(parts, member, progress))] : []),
     repeat(parts, standbyCheckMs, async () => {
@@ -95,11 +103,10 @@ async function spreadTime({ platform }: InstanceParts, member: Member, progress:
   if (tasks.length === 0) return;
   // The ends are at least as new as this moment, so a slow response makes no partition idle.
   const askedMs = platform.clock.monotonicMs();
-  const snapshot = await progress.snapshot(member.layout);
-  const updateFor = progress.boardOf(member.layout).computeUpdates(snapshot, askedMs);
+  const snapshot = await progress.snapshot(member.layout, member.layout.times.observed);
+  const updates = progress.boardOf(member.layout).computeUpdates(snapshot, askedMs);
   member.request(() => {
-    for (const { inputs, partition } of tasks)
-      for (const { source, clock } of inputs) if (snapshot.has(source)) clock.receive(updateFor(source, partition));
+    for (const task of tasks) task.receive(updates);
   });
 }
 

@@ -3,7 +3,10 @@ import { type ClientOptions, type Duration, platformOf, resolveClientOptions, Ti
 import { Consumer, LastRecords, serdes, type TopicPartition } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { resetCommand, StreamsError } from '../errors.ts';
+import type { StoreSpec } from '../graph/graph.ts';
+import type { Plan } from '../graph/plan.ts';
 import { markerPollMs } from '../limits.ts';
+import { historyShape } from '../operators/history.ts';
 import type { StreamsSettings } from '../options.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 
@@ -11,9 +14,16 @@ import type { TimePlan } from '../time/time-plan.ts';
  * By the name of the internal topic. A topic that the topology has stopped using has the shape `retired`, and its last one as `was`.
  * `inputs` names the topics whose records reach a store directly; version 0.3.0 does not write it.
  */
-export type Manifest = Readonly<
-  Record<string, { readonly name: string; readonly shape: string; readonly was?: string; readonly inputs?: string }>
->;
+export type Manifest = Readonly<Record<string, ManifestEntry>>;
+
+interface ManifestEntry {
+  readonly name: string;
+  readonly shape: string;
+  readonly was?: string;
+  readonly inputs?: string;
+  /** Absent if it is 0. Versions up to 0.10.0, whose default is 0, do not write it. */
+  readonly graceMs?: number;
+}
 
 /** The record of an application. */
 export interface StoredManifest {
@@ -43,6 +53,15 @@ export function manifestTopicOf(applicationId: string): string {
   return `${applicationId}-topology`;
 }
 
+/** The stores for `Plan.withoutGrace`. */
+export function storesWithoutGrace(plan: Plan, stored: Manifest): StoreSpec[] {
+  return [...plan.graph.stores.values()].filter((spec) => {
+    const entry = stored[plan.changelogOf(spec)];
+    if (entry === undefined || entry.graceMs !== undefined || spec.shapeWithoutGrace === undefined) return false;
+    return (entry.was ?? entry.shape).startsWith(`${spec.shapeWithoutGrace} (`);
+  });
+}
+
 export function manifestOf(times: TimePlan): Manifest {
   const { plan } = times;
   const stores = plan.stages.flatMap((stage) => stage.stores);
@@ -50,9 +69,12 @@ export function manifestOf(times: TimePlan): Manifest {
   const keysOf = ({ format }: { readonly format: string }): string => (format === 'string' ? 'any' : format);
   return Object.fromEntries<Manifest[string]>([
     ...stores.map((spec) => {
-      const shape = `${spec.shape} (keys: ${keysOf(spec.key)}, values: ${spec.value.format})`;
+      const graceMs = plan.graceOf(spec);
+      const kind = plan.withoutGrace.has(spec) ? spec.shapeWithoutGrace : spec.shape;
+      const shape = `${kind} (keys: ${keysOf(spec.key)}, values: ${spec.value.format})`;
       const inputs = times.sourcesOf(times.nodesOf(spec)).map(({ topic }) => plan.topicOf(topic));
-      return [plan.changelogOf(spec), { name: spec.name, shape, inputs: inputs.sort().join(' and ') }] as const;
+      const entry = { name: spec.name, shape, inputs: inputs.sort().join(' and '), ...(graceMs > 0 && { graceMs }) };
+      return [plan.changelogOf(spec), entry] as const;
     }),
     ...internal.map(({ topic, key }) => {
       return [plan.topicOf(topic), { name: topic.name, shape: `repartition topic (keys: ${keysOf(key)})` }] as const;
@@ -75,10 +97,12 @@ export function nextManifest(
   };
   const [problems, warnings, unread]: [string[], Warning[], string[]] = [[], [], []];
   const isStore = (topic: string): boolean => topic.endsWith('-changelog');
-  const added = Object.entries(wanted).flatMap(([topic, { name }]) =>
-    isStore(topic) && !(topic in stored) && !name.endsWith('-wall-timers') ? [name] : [],
+  const added = Object.entries(wanted).flatMap(([topic, { name, shape }]) =>
+    isStore(topic) && !(topic in stored) && !name.endsWith('-wall-timers') && !shape.startsWith(historyShape)
+      ? [name]
+      : [],
   );
-  for (const [topic, { name, shape, was, inputs }] of Object.entries(stored)) {
+  for (const [topic, { name, shape, was, inputs, graceMs }] of Object.entries(stored)) {
     const { shape: now, inputs: inputsNow } = wanted[topic] ?? {};
     const warn = (reason: string): void => void warnings.push({ in: name, reason });
     if (now === shape && inputs !== undefined && inputs !== inputsNow)
@@ -87,8 +111,13 @@ export function nextManifest(
       );
     if (now === shape || topic in keysEntry || (now === undefined && shape === retiredShape)) continue;
     if (now === undefined) {
-      next[topic] = { name, shape: retiredShape, was: shape };
-      if (retired.includes(name) || (!isStore(topic) && retired.includes(`${name}-repartition`))) continue;
+      next[topic] = { name, shape: retiredShape, was: shape, ...(graceMs !== undefined && { graceMs }) };
+      if (
+        shape.startsWith(historyShape) ||
+        retired.includes(name) ||
+        (!isStore(topic) && retired.includes(`${name}-repartition`))
+      )
+        continue;
       if (!isStore(topic)) unread.push(topic);
       else if (added.length === 0)
         warn(`the topology has no store ${name} any more; its contents stay in topic ${topic}`);

@@ -4,7 +4,8 @@ import { ClosedError } from '@ottla/client-core';
 import { Consumer, type PartitionPosition, partitionKey, type TopicPartition } from '@ottla/consumer';
 import type { Source } from '../graph/graph.ts';
 import { progressCheckMs } from '../limits.ts';
-import { type Snapshot, TimeBoard } from '../time/time-board.ts';
+import type { Snapshot } from '../order/order-board.ts';
+import { TimeBoard } from '../time/time-board.ts';
 import { type InstanceParts, persistently } from './parts.ts';
 import { type Layout, partitionsOf } from './topics.ts';
 

@@ -17,6 +17,7 @@ import {
   noManifest,
   readManifest,
   type StoredManifest,
+  storesWithoutGrace,
   writeManifest,
 } from './manifest.ts';
 import { type InstanceParts, isPassing } from './parts.ts';
@@ -138,6 +139,7 @@ async function adopt(
   { topics, times }: Pick<Layout, 'topics' | 'times'>,
 ): Promise<Manifest> {
   const { admin, plan, settings, platform } = parts;
+  for (const spec of storesWithoutGrace(plan, stored.topics)) plan.withoutGrace.add(spec);
   const { manifest, keyVersion, unread, warnings } = nextManifest(stored, manifestOf(times), settings);
   for (const topic of unread.filter((name) => topics.has(name))) {
     const groups = await admin.describeGroups([plan.applicationId], { lag: false }).catch((error: unknown) => {

@@ -1,10 +1,11 @@
 /** What a task checks before it processes the first record of an input. */
 import { partitionOfKey } from '@ottla/client-core';
-import type { Source } from '../graph/graph.ts';
+import type { Source, TaskContext } from '../graph/graph.ts';
 import type { Stage } from '../graph/plan.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 import type { Input, InputRecord } from './input.ts';
 import type { Notices } from './notices.ts';
+import { KeyEvidence, PartitionerCheck } from './partitioner-check.ts';
 
 interface Setup {
   readonly notices: Notices;
@@ -14,27 +15,42 @@ interface Setup {
 /** The years 2001 to 2096 in seconds. As milliseconds, these are five weeks at the beginning of 1970. */
 const likelySeconds = { min: 1e9, max: 4e9 };
 
+/** By the plan of a membership, whose numbers of partitions do not change. */
+const evidences = new WeakMap<TimePlan, Map<Source, KeyEvidence>>();
+
 export class InputChecks {
   readonly #setup: Setup;
   readonly #partition: number;
   /** The input topics whose keys choose the rows of a store, with their numbers of partitions. */
-  readonly #keyed = new Map<Source, number>();
+  readonly #keyed = new Map<Source, { readonly count: number; readonly partitioner: PartitionerCheck | undefined }>();
   /** The inputs that wait while they are far ahead. A repartition topic beside other inputs could block those, so its writers wait instead. */
   readonly #aligned: ReadonlySet<Source>;
 
   constructor(
     setup: Setup,
     times: TimePlan,
-    { stage, partition }: { readonly stage: Stage; readonly partition: number },
+    task: Pick<TaskContext, 'partition' | 'store'> & { readonly stage: Stage },
     partitionsOf: (topic: string) => number,
   ) {
+    const { stage, partition } = task;
     this.#setup = setup;
     this.#partition = partition;
     const keyed = times
       .sourcesOf(stage.nodes.filter(({ stores, reads }) => stores.length + reads.length > 0))
       .filter(({ topic }) => !topic.isInternal && partitionsOf(topic.name) > 1);
-    for (const source of keyed) this.#keyed.set(source, partitionsOf(source.topic.name));
-    const mayWait = (source: Source): boolean => !source.topic.isInternal || stage.sources.length === 1;
+    const known = evidences.get(times) ?? new Map<Source, KeyEvidence>();
+    evidences.set(times, known);
+    for (const source of keyed)
+      if (!known.has(source)) known.set(source, new KeyEvidence(partitionsOf(source.topic.name)));
+    for (const source of keyed) {
+      const count = partitionsOf(source.topic.name);
+      const partitioner = PartitionerCheck.of(times.plan.graph, source, (one) => known.get(one));
+      const table = source.node.children.flatMap(({ stores }) => stores).find(({ shape }) => shape.startsWith('table'));
+      if (table !== undefined) partitioner?.noteRows(table, task.store(table), partition, count);
+      this.#keyed.set(source, { count, partitioner });
+    }
+    const mayWait = (source: Source): boolean =>
+      !source.topic.isInternal || (stage.sources.length === 1 && !times.order.isSorted(source));
     this.#aligned = new Set(stage.sources.filter((source) => times.tracked.has(source) && mayWait(source)));
   }
 
@@ -61,8 +77,10 @@ export class InputChecks {
           `its time ${new Date(timestamp).toISOString()} is more than maxAheadMs ahead of the clock`,
         );
     }
-    const count = this.#keyed.size === 0 ? undefined : this.#keyed.get(source);
-    const expected = count === undefined || key === null ? partition : partitionOfKey(key, count);
+    const keyed = this.#keyed.size === 0 ? undefined : this.#keyed.get(source);
+    if (keyed === undefined || key === null) return;
+    const expected = partitionOfKey(key, keyed.count);
+    keyed.partitioner?.check(key, expected !== partition);
     if (expected !== partition) notices.misplaced({ topic, partition, offset }, expected);
   }
 

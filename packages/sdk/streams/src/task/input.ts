@@ -2,6 +2,9 @@
 import { copyBytes } from '@ottla/client-core';
 import type { Codec, Header } from '../encoding/codec.ts';
 import type { Receiver, Source } from '../graph/graph.ts';
+import { pollRecordsMax } from '../limits.ts';
+import { decodeStamp, isProcessed, type Processed } from '../order/marks.ts';
+import { unstamped } from '../order/sort-buffer.ts';
 import { eventTime, InputClock } from '../time/clocks.ts';
 
 export interface InputRecord {
@@ -18,7 +21,8 @@ export interface InputRecord {
 export class Input {
   readonly source: Source;
   readonly topic: string;
-  readonly receiver: Receiver;
+  /** The task sets it when its operators exist. */
+  receiver: Receiver = () => undefined;
   readonly clock: InputClock = new InputClock();
   /** Behind the records that were added. The driver of the task sets it. */
   position = 0;
@@ -31,16 +35,17 @@ export class Input {
   /** Whether the first record is too far ahead of the clock. */
   isAhead = false;
   failure: { readonly thrown: unknown } | undefined;
+  /** The records behind the committed offset that a predecessor has processed. */
+  protected resumed: Processed | undefined;
   readonly #writesDeadLetters: boolean;
   #records: InputRecord[] = [];
   #next = 0;
   #isDecoded = false;
 
-  constructor(source: Source, topic: string, receiver: Receiver, writesDeadLetters = false) {
+  constructor(source: Source, topic: string, writesDeadLetters: boolean) {
     this.#writesDeadLetters = writesDeadLetters;
     this.source = source;
     this.topic = topic;
-    this.receiver = receiver;
   }
 
   get size(): number {
@@ -57,13 +62,39 @@ export class Input {
     return this.offset ?? this.position;
   }
 
+  /** Whether its partition should be paused. */
+  get isFull(): boolean {
+    return this.size >= pollRecordsMax;
+  }
+
+  /** All records below this offset have come, and none of them precedes the first waiting one. */
+  get sortedOffset(): number {
+    return this.position;
+  }
+
+  /** What a successor must skip. An earlier topology may have sorted this topic. */
+  get processed(): Processed | undefined {
+    return this.nextOffset < (this.resumed?.endOffset ?? 0) ? this.resumed : undefined;
+  }
+
   /** Decides the order of inputs. A record that fails or is far ahead is handled next, so that it does not block those behind it. */
   get rank(): number {
     return this.isAhead ? -1 : this.timestamp;
   }
 
+  resume(processed: Processed): void {
+    this.resumed = processed;
+  }
+
   /** Keeps the array. */
-  add(records: InputRecord[]): void {
+  add(all: InputRecord[]): void {
+    const { processed } = this;
+    const records =
+      processed === undefined
+        ? all
+        : all.filter(
+            ({ offset, headers }) => !isProcessed(processed, { ...(decodeStamp(headers) ?? unstamped), offset }),
+          );
     this.clock.wake();
     this.#records = this.size === 0 ? records : this.#records.slice(this.#next).concat(records);
     this.#next = 0;
@@ -73,11 +104,16 @@ export class Input {
   peek(horizonMs: number): boolean {
     if (this.#isDecoded) return true;
     if (this.#next === this.#records.length) return false;
-    const { source } = this;
-    if (this.#writesDeadLetters)
-      this.#records[this.#next] = withOwnBytes(this.#records[this.#next] as InputRecord, source);
-    const { key, value, timestamp, headers } = this.#records[this.#next] as InputRecord;
+    this.#records[this.#next] = this.decode(this.#records[this.#next] as InputRecord, horizonMs);
     this.#isDecoded = true;
+    return true;
+  }
+
+  /** Sets the fields of the first record, and returns the record for `take`. */
+  protected decode(stored: InputRecord, horizonMs: number): InputRecord {
+    const { source } = this;
+    const record = this.#writesDeadLetters ? withOwnBytes(stored, source) : stored;
+    const { key, value, timestamp, headers } = record;
     this.failure = undefined;
     try {
       this.key = source.key.decode(key, headers);
@@ -90,7 +126,7 @@ export class Input {
     }
     this.isAhead = this.timestamp > horizonMs;
     if (!source.topic.isInternal) this.clock.observe(this.rank);
-    return true;
+    return record;
   }
 
   take(): InputRecord {

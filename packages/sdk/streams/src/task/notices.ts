@@ -7,6 +7,7 @@ import type { LossListener } from '../encoding/values.ts';
 import { resetCommand } from '../errors.ts';
 import type { StoreSpec } from '../graph/graph.ts';
 import { behindCallsMsMax, noticeIntervalMs } from '../limits.ts';
+import { historyShape } from '../operators/history.ts';
 import type { InputClock } from '../time/clocks.ts';
 
 export interface NoticeCounts {
@@ -40,7 +41,7 @@ export class Notices {
   readonly #tallies = new Map<string, Tally>();
   readonly #waiting = new Set<string>();
   readonly #topicsInSeconds = new Set<string>();
-  readonly #targetsWithInstances = new Set<string>();
+  readonly #logged = new Set<string>();
 
   constructor(counts: NoticeCounts, logger: Pick<Logger, 'warn' | 'info'>, applicationId: string) {
     this.#counts = counts;
@@ -78,7 +79,7 @@ export class Notices {
       this.#note('unmatched', join, () => ({
         reason: `${origin()} has found no row in ${join}, and is dropped`,
         remedy:
-          'check that both sides have the same keys; leftJoin keeps such records. With a table that is not global, graceMs with idleTimeoutMs waits for the rows, but uses only those that are not newer than the record; for the rows of two database tables, join two tables',
+          'check that both sides have the same keys; leftJoin keeps such records. A record meets only the rows that were written before it, and that are not newer than itself; graceMs with idleTimeoutMs waits for rows that are written later. For the rows of two database tables, join two tables',
       }));
   }
 
@@ -110,15 +111,18 @@ export class Notices {
     });
   }
 
+  warnOnce(event: string, fields: Readonly<Record<'in' | 'reason' | 'remedy', string>>): void {
+    const known = this.#logged.size;
+    if (this.#logged.add(`${event} ${fields.in}`).size > known) this.#logger.warn(event, fields);
+  }
+
   lossesIn(target: string): LossListener {
     return (loss) => this.#instance(target, loss);
   }
 
   /** Once for each target, and not counted: a program that reads only public fields loses nothing. */
   #instance(target: string, loss: string): void {
-    if (this.#targetsWithInstances.has(target)) return;
-    this.#targetsWithInstances.add(target);
-    this.#logger.warn('streams.value.instance', {
+    this.warnOnce('streams.value.instance', {
       in: target,
       reason: `${loss}, and comes back from ${target} as a plain object, without methods`,
       remedy: 'convert it to plain data',
@@ -128,7 +132,7 @@ export class Notices {
   misplaced({ topic, partition, offset }: PartitionPosition, expected: number): void {
     this.#note('misplaced', topic, () => ({
       reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses the state and the partners of its key, unless all producers of the inputs have the same partitioner; even then, queries may look for it in the wrong task`,
-      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, whose join with a stream then needs graceMs; or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random). Earlier results stay as they are; after a repartition, reset the application to compute them again`,
+      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table; or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random). Earlier results stay as they are; after a repartition, reset the application to compute them again`,
     }));
   }
 
@@ -150,6 +154,17 @@ export class Notices {
         congestedTopic === undefined
           ? `${topic}-${partition} is far ahead, and waits for a partition ${slowest}`
           : `${topic}-${partition} waits until the tasks that read ${congestedTopic} have caught up`,
+    });
+  }
+
+  /** Once for each topic and summary. */
+  unsorted(topic: string, partition: number): void {
+    if (this.#waiting.has(`unsorted ${topic}`)) return;
+    this.#waiting.add(`unsorted ${topic}`);
+    this.#logger.warn('streams.input.unsorted', {
+      in: topic,
+      reason: `too many records of ${topic}-${partition} wait for a slower writer, so the earliest ones are processed now, and may miss older records of that writer`,
+      remedy: 'if many input records have one timestamp, or one record causes very many results, give the join graceMs',
     });
   }
 
@@ -199,7 +214,7 @@ export class Notices {
 /** The store and the key of an entry, for a message. */
 export function entryName({ name, shape, key, windows }: StoreSpec, id: string): string {
   const ofWindow = (): string => (windows?.kind === 'fixed' ? id.slice(timeChars) : sizedKeyAt(id, timeChars));
-  if (id >= entriesEnd || shape === 'subscriptions' || shape.startsWith('join with'))
+  if (id >= entriesEnd || shape === 'subscriptions' || shape === historyShape || shape.startsWith('join with'))
     return `an entry of store ${name}`;
   const packedKey = shape.includes('join of streams')
     ? sizedKeyAt(id, 1 + timeChars)

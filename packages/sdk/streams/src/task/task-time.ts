@@ -73,7 +73,7 @@ export class TaskTime {
         store: stores.get(spec),
         inputs: this.#inputsOf(times.sourcesOf(times.nodesOf(spec))),
       }));
-      if (timed.length > 0 || held !== undefined)
+      if (timed.length > 0 || held !== undefined || timing.catchUp !== undefined)
         this.#steps.push(() => {
           for (const { store, inputs } of following)
             store?.follow(Math.max(...inputs.map(({ clock }) => clock.reachedMs)));
@@ -84,7 +84,7 @@ export class TaskTime {
     }
     for (const [spec, store] of stores)
       if (spec.time !== undefined && !times.isInOrder(spec))
-        store.limit = slowestOf(times.nodesOf(spec).map((node) => this.#clockBefore(node)));
+        store.limit = slowestOf(times.timeNodesOf(spec).map((node) => this.#clockBefore(node)));
     for (const { topic } of times.tracked) {
       const clocks = times.writersOf(topic).flatMap((node) => this.#clocks.get(node) ?? []);
       if (clocks.length > 0) this.#results.set(topic, { clock: slowestOf(clocks), writtenMs: -1 });
@@ -113,7 +113,7 @@ export class TaskTime {
       const parentTimes = this.#times.parentsOf(node).map(timeAfter);
       return Math.min(inputTimeMs, repartitioned?.clock.timeMs ?? Infinity, ...parentTimes);
     };
-    return Math.min(...this.#times.nodesOf(spec).map(timeBefore));
+    return Math.min(...this.#times.timeNodesOf(spec).map(timeBefore));
   }
 
   /**

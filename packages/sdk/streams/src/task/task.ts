@@ -5,25 +5,31 @@
  * 1. Add records to `inputs`, and call `run`, `tick` and `idle`.
  * 2. Start the `calls` of `mapAsync`, and `resume` each in their order.
  * 3. To commit, `flush` until the `calls` allow it. Write `outputs`, the changes of `stores` and `offsetToCommit` of each input with
- *    the metadata of `time` together. Then write the changes to the store partitions.
- * 4. Give the updates of a `TimeBoard` to the clocks of the `inputs`.
+ *    its `metadataOf` together. Then write the changes to the store partitions.
+ * 4. Give the updates of a `TimeBoard` to `receive`.
  */
 import { messageOf } from '@ottla/base';
 import type { Codec, Header } from '../encoding/codec.ts';
 import { StreamsError } from '../errors.ts';
 import type { AsyncCall, Node, Receiver, StoreSpec, TaskContext, Timing, TopicRef } from '../graph/graph.ts';
 import type { Plan, Stage } from '../graph/plan.ts';
+import { decodeMarks, encodeMarks, noMarks } from '../order/marks.ts';
 import type { StorePartition } from '../state/storage.ts';
 import { type Journal, Store } from '../state/store.ts';
+import type { Updates } from '../time/time-board.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 import { toBranches } from './branches.ts';
 import { CallQueue, type Cause } from './call-queue.ts';
 import { Input, type InputRecord } from './input.ts';
 import { InputChecks } from './input-checks.ts';
 import { entryName, type NoticeCounts, type Notices } from './notices.ts';
-import { checkRules, deadLetter, LetterTooLargeError, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
+import { PostponedSteps } from './postponed-steps.ts';
+import { deadLetter, LetterTooLargeError, type OutputRecord, type TopicRules } from './records.ts';
+import { SortedInput } from './sorted-input.ts';
+import { TaskOrder } from './task-order.ts';
 import { type IdleHook, TaskTime } from './task-time.ts';
-import type { RecordStep, ResultWriter, TaskTracing } from './task-tracing.ts';
+import type { RecordStep, TaskTracing } from './task-tracing.ts';
+import { topicWriter } from './topic-writer.ts';
 
 /** What happens to a record that fails: the application stops, the record is skipped, or it goes to a topic. */
 export type ErrorPolicy = 'stop' | 'skip' | { readonly deadLetterTopic: string };
@@ -57,17 +63,17 @@ export interface TaskSetup {
   readonly tracing?: TaskTracing | undefined;
 }
 
-/** Gets its optional fields by assignment. After a leading spread, V8 would give each record a hidden class of its own. */
-type Draft = { -readonly [Name in keyof OutputRecord]: OutputRecord[Name] };
-
 const noHeaders: readonly Header[] = [];
 
 export class Task implements TaskContext, Journal {
   readonly stage: Stage;
   readonly partition: number;
+  readonly partitionCount: number;
   readonly inputs: readonly Input[];
   readonly stores: Map<StoreSpec, Store> = new Map();
   readonly time: TaskTime;
+  /** Undefined unless the stage reads or writes a sorted topic. */
+  readonly order: TaskOrder | undefined;
   readonly undo: (() => void)[] | undefined;
   readonly recordBytesMax: number;
   readonly calls: CallQueue;
@@ -80,6 +86,8 @@ export class Task implements TaskContext, Journal {
   horizonMs = 0;
   unsentBytes = 0;
   changed = 0;
+  /** That of the current record, as in `Cause`. */
+  sequence = 0;
   readonly #setup: TaskSetup;
   readonly #receivers = new Map<Node, Receiver>();
   readonly #ticks: { readonly intervalMs: number; readonly tick: (wallMs: number) => void; dueMs?: number }[] = [];
@@ -88,10 +96,13 @@ export class Task implements TaskContext, Journal {
   readonly #times: TimePlan;
   readonly #checks: InputChecks;
   readonly #process: RecordStep;
+  readonly #postponed = new PostponedSteps();
+  /** The input whose first record belongs to the same update as the last one. */
+  #otherHalf: Input | undefined;
   #building: Node | undefined;
   #record: InputRecord | undefined;
-  /** That of `#record`, as in `Cause`. */
-  #sequence = 0;
+  /** Those that a processor has set. */
+  #headers: readonly Header[] | undefined;
   #takenCount = 0;
   #hasResults = false;
 
@@ -106,23 +117,37 @@ export class Task implements TaskContext, Journal {
     this.#setup = setup;
     this.stage = stage;
     this.partition = partition;
+    this.partitionCount = times.taskCounts[stage.index] ?? 1;
     this.recordBytesMax = setup.recordBytesMax;
     this.undo = setup.onError === 'stop' ? undefined : [];
+    const { order } = times;
     // The committed event time of an input is that of its latest record, which must not be ahead of its committed offset.
-    this.calls = new CallQueue(stage.sources.some((source) => times.commitsTimeOf(source)) ? [] : stage.finalCalls);
+    const commitsTimes = stage.sources.some((source) => times.commitsTimeOf(source) || order.sources.has(source));
+    this.calls = new CallQueue(commitsTimes ? [] : stage.finalCalls);
     this.#readClock();
-    for (const node of stage.nodes.toReversed()) this.receiverOf(node);
-    this.inputs = stage.sources
+    this.inputs = order
+      .inTieOrder(stage.sources)
       .map(
         (source) =>
-          new Input(source, setup.plan.topicOf(source.topic), this.receiverOf(source.node), this.writesDeadLetters),
+          new (order.isSorted(source) ? SortedInput : Input)(
+            source,
+            setup.plan.topicOf(source.topic),
+            this.writesDeadLetters,
+          ),
       )
       .filter(({ topic }) => partition < partitionsOf(topic));
-    this.#checks = new InputChecks(setup, times, { stage, partition }, partitionsOf);
+    const isOrdered = stage.sources.some((source) => order.sources.has(source));
+    this.order = isOrdered ? new TaskOrder(order, this.inputs, partition, setup.notices) : undefined;
+    for (const node of stage.nodes.toReversed()) this.receiverOf(node);
+    for (const input of this.inputs) input.receiver = this.receiverOf(input.source.node);
+    this.#checks = new InputChecks(setup, times, this, partitionsOf);
     const step: RecordStep = (input, record) => {
       if (input.failure !== undefined) throw input.failure.thrown;
       this.#checks.check(input, record);
       input.receiver(input.key, input.value, input.timestamp);
+      if (this.#postponed.isEmpty) return;
+      this.#otherHalf = this.order?.otherHalf(this.horizonMs);
+      if (this.#otherHalf === undefined) this.#postponed.run();
     };
     this.#process = setup.tracing?.processing(partition, step) ?? step;
     this.time = new TaskTime(times, this.inputs);
@@ -134,7 +159,15 @@ export class Task implements TaskContext, Journal {
   }
 
   get headers(): readonly Header[] {
-    return this.#record?.headers ?? noHeaders;
+    return this.#headers ?? this.#record?.headers ?? noHeaders;
+  }
+
+  get pendingMs(): number {
+    return this.calls.length > 0 ? -1 : (this.order?.pendingMs ?? Infinity);
+  }
+
+  get record(): InputRecord | undefined {
+    return this.#record;
   }
 
   /** Whether records were written, or stores or times have changed since the last commit. */
@@ -142,6 +175,7 @@ export class Task implements TaskContext, Journal {
     return (
       this.#hasResults ||
       this.changed > 0 ||
+      this.order?.hasChanged === true ||
       this.inputs.some(({ clock, source }) => clock.hasChanged && this.#times.tracked.has(source))
     );
   }
@@ -151,7 +185,32 @@ export class Task implements TaskContext, Journal {
     return Math.min(nextOffset, this.calls.firstOffsetIn(topic));
   }
 
+  /** The metadata for the offset of an input. Call it after `flush`. */
+  metadataOf(input: Input): string {
+    const { processed } = input;
+    const marks = this.order?.marksOf(input, this.#takenCount) ?? (processed && { ...noMarks, processed });
+    return this.time.metadataOf(input) + (marks === undefined ? '' : encodeMarks(marks));
+  }
+
+  /** Continues with the committed metadata of an input. */
+  restore(input: Input, metadata: string): void {
+    const marks = decodeMarks(metadata);
+    this.time.resume(input, metadata);
+    this.order?.resume(marks);
+    if (marks.processed !== undefined) input.resume(marks.processed);
+    this.#takenCount = Math.max(this.#takenCount, marks.sequence);
+  }
+
+  receive(updates: Updates): void {
+    for (const { source, clock } of this.inputs) {
+      const update = updates.timeOf(source, this.partition);
+      if (update !== undefined) clock.receive(update);
+    }
+    this.order?.receive(updates.order);
+  }
+
   committed(): void {
+    if (this.order !== undefined) this.order.hasChanged = false;
     this.#hasResults = false;
     for (const { clock } of this.inputs) clock.hasChanged = false;
     this.changed = 0;
@@ -166,13 +225,14 @@ export class Task implements TaskContext, Journal {
     let count = 0;
     this.#readClock();
     this.time.wakeTogether();
-    while (!this.calls.isFull && !isFull()) {
-      const earliest = this.#earliest();
-      const input = earliest && this.#checks.choose(earliest, this.inputs);
-      if (input === undefined || (this.calls.length > 0 && this.stage.overtaking.includes(input.source))) break;
+    this.order?.sort();
+    for (;;) {
+      const input = this.#otherHalf ?? (this.calls.isFull || isFull() ? undefined : this.#next());
+      if (input === undefined) break;
+      this.#otherHalf = undefined;
       this.#record = input.take();
       this.#takenCount += 1;
-      this.#sequence = this.#takenCount;
+      this.sequence = this.#takenCount;
       const outputs = this.outputs.length;
       const calls = this.calls.length;
       try {
@@ -184,7 +244,9 @@ export class Task implements TaskContext, Journal {
       count += 1;
     }
     this.#record = undefined;
-    for (const input of this.inputs) input.clock.reach(input.nextOffset, input.position);
+    this.order?.advance(this.horizonMs, this.calls.length > 0);
+    for (const input of this.inputs)
+      input.clock.reach(input instanceof SortedInput ? input.sortedOffset : input.nextOffset, input.position);
     this.time.wakeTogether();
     this.#setup.counts.processed += count;
     this.#hasResults ||= count > 0;
@@ -195,7 +257,7 @@ export class Task implements TaskContext, Journal {
   resume(): void {
     const { record, sequence, outcome, finish } = this.calls.takeEnded();
     this.#record = record;
-    this.#sequence = sequence;
+    this.sequence = sequence;
     this.#alone(() => {
       if ('thrown' in outcome) throw outcome.thrown;
       finish(outcome.result);
@@ -217,7 +279,9 @@ export class Task implements TaskContext, Journal {
 
   /** Advances the time of the operators, and makes them pass on what they have held back. That may cause calls. */
   flush(): void {
+    if (!this.#postponed.isEmpty) this.#alone(() => undefined);
     this.time.settle();
+    this.order?.advance(this.horizonMs, this.calls.length > 0);
   }
 
   /** No record has come for this time, and none is on its way. */
@@ -238,6 +302,14 @@ export class Task implements TaskContext, Journal {
     // An idle timeout can move the time of a store beyond the horizon too, but not that of a record.
     const isAhead = recordTimeMs > this.horizonMs || this.inputs.some(({ clock }) => clock.reachedMs > this.horizonMs);
     this.#setup.notices.late(spec.name, { timestamp, timeMs, isAhead }, this.#origin);
+  }
+
+  warnOnce(...warning: Parameters<TaskContext['warnOnce']>): void {
+    this.#setup.notices.warnOnce(...warning);
+  }
+
+  graceOf(spec: StoreSpec): number {
+    return this.#setup.plan.graceOf(spec);
   }
 
   store(spec: StoreSpec): Store {
@@ -269,44 +341,23 @@ export class Task implements TaskContext, Journal {
 
   writerTo(ref: TopicRef, keys: Codec, values: Codec): ReturnType<TaskContext['writerTo']> {
     const topic = this.#setup.plan.topicOf(ref);
-    const writesHeaders = keys.writesHeaders || values.writesHeaders;
-    const onLoss = this.#setup.notices.lossesIn(`topic ${topic}`);
-    const write: ResultWriter = (key, value, timestamp, partition, given = this.headers) => {
-      const own = writesHeaders ? [...given] : undefined;
-      const keyBytes = key === null ? null : keys.encode(key, own, onLoss);
-      const valueBytes = value === null ? null : values.encode(value, own, onLoss);
-      const headers = own ?? given;
-      let bytes = (keyBytes?.length ?? 0) + (valueBytes?.length ?? 0);
-      for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
-      if (bytes > this.recordBytesMax)
-        throw new RangeError(`a record for ${topic} has ${bytes} bytes; keep it smaller, or raise maxRequestSize`);
-      this.unsentBytes += bytes;
-      const record: Draft = { topic, key: keyBytes, value: valueBytes, timestamp };
-      if (partition !== undefined) record.partition = partition;
-      if (headers.length > 0) record.headers = pairsOf(headers);
-      if (ref.isInternal) {
-        const results = this.time.resultsIn(ref);
-        if (results !== undefined && timestamp > results.writtenMs && timestamp <= this.horizonMs)
-          results.writtenMs = timestamp;
-      } else {
-        const rules = this.#setup.rules.get(topic);
-        if (rules !== undefined) checkRules(rules, record, bytes, this.wallMs);
-      }
-      this.outputs.push(record);
-    };
+    const write = topicWriter(this, this.#setup, { ref, topic, keys, values });
     return this.#setup.tracing?.writing(this, topic, write) ?? write;
   }
 
   emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void {
     const mark = this.#mark();
     const record = this.#record;
+    const headers = this.#headers;
     this.#record = undefined;
+    this.#headers = undefined;
     try {
       (this.#setup.tracing?.detached(receiver) ?? receiver)(key, value, timestamp, old);
     } catch (thrown) {
       this.#fail(thrown, mark, { key, value });
     } finally {
       this.#record = record;
+      this.#headers = headers;
     }
   }
 
@@ -343,12 +394,31 @@ export class Task implements TaskContext, Journal {
     });
   }
 
-  defer(call: AsyncCall): void {
+  withHeaders(headers: readonly Header[], work: () => void): void {
+    const outer = this.#headers;
+    this.#headers = headers;
+    try {
+      work();
+    } finally {
+      this.#headers = outer;
+    }
+  }
+
+  defer(given: AsyncCall): void {
+    const headers = this.#headers;
+    const call =
+      headers === undefined
+        ? given
+        : { ...given, finish: (result: unknown) => this.withHeaders(headers, () => given.finish(result)) };
     this.calls.add(this.#setup.tracing?.deferred(call) ?? call, this.#cause);
   }
 
+  postponed(step: () => void, isLast = false): () => void {
+    return this.#postponed.add(isLast ? Infinity : this.stage.nodes.indexOf(this.#building as Node), step);
+  }
+
   get #cause(): Cause {
-    return { record: this.#record, sequence: this.#sequence };
+    return { record: this.#record, sequence: this.sequence };
   }
 
   #readClock(): number {
@@ -361,6 +431,14 @@ export class Task implements TaskContext, Journal {
     this.#record === undefined
       ? `a timer or a closed window in partition ${this.partition}`
       : `the record at offset ${this.#record.offset} of ${this.#record.topic}-${this.partition}`;
+
+  #next(): Input | undefined {
+    const earliest = this.order === undefined ? this.#earliest() : this.order.next(this.horizonMs);
+    const input = earliest && this.#checks.choose(earliest, this.inputs);
+    return input !== undefined && this.calls.length > 0 && this.stage.overtaking.includes(input.source)
+      ? undefined
+      : input;
+  }
 
   #earliest(): Input | undefined {
     let earliest: Input | undefined;
@@ -376,6 +454,7 @@ export class Task implements TaskContext, Journal {
     const mark = this.#mark();
     try {
       work();
+      this.#postponed.run();
     } catch (thrown) {
       this.#fail(thrown, mark);
     }

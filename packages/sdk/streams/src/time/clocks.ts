@@ -67,6 +67,10 @@ export class InputClock implements Clock {
   /** The time after each `leadStepRecords` records, as far as it is beyond `slowestMs`. */
   #lead: number[] = [];
   #taken = 0;
+  /** The times of the last update that has taken effect, and the limits of `hold`. */
+  #upstream: TimeUpdate['upstream'];
+  #heldMs = Infinity;
+  #besideMs = Infinity;
 
   /** Whether so many records are ahead of the slowest partition that their open windows must not grow further. */
   get isFarAhead(): boolean {
@@ -105,17 +109,27 @@ export class InputClock implements Clock {
     this.isIdle = false;
   }
 
-  /** The task has taken all records below `nextOffset`, and has received all below `position`. */
+  /** For a sorted topic: the earliest time of its waiting records, and of those of the inputs beside it. Call `reach` next. */
+  hold(heldMs: number, besideMs: number): void {
+    this.#heldMs = heldMs;
+    this.#besideMs = besideMs;
+  }
+
+  /** The task has taken or holds all records below `nextOffset`, and has received all below `position`. */
   reach(nextOffset: number, position: number): void {
     while ((this.#waiting[0]?.endOffset ?? Infinity) <= nextOffset) {
       const { upstream, endOffset, ...update } = this.#waiting.shift() as TimeUpdate;
-      const { timeMs, reachedMs } = upstream ?? this;
-      const isIdle = update.isIdle && position <= endOffset && this.#waiting.length === 0;
-      this.hasChanged ||= timeMs !== this.timeMs || reachedMs !== this.reachedMs || isIdle !== this.isIdle;
-      this.timeMs = timeMs;
-      this.reachedMs = reachedMs;
+      const isIdle = update.isIdle && position <= endOffset && this.#waiting.length === 0 && this.#heldMs === Infinity;
+      this.hasChanged ||= isIdle !== this.isIdle;
       this.isIdle = isIdle;
+      this.#upstream = upstream;
     }
+    if (this.#upstream === undefined) return;
+    const timeMs = Math.min(this.#upstream.timeMs, this.#heldMs);
+    const reachedMs = Math.min(this.#upstream.reachedMs, timeMs, this.#besideMs);
+    this.hasChanged ||= timeMs !== this.timeMs || reachedMs !== this.reachedMs;
+    this.timeMs = timeMs;
+    this.reachedMs = reachedMs;
   }
 }
 

@@ -3,7 +3,7 @@
  * busy. Closing all its windows would make the next record of that key late, so it only follows the time of the busy partitions.
  */
 import type { Source } from '../graph/graph.ts';
-import type { Snapshot } from './time-board.ts';
+import type { Snapshot } from '../order/order-board.ts';
 import { decodeWatermarks } from './watermarks.ts';
 
 interface Activity {

@@ -16,21 +16,17 @@
  */
 import type { Node, Source } from '../graph/graph.ts';
 import { repartitionLagMax } from '../limits.ts';
+import { OrderBoard, type OrderUpdates, type PartitionProgress, type Snapshot } from '../order/order-board.ts';
 import { type Clock, slowestOf, type TimeUpdate } from './clocks.ts';
 import type { TimePlan } from './time-plan.ts';
 import { decodeWatermarks, noOutput, type Watermarks } from './watermarks.ts';
 
-/** The committed offset and the end offset of a partition. */
-export interface PartitionProgress {
-  /** The committed offset; 0 or less without one. */
-  readonly offset: number;
-  /** The metadata of the committed offset, which holds the encoded `Watermarks`. */
-  readonly metadata: string;
-  readonly endOffset: number;
+/** What a snapshot means for the tasks. */
+export interface Updates {
+  /** Undefined for a source that is not tracked. */
+  timeOf(source: Source, partition: number): TimeUpdate | undefined;
+  readonly order: OrderUpdates;
 }
-
-/** The progress of each source in `TimePlan.tracked`, by partition. */
-export type Snapshot = ReadonlyMap<Source, readonly PartitionProgress[]>;
 
 /** A partition with its committed watermarks. `isIdle` is the present state, and `wasIdle` the state at the commit. */
 interface PartitionTime extends Watermarks, Clock {
@@ -59,27 +55,37 @@ export class TimeBoard {
   /** For repartition topics: earlier end offsets, which the readers must reach. They are renewed when all readers have reached them. */
   readonly #targetOffsets = new Map<Source, readonly number[]>();
   readonly #lagMax: number;
+  readonly #order: OrderBoard;
 
   constructor(times: TimePlan, partitionIdleMs: number, lagMax: number = repartitionLagMax) {
     this.#lagMax = lagMax;
     this.#times = times;
+    this.#order = new OrderBoard(times.order, lagMax);
     this.#idleMs = partitionIdleMs;
   }
 
-  /** Returns a function that gives the update for each partition. `nowMs` is on a monotonic clock. */
-  computeUpdates(snapshot: Snapshot, nowMs: number): (source: Source, partition: number) => TimeUpdate {
+  /** The snapshot has the sources of `TimePlan.observed`. `nowMs` is on a monotonic clock. */
+  computeUpdates(snapshot: Snapshot, nowMs: number): Updates {
+    const tracked = new Map([...snapshot].filter(([source]) => this.#times.tracked.has(source)));
+    return { timeOf: this.#timeUpdates(tracked, nowMs), order: this.#order.computeUpdates(snapshot) };
+  }
+
+  #timeUpdates(snapshot: Snapshot, nowMs: number): Updates['timeOf'] {
     const sources = this.#sourceTimes(snapshot, nowMs);
     const timeOf = (source: Source): SourceTime => sources.get(source) as SourceTime;
     const times = this.#times;
     const awaited = new Map<Source, readonly boolean[]>();
     const congested = new Map<Source, string>();
     for (const [source, { partitions }] of sources) {
-      if (source.topic.isInternal) awaited.set(source, this.#awaited(source, partitions));
+      // A sorted topic limits its writers itself.
+      if (source.topic.isInternal && !times.order.isSorted(source))
+        awaited.set(source, this.#awaited(source, partitions));
       if (awaited.get(source)?.includes(true) !== true) continue;
       for (const writer of times.sourcesOf(times.writersOf(source.topic)))
         congested.set(writer, times.plan.topicOf(source.topic));
     }
     return (source, partition) => {
+      if (!sources.has(source)) return undefined;
       const { partitions, upstream } = timeOf(source);
       let slowestMs = Infinity;
       for (const peer of times.peersOf(source))

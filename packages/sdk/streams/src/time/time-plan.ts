@@ -1,6 +1,7 @@
 /** Which inputs decide the event time of which operators. */
 import type { Graph, Node, Source, StoreSpec, TopicRef } from '../graph/graph.ts';
 import type { Plan, Stage } from '../graph/plan.ts';
+import { OrderPlan } from '../order/order-plan.ts';
 
 /** An input whose time must not be left far behind. `isLocal`: only its partition in the same task. */
 interface Peer {
@@ -15,6 +16,9 @@ export class TimePlan {
   readonly tracked: ReadonlySet<Source>;
   /** The input topics before an operator with an idle timeout. Their tasks commit their times too. */
   readonly watched: ReadonlySet<Source>;
+  readonly order: OrderPlan;
+  /** The sources whose commits the tasks need: those that are tracked or ordered. */
+  readonly observed: ReadonlySet<Source>;
   readonly #graph: Graph;
   readonly #parents = new Map<Node, Node[]>();
   readonly #peers = new Map<Source, Peer[]>();
@@ -28,7 +32,7 @@ export class TimePlan {
       for (const child of [...node.children, ...node.sides]) this.#parents.set(child, [...this.parentsOf(child), node]);
     const tracked = new Set<Source>();
     for (const spec of graph.stores.values()) {
-      const sources = spec.time === undefined ? [] : this.#sourcesIn(this.#before(this.nodesOf(spec), true));
+      const sources = spec.time === undefined ? [] : this.#sourcesIn(this.#before(this.timeNodesOf(spec), true));
       if (sources.length < 2) continue;
       const external = sources.filter(({ topic }) => !topic.isInternal);
       const peers = external.map((source) => ({ source, isLocal: external.length === sources.length }));
@@ -37,6 +41,8 @@ export class TimePlan {
     }
     for (const source of tracked) if (source.topic.isInternal) this.#peers.set(source, [{ source, isLocal: false }]);
     this.tracked = tracked;
+    this.order = new OrderPlan(plan);
+    this.observed = new Set([...tracked, ...this.order.sources]);
     const withTimeouts = [...graph.stores.values()].filter(({ idleTimeoutMs }) => idleTimeoutMs !== undefined);
     this.watched = new Set(withTimeouts.flatMap((spec) => this.inputsOf(spec)));
   }
@@ -50,7 +56,7 @@ export class TimePlan {
 
   /** The input topics whose records reach a store, also through repartition topics. */
   inputsOf(spec: StoreSpec): Source[] {
-    return this.#sourcesIn(this.#before(this.nodesOf(spec), true)).filter(({ topic }) => !topic.isInternal);
+    return this.#sourcesIn(this.#before(this.timeNodesOf(spec), true)).filter(({ topic }) => !topic.isInternal);
   }
 
   commitsTimeOf(source: Source): boolean {
@@ -73,7 +79,12 @@ export class TimePlan {
   }
 
   nodesOf(spec: StoreSpec): Node[] {
-    return this.#graph.nodes.filter(({ stores }) => stores.includes(spec));
+    return this.#graph.nodesOf(spec);
+  }
+
+  /** The nodes whose records decide the time of a store. */
+  timeNodesOf(spec: StoreSpec): Node[] {
+    return this.#sharingTimeWith(spec).flatMap((one) => this.nodesOf(one));
   }
 
   writersOf(topic: TopicRef): Node[] {
@@ -91,14 +102,14 @@ export class TimePlan {
 
   /** Whether a store gets the records of one input partition, in their order. Its own records then tell the time. */
   isInOrder(spec: StoreSpec): boolean {
-    const before = this.#before(this.nodesOf(spec), true);
+    const before = this.#before(this.timeNodesOf(spec), true);
     const sources = this.#sourcesIn(before);
     const writers = sources.flatMap(({ topic }) => (topic.isInternal ? this.writersOf(topic) : []));
     const isChain =
       new Set(sources.map(({ node }) => this.stageOf(node))).size === sources.length &&
       writers.length === sources.length - 1;
     // Of two branches that meet again, one may wait for a call or for the commit.
-    const hasFork = this.nodesOf(spec).length > 1 || before.some((node) => this.parentsOf(node).length > 1);
+    const hasFork = this.timeNodesOf(spec).length > 1 || before.some((node) => this.parentsOf(node).length > 1);
     const isUneven =
       hasFork &&
       before.some(({ isAsync, handling, sink }) => isAsync === true || (handling === 'keeps' && sink === undefined));
@@ -112,8 +123,14 @@ export class TimePlan {
 
   /** Whether another operator may hold back records for this store until its own time advances. */
   isBehindDelay(spec: StoreSpec): boolean {
-    const before = this.#before(this.nodesOf(spec), true);
-    return before.some(({ stores }) => stores.some((other) => other !== spec && other.time === 'delays'));
+    const before = this.#before(this.timeNodesOf(spec), true);
+    return before.some(({ stores }) =>
+      stores.some((other) => !this.#sharingTimeWith(spec).includes(other) && other.time === 'delays'),
+    );
+  }
+
+  #sharingTimeWith(spec: StoreSpec): readonly StoreSpec[] {
+    return this.#graph.joinedWindows.get(spec) ?? [spec];
   }
 
   #sourcesIn(nodes: readonly Node[]): Source[] {

@@ -8,6 +8,7 @@
  *
  * All times are milliseconds since 1970, or -1 while they are unknown.
  */
+import { marksSeparator } from '../order/marks.ts';
 
 /** What a task commits with the offset of one input partition. */
 export interface Watermarks {
@@ -51,7 +52,8 @@ export function encodeWatermarks({ timeMs, reachedMs, wasIdle, outputs }: Waterm
 }
 
 /** An offset that a tool or version 0.3.0 has committed has no watermarks. Its times are unknown until its task commits. */
-export function decodeWatermarks(metadata: string): Watermarks {
+export function decodeWatermarks(text: string): Watermarks {
+  const [metadata = ''] = text.split(marksSeparator, 1);
   if (!encodedPattern.test(metadata)) return { timeMs: -1, reachedMs: -1, wasIdle: false, outputs: new Map() };
   const [, timeMs, reachedMs, wasIdle, ...rows] = JSON.parse(metadata) as Encoded;
   const outputs = new Map(rows.map(([name, time, writtenMs, isIdle]) => [name, { timeMs: time, writtenMs, isIdle }]));

@@ -1,0 +1,115 @@
+/**
+ * The earlier versions of a table's rows, in a second store. A table has them if it sets `historyMs`, or if it cannot wait for a stream
+ * that joins it (see `OrderPlan.tablesAhead`). The id of a version is its key and the time from which it was valid. It is deleted when no
+ * record from before its end is expected any more.
+ */
+import { anyValue } from '../encoding/codec.ts';
+import { entryId, sizedId, timeId } from '../encoding/ids.ts';
+import type { Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
+import type { Store, Timed } from '../state/store.ts';
+
+export const historyShape = 'versions of rows';
+
+export interface HistorySettings {
+  /** The store of the current rows, and that of their versions. */
+  readonly table: StoreSpec;
+  readonly versions: StoreSpec;
+  /** Set if the user has asked for versions. An update that is older than its row then only adds a version. */
+  readonly historyMs: number | undefined;
+  readonly isAhead: boolean;
+}
+
+export class History {
+  readonly #task: TaskContext;
+  readonly #settings: HistorySettings;
+  readonly #rows: Store;
+  readonly #versions: Store;
+  /** No stored record before this time is on its way to the task. */
+  #passedMs = -1;
+
+  constructor(task: TaskContext, settings: HistorySettings) {
+    this.#task = task;
+    this.#settings = settings;
+    this.#rows = task.store(settings.table);
+    this.#versions = task.store(settings.versions);
+  }
+
+  /** The version that was valid at a time. */
+  rowAt(key: unknown, atMs: number): Timed | undefined {
+    const { table, historyMs } = this.#settings;
+    const packedKey = table.key.pack(key);
+    const row = this.#rows.get(entryId(packedKey));
+    if (row !== undefined && row.timestamp <= atMs) return row;
+    const { recordTimeMs } = this.#versions;
+    if (row === undefined && atMs >= recordTimeMs) return undefined;
+    // Without `historyMs`, a record that is out of order meets the current row, as in any other join.
+    const isBeforeHistory = row !== undefined && row.timestamp > recordTimeMs;
+    if (isBeforeHistory || atMs < this.#keptFromMs) return historyMs === undefined ? row : undefined;
+    const version = this.#versionsOf(packedKey, -1, atMs + 1).at(-1);
+    const [stored = null] = (version?.value ?? []) as unknown[];
+    if (version === undefined || stored === null) return undefined;
+    return {
+      value: table.value === anyValue ? stored : table.value.unpack(stored as string),
+      timestamp: version.timestamp,
+    };
+  }
+
+  /** Wraps the operator that writes the rows. */
+  before(write: Receiver): Receiver {
+    const { table, historyMs } = this.#settings;
+    return (key, value, timestamp, old) => {
+      if (key === null) {
+        write(key, value, timestamp, old);
+        return;
+      }
+      const packedKey = table.key.pack(key);
+      const row = this.#rows.get(entryId(packedKey));
+      this.#versions.observe(timestamp);
+      if (historyMs !== undefined) {
+        const next =
+          row !== undefined && row.timestamp <= timestamp
+            ? undefined
+            : (this.#versionsOf(packedKey, timestamp + 1, Infinity)[0] ?? row);
+        // A row far ahead of the clock would otherwise reject all updates until then.
+        if (next !== undefined && next.timestamp <= this.#task.horizonMs) {
+          this.add(key, { value, timestamp }, next.timestamp);
+          return;
+        }
+      }
+      if (row !== undefined && row.timestamp < timestamp) this.add(key, row, timestamp);
+      write(key, value, timestamp, old);
+      if (this.#rows.get(entryId(packedKey)) === undefined) this.add(key, { value: null, timestamp }, timestamp);
+    };
+  }
+
+  /** Adds a version that was valid until `endMs`. Null is a deletion. */
+  add(key: unknown, { value, timestamp }: Timed, endMs: number): void {
+    const { table } = this.#settings;
+    const id = prefixOf(table.key.pack(key)) + timeId(timestamp);
+    this.#versions.put(id, [value === null || table.value === anyValue ? value : table.value.pack(value)], timestamp);
+    this.#versions.schedule(Math.min(endMs, this.#task.horizonMs), `v${id}`);
+  }
+
+  expire(): void {
+    const { recordTimeMs } = this.#versions;
+    this.#passedMs = Math.max(this.#passedMs, Math.min(this.#task.pendingMs, recordTimeMs));
+    this.#versions.takeDue((name) => this.#versions.delete(name.slice(1)), this.#keptFromMs);
+  }
+
+  get #keptFromMs(): number {
+    const { historyMs, isAhead } = this.#settings;
+    return Math.min(
+      historyMs === undefined ? Infinity : this.#versions.timeMs - historyMs,
+      isAhead ? this.#passedMs : Infinity,
+    );
+  }
+
+  #versionsOf(packedKey: string, fromMs: number, toMs: number): Timed[] {
+    const prefix = prefixOf(packedKey);
+    return this.#versions.list(prefix + timeId(fromMs), prefix + timeId(toMs));
+  }
+}
+
+function prefixOf(packedKey: string): string {
+  return entryId(sizedId(packedKey));
+}

@@ -1,0 +1,115 @@
+/** Fails the records whose keys can never meet those of the other side of a join. They would otherwise only miss their rows. */
+import { types } from 'node:util';
+import { isBytes, partitionOfKey } from '@ottla/client-core';
+import type { Codec } from '../encoding/codec.ts';
+import { bytesOf, entriesEnd, entryId, packedKeyOf } from '../encoding/ids.ts';
+import { shownKey } from '../encoding/keys.ts';
+import type { Flow, StoreSpec, TaskContext } from '../graph/graph.ts';
+import { comparedKeysMax } from '../limits.ts';
+import type { Store } from '../state/store.ts';
+import { through } from './flows.ts';
+
+/**
+ * Two serdes of the user may give equal keys the same bytes, or not: with a schema registry, each key begins with the id of its schema.
+ * Only a record shows which is the case. Other codecs are compared when the topology is built.
+ */
+export function checkedSerdes(flow: Flow, other: Codec, join: string, hasWindows = false): Flow {
+  const { key: own, graph } = flow;
+  if (own.format !== 'custom' || own.serde === other.serde) return flow;
+  graph.encoders.add(own).add(other);
+  const reason = `the two sides of ${join} have key serdes that give equal keys different bytes, as two schemas do, so equal keys are in different partitions`;
+  const remedy =
+    'give both sides the same plain key with selectKey, such as selectKey(({ id }) => id); for a table, call it on the stream of its topic, and then toTable';
+  const checked = through(flow, 'check keys', (task, forward) => (key, value, timestamp, old) => {
+    const plain = hasWindows ? (key as { readonly key: unknown }).key : key;
+    const packed = plain === null ? '' : own.pack(plain);
+    const expected = plain === null ? '' : other.pack(plain);
+    if (packed !== expected) {
+      const partitionOf = (binary: string): number => partitionOfKey(bytesOf(binary), task.partitionCount);
+      if (partitionOf(packed) !== partitionOf(expected)) throw new TypeError(`${reason}; ${remedy}`);
+      task.warnOnce('streams.join.keys', { in: join, reason: `${reason} as soon as the topics have several`, remedy });
+    }
+    forward(key, value, timestamp, old);
+  });
+  checked.node.handling = 'passes';
+  return checked;
+}
+
+/** Lists the packed keys of one side of a join, from this one on. */
+export type KeyLister = (fromPackedKey: string) => Iterable<string>;
+
+function keysIn(store: Store): KeyLister {
+  return function* (from) {
+    for (const { id } of store.scan(entryId(from), entriesEnd)) yield packedKeyOf(id);
+  };
+}
+
+/**
+ * Returns the check for a key that has found no partner. It throws if the other side has keys, and none of them is of the same kind. Other
+ * codecs than these two reject a key of the wrong type themselves.
+ */
+export function missCheck(codec: Codec, list: KeyLister, join: string): (key: unknown) => void {
+  if (codec.format !== 'json' && codec.format !== 'any') return () => undefined;
+  // The bytes of JSON have the fields in their given order, and the bytes choose the partition.
+  const isOrdered = codec.format === 'json';
+  const accepted: unknown[] = [];
+  return (key) => {
+    if (accepted.length > 0 && accepted.some((one) => isAlike(key, one, isOrdered))) return;
+    const packed = codec.pack(key);
+    const stored = codec.unpack(packed);
+    if (accepted.some((one) => isAlike(stored, one, isOrdered))) return;
+    let other: unknown;
+    // Keys of one type have the same first byte, or sort next to each other.
+    for (const from of [packed.slice(0, 1), '']) {
+      let count = 0;
+      for (const packedKey of list(from)) {
+        other = codec.unpack(packedKey);
+        if (isAlike(stored, other, isOrdered)) return void accepted.push(other);
+        count += 1;
+        if (count >= comparedKeysMax) break;
+      }
+    }
+    if (other === undefined) return;
+    const remedy = isAlike(stored, other, false)
+      ? 'JSON keys are compared by their bytes, so give the fields of both the same order'
+      : 'give both the same type and fields';
+    throw new TypeError(
+      `the key ${shownKey(key)} can never match in ${join}, whose other side has keys such as ${shownKey(other)}; ${remedy}. If such keys have been processed, reset the application`,
+    );
+  };
+}
+
+/** Whether two keys have the same type, and objects the same fields. Null may stand for any type. */
+function isAlike(one: unknown, other: unknown, isOrdered: boolean): boolean {
+  if (one === null || other === null) return true;
+  if (typeof one !== 'object' || typeof other !== 'object') return typeof one === typeof other;
+  const kind = kindOf(one);
+  if (kind !== kindOf(other)) return false;
+  if (kind === 'bytes' || kind === 'date') return true;
+  const names = Object.keys(one);
+  const otherNames = Object.keys(other);
+  const isMemberAlike = (name: string): boolean =>
+    isAlike(Reflect.get(one, name) ?? null, Reflect.get(other, name) ?? null, isOrdered);
+  if (kind === 'array') return names.every(isMemberAlike);
+  const isAt = (name: string, index: number): boolean =>
+    isOrdered ? otherNames[index] === name : otherNames.includes(name);
+  return names.length === otherNames.length && names.every((name, index) => isAt(name, index) && isMemberAlike(name));
+}
+
+function kindOf(key: object): 'array' | 'bytes' | 'date' | 'object' {
+  if (Array.isArray(key)) return 'array';
+  if (isBytes(key)) return 'bytes';
+  return types.isDate(key) ? 'date' : 'object';
+}
+
+/** For the rows of a table. Windows have no keys that a user makes. */
+export function rowMissCheck(
+  task: TaskContext,
+  { origins }: { readonly origins: readonly StoreSpec[] },
+  join: string,
+): (key: unknown) => void {
+  const [spec] = origins;
+  return spec === undefined || spec.windows !== undefined
+    ? () => undefined
+    : missCheck(spec.key, keysIn(task.store(spec)), join);
+}

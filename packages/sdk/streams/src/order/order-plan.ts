@@ -1,0 +1,153 @@
+/**
+ * Which inputs a task must read in the order of time, and which of them wait for which.
+ *
+ * A join with a table must get its records as one process would read them: by time, and rows first at a tie. For input topics, the task
+ * merges its partitions. A repartition topic mixes the records of several writers, and more may be on their way. So its reader sorts
+ * them, and waits until all writers have passed them. Only the repartition topics before such a join are sorted.
+ */
+import type { Graph, Join, Node, Source, StoreSpec } from '../graph/graph.ts';
+import { type Plan, reachedFrom, type Stage } from '../graph/plan.ts';
+
+export class OrderPlan {
+  /** The sorted repartition topics, and the input topics of the stages that read or write them. Their tasks commit `OrderMarks`. */
+  readonly sources: ReadonlySet<Source>;
+  /** Sorted topics that get the two halves of one update, such as those of a count and a sum that are joined. */
+  readonly paired: ReadonlySet<Source>;
+  /** The stores of tables that cannot wait for a stream that joins them, because that stream comes through a loop. They need versions. */
+  readonly tablesAhead: readonly StoreSpec[];
+  /** The joins for which versions do not suffice, because records from inside and outside a loop are mixed before them. */
+  readonly racing: readonly Join[];
+  readonly #graph: Graph;
+  readonly #stages = new Map<Source, Stage>();
+  readonly #writers = new Map<Source, readonly Source[]>();
+  readonly #tieRanks = new Map<Source, number>();
+  readonly #depths = new Map<Source, number>();
+
+  constructor({ graph, stages }: Plan) {
+    this.#graph = graph;
+    for (const stage of stages) for (const source of stage.sources) this.#stages.set(source, stage);
+    for (const source of graph.sources) this.#writers.set(source, graph.sourcesOf(graph.writersOf(source)));
+    const lookups = graph.joins.filter(({ kind }) => kind === 'lookup');
+    const halves = graph.joins.map((join) => (join.kind === 'tables' ? this.#pairedOf(join) : []));
+    this.paired = new Set(halves.flat());
+    const needing = [...graph.needsOrder, ...[...this.paired].map(({ node }) => node)];
+    const sorted = graph.sourcesOf(needing, 'all').filter(({ topic }) => topic.isInternal);
+    const involved = sorted.flatMap((source) => [source, ...this.writersOf(source)]);
+    const beside = involved.flatMap((source) => this.#stageOf(source).sources.filter(({ topic }) => !topic.isInternal));
+    this.sources = new Set([...sorted, ...beside]);
+    this.#rankTies(lookups, halves);
+    this.#measureDepths(sorted, lookups);
+    const waiting = lookups.filter(({ origins }) => origins !== undefined);
+    this.tablesAhead = waiting.flatMap(({ left, origins = [] }) =>
+      origins.filter((spec) => Math.max(...this.#depthsAt(graph.nodesOf(spec))) > Math.min(...this.#depthsAt([left]))),
+    );
+    this.racing = waiting.filter((join) => this.#isRacing(join));
+  }
+
+  isSorted(source: Source): boolean {
+    return source.topic.isInternal && this.sources.has(source);
+  }
+
+  /** The sources whose records are written to a repartition topic. Empty for an input topic. */
+  writersOf(source: Source): readonly Source[] {
+    return this.#writers.get(source) ?? [];
+  }
+
+  /** Of two records with the same time, the one with the lower rank is processed first. */
+  tieRankOf(source: Source): number {
+    return this.#tieRanks.get(source) ?? 0;
+  }
+
+  /** Tables come before the streams that join them. The names decide the rest, so that the order of a program's lines does not. */
+  inTieOrder(sources: readonly Source[]): Source[] {
+    return sources.toSorted(
+      (one, other) => this.tieRankOf(one) - this.tieRankOf(other) || (one.topic.name < other.topic.name ? -1 : 1),
+    );
+  }
+
+  /** The sources of the same stage whose earlier records a record of this source waits for, including itself. */
+  awaitedBy(source: Source): Source[] {
+    const depth = this.#depthOf(source);
+    return this.#stageOf(source).sources.filter((other) => this.sources.has(other) && this.#depthOf(other) >= depth);
+  }
+
+  #isRacing({ left, right, origins = [] }: Join): boolean {
+    const graph = this.#graph;
+    const isMixed = (nodes: readonly Node[]): boolean => new Set(this.#depthsAt(nodes)).size > 1;
+    return (
+      Math.min(...this.#depthsAt([right])) < Math.max(...this.#depthsAt([left])) ||
+      origins.some((spec) => isMixed(graph.nodesOf(spec))) ||
+      graph.sourcesOf([left, right], 'all').some((source) => isMixed(graph.writersOf(source)))
+    );
+  }
+
+  #depthsAt(nodes: readonly Node[]): number[] {
+    return this.#graph.sourcesOf(nodes).map((source) => this.#depthOf(source));
+  }
+
+  #stageOf(source: Source): Stage {
+    return this.#stages.get(source) as Stage;
+  }
+
+  #depthOf(source: Source): number {
+    return this.#depths.get(source) ?? 0;
+  }
+
+  #pairedOf({ left, right }: Join): Source[] {
+    const [lefts, rights] = [this.#graph.sourcesOf([left]), this.#graph.sourcesOf([right])];
+    const haveOneWriter = (one: Source, other: Source): boolean =>
+      one !== other && this.writersOf(one).some((writer) => this.writersOf(other).includes(writer));
+    return lefts.flatMap((one) => rights.flatMap((other) => (haveOneWriter(one, other) ? [one, other] : [])));
+  }
+
+  /** A chain of joins needs one pass for each. If two topics are each other's table, no order is right for both joins. */
+  #rankTies(lookups: readonly Join[], halves: readonly Source[][]): void {
+    const pairs = lookups.flatMap(({ left, right }) => {
+      const [records, rows] = [this.#graph.sourcesOf([left]), this.#graph.sourcesOf([right], 'stage')];
+      const isBoth = (source: Source): boolean => records.includes(source) && rows.includes(source);
+      return rows.flatMap((row) => records.flatMap((record) => (isBoth(row) && isBoth(record) ? [] : { row, record })));
+    });
+    for (let passes = this.#graph.joins.length; passes > 0; passes -= 1) {
+      // The halves of an update run together, so neither may come before the rows that the other one needs.
+      for (const sources of halves) {
+        const rank = Math.max(...sources.map((source) => this.tieRankOf(source)));
+        for (const source of sources) this.#tieRanks.set(source, rank);
+      }
+      for (const { row, record } of pairs)
+        this.#tieRanks.set(record, Math.max(this.tieRankOf(record), this.tieRankOf(row) + 1));
+    }
+  }
+
+  /**
+   * A stage may read a topic that it writes itself, also through other stages. If its other inputs waited for that topic, each record
+   * would need a commit before the next one could run. So the sources that lead to such a topic are deeper than it, and a source waits
+   * only for those that are at least as deep. Without a loop, all depths are 0.
+   */
+  #measureDepths(sorted: readonly Source[], lookups: readonly Join[]): void {
+    const graph = this.#graph;
+    const readersOf = (stage: Stage): Stage[] =>
+      sorted
+        .filter((one) => this.writersOf(one).some((writer) => this.#stageOf(writer) === stage))
+        .map((one) => this.#stageOf(one));
+    const looped = sorted.filter((source) => {
+      const later = reachedFrom([this.#stageOf(source)], readersOf);
+      return this.writersOf(source).some((writer) => later.includes(this.#stageOf(writer)));
+    });
+    if (looped.length === 0) return;
+    const sourcesOf = (...nodes: Node[]): Source[] => graph.sourcesOf(nodes, 'stage');
+    const isDirect = (source: Source): boolean => !looped.includes(source);
+    const deepen = (sources: readonly Source[], depth: number): void => {
+      for (const source of sources) this.#depths.set(source, Math.max(this.#depthOf(source), depth));
+    };
+    const deepestOf = (sources: readonly Source[]): number => Math.max(0, ...sources.map((one) => this.#depthOf(one)));
+    for (let passes = looped.length + lookups.length; passes > 0; passes -= 1) {
+      for (const source of looped) deepen(sourcesOf(...graph.writersOf(source)), this.#depthOf(source) + 1);
+      // A record must at least wait for its rows. A join of two input topics must not notice a loop beside it.
+      for (const { left, right } of lookups) {
+        const [records, rows] = [sourcesOf(left), sourcesOf(right)];
+        deepen(rows.filter(isDirect), deepestOf(records));
+        if (rows.every(isDirect)) deepen([...records, ...rows].filter(isDirect), deepestOf(rows));
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Fails a record of a join whose two sides were partitioned differently, for example by librdkafka and by Kafka's Java client. If all
+ * producers use one other partitioner, equal keys still meet, so a misplaced record alone is no failure.
+ */
+import { partitionOfKey } from '@ottla/client-core';
+import { binaryOf, bytesOf, entriesEnd, packedKeyOf } from '../encoding/ids.ts';
+import type { Graph, Source, StoreSpec } from '../graph/graph.ts';
+import { partitionerChanceMax } from '../limits.ts';
+import type { Store } from '../state/store.ts';
+
+/** What the keys of an input topic show of its partitioner. The tasks of an instance share it. */
+export class KeyEvidence {
+  /** Distinct keys in the partitions that the Java client gives them, and in others. Each has at most `needed`. */
+  readonly expected: Set<string> = new Set();
+  readonly misplaced: Set<string> = new Set();
+  /** Another partitioner agrees on so many keys only by a negligible chance. */
+  readonly needed: number;
+
+  constructor(partitionCount: number) {
+    this.needed = Math.ceil(Math.log(partitionerChanceMax) / -Math.log(partitionCount));
+  }
+
+  get isJava(): boolean {
+    return this.expected.size >= this.needed && this.misplaced.size === 0;
+  }
+
+  note(key: Uint8Array, isMisplaced: boolean): void {
+    const keys = isMisplaced ? this.misplaced : this.expected;
+    if (keys.size < this.needed) keys.add(binaryOf(key));
+  }
+}
+
+interface Side {
+  readonly source: Source;
+  /** Undefined for a repartition topic, which Streams partitions as the Java client does. */
+  readonly evidence: KeyEvidence | undefined;
+}
+
+export class PartitionerCheck {
+  readonly #topic: string;
+  readonly #evidence: KeyEvidence;
+  readonly #partners: readonly Side[];
+
+  /** Undefined if the source is no side of a join. `evidenceOf` is undefined for a repartition topic. */
+  static of(
+    graph: Graph,
+    source: Source,
+    evidenceOf: (source: Source) => KeyEvidence | undefined,
+  ): PartitionerCheck | undefined {
+    const partners = graph.joins
+      .flatMap(({ left, right }) => {
+        const [lefts, rights] = [graph.sourcesOf([left]), graph.sourcesOf([right])];
+        return [...(lefts.includes(source) ? rights : []), ...(rights.includes(source) ? lefts : [])];
+      })
+      .filter((partner) => partner !== source && partner.topic.isAddressed !== true);
+    const evidence = partners.length === 0 ? undefined : evidenceOf(source);
+    const sides = partners.map((partner) => ({ source: partner, evidence: evidenceOf(partner) }));
+    return evidence && new PartitionerCheck(source.topic.name, evidence, sides);
+  }
+
+  private constructor(topic: string, evidence: KeyEvidence, partners: readonly Side[]) {
+    this.#topic = topic;
+    this.#evidence = evidence;
+    this.#partners = partners;
+  }
+
+  /** The topic of a table may stay quiet after a restart. Only these formats certainly store the bytes of the topic. */
+  noteRows({ key }: StoreSpec, store: Store, partition: number, partitionCount: number): void {
+    if (key.format === 'custom' || key.format === 'json') return;
+    let left = 2 * this.#evidence.needed;
+    for (const { id } of store.scan('', entriesEnd)) {
+      const bytes = bytesOf(packedKeyOf(id));
+      this.#evidence.note(bytes, partitionOfKey(bytes, partitionCount) !== partition);
+      left -= 1;
+      if (left === 0) return;
+    }
+  }
+
+  /** Throws if the record fails. */
+  check(key: Uint8Array, isMisplaced: boolean): void {
+    const own = this.#evidence;
+    own.note(key, isMisplaced);
+    for (const { source, evidence } of this.#partners) {
+      if (isMisplaced && (evidence?.isJava ?? true)) throw mismatch(this.#topic);
+      if (evidence !== undefined && evidence.misplaced.size >= evidence.needed && own.isJava)
+        throw mismatch(source.topic.name);
+    }
+  }
+}
+
+function mismatch(topic: string): RangeError {
+  return new RangeError(
+    `topic ${topic} has keys in other partitions than the other side of its join, so their pairs would be missed; its producer probably has another partitioner, as librdkafka has by default. Read it with stream('${topic}').repartition({ name }), and toTable for a table. If the application has run before, reset it`,
+  );
+}

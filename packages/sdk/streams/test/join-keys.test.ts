@@ -1,0 +1,117 @@
+/** A join fails the records whose keys can never meet, and the remedy of each error works. */
+import { crc32 } from 'node:zlib';
+import { silentLogger } from '@ottla/base';
+import { expect, test } from 'vitest';
+import { type Serde, serdes, TestDriver, Topology } from '../src/index.ts';
+import { schemaSerde } from './drawn-joins/inputs.ts';
+
+const ids = Array.from({ length: 60 }, (_, id) => id);
+const pair = (): string => 'pair';
+const topicWith = (name: string, key: Serde<unknown>) => ({ name, key, value: serdes.string });
+
+function pairsOf(topology: Topology, write: (driver: TestDriver, id: number) => void, partitions = 3): number {
+  const driver = new TestDriver(topology, { partitions, logger: silentLogger });
+  for (const id of ids) write(driver, id);
+  return driver.read('out').filter(({ value }) => value === 'pair').length;
+}
+
+test('tables whose keys have different schemas fail with several partitions, and are joined after selectKey', () => {
+  const topics = [topicWith('a', schemaSerde(1)), topicWith('b', schemaSerde(2))];
+  const joining = (isMended: boolean): Topology => {
+    const topology = new Topology();
+    const [left, right] = topics.map((topic) =>
+      isMended
+        ? topology
+            .stream(topic)
+            .selectKey((key) => (key as { id: number }).id as unknown)
+            .toTable(topic.name)
+        : topology.table(topic),
+    );
+    left!
+      .join(right!, pair)
+      .toStream()
+      .selectKey(() => 'key')
+      .to('out');
+    return topology;
+  };
+  const write = (driver: TestDriver, id: number): void => {
+    for (const topic of topics) driver.write(topic, { key: { id }, value: 'x' });
+  };
+
+  expect(() => pairsOf(joining(false), write)).toThrow(/different bytes.*selectKey/);
+  expect([pairsOf(joining(false), write, 1), pairsOf(joining(true), write)]).toEqual([60, 60]);
+});
+
+const foreignKeys = {
+  'same order': (id: number) => ({ id, tenant: 't' }),
+  'same type': (id: number) => ({ tenant: 't', id: String(id) }),
+  'same type and fields': (id: number) => id,
+};
+
+test.each(
+  Object.entries(foreignKeys).flatMap(([remedy, keyOf]) =>
+    ['rows', 'orders', 'global'].map((first) => [remedy, first, keyOf] as const),
+  ),
+)('a JSON key that lacks the %s fails its record (%s first)', (remedy, first, keyOf) => {
+  const rows = topicWith('rows', serdes.json);
+  const pairsWith = (foreignKey: (id: number) => unknown): number => {
+    const topology = new Topology();
+    if (first === 'global')
+      topology
+        .stream('orders')
+        .join(topology.globalTable(rows), pair, { key: (_key, id) => foreignKey(Number(id)) as object })
+        .to('out');
+    else
+      topology
+        .table('orders')
+        .join(topology.table(rows), pair, { name: 'pairs', foreignKey: (id) => foreignKey(Number(id)) as object })
+        .toStream()
+        .to('out');
+    const driver = new TestDriver(topology, { partitions: 3 });
+    const writes = [
+      (id: number) => driver.write(rows, { key: { tenant: 't', id }, value: 'x' }),
+      (id: number) => driver.write('orders', { key: `o${id}`, value: String(id) }),
+    ];
+    for (const write of first === 'orders' ? writes.toReversed() : writes) for (const id of ids.slice(0, 10)) write(id);
+    return driver.read('out').length;
+  };
+
+  expect(() => pairsWith(keyOf)).toThrow(remedy);
+  expect(pairsWith((id) => ({ tenant: 't', id }))).toBe(10);
+});
+
+test('a table may have keys of several types', () => {
+  const topology = new Topology();
+  const keyed = (topic: string) => topology.stream(topic).selectKey((_key, text) => JSON.parse(text!) as object);
+  keyed('orders')
+    .leftJoin(keyed('rows').toTable('rows'), (_order, row) => String(row))
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  for (const value of ['1', '"a"']) driver.write('rows', { value });
+  for (const value of ['2', '"b"']) driver.write('orders', { value });
+
+  expect(driver.counts).toMatchObject({ unmatched: 2, failed: 0 });
+});
+
+test("a topic of librdkafka's partitioner fails beside one of Java's, but not after repartition or beside its own kind", () => {
+  const joining = (isMended: boolean): Topology => {
+    const topology = new Topology();
+    const orders = topology.stream('orders');
+    (isMended ? orders.repartition({ name: 'moved' }) : orders).join(topology.table('rows'), pair).to('out');
+    return topology;
+  };
+  const writing =
+    (...foreign: string[]) =>
+    (driver: TestDriver, id: number): void => {
+      const key = `k${id}`;
+      for (const topic of ['rows', 'orders'])
+        driver.write(topic, { key, value: 'x', ...(foreign.includes(topic) && { partition: crc32(key) % 3 }) });
+    };
+
+  for (const topic of ['rows', 'orders'])
+    expect(() => pairsOf(joining(false), writing(topic))).toThrow(`stream('${topic}').repartition`);
+  expect([pairsOf(joining(true), writing('orders')), pairsOf(joining(false), writing('rows', 'orders'))]).toEqual([
+    60, 60,
+  ]);
+});
