@@ -44,14 +44,18 @@ const scale: Subject = {
 const files = git('grep', '-lE', "withSeeds|seedsOfRun|'fast-check'", '--', 'packages/*.test.ts').split('\n');
 const fileOf = (seed: number): string => files[seed % files.length] ?? '';
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode=built', '--maxWorkers=1', '--bail=1'];
-const tests: Subject = {
-  name: 'tests',
-  commandOf: (seed) => `OTTLA_SEED=${seed} npm run test:all -- ${fileOf(seed)}`,
+const testSubject = (name: string, fileFor: (seed: number) => string): Subject => ({
+  name,
+  commandOf: (seed) => `OTTLA_SEED=${seed} npm run test:all -- ${fileFor(seed)}`,
   run: (seed) =>
-    new SeedProcess([...vitest, fileOf(seed)], fileOf(seed), { OTTLA_SEED: `${seed}` }).result(campaignHangMs),
-};
+    new SeedProcess([...vitest, fileFor(seed)], fileFor(seed), { OTTLA_SEED: `${seed}` }).result(campaignHangMs),
+});
 
-const all = [...scenarios.map(({ name }) => (name === 'scale' ? scale : scenarioSubject(name))), tests];
+const all = [
+  ...scenarios.map(({ name }) => (name === 'scale' ? scale : scenarioSubject(name))),
+  testSubject('tests', fileOf),
+  testSubject('joins', () => 'packages/sdk/streams/test/drawn-joins'),
+];
 const text = { type: 'string' } as const;
 const { values } = parseArgs({ strict: false, options: { minutes: text, seeds: text, workers: text, only: text } });
 const defaults = { seeds: Infinity, minutes: 'seeds' in values ? Infinity : 10, workers: availableParallelism() };

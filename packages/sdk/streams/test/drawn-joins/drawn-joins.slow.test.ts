@@ -1,0 +1,14 @@
+/** Drawn joins have the results of one process. `OTTLA_SEED=7` runs another seed, and `OTTLA_SEED=1-100` runs 10,000 topologies. */
+import { expect, test } from 'vitest';
+import { simulate } from './simulated.ts';
+
+const topologiesPerSeed = 100;
+
+const [firstSeed = 1, lastSeed = firstSeed] = (process.env['OTTLA_SEED'] ?? '1-2').split('-').map(Number);
+const seeds = Array.from({ length: lastSeed - firstSeed + 1 }, (_, index) => firstSeed + index);
+
+test.each(seeds)('drawn joins have the results of one process: seed %i', (seed) => {
+  const outcomes = Array.from({ length: topologiesPerSeed }, (_, index) => simulate(seed * topologiesPerSeed + index));
+
+  expect(outcomes).toContain('equal');
+});

@@ -1,0 +1,465 @@
+/**
+ * A topology of joins from a seed, with the results of the reference. Each step uses earlier streams and tables as often as new topics, which
+ * gives chains, diamonds and joins of a table with itself. A step is left out only if the rule of the reference does not decide its result.
+ */
+import { type Serde, type Stream, type Table, Topology } from '../../src/index.ts';
+import type { Below } from '../simulation.ts';
+import { Inputs, type InputTopic, type Item, idCount, keyKinds, schemaSerde, type TopicWishes } from './inputs.ts';
+import {
+  combine,
+  folded,
+  hasRivals,
+  type JoinMethod,
+  latest,
+  lookedUp,
+  paired,
+  pairsWithin,
+  type Rows,
+  windowCounts,
+} from './reference.ts';
+
+interface Origin {
+  /** The input topics whose records lead here. */
+  readonly topics: readonly string[];
+  /** Whether one input record can come here several times, or after a call. */
+  readonly isUneven: boolean;
+}
+
+interface StreamSide extends Origin {
+  readonly stream: Stream<unknown, number>;
+  readonly items: readonly Item[];
+}
+
+interface TableSide extends Origin {
+  readonly table: Table<unknown, number>;
+  readonly rows: Rows;
+  /** Such rows are only looked up. When their deletions are emitted depends on the other records of their partition. */
+  readonly expires: boolean;
+}
+
+/** What topic `out` must get under one name. `records`: all of them, in any order. `rows`: the last value of each key. */
+export interface Expectation {
+  readonly name: string;
+  readonly kind: 'records' | 'rows';
+  readonly lines: readonly string[];
+}
+
+/** The value of a result that has only half of an update. */
+export const halfUpdate = -1;
+
+const ids = Array.from({ length: 100 }, (_, id) => id);
+
+export class DrawnJoins {
+  readonly topology: Topology = new Topology();
+  readonly inputs: Inputs;
+  readonly expectations: Expectation[] = [];
+  readonly steps: string[] = [];
+  /** Set if some keys cannot meet. A failure with this remedy is then as good as the right result. */
+  remedy: RegExp | undefined;
+  readonly #below: Below;
+  readonly #prefix: string;
+  readonly #partitions: number;
+  readonly #streams: StreamSide[] = [];
+  readonly #tables: TableSide[] = [];
+  /** For each topic, those whose records come first at a tie. */
+  readonly #earlier = new Map<string, Set<string>>();
+
+  /** `prefix` begins the names of all topics. */
+  constructor(below: Below, prefix = '') {
+    this.#prefix = prefix;
+    this.#below = below;
+    this.inputs = new Inputs(below);
+    this.#partitions = [1, 2, 3, 5][below(4)]!;
+    this.steps.push(
+      `${this.inputs.keys.name} keys, ${this.#partitions} partitions${this.inputs.hasTies ? ', ties' : ''}:`,
+    );
+    const steps = [
+      this.#lookUp,
+      this.#lookUp,
+      this.#lookUp,
+      this.#joinTables,
+      this.#joinForeign,
+      this.#mean,
+      this.#joinWindows,
+      this.#count,
+    ];
+    for (let left = 1 + below(4); left > 0 || this.expectations.length === 0; left -= 1) this.#pick(steps).call(this);
+    if (below(10) === 0) this.#joinMismatched();
+  }
+
+  /** All input records by their time of writing, and tables first at a tie. */
+  writes(): { readonly topic: string; readonly record: InputTopic['records'][number] }[] {
+    const rankOf = (topic: string): number => this.#earlier.get(topic)?.size ?? 0;
+    return this.inputs.topics
+      .flatMap(({ name, records }) => records.map((record) => ({ topic: name, record })))
+      .sort((one, other) => one.record.writtenMs - other.record.writtenMs || rankOf(one.topic) - rankOf(other.topic));
+  }
+
+  #pick<One>(all: readonly One[]): One {
+    return all[this.#below(all.length)]!;
+  }
+
+  #name(kind: string, ...of: readonly Origin[]): string {
+    const name = `${kind}${this.steps.length}`;
+    this.steps.push(of.length === 0 ? name : `${name}(${of.map(({ topics }) => topics.join('+')).join(', ')})`);
+    return name;
+  }
+
+  get #keyOption(): { key?: Serde<object> } {
+    return this.inputs.keys === keyKinds.text ? {} : { key: this.inputs.keys.serde() as Serde<object> };
+  }
+
+  #newStream(wishes: Partial<TopicWishes> = {}): StreamSide {
+    const topic = this.inputs.add(this.#prefix + this.#name('events'), { partitions: this.#partitions, ...wishes });
+    const stream = this.topology.stream(topic) as Stream<unknown, number>;
+    return { stream, items: topic.records as readonly Item[], topics: [topic.name], isUneven: false };
+  }
+
+  #newTable(wishes: Partial<TopicWishes> = {}, ttlMs?: number): TableSide {
+    const topic = this.inputs.add(this.#prefix + this.#name(ttlMs ? 'expiring' : 'rows'), {
+      partitions: this.#partitions,
+      hasDeletions: true,
+      ...wishes,
+    });
+    const table = this.topology.table(topic, ttlMs === undefined ? {} : { ttlMs }) as Table<unknown, number>;
+    return {
+      table,
+      rows: latest(topic.records, ttlMs),
+      topics: [topic.name],
+      isUneven: false,
+      expires: ttlMs !== undefined,
+    };
+  }
+
+  #stream(depth = 2): StreamSide {
+    if (this.#streams.length > 0 && this.#below(3) === 0) return this.#pick(this.#streams);
+    const earlier = (): StreamSide => this.#stream(depth - 1);
+    const choices = [
+      () => this.#newStream(),
+      () => this.#newStream(),
+      () => this.#rekey(earlier(), false),
+      () => this.#rekey(earlier(), false),
+      () => this.#rekey(this.#newStream({ partitions: 1 + this.#below(6) }), true),
+      () => this.#filter(earlier()),
+      () => this.#call(earlier()),
+      () => this.#combine(earlier(), earlier()),
+    ];
+    const side = depth === 0 ? this.#newStream() : this.#pick(choices)();
+    this.#streams.push(side);
+    return side;
+  }
+
+  #table(mayExpire: boolean, depth = 2): TableSide {
+    const known = this.#tables.filter(({ expires }) => mayExpire || !expires);
+    if (known.length > 0 && this.#below(3) === 0) return this.#pick(known);
+    const choices = [
+      () => this.#newTable(),
+      () => this.#newTable({}, mayExpire ? 50 + this.#below(300) : undefined),
+      () => this.#toTable(this.#stream(depth - 1), mayExpire),
+      () => this.#toTable(this.#rekey(this.#stream(depth - 1), false), mayExpire),
+      () => this.#reduce(this.#stream(depth - 1)),
+      () => this.#view(this.#table(mayExpire, depth - 1)),
+      () => this.#regroup(this.#table(false, depth - 1)),
+    ];
+    const side = depth === 0 ? this.#newTable() : this.#pick(choices)();
+    this.#tables.push(side);
+    return side;
+  }
+
+  #rekey(side: StreamSide, isExplicit: boolean): StreamSide {
+    const { keys } = this.inputs;
+    const name = this.#name('rekey', side);
+    const idOf = (value: number): number => value % idCount;
+    const moved = side.stream.selectKey((_key, value) => keys.keyOf(idOf(value)));
+    const isImplicit = !isExplicit && keys === keyKinds.text;
+    const stream = isImplicit ? moved : moved.repartition({ name, partitions: this.#partitions, ...this.#keyOption });
+    return { ...side, stream, items: side.items.map((item) => ({ ...item, id: idOf(item.value) })) };
+  }
+
+  #filter(side: StreamSide): StreamSide {
+    const passes = (value: number): boolean => value % 3 !== 1;
+    this.#name('filter', side);
+    return {
+      ...side,
+      stream: side.stream.filter((_key, value) => passes(value)),
+      items: side.items.filter(({ value }) => passes(value)),
+    };
+  }
+
+  #call(side: StreamSide): StreamSide {
+    this.#name('call', side);
+    // The simulation takes the result of a call as it is.
+    return { ...side, stream: side.stream.mapAsync((value) => value as never), isUneven: true };
+  }
+
+  #combine(one: StreamSide, other: StreamSide): StreamSide {
+    const origin = { topics: union(one, other), isUneven: true };
+    if (this.#below(2) === 0 || one.items.length * other.items.length > 3_000) {
+      this.#name('merge', one, other);
+      return { ...origin, stream: one.stream.merge(other.stream), items: [...one.items, ...other.items] };
+    }
+    const options = { name: this.#name('pairs', one, other), withinMs: this.#below(60), ...this.#grace() };
+    return {
+      ...origin,
+      stream: one.stream.join(other.stream, combine, options),
+      items: pairsWithin(one.items, other.items, options.withinMs),
+    };
+  }
+
+  #grace(): { graceMs?: number } {
+    return this.#below(2) === 0 ? {} : { graceMs: this.#pick([0, 5, 100]) };
+  }
+
+  #toTable(side: StreamSide, mayExpire: boolean): TableSide {
+    if (hasRivals(side.items)) return this.#reduce(side);
+    const ttlMs = mayExpire && this.#below(4) === 0 ? 50 + this.#below(300) : undefined;
+    const valueOf = (value: number): number | null => (value % 7 === 0 ? null : value);
+    const name = this.#name(ttlMs === undefined ? 'toTable' : 'toExpiring', side);
+    const table = side.stream.mapValues(valueOf).toTable({ name, ...(ttlMs !== undefined && { ttlMs }) }) as Table<
+      unknown,
+      number
+    >;
+    const rows = latest(
+      side.items.map((item) => ({ ...item, value: valueOf(item.value) })),
+      ttlMs,
+    );
+    return { ...side, table, rows, expires: ttlMs !== undefined };
+  }
+
+  #reduce(side: StreamSide): TableSide {
+    const add = (sum: number, value: number): number => sum + value;
+    const table = side.stream.groupByKey().reduce(add, this.#name('sums', side)) as Table<unknown, number>;
+    const sums = folded(side.items, add);
+    if (!hasRivals(side.items))
+      this.#streams.push({ ...side, stream: table.toStream() as Stream<unknown, number>, items: sums });
+    return { ...side, table, rows: latest(sums), expires: false };
+  }
+
+  #view(side: TableSide): TableSide {
+    this.#name('view', side);
+    const table = side.table.filter((_key, value) => value % 4 > 0).mapValues((value) => value + 1);
+    const rows: Rows = (id, atMs) => {
+      const value = side.rows(id, atMs);
+      return value === null || value % 4 === 0 ? null : value + 1;
+    };
+    return { ...side, table, rows };
+  }
+
+  #regroup(side: TableSide): TableSide {
+    const { keyOf } = this.inputs.keys;
+    const table = side.table
+      .groupBy<unknown, number>((_key, value) => [keyOf(value % 3), value], this.#keyOption)
+      .reduce(
+        (sum, value) => sum + value,
+        (sum, value) => sum - value || null,
+        this.#name('regroup', side),
+      ) as Table<unknown, number>;
+    const rows: Rows = (group, atMs) =>
+      ids.slice(0, idCount).reduce((sum, id) => {
+        const value = side.rows(id, atMs);
+        return value !== null && value % 3 === group ? sum + value : sum;
+      }, 0) || null;
+    return { ...side, table, rows, isUneven: true };
+  }
+
+  #lookUp(side: StreamSide = this.#stream(), rows: TableSide = this.#table(true)): void {
+    if (!this.#orderTies(rows, side)) return;
+    const method = this.#pick(['join', 'leftJoin'] as const);
+    const name = this.#name(method, side, rows);
+    const stream = side.stream[method as 'leftJoin'](rows.table as Table<object, number>, combine, { name });
+    const items = lookedUp(method, side.items, rows.rows);
+    const result = { stream, items, topics: union(side, rows), isUneven: side.isUneven };
+    this.#streams.push(result);
+    this.#expect(
+      name,
+      'records',
+      stream.map((key, value) => [String(this.inputs.keys.idOf(key)), value]),
+      items.map(({ id, value, timestamp }) => `${id}=${value}@${timestamp}`),
+    );
+  }
+
+  /** Notes that the rows come first. False if the rule cannot hold, because a topic would have to come before itself. */
+  #orderTies(rows: Origin, records: Origin): boolean {
+    const earlier = new Set(rows.topics.flatMap((topic) => [topic, ...(this.#earlier.get(topic) ?? [])]));
+    const later = records.topics.filter((topic) => !this.#earlier.get(records.topics[0]!)?.has(topic));
+    if (later.some((topic) => earlier.has(topic))) return !this.inputs.hasTies && !rows.isUneven && !records.isUneven;
+    for (const { name } of this.inputs.topics) {
+      const known = this.#earlier.get(name) ?? new Set();
+      if (later.some((topic) => topic === name || known.has(topic)))
+        this.#earlier.set(name, new Set([...known, ...earlier]));
+    }
+    return true;
+  }
+
+  #joinTables(left: TableSide = this.#table(true), right: TableSide = this.#table(true)): void {
+    const method = this.#pick<JoinMethod>(['join', 'leftJoin', 'outerJoin']);
+    const name = this.#name(`${method}Tables`, left, right);
+    const table = left.table[method as 'outerJoin'](right.table, combine);
+    const rows: Rows = (id, atMs) => paired(method, left.rows(id, atMs), right.rows(id, atMs));
+    this.#expectTable(name, { table, rows, ...both(left, right), expires: left.expires || right.expires });
+  }
+
+  #joinForeign(left: TableSide = this.#table(false), right: TableSide = this.#table(false)): void {
+    const method = this.#pick(['join', 'leftJoin'] as const);
+    const name = this.#name(`${method}Foreign`, left, right);
+    const foreignKey = (value: number): unknown => this.inputs.keys.keyOf(value % idCount);
+    const table = left.table[method as 'leftJoin'](right.table, combine, { name, foreignKey });
+    const rows: Rows = (id, atMs) => {
+      const value = left.rows(id, atMs);
+      return value === null ? null : paired(method, value, right.rows(value % idCount, atMs));
+    };
+    this.#expectTable(name, { table, rows, topics: union(left, right), isUneven: true, expires: false });
+  }
+
+  /** Two aggregations of one stream, which must agree in each result of their join. */
+  #mean(): void {
+    const side = this.#stream();
+    const name = this.#name('mean', side);
+    const counts = side.stream.groupByKey().count(`${name}-counts`);
+    const sums = side.stream.groupByKey().aggregate(
+      () => 0,
+      (_key, _value, sum) => sum + 20,
+      `${name}-sums`,
+    );
+    const table = counts[this.#pick(['join', 'leftJoin', 'outerJoin']) as 'outerJoin'](sums, (count, sum) =>
+      sum === 20 * (count ?? 0) ? count! : halfUpdate,
+    );
+    const rows = latest(
+      folded(
+        side.items.map((item) => ({ ...item, value: 1 })),
+        (count) => count + 1,
+      ),
+    );
+    this.#expectTable(name, { ...side, table, rows, expires: false });
+  }
+
+  #joinWindows(): void {
+    const sides = [this.#stream(), this.#stream()] as const;
+    const method = this.#pick<JoinMethod>(['join', 'leftJoin', 'outerJoin']);
+    const name = this.#name(`${method}Windows`, ...sides);
+    const sizeMs = this.#pick([50, 200]);
+    const [left, right] = sides.map(({ stream }, index) =>
+      stream
+        .groupByKey()
+        .windowedBy({
+          sizeMs,
+          emit: this.#pick(['final', 'final', 'updates'] as const),
+          idleTimeoutMs: 500,
+          ...this.#grace(),
+        })
+        .count(`${name}-${index}`),
+    );
+    const [lefts, rights] = sides.map(({ items }) => windowCounts(items, sizeMs));
+    const lines = [...new Set([...lefts!.keys(), ...rights!.keys()])].flatMap((window) => {
+      const value = paired(method, lefts!.get(window) ?? null, rights!.get(window) ?? null);
+      return value === null ? [] : [`${window}=${value}`];
+    });
+    this.#expectWindows(name, left![method as 'outerJoin'](right!, combine), lines);
+  }
+
+  /** With default options, the records may be a few milliseconds out of order. */
+  #count(): void {
+    const grace = this.#grace();
+    const side =
+      grace.graceMs === undefined && this.#below(2) === 0 ? this.#newStream({ disorderMs: 30 }) : this.#stream();
+    const name = this.#name('windows', side);
+    const lines = Array.from(windowCounts(side.items, 50), ([window, count]) => `${window}=${count}`);
+    this.#expectWindows(
+      name,
+      side.stream
+        .groupByKey()
+        .windowedBy({ sizeMs: 50, ...grace })
+        .count(name),
+      lines,
+    );
+  }
+
+  /** A join of a table whose producer has another schema, order of fields, type of key or partitioner. */
+  #joinMismatched(): void {
+    const { keys } = this.inputs;
+    const full = { everyKeyBelow: ids.length, hasDeletions: false };
+    const faults: [Partial<TopicWishes>, RegExp][] = [[{ isByLibrdkafka: true }, /repartition/]];
+    if (keys === keyKinds.schema) faults.push([{ serde: schemaSerde(2) }, /selectKey/]);
+    if (keys === keyKinds.composite)
+      faults.push(
+        [{ keyOf: (id) => ({ tenant: `t${id % 2}`, id }) }, /same order/],
+        [{ keyOf: (id) => ({ id: String(id), tenant: `t${id % 2}` }) }, /same type/],
+      );
+    const [wishes, remedy] = this.#pick(faults);
+    this.#name(`mismatched-${Object.keys(wishes).join()}`);
+    this.remedy = remedy;
+    const odd = this.#newTable({ ...full, ...wishes });
+    const choice = this.#below(wishes.keyOf === undefined ? 2 : 3);
+    if (choice === 0) this.#lookUp(this.#newStream(full), odd);
+    else if (choice === 1) this.#joinTables(this.#newTable(full), odd);
+    else this.#joinForeign(this.#newTable(full), odd);
+  }
+
+  #expectTable(name: string, side: TableSide): void {
+    this.#tables.push(side);
+    if (side.expires) return;
+    const lines = ids.flatMap((id) => (side.rows(id, Infinity) === null ? [] : [`${id}=${side.rows(id, Infinity)}`]));
+    this.#expect(
+      name,
+      'rows',
+      side.table.toStream().map((key, value) => [String(this.inputs.keys.idOf(key)), value]),
+      lines,
+    );
+  }
+
+  #expectWindows(name: string, table: Table<{ key: unknown; start: number }, number>, lines: readonly string[]): void {
+    this.#expect(
+      name,
+      'rows',
+      table.toStream().map(({ key, start }, value) => [`${this.inputs.keys.idOf(key)}@${start}`, value]),
+      lines,
+    );
+  }
+
+  #expect(
+    name: string,
+    kind: Expectation['kind'],
+    results: Stream<string, number | null>,
+    lines: readonly string[],
+  ): void {
+    results.map((key, value) => [`${name} ${key}`, String(value)]).to(`${this.#prefix}out`);
+    this.expectations.push({ name, kind, lines: lines.toSorted() });
+  }
+}
+
+function union(one: Origin, other: Origin): string[] {
+  return [...new Set([...one.topics, ...other.topics])];
+}
+
+function both(one: Origin, other: Origin): Origin {
+  return { topics: union(one, other), isUneven: one.isUneven || other.isUneven };
+}
+
+/** A record of topic `out`. */
+export interface Written {
+  readonly key: string;
+  readonly value: string;
+  readonly timestamp: number;
+}
+
+export function assertMet({ steps }: DrawnJoins, expectation: Expectation, written: readonly Written[]): void {
+  const surplus = linesOf(expectation, written);
+  const missing = expectation.lines.filter(
+    (line) => !surplus.includes(line) || surplus.splice(surplus.indexOf(line), 1).length === 0,
+  );
+  const shown = (lines: readonly string[]): string => `${lines.length} (${lines.slice(0, 5).join(' ')})`;
+  if (missing.length + surplus.length > 0)
+    throw new Error(
+      `${expectation.name} misses ${shown(missing)} and has ${shown(surplus)} too many, in ${steps.join(' ')}`,
+    );
+}
+
+function linesOf({ name, kind }: Expectation, written: readonly Written[]): string[] {
+  const own = written.flatMap(({ key, ...rest }) =>
+    key.startsWith(`${name} `) ? [{ key: key.slice(name.length + 1), ...rest }] : [],
+  );
+  if (kind === 'records') return own.map(({ key, value, timestamp }) => `${key}=${value}@${timestamp}`).sort();
+  const rows = [...new Map(own.map(({ key, value }) => [key, value]))].filter(([, value]) => value !== 'null');
+  const halves = own.filter(({ value }) => value === String(halfUpdate)).map(({ key }) => `${key}=half an update`);
+  return [...rows.map(([key, value]) => `${key}=${value}`), ...halves].sort();
+}
