@@ -91,9 +91,7 @@ export class Connection {
     try {
       this.#socket = await this.#ports.bytes.connect({ ...this.address, timeoutMs, tls }, () => this.#handler());
     } catch (error) {
-      this.close(
-        new SourceError('unreachable', `The source's broker ${this.name} is unreachable: ${messageOf(error)}.`),
-      );
+      this.close(new SourceError('unreachable', `The Kafka broker ${this.name} is unreachable: ${messageOf(error)}.`));
     }
     if (this.isClosed) this.#socket?.destroy();
     this.#served = (await this.request('ApiVersions', {})).apiKeys;
@@ -114,10 +112,7 @@ export class Connection {
       if (this.#failure !== undefined) throw this.#failure;
       assert(this.#socket !== undefined, 'a connection is opened before its first request');
       if (this.#inFlight.length >= requestsInFlightMax)
-        throw new SourceError(
-          'refused',
-          `Too many requests wait for the source's broker ${this.name}. Try again later.`,
-        );
+        throw new SourceError('refused', `Too many requests wait for the Kafka broker ${this.name}. Try again later.`);
       const version = this.versionOf(api, versionMax);
       const correlationId = this.#sentCount % 2 ** 31;
       const { clientId } = this.#settings;
@@ -153,7 +148,7 @@ export class Connection {
     if (version >= Math.max(min, served?.minVersion ?? 0)) return version;
     throw new SourceError(
       'unsupported',
-      `The source's broker ${this.name} does not serve ${api} in a version from ${min} to ${max}. A mirror needs Kafka 2.8 or newer, and a listener for clients.`,
+      `The Kafka broker ${this.name} does not serve ${api} in a version from ${min} to ${max}. A mirror needs Kafka 2.8 or newer, and a listener for clients.`,
     );
   }
 
@@ -166,7 +161,7 @@ export class Connection {
     }
     const timeoutMs = this.#settings.requestTimeoutMs + next.waitMs + this.#throttleMs;
     this.#timeout = this.#ports.timers.after(timeoutMs, () => {
-      const message = `The source's broker ${this.name} did not answer ${next.api} in ${timeoutMs} ms. ${this.#advice()}`;
+      const message = `The Kafka broker ${this.name} did not answer ${next.api} in ${timeoutMs} ms. ${this.#advice()}`;
       this.close(new SourceError('timedOut', message));
     });
   }
@@ -174,7 +169,7 @@ export class Connection {
   #handler(): ConnectionHandler {
     const lost = (error?: Error): void => {
       const cause = error === undefined ? '' : ` (${error.message})`;
-      const message = `The source's broker ${this.name} closed the connection${cause}. ${this.#advice()}`;
+      const message = `The Kafka broker ${this.name} closed the connection${cause}. ${this.#advice()}`;
       this.close(new SourceError('unreachable', message));
     };
     return {
@@ -199,7 +194,7 @@ export class Connection {
     if (this.#sentCount <= 1)
       return `Check that this is a Kafka port, and whether it needs ${tls === undefined ? 'TLS' : 'a client certificate'}.`;
     if (this.#sentCount === 2 && login === undefined)
-      return 'The port probably needs a login with SASL; give the mirror a user with --from-config.';
+      return 'The port probably needs a login with SASL; give a user with --from-config.';
     return 'If this continues, check that broker and the network.';
   }
 

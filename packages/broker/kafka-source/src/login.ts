@@ -109,11 +109,11 @@ async function exchange(connection: Connection, message: string, secret: string)
 /** A server may repeat what it has refused. */
 function refusal(connection: Connection, reason: string, secret: string): SourceError {
   const shown = quoted(reason.replaceAll(secret, '[hidden]'));
-  return failed(connection, `it says "${shown}". Check the credentials of the mirror, and their mechanism.`);
+  return failed(connection, `it says "${shown}". Check the credentials, and their mechanism.`);
 }
 
 function failed({ name }: Connection, reason: string): SourceError {
-  return new SourceError('loginFailed', `The login to the source's broker ${name} failed: ${reason}`);
+  return new SourceError('loginFailed', `The login to the Kafka broker ${name} failed: ${reason}`);
 }
 
 function quoted(text: string): string {

@@ -85,7 +85,7 @@ async function linkWithRevertedSource({ isRefilled = false } = {}) {
     for (const topic of ['orders', 'orders']) await unseen.write(topic);
     await unseen.cluster.kill(0);
     await eventually(async () =>
-      expect((await target.run('mirror status old')).out).toContain("PROBLEM: The source's broker"),
+      expect((await target.run('mirror status old')).out).toContain('PROBLEM: The Kafka broker'),
     );
   }
   await rm(dataDir, { recursive: true });
@@ -160,7 +160,7 @@ test('after an outage of the source, new rights wait for its last partition', { 
   await eventually(async () => expect(await target.ok('consume orders --from-beginning --exit-at-end')).toBe('x\nx\n'));
 
   for (const index of [0, 1, 2]) await source.cluster.kill(index);
-  await eventually(async () => expect(await status()).toContain("PROBLEM: The source's broker"));
+  await eventually(async () => expect(await status()).toContain('PROBLEM: The Kafka broker'));
   await Promise.all([0, 1, 2].filter((index) => index !== late).map((index) => source.cluster.restart(index)));
   await source.write('orders', 1);
   await source.ok('acl grant shop --topic orders --operation read');

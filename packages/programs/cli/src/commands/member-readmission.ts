@@ -109,9 +109,11 @@ async function addWhenStarted(
       return;
     } catch (error) {
       if ((error as { kafkaError?: unknown }).kafkaError !== 'INVALID_REQUEST') throw error;
-      const reason = messageOf(error).replace(' Nothing was changed.', '');
+      const reason = messageOf(error);
       if (performance.now() >= endMs)
-        throw new Error(`${reason} Node ${node.id} has no vote until ${resume}`, { cause: error });
+        throw new Error(`Node ${node.id} has no vote until ${resume}. The last attempt to add it: ${reason}`, {
+          cause: error,
+        });
       if (reason !== reported) notify(flags, reason);
       reported = reason;
     }

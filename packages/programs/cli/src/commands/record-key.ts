@@ -36,10 +36,9 @@ const warnings: Logger = {
   },
 };
 
+/** Replaces the names of the SDK's options with those of the flags. */
 function withFlags(advice: string): string {
-  return advice
-    .replace('pass skipDeleted: true', 'give --skip-deleted')
-    .replace('Pass the lifeId', 'Give the --life-id');
+  return advice.replace('skipDeleted: true', '--skip-deleted').replace('lifeId', '--life-id');
 }
 
 /** Adds a command whose first arguments are a topic and a key. */
@@ -104,7 +103,7 @@ export async function withKeyedTopic<Result>(
 function messageWithFlags(error: OttlaClientError, topic: string): string {
   const { message, kafkaError } = error;
   if (error instanceof OffsetOutOfRangeError) return withFlags(message);
-  if (error instanceof SplitKeyError) return message.replace('the option partition', '--partition');
+  if (error instanceof SplitKeyError) return `${message} (--partition)`;
   if (kafkaError !== 'INVALID_CONFIG') return message;
   return `topic ${topic} has no index by key; switch it on with: ottla config set topic ${topic} key.index.enable=true`;
 }

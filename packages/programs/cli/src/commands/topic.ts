@@ -212,11 +212,11 @@ function reportUnknown({ name, partitions }: TopicDescription): void {
   const byReason = new Map<string, TopicPartition[]>();
   for (const { partition, unknownBecause } of partitions) {
     if (unknownBecause === undefined) continue;
-    const reason = unknownBecause.replaceAll(`${name}-${partition}`, 'it').replace(/^offsets and size of it: /, '');
+    const reason = unknownBecause.replaceAll(`${name}-${partition}`, 'it');
     byReason.set(reason, [...(byReason.get(reason) ?? []), { topic: name, partition }]);
   }
   for (const [reason, partitions] of byReason)
-    notice(`${partitionsText(partitions)}: offsets and size are not known: ${reason}`);
+    notice(`${partitionsText(partitions)} cannot be described fully: ${reason}`);
 }
 
 /** Only the leader of the partition knows them. */

@@ -44,15 +44,10 @@ export async function runKafkaTool([name = '', ...parameters]: readonly string[]
   try {
     await tool.run(call);
   } catch (cause) {
-    throw cause instanceof SourceError ? new Error(withoutLink(messageOf(cause)), { cause }) : cause;
+    if (!(cause instanceof SourceError)) throw cause;
+    // Kafka's tools have another name for the flag with the login.
+    throw new Error(messageOf(cause).replace('--from-config', '--command-config'), { cause });
   } finally {
     call.close();
   }
-}
-
-/** The connection words its errors for a mirror. */
-function withoutLink(message: string): string {
-  return message
-    .replace(/ of the (source|mirror)(?!')| (source|mirror)'s| the mirror(?= a user)/g, '')
-    .replace('--from-config', '--command-config');
 }
