@@ -9,15 +9,15 @@ import { listShares } from './queue-store.ts';
 const busyConfigs = [shareConfigs.deadLetterTopic, shareConfigs.resultsMs, shareConfigs.keyRateMax];
 
 /**
- * Loads the queues whose last leader has left held records, dead letters to write, or results and windows to expire. So that
- * work is done also if no worker comes. A cluster in which no group has one of `busyConfigs` has no timer and no call.
+ * Loads the queues whose last leader has left held records, dead letters to write, or results and windows to expire, so that this
+ * work is done even if no worker connects. If no group has one of `busyConfigs`, there is no timer and no call.
  */
 export class BusyQueues {
   readonly #host: SessionHost;
   #configs: MetadataImage['configs'] | undefined;
   #mayHaveBusyQueues = false;
   #timer: Timer | undefined;
-  #timerMs = Infinity;
+  #timerDueMs = Infinity;
   #isClosed = false;
 
   constructor(host: SessionHost) {
@@ -26,7 +26,7 @@ export class BusyQueues {
 
   /** Leaders or configs may have changed. */
   watch(): void {
-    this.#checkIn(queueResumeMs);
+    this.#scheduleCheck(queueResumeMs);
   }
 
   close(): void {
@@ -34,23 +34,23 @@ export class BusyQueues {
     this.#timer?.cancel();
   }
 
-  #checkIn(ms: number): void {
+  #scheduleCheck(ms: number): void {
     const { metadata, clock, timers } = this.#host;
     const { configs } = metadata.image();
     if (configs !== this.#configs) this.#mayHaveBusyQueues = [...configs.values()].some(hasBusyConfig);
     this.#configs = configs;
-    if (this.#isClosed || !this.#mayHaveBusyQueues || this.#timerMs <= clock.monotonicMs() + ms) return;
+    if (this.#isClosed || !this.#mayHaveBusyQueues || this.#timerDueMs <= clock.monotonicMs() + ms) return;
     this.#timer?.cancel();
-    this.#timerMs = clock.monotonicMs() + ms;
+    this.#timerDueMs = clock.monotonicMs() + ms;
     this.#timer = timers.after(ms, () => void this.#check());
   }
 
   async #check(): Promise<void> {
     const host = this.#host;
-    this.#timerMs = Infinity;
+    this.#timerDueMs = Infinity;
     const shares = await listShares(host);
     // The last leader may still have written after this list, so the check is repeated.
-    this.#checkIn(typeof shares === 'number' ? queueResumeMs : host.retentionCheckIntervalMs);
+    this.#scheduleCheck(typeof shares === 'number' ? queueResumeMs : host.retentionCheckIntervalMs);
     if (typeof shares === 'number' || this.#isClosed) return;
     for (const { groupId, topicId, busyPartitions } of shares)
       for (const index of busyPartitions) {

@@ -12,9 +12,9 @@ import type { ShareRules } from '../groups/share-rules.ts';
 import { deadLetterBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
 
-const takesLetters = topicConfigDeclarations.errorsDeadletterqueueGroupEnable.name;
+const deadLettersEnabledConfig = topicConfigDeclarations.errorsDeadletterqueueGroupEnable.name;
 const retentionConfigs = ['retention.ms', 'retention.bytes'];
-/** As `Queue` sets it. A letter is larger than its job. */
+/** The `max.message.bytes` that the SDK's `Queue` sets on this topic. A dead letter is larger than its job. */
 const messageBytesMax = 2 * 1024 * 1024;
 
 /** Ends the built-in retention of a topic that takes dead letters. A retention that somebody has chosen stays. */
@@ -24,7 +24,7 @@ export async function keepDeadLetters({ metadata, defaults, logger }: QueuesCont
   // `retention.bytes=-1` asks for no limit, so it does not choose the seven days of `retention.ms`.
   const isChosen =
     configs.get('retention.ms')?.source !== ConfigSource.default || configs.get('retention.bytes')?.text !== '-1';
-  if (isChosen || configs.get(takesLetters)?.value !== true) return;
+  if (isChosen || configs.get(deadLettersEnabledConfig)?.value !== true) return;
   const changes = retentionConfigs.map((config) => ({ name: config, operation: 'set' as const, value: '-1' }));
   const result = await metadata.submit({
     kind: 'incrementalAlterConfigs',
@@ -68,7 +68,7 @@ export async function replaceDeletedLetterTopic(
   if (topicIds.has(name) || !readsDelays || name !== deadLetterTopicOf(groupId) || !wasNameUsed(deletedTopics, name))
     return;
   const configs = new Map([
-    [takesLetters, 'true'],
+    [deadLettersEnabledConfig, 'true'],
     ['max.message.bytes', String(messageBytesMax)],
     ...retentionConfigs.map((config) => [config, '-1'] as const),
   ]);

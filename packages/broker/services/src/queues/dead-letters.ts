@@ -40,7 +40,7 @@ export async function writeDeadLetters(
   intents: readonly DeadLetterIntent[],
 ): Promise<number[]> {
   const { deadLetterTopic: topic } = source.rules;
-  // The group has lost its topic for dead letters since these records failed.
+  // The group no longer has a dead-letter topic, so there is nothing to write, and all records count as done.
   if (topic === '') return intents.map(({ offset }) => offset);
   await replaceDeletedLetterTopic(context, source.groupId, source.rules);
   const image = context.metadata.image();
@@ -69,7 +69,7 @@ export async function writeDeadLetters(
 
 export function serveDeadLetters({ server, produce }: QueuesContext): void {
   server.handle(peerSharesService.appendDeadLetters, ({ topic, partition, batch }) => {
-    // The log keeps the bytes.
+    // Copy the batch, because the log keeps these bytes after the call.
     const partitions = [{ topic: topicNamed(topic), partition, batches: new Uint8Array(batch) }];
     const request = { acks: 'all', timeoutMs: peerCallMsMax, transactionalId: undefined, partitions } as const;
     return new Promise((resolve) => {
@@ -113,7 +113,7 @@ async function lettersOf(
         builder.estimatedSizeBytes > allowedBytes
           ? await allowLargeLetters(context, topic, allowedBytes)
           : allowedBytes;
-      // Only the first letter of a batch can be too large. Its job matters more than its stack trace.
+      // Only the first letter of a batch can be too large. Shrink it: first omit its failures, then the job's record instead, then both.
       const withoutFailures = { ...intent, failures: intent.failures && ('too-large' as const) };
       const smallerLetters = [
         () => letterOf(source, withoutFailures, original, omitted),

@@ -13,10 +13,10 @@ interface CountedQueue {
   failed: number;
 }
 
-/** The name of a topic has no space. */
+/** The key of a queue in `#queues`. It is unambiguous, because a topic's name contains no space. */
 const keyOf = (group: string, topic: string | undefined): string => `${topic} ${group}`;
 
-/** Counts the events of queues, and removes the series of deleted ones. Only its coordinator learns that a group is deleted, so this asks. */
+/** Counts the events of queues, and removes the series of deleted ones. It polls for those: only the coordinator learns of a deletion. */
 export class EventCounts {
   readonly #context: QueuesContext;
   readonly #counter: Counter<'group' | 'topic' | 'event'>;

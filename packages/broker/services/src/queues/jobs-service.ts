@@ -68,7 +68,10 @@ const unconfirmed = refused(
   'The change was not confirmed, and may be stored or not; look the jobs up.',
 );
 
-/** The single jobs of the partitions that this node leads. A reply waits for a write, so a deposed leader gives none (INV-QUEUE-1). */
+/**
+ * Reads and changes individual jobs of the partitions that this node leads. Replies wait for a write of the queue's state, so a deposed
+ * leader cannot reply (INV-QUEUE-1).
+ */
 export class JobsService {
   readonly #host: SessionHost;
   readonly #groups: ShareGroupsService;
@@ -129,7 +132,7 @@ export class JobsService {
     const isRead = await whenRead(call, states, queue.readEnd);
     // The newest jobs are the last ones that the leader reads.
     if (newestFirst && !isRead && !queue.isCaughtUp) return loading;
-    const page = this.#advanced(queue)?.jobs.list(states, {
+    const page = this.#advanceCore(queue)?.jobs.list(states, {
       fromOffset: request.startOffset,
       direction: newestFirst ? -1 : 1,
       countMax: Math.min(request.jobsMax, listedJobs.countMax),
@@ -156,13 +159,13 @@ export class JobsService {
     const { queue, untilMs } = call;
     if (request.endOffset === undefined && needsLog(states)) await queue.whenStable();
     let endOffset = Math.max(0, Math.min(request.endOffset ?? Infinity, queue.readEnd));
-    if (!(await whenRead(call, states, endOffset))) return unread(queue);
+    if (!(await whenRead(call, states, endOffset))) return notReadRefusal(queue);
     let jobs = 0;
     do {
-      const known = this.#advanced(queue)?.jobs;
+      const coreJobs = this.#advanceCore(queue)?.jobs;
       // A redrive between two steps makes its records unread.
-      if (known === undefined || (needsLog(states) && !known.hasRead(endOffset))) break;
-      const step = known.changeAll(promotes ? 'promote' : 'remove', states, endOffset);
+      if (coreJobs === undefined || (needsLog(states) && !coreJobs.hasRead(endOffset))) break;
+      const step = coreJobs.changeAll(promotes ? 'promote' : 'remove', states, endOffset);
       jobs += step.count;
       ({ endOffset } = step);
       queue.stepSoon();
@@ -183,10 +186,10 @@ export class JobsService {
     if (!found.ok) return found;
     if (action === 'freeId') return this.#freeId(caller, queue, request.customId ?? '');
     const { offset = -1, waitsFor } = found.reply ?? {};
-    // The SDK repeats the call after the second error. Inside the job's own transaction, that would wait for itself.
+    // The SDK retries after `behindTransaction`. A job's own transaction gets another error, or the retries would wait for themselves.
     if (waitsFor === 'transaction')
       return (await isInOpenTransaction(queue.partition, offset)) ? inTransaction : behindTransaction;
-    if (queue.core === undefined || (offset >= 0 && !queue.core.jobs.isRead(offset))) return unread(queue);
+    if (queue.core === undefined || (offset >= 0 && !queue.core.jobs.isRead(offset))) return notReadRefusal(queue);
     const { jobs } = queue.core;
     const knowsActive = request.active;
     const cancelsActive =
@@ -212,11 +215,11 @@ export class JobsService {
     let startOffset = Math.min(Math.max(0, request.startOffset), endOffset);
     let jobs = 0;
     while (startOffset < endOffset && this.#host.clock.monotonicMs() < untilMs) {
-      const known = this.#advanced(queue)?.jobs;
+      const coreJobs = this.#advanceCore(queue)?.jobs;
       const step =
         which === 'dead'
-          ? known?.removeDead(startOffset, endOffset)
-          : known?.drain(startOffset, endOffset, request.delayed);
+          ? coreJobs?.removeDead(startOffset, endOffset)
+          : coreJobs?.drain(startOffset, endOffset, request.delayed);
       if (step === undefined) break;
       jobs += step.count;
       startOffset = step.nextOffset;
@@ -224,7 +227,7 @@ export class JobsService {
       await nextTurn(this.#host.timers);
       await queue.waitUntil((core) => step.nextOffset >= endOffset || core.jobs.isRead(step.nextOffset), untilMs);
     }
-    if (startOffset < endOffset && startOffset <= request.startOffset) return unread(queue);
+    if (startOffset < endOffset && startOffset <= request.startOffset) return notReadRefusal(queue);
     if (jobs > 0) this.#audit(caller, which === 'dead' ? 'queue.dead.remove' : 'queue.drain', queue, { jobs });
     return confirm(queue, { jobs, startOffset, endOffset }, jobs > 0 ? unconfirmed : loading);
   }
@@ -254,7 +257,7 @@ export class JobsService {
   ): Promise<Submitted<ListJobsResponse>> {
     const countMax = Math.min(jobsMax, listedJobs.countMax);
     const from = { finishedMs: lastFinished?.startFinishedMs ?? Infinity, offset: startOffset };
-    const found = this.#advanced(queue)?.jobs.listFinished(states, from, countMax + 1);
+    const found = this.#advanceCore(queue)?.jobs.listFinished(states, from, countMax + 1);
     if (found === undefined) return loading;
     const jobs = await readUnsortedDetails(this.#host, queue, found.slice(0, countMax), listedJobs.valueBytesMax);
     const next = found[jobs.length];
@@ -279,7 +282,9 @@ export class JobsService {
     );
   }
 
-  /** The sender of a signal promotes its job. It must not need `read` on the group for that, with which it could drain the queue. */
+  /**
+   * Whether the caller may send signals to this queue's jobs. That suffices to promote a job; `read` on the group would also allow a drain.
+   */
   #writesJournal(caller: Caller, name: JobPartition | undefined): boolean {
     const { groupId = '', topic } = name ?? {};
     return (
@@ -333,13 +338,13 @@ export class JobsService {
       return { ok: true, reply: { offset, state: 'blocked', waitsFor: 'transaction', attempts: 0 } };
     const hasReply = ({ jobs }: Queue): boolean => jobs.isRead(offset) || queue.isCaughtUp;
     await queue.waitUntil(hasReply, untilMs);
-    const core = this.#advanced(queue);
+    const core = this.#advanceCore(queue);
     return core !== undefined && hasReply(core) ? { ok: true, reply: core.jobs.status(offset) } : loading;
   }
 
   /**
    * Waits until the leader has read all jobs that were added before this call. If an open transaction or the memory prevents
-   * that, only an unfinished job is a reply. Otherwise the caller could get the result of yesterday's job with this id for the
+   * that, only an unfinished job is returned. Otherwise the caller could get the result of yesterday's job with this id for the
    * one that it has just added.
    */
   async #findById({ queue, untilMs }: JobCall, customId: string): Promise<Submitted<JobStatus | undefined>> {
@@ -348,14 +353,14 @@ export class JobsService {
       jobs.knowsIds(highWatermark) || (queue.isCaughtUp && jobs.hasUnfinished(customId));
     const isHeldBack = (): boolean => queue.readEnd < highWatermark;
     await queue.waitUntil((core) => hasReply(core) || (queue.isCaughtUp && !isHeldBack()), untilMs);
-    const core = this.#advanced(queue);
-    if (core === undefined || !hasReply(core)) return isHeldBack() ? openTransaction : unread(queue);
+    const core = this.#advanceCore(queue);
+    if (core === undefined || !hasReply(core)) return isHeldBack() ? openTransaction : notReadRefusal(queue);
     const offset = core.jobs.offsetOf(customId);
     return { ok: true, reply: offset === undefined ? undefined : core.jobs.status(offset) };
   }
 
-  /** Undefined if the queue was closed meanwhile. */
-  #advanced(queue: LedQueue): Queue | undefined {
+  /** Brings the queue's core up to the current time, and returns it. Undefined if the queue was closed meanwhile. */
+  #advanceCore(queue: LedQueue): Queue | undefined {
     queue.dropDeletedRecords();
     queue.core?.advance(momentOf(this.#host));
     return queue.core;
@@ -367,7 +372,7 @@ export class JobsService {
   }
 }
 
-/** Undefined unless there are some names, and all are allowed. */
+/** The states with these names. Undefined if there is no name, or if one is not allowed. */
 function statesOf(names: readonly string[], allowed: readonly ListableState[]): ListableState[] | undefined {
   const states = allowed.filter((state) => names.includes(state));
   return states.length > 0 && states.length === new Set(names).size ? states : undefined;
@@ -389,12 +394,13 @@ async function whenRead(
   return queue.core?.jobs.hasRead(endOffset) === true;
 }
 
+/** Returns the reply once a write of the queue's state has shown that this node still owns it. */
 async function confirm<Reply>(queue: LedQueue, reply: Reply, otherwise: Refused = loading): Promise<Submitted<Reply>> {
   return (await queue.stored()) === ErrorCode.NONE ? { ok: true, reply } : otherwise;
 }
 
 /** The reason why a job is not read yet. */
-function unread({ isCaughtUp, rules }: LedQueue): Refused {
+function notReadRefusal({ isCaughtUp, rules }: LedQueue): Refused {
   if (!isCaughtUp) return loading;
   if (rules.readsOptions) return noMemory;
   return refused(

@@ -246,7 +246,7 @@ export class LedQueue implements ReadWaiter {
     }
   }
 
-  /** The offset behind the records that the stored state describes. */
+  /** The offset at which reading continues. A stored `nextOffset` of -1 means that the group has no position here yet. */
   async #firstOffset({ progress: { nextOffset }, writtenEpoch, beginsAtStart }: LoadedState): Promise<number> {
     const { log, records } = this.partition;
     if (nextOffset < 0) {
@@ -257,7 +257,7 @@ export class LedQueue implements ReadWaiter {
       return (await records.offsetForTime(Math.max(0, this.#host.clock.wallMs() - start), end))?.offset ?? end;
     }
     if (writtenEpoch < 0) return Math.max(records.startOffset, Math.min(nextOffset, log.endOffset));
-    // After an unclean election, other records have the offsets of those that the last leader had alone.
+    // After an unclean election, offsets that only the old leader had now hold other records, which must be read again.
     const { endOffset } = log.endOffsetForEpoch(writtenEpoch as LeaderEpoch);
     const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, records.startOffset);
     if (commonEnd < nextOffset)
@@ -329,7 +329,10 @@ export class LedQueue implements ReadWaiter {
     this.waiters.wake((holder) => this.core?.heldCount(holder) ?? 0);
   }
 
-  /** The regular step finds what has no event, such as free memory. A resting queue needs it only when a result or an id expires. */
+  /**
+   * Schedules the next step. Periodic steps notice changes that raise no event, such as free memory. A resting queue needs one only when a
+   * result or an id expires.
+   */
   #setTimer(core: Queue, now: Moment): void {
     const isResting = core.isResting && core.nextOffset >= this.readEnd && this.scanned.isEmpty;
     const checkMs = nextMultipleMs(now.monotonicMs + (isResting ? core.expiresInMs(now) : 0), queueCheckMs);

@@ -1,4 +1,4 @@
-/** What the leader of a partition does for descriptions and redrives. Both load the queue if necessary. */
+/** Handles the calls that measure or redrive a queue at its partition's leader. Both load the queue if necessary. */
 import { describeError, ErrorCode, jobIdOf, nextTurn, type Offset, releaseAll } from '@ottla/base';
 import { lifeOf } from '@ottla/metadata-core';
 import { findPartition, type Partition, topicWithId } from '@ottla/partitions';
@@ -102,7 +102,10 @@ const moveObstacles: Readonly<Record<MoveObstacle, string>> = {
   store: `the coordinator's memory for the state of queues is full (sharePagesShare); ${memoryRemedy}`,
 };
 
-/** Retention deletes only the start of a log, so one job that is delayed by a year keeps all later ones. With tiers, the bucket has them. */
+/**
+ * The records that a delayed job keeps from being deleted, if any. Retention deletes only the start of a log, so a job that is delayed by a
+ * year keeps all later ones. Topics with tiered storage are not reported.
+ */
 async function pinnedRecords(host: SessionHost, queue: LedQueue): Promise<QueuePartition['pinned']> {
   const { core, partition, readEnd } = queue;
   const { log } = partition;
@@ -137,7 +140,10 @@ async function pinnedRecords(host: SessionHost, queue: LedQueue): Promise<QueueP
   };
 }
 
-/** An estimate that warns early: the age of the oldest unfinished record at the end of the longest wait, and the size from it on. */
+/**
+ * Whether retention may soon delete unfinished jobs. It estimates the age that the oldest one will have when the last delay ends, and the
+ * size of the log from that job on.
+ */
 async function isExpiring(host: SessionHost, { core, partition, readEnd, bytesPerOffset }: LedQueue): Promise<boolean> {
   const { keepsUnfinished, retentionMs, retentionBytes } = partition.log.settings;
   if (core === undefined || keepsUnfinished === true || core.startOffset >= readEnd) return false;

@@ -73,7 +73,7 @@ export class QueueMetrics {
     this.#measured = described.sort((one, other) => rankOf(one) - rankOf(other));
   }
 
-  /** By the last scrape. */
+  /** How much of the limit of metric series the queues used at the last scrape. */
   limitUsage(): LimitUsage {
     const inUse = this.#measured.filter((queue) => rankOf(queue) < unusedRank);
     return {
@@ -95,7 +95,7 @@ export class QueueMetrics {
 
 const unusedRank = 2;
 
-/** Abandoned queues must not use up the series of a metric. One with jobs but no worker may be an outage, so it comes before the empty ones. */
+/** The order in which queues get the limited metric series: with workers (0), with jobs but no worker (1, a possible outage), unused. */
 function rankOf({ workers, partitions }: QueueDescription): number {
   if (workers > 0) return 0;
   return partitions.some((partition) => states.some((state) => partition[state] > 0)) ? 1 : unusedRank;

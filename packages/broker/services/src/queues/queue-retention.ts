@@ -31,7 +31,7 @@ export class QueueRetention {
   async #check(): Promise<void> {
     const keeping = [...this.#context.partitions].filter(({ log }) => log.settings.keepsUnfinished === true);
     const led = keeping.filter(({ isLeader }) => isLeader);
-    // A group may be added or rewound while this node does not ask. When it leads again, its old offset would delete unfinished jobs.
+    // Reset the offset of the other logs. A group may be added or rewound meanwhile, and a stale offset would later delete unfinished jobs.
     for (const { log, isLeader } of this.#context.partitions)
       if (!isLeader || log.settings.keepsUnfinished !== true) log.noteFinished(0 as Offset);
     if (led.length > 0) await this.#release(led);
@@ -56,8 +56,9 @@ export class QueueRetention {
   }
 
   /**
-   * For a listed job, `retention.ms` counts from its completion. With a retention of one day, a job that was delayed by three days
-   * would otherwise lose its data right after its run. `retention.bytes` protects the disk, so it takes precedence.
+   * The first completed job that the log must keep; Infinity if none. For a listed job, `retention.ms` counts from its completion.
+   * Otherwise, with a retention of one day, a job that was delayed by three days would lose its data right after its run.
+   * `retention.bytes` protects the disk, so it takes precedence.
    */
   #firstCompleted(groupId: string, partition: Partition): number {
     const context = this.#context;

@@ -93,7 +93,7 @@ export class QueueSession {
   readonly #waiter = (): void => this.changed();
   /** Acquisitions that have not left the node yet. */
   readonly #unsent = new Set<Acquisition>();
-  #turn = 0;
+  #partitionRotation = 0;
   #isClosed = false;
 
   constructor(host: SessionHost, groupId: string, holder: Holder) {
@@ -130,7 +130,7 @@ export class QueueSession {
     const queue = this.#find(caller, at);
     if ('error' in queue) return queue;
     if (!all.every((one) => isValid(one, queue))) return { error: ErrorCode.INVALID_REQUEST };
-    // A worker of the last leader tries again.
+    // After a change of leader, the records may not be read yet. A worker that sends delivery counts retries after this error.
     const isLoading = all.some((one) => queue.core?.needsRead(one) !== false);
     if (isLoading && all.every(({ deliveries }) => deliveries !== undefined))
       return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
@@ -172,7 +172,9 @@ export class QueueSession {
     });
   }
 
-  /** While the coordinator is down, the lock of an acquisition could expire before it is sent, and that would count as a delivery. */
+  /**
+   * Returns unsent records after half of their lock time. While the coordinator is down, their locks could expire and count as deliveries.
+   */
   putBackOverdue(): void {
     for (const one of this.#unsent) {
       if (2 * (this.#host.clock.monotonicMs() - one.lockedAtMs) < one.queue.rules.lockMs) continue;
@@ -193,10 +195,10 @@ export class QueueSession {
     const acquired: Acquisition[] = [];
     // Without memory for responses, the timers of the queues call `changed` again.
     let left = this.#host.admission.responseMemory.freeBytes > 0 ? request.recordsMax : 0;
-    this.#turn += 1;
+    this.#partitionRotation += 1;
     const queues: LedQueue[] = [];
     for (let index = 0; index < partitions.length; index += 1) {
-      const at = partitions[(index + this.#turn) % partitions.length] as SessionPartition;
+      const at = partitions[(index + this.#partitionRotation) % partitions.length] as SessionPartition;
       const queue = this.#find(caller, at);
       if ('error' in queue) failures.push({ ...at, ...queue, batches: [], ranges: [] });
       else queues.push(queue);

@@ -1,4 +1,4 @@
-/** The way from a broker to the stored state of share groups, which their coordinators have. */
+/** Loads and lists the state of share groups, which their coordinators store, and serves those calls at a coordinator. */
 import { nodeCaller } from '@ottla/admission';
 import { type BrokerId, ErrorCode, type RpcMethod, type TopicId } from '@ottla/base';
 import { type GroupReplies, partitionOfGroup, type ShareGroupDescription } from '@ottla/coordinators';
@@ -32,7 +32,7 @@ const noProgress: ShareOffsets = {
 };
 const noState = { writtenEpoch: -1, beginsAtStart: false, pages: [], hasMore: false };
 
-/** Undefined if there is no coordinator, or no response in time. */
+/** Calls the group's coordinator. Undefined if there is none, or if it does not respond in time. */
 export async function callCoordinator<Request, Response>(
   { groups, peers }: QueuesContext,
   groupId: string,

@@ -14,7 +14,10 @@ import type { QueuesContext } from './context.ts';
 
 type Configs = Pick<QueuesContext, 'metadata' | 'defaults'>;
 
-/** The offsets of a client that has missed a restore would mean other jobs. This error makes it read the metadata again. */
+/**
+ * Rejects a client that knows an earlier incarnation (`lifeId`) of a restored or recreated topic, because its offsets would mean other
+ * jobs. The error makes it refresh its metadata.
+ */
 export function lifeProblem(
   image: MetadataImage,
   name: string,
@@ -25,7 +28,7 @@ export function lifeProblem(
   return outcome(ErrorCode.NOT_LEADER_OR_FOLLOWER, `Topic ${name} was restored or created again just now; try again.`);
 }
 
-/** Jobs may be added before their group exists, whereas dead letters expire if no queue works on them. */
+/** Whether the topic keeps its records while no group reads it. Jobs may be added before their group exists; dead letters just expire. */
 export function waitsForFirstGroup({ metadata, defaults }: Configs, topic: string): boolean {
   return topicConfigValue(metadata.image(), topic, defaults, topicConfigDeclarations.retentionKeepUnfinished);
 }

@@ -36,8 +36,8 @@ export class Queues implements HostedCoordinator {
   readonly #queues = new Map<Partition, Map<string, LedQueue>>();
   readonly #retention: QueueRetention;
   readonly #busy: BusyQueues;
-  readonly #followers = new Set<() => void>();
-  #holders = 0;
+  readonly #changeListeners = new Set<() => void>();
+  #lastHolderId = 0;
   /** The feature level at the last change of the metadata. The rules of groups depend on it. */
   #level = 0;
   #isStopping = false;
@@ -81,10 +81,10 @@ export class Queues implements HostedCoordinator {
     return this.#isStopping;
   }
 
-  /** After `groups.admitWorker` or `groups.memberRefusal`, because the session checks only the rights on topics. */
+  /** Call `groups.admitWorker` or `groups.memberRefusal` first, because the session checks only the permissions on topics. */
   openSession(groupId: string): QueueSession {
-    this.#holders += 1;
-    return new QueueSession(this.#host, groupId, this.#holders);
+    this.#lastHolderId += 1;
+    return new QueueSession(this.#host, groupId, this.#lastHolderId);
   }
 
   /** The worker is known to be dead. Its locks in the partitions that this node leads expire, and it leaves its group. */
@@ -106,7 +106,7 @@ export class Queues implements HostedCoordinator {
     return problem ?? (await this.groups.report(nodeCaller, worker, true)).code;
   }
 
-  /** A worker of `ottla/queue` has begun. */
+  /** Turns off the default retention of the group's dead-letter topic. Called when a worker of `ottla/queue` starts. */
   keepDeadLettersOf(groupId: string): void {
     void keepDeadLetters(this.#host, this.rulesOf(groupId).deadLetterTopic);
   }
@@ -137,13 +137,13 @@ export class Queues implements HostedCoordinator {
   }
 
   /** Calls the function after changes of partitions, configs or ACLs, and when the broker stops. Returns the function that ends that. */
-  onChange(follower: () => void): () => void {
-    this.#followers.add(follower);
-    return () => void this.#followers.delete(follower);
+  onChange(listener: () => void): () => void {
+    this.#changeListeners.add(listener);
+    return () => void this.#changeListeners.delete(listener);
   }
 
   follow({ acls, configs, partitions, topicsChanged, topicsDeleted }: MetadataDelta): void {
-    if (partitions.length > 0 || topicsDeleted.length > 0 || acls.length > 0) this.#tellFollowers();
+    if (partitions.length > 0 || topicsDeleted.length > 0 || acls.length > 0) this.#notifyListeners();
     if (partitions.length > 0 || configs.length > 0 || topicsChanged.length > 0) this.#busy.watch();
     if (topicsDeleted.length > 0) this.metrics.events.topicsDeleted();
     const { metadataLevel } = this.#host.metadata.image().cluster;
@@ -151,7 +151,7 @@ export class Queues implements HostedCoordinator {
     this.#level = metadataLevel;
     if (configs.length === 0) return;
     this.#retention.watch();
-    this.#tellFollowers();
+    this.#notifyListeners();
   }
 
   topicChanged(topicId: TopicId): void {
@@ -159,12 +159,12 @@ export class Queues implements HostedCoordinator {
     const name = partitions.topicWithId(topicId)?.name;
     if (name !== undefined && keepsUnfinished(metadata.image(), name, defaults)) this.#retention.watch();
     this.#busy.watch();
-    this.#tellFollowers();
+    this.#notifyListeners();
   }
 
   endWaits(): void {
     this.#isStopping = true;
-    this.#tellFollowers();
+    this.#notifyListeners();
   }
 
   close(): void {
@@ -174,10 +174,10 @@ export class Queues implements HostedCoordinator {
     for (const queue of this.#all()) queue.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  #tellFollowers(): void {
-    if (this.#followers.size === 0) return;
+  #notifyListeners(): void {
+    if (this.#changeListeners.size === 0) return;
     this.#host.timers.soon(() => {
-      for (const follower of [...this.#followers]) follower();
+      for (const listener of [...this.#changeListeners]) listener();
     });
   }
 

@@ -1,4 +1,4 @@
-/** The way of permits from partition 0 of a queue with a rate limit to its other partitions. `QueueRate` has the rules. */
+/** Requests and grants the permits of a queue's rate limit. Partition 0 grants them to the other partitions; `QueueRate` has the rules. */
 import { ErrorCode } from '@ottla/base';
 import { isHidden, type Partition } from '@ottla/partitions';
 import type { PermitGrant, Queue } from '@ottla/queue-core';
@@ -36,7 +36,7 @@ export function servePermits(
     await queue.waitUntil(() => true, host.clock.monotonicMs() + queueMeasureMsMax);
     queue.core?.advance(momentOf(host));
     const grant = queue.core?.rate.grant(partition, wanted) ?? unavailable;
-    // The next leader would grant unstored permits a second time.
+    // Store the grant before sending it, or the next leader could grant the same permits again.
     return grant.permits === 0 || (await queue.stored()) === ErrorCode.NONE ? grant : unavailable;
   });
 }

@@ -38,7 +38,7 @@ export interface ReadSize {
   readonly scanned?: ScannedBatches;
 }
 
-/** The ranges are ascending. */
+/** Reads the batches that contain these ranges, which must be in ascending order. */
 export async function readRanges(
   context: QueuesContext,
   { log, records }: Partition,
@@ -92,7 +92,7 @@ function takeBatches(
     result.missing.push(...cutBelow(result.left, batchBaseOffset(batch, 0)));
     const inside = cutBelow(result.left, batchEndOffset(batch, 0));
     if (inside.length === 0) continue;
-    const sent = smallest(context, batch, inside);
+    const sent = sliceIfWorthwhile(context, batch, inside);
     if (result.bytes > 0 && result.bytes + sent.length > bytesMax) {
       result.left = [...inside, ...result.left];
       return { isFull: true, usesViews };
@@ -105,8 +105,8 @@ function takeBatches(
   return { isFull: false, usesViews };
 }
 
-/** A batch is sent as it is, unless most of it belongs to others. */
-function smallest({ crc32c }: QueuesContext, batch: Uint8Array, ranges: readonly AcquiredRange[]): Uint8Array {
+/** Cuts an uncompressed batch down to the ranges if they cover at most half of it. Any other batch is sent as it is. */
+function sliceIfWorthwhile({ crc32c }: QueuesContext, batch: Uint8Array, ranges: readonly AcquiredRange[]): Uint8Array {
   if (batchCodec(batch, 0) !== CodecId.none || 2 * countOf(ranges) > batchRecordCount(batch, 0)) return batch;
   try {
     return sliceBatch(batch, 0, ranges, crc32c);

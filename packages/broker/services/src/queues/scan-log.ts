@@ -35,7 +35,7 @@ export interface Scan extends FinishedRead {
   readonly bytesPerOffset: number;
 }
 
-/** Undefined if the log has changed, or has nothing to read yet. */
+/** Reads the wanted part of the log into runs of records. Undefined if the log has changed meanwhile, or has nothing to read yet. */
 export async function scanLog(
   context: QueuesContext,
   partition: Partition,
@@ -80,7 +80,7 @@ export async function scanLog(
     const [first] = read.chunks;
     const offsets = first === undefined ? 0 : read.nextOffset - batchBaseOffset(first, 0);
     const bytesPerOffset = offsets > 0 ? Math.max(1, read.bytes / offsets) : wanted.bytesPerOffset;
-    // A smaller read has reached the end of the log, which is in memory.
+    // Cache only large reads. A smaller one has reached the end of the log, which is in memory anyway.
     if (isNew && 2 * read.bytes > queueScanBytesMax) wanted.scanned.keep(startOffset, read);
     return { ...wanted, endOffset: read.nextOffset, runs, removed, bytesPerOffset };
   } finally {
@@ -130,13 +130,13 @@ export async function recordsIn(
 
 const hash = new Uint32Array(keyHashWords);
 
-/** 52 bits. Two keys with the same hash would only wait for each other. */
+/** A hash of 52 bits. A collision is harmless: the jobs of the two keys would only wait for each other. */
 function hashOf(key: Uint8Array): number {
   hashKey(key, 0, key.length, hash, 0);
   return (hash[0] as number) * 2 ** 20 + ((hash[1] as number) >>> 12);
 }
 
-/** A batch that cannot be read is delivered as it is, so that its records fail where users see it. */
+/** Splits a batch into runs by key, delay and options. An unreadable batch is one run, so that its records fail where users see it. */
 async function runsOf(
   context: QueuesContext,
   partition: Partition,
@@ -194,7 +194,10 @@ async function runsOf(
   }
 }
 
-/** A dead letter, or a record that was forwarded to another topic, still has the header. There, the offset is that of another job. */
+/**
+ * The offset of the job that this record is a copy of. Undefined if `ottla-copy-of` refers to another topic or partition, as it does in a
+ * dead letter or a forwarded record.
+ */
 function copiedOffset(
   { metadata }: QueuesContext,
   { topicId, index }: Partition,

@@ -27,12 +27,12 @@ export interface WrittenQueue {
 export class StateWriter {
   readonly #context: QueuesContext;
   readonly #queue: WrittenQueue;
-  /** For the next write, and for those that were taken already. */
-  #next: Wait | undefined;
-  #taken: Wait[] = [];
+  /** The requests that wait for the next write. Those whose write has started are in `#waitsInFlight`. */
+  #nextWait: Wait | undefined;
+  #waitsInFlight: Wait[] = [];
   #sequence = 0;
   #isWriting = false;
-  #lazy: Timer | undefined;
+  #lazyWriteTimer: Timer | undefined;
   #closedWith: ErrorCode | undefined;
 
   constructor(context: QueuesContext, queue: WrittenQueue) {
@@ -43,31 +43,31 @@ export class StateWriter {
   /** Resolves with NONE when all changes of this turn are replicated, and this node still owns the state. */
   stored(): Promise<ErrorCode> {
     if (this.#closedWith !== undefined) return Promise.resolve(this.#closedWith);
-    if (this.#next === undefined) {
+    if (this.#nextWait === undefined) {
       let resolve: Wait['resolve'] = () => undefined;
       const stored = new Promise<ErrorCode>((done) => {
         resolve = done;
       });
-      this.#next = { sinceMs: this.#context.clock.monotonicMs(), stored, resolve };
+      this.#nextWait = { sinceMs: this.#context.clock.monotonicMs(), stored, resolve };
       void this.#write();
     }
-    return this.#next.stored;
+    return this.#nextWait.stored;
   }
 
   /** Stores changes for which nobody waits. */
   storeSoon(): void {
-    if (this.#lazy !== undefined || this.#closedWith !== undefined || !this.#needsWrite) return;
-    this.#lazy = this.#context.timers.after(queueLazyWriteMs, () => {
-      this.#lazy = undefined;
+    if (this.#lazyWriteTimer !== undefined || this.#closedWith !== undefined || !this.#needsWrite) return;
+    this.#lazyWriteTimer = this.#context.timers.after(queueLazyWriteMs, () => {
+      this.#lazyWriteTimer = undefined;
       if (this.#needsWrite) void this.stored();
     });
   }
 
   close(code: ErrorCode): void {
     this.#closedWith = code;
-    this.#lazy?.cancel();
-    for (const wait of [...this.#taken.splice(0), this.#next]) wait?.resolve(code);
-    this.#next = undefined;
+    this.#lazyWriteTimer?.cancel();
+    for (const wait of [...this.#waitsInFlight.splice(0), this.#nextWait]) wait?.resolve(code);
+    this.#nextWait = undefined;
   }
 
   /** Only a write shows that the coordinator has memory again. */
@@ -81,12 +81,12 @@ export class StateWriter {
     this.#isWriting = true;
     const { timers } = this.#context;
     await nextTurn(timers);
-    for (let isDone = false; this.#closedWith === undefined && (!isDone || this.#next !== undefined); ) {
-      if (this.#next !== undefined) this.#taken.push(this.#next);
-      this.#next = undefined;
+    for (let isDone = false; this.#closedWith === undefined && (!isDone || this.#nextWait !== undefined); ) {
+      if (this.#nextWait !== undefined) this.#waitsInFlight.push(this.#nextWait);
+      this.#nextWait = undefined;
       const result = await this.#writeOnce();
       isDone = result === 'complete';
-      if (isDone) for (const { resolve } of this.#taken.splice(0)) resolve(ErrorCode.NONE);
+      if (isDone) for (const { resolve } of this.#waitsInFlight.splice(0)) resolve(ErrorCode.NONE);
       if (result === 'failed') await wait(timers, queueRetryMs);
     }
     this.#isWriting = false;
@@ -110,8 +110,9 @@ export class StateWriter {
     core.writeFailed(write);
     if (result?.code === ErrorCode.FENCED_STATE_EPOCH || result?.code === ErrorCode.GROUP_ID_NOT_FOUND) fenced();
     const limitMs = this.#context.clock.monotonicMs() - queueStoreWaitMsMax;
-    for (const { sinceMs, resolve } of this.#taken) if (sinceMs <= limitMs) resolve(ErrorCode.REQUEST_TIMED_OUT);
-    this.#taken = this.#taken.filter(({ sinceMs }) => sinceMs > limitMs);
+    for (const { sinceMs, resolve } of this.#waitsInFlight)
+      if (sinceMs <= limitMs) resolve(ErrorCode.REQUEST_TIMED_OUT);
+    this.#waitsInFlight = this.#waitsInFlight.filter(({ sinceMs }) => sinceMs > limitMs);
     return 'failed';
   }
 }
