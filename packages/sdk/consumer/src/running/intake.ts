@@ -35,8 +35,8 @@ export class Intake<Key, Value> {
     this.#clock = clock;
   }
 
-  /** Returns whether it has taken records. Without a dead-letter topic, it throws at a record that cannot be deserialized. */
-  take(): boolean {
+  /** Returns the number of records that it has taken. Without a dead-letter topic, it throws at a record that cannot be deserialized. */
+  take(): number {
     const { kind, size, deadLetterTopic, mayPostpone } = this.#settings;
     this.#endedBytes = 0;
     let all: Taken<ConsumerRecord<Key, Value>>[];
@@ -50,11 +50,11 @@ export class Intake<Key, Value> {
     } catch (thrown) {
       if (deadLetterTopic === undefined || !(thrown instanceof DeserializationError)) throw thrown;
       this.#addUnreadable(thrown);
-      return true;
+      return 1;
     }
     // All records are pending before a key can fail. Otherwise the position behind them would be committed.
     for (const units of all.map((taken) => this.#unitsOf(taken))) this.#add(units);
-    return all.length > 0;
+    return all.reduce((sum, { records }) => sum + records.length, 0);
   }
 
   /** The call of this work has ended. Returns whether that has made enough room for another take. */

@@ -16,6 +16,7 @@ export interface RunnerParts<Key, Value> {
   readonly platform: ClientPlatform;
   readonly source: RecordSource<Key, Value>;
   readonly groupId: string | undefined;
+  readonly maxPollRecords: number;
   readonly maxPollBytes: () => number;
   readonly prefetchBytes: () => number;
   /** Undefined without a `deadLetterTopic`. */
@@ -126,17 +127,19 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   }
 
   /**
-   * Returns whether another take may find records. For `eachRecord` it takes all that fit at once. Otherwise quick handlers would make room
-   * for one or two records between any two takes, and each of those takes would pay for a copy of 8 KiB.
+   * Returns whether another take may find records. For `eachRecord` it takes until nothing fits, or up to `maxPollRecords`. Otherwise quick
+   * handlers would make room for one or two records between any two takes, and each of those takes would pay for a copy of 8 KiB.
    */
   #take(): boolean {
-    const { source, active } = this.#parts;
+    const { active, maxPollRecords } = this.#parts;
     try {
-      while (this.#intake.take()) {
+      for (let total = 0; total < (this.#settings.kind === 'record' ? maxPollRecords : 1); ) {
+        const count = this.#intake.take();
+        if (count === 0) return false;
+        total += count;
         active();
-        if (this.#settings.kind !== 'record' || source.mustYield()) return true;
       }
-      return false;
+      return true;
     } catch (thrown) {
       if (isUnreadable(thrown)) this.#start();
       else this.#failure ??= { thrown };

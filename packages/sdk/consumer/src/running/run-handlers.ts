@@ -33,6 +33,7 @@ export async function runHandlers<Key, Value>(
       platform,
       source,
       groupId,
+      maxPollRecords: parts.settings.maxPollRecords,
       maxPollBytes: () => parts.settings.maxPollBytes,
       prefetchBytes: () => parts.settings.prefetchBytes,
       deadLetters,
