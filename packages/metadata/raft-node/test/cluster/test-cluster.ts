@@ -150,7 +150,7 @@ export class TestCluster {
         expectExisting: member.lives > 1,
       }),
     );
-    if (opening.kind === 'refused') throw new Error(opening.message);
+    if (opening.kind === 'refused') throw new Error(`${opening.message} ${opening.advice}`);
     const opened = opening.kind === 'fresh' ? await this.time.settle(opening.bootstrap(membership)) : opening;
     const platform = {
       clock: this.time.clock,

@@ -65,7 +65,7 @@ test('a user of sasl.users logs in with the password of the latest start', async
   };
 
   expect(await logIn('new')).toMatch(/\(id: 1 /);
-  await expect(logIn('old')).rejects.toThrow(/^The login to the broker/);
+  await expect(logIn('old')).rejects.toThrow(/^The login to the Kafka broker/);
 });
 
 test.each(['ub', 'cub', 'dub'])('%s checks what the start scripts for Confluent ask for', async (name) => {
