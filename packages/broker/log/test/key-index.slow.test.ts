@@ -238,3 +238,25 @@ test('an open transaction stops only the readers of its keys, and an aborted one
   expect(await world.offsets('a')).toEqual([0, 2]);
   expect(await world.offsets('a', { readsCommitted: false })).toEqual([0, 1, 2]);
 });
+
+test('keys that were written together are read from the disk once', async () => {
+  const time = new VirtualTime();
+  let reads = 0;
+  const delayMs = (operation: string): number => {
+    if (operation === 'read') reads += 1;
+    return 0;
+  };
+  const world = await indexed(
+    { segmentIndexBytes: 1 << 20 },
+    new VirtualDisk({ timing: { timers: time.timers, delayMs } }),
+    time,
+  );
+  const keys = Array.from({ length: 100 }, (_, index) => `run ${index}`);
+  for (const key of [...keys, ...keys]) await world.write([key]);
+  await world.catchUp();
+  reads = 0;
+
+  for (const [index, key] of keys.entries()) expect(await world.offsets(key)).toEqual([index, index + 100]);
+
+  expect(reads).toBeLessThan(20);
+});

@@ -11,7 +11,9 @@ import {
   RecordCursor,
 } from '@ottla/record-batch';
 import { KEY_LOOKUP_BYTES, KEY_LOOKUPS_BYTES_MAX, KEY_LOOKUPS_MAX } from '../limits.ts';
+import type { ReadBatches } from '../outcomes/read-outcome.ts';
 import type { KeyIndex } from './key-index.ts';
+import type { BatchRange } from './recent-reads.ts';
 import type { KeyRow } from './rows.ts';
 import { batchesOf } from './scan.ts';
 
@@ -65,18 +67,9 @@ export class KeyRecords {
   }
 
   async #read(offset: number): Promise<ReadRange | undefined> {
-    const { log, records: stored } = this.#index.source;
+    const { log } = this.#index.source;
     const { abortRemovals } = log;
-    const request = { startOffset: offset as Offset, endOffsetMax: log.writtenEndOffset, bytesMax: KEY_LOOKUP_BYTES };
-    const read = batchesOf(
-      await stored.read({ ...request, minOneBatch: true, readAhead: false, isLookup: true }),
-      offset,
-    );
-    const batches: Uint8Array[] = [];
-    for (const chunk of read.chunks)
-      forEachBatch(chunk, (at, size) => void batches.push(chunk.subarray(at, at + size)));
-    const startOffset = Math.min(offset, batches[0] === undefined ? offset : batchBaseOffset(batches[0], 0));
-    const endOffset = Math.max(read.nextOffset, offset + 1);
+    const { batches, startOffset, endOffset, bytes, bufferRefs = [] } = await this.#batchesAt(offset);
     const offsets = this.#offsets
       .filter((one) => one >= startOffset && one < endOffset)
       .sort((left, right) => left - right);
@@ -87,10 +80,28 @@ export class KeyRecords {
         if (wanted.length > 0 && !(await this.#isSkipped(batch))) await this.#decode(batch, wanted, records);
       }
     } finally {
-      releaseAll(read.bufferRefs);
+      releaseAll(bufferRefs);
     }
     // Otherwise compaction may have forgotten the aborted transaction of one of these batches.
-    return log.abortRemovals === abortRemovals ? { startOffset, endOffset, bytes: read.bytes, records } : undefined;
+    return log.abortRemovals === abortRemovals ? { startOffset, endOffset, bytes, records } : undefined;
+  }
+
+  async #batchesAt(offset: number): Promise<BatchRange & Partial<Pick<ReadBatches, 'bufferRefs'>>> {
+    const index = this.#index;
+    const { log, records: stored } = index.source;
+    const cached = index.shared.recentReads.at(index, offset);
+    if (cached !== undefined) return cached;
+    const request = { startOffset: offset as Offset, endOffsetMax: log.writtenEndOffset, bytesMax: KEY_LOOKUP_BYTES };
+    const { chunks, bytes, nextOffset, bufferRefs } = batchesOf(
+      await stored.read({ ...request, minOneBatch: true, readAhead: false, isLookup: true }),
+      offset,
+    );
+    const batches: Uint8Array[] = [];
+    for (const chunk of chunks) forEachBatch(chunk, (at, size) => void batches.push(chunk.subarray(at, at + size)));
+    const startOffset = Math.min(offset, batches[0] === undefined ? offset : batchBaseOffset(batches[0], 0));
+    const range = { batches, startOffset, endOffset: Math.max(nextOffset, offset + 1), bytes };
+    index.shared.recentReads.add(index, range);
+    return { ...range, bufferRefs };
   }
 
   async #isSkipped(batch: Uint8Array): Promise<boolean> {

@@ -1,6 +1,7 @@
 import { type Count, OttlaError, type Platform } from '@ottla/base';
 import { FilePool } from '../files/file-pool.ts';
 import { KEY_BLOCKS_CACHED_MAX, KEY_FILES_OPEN_MAX, KEY_TABLE_ROWS_MAX, KEY_TABLES_ROWS_MAX } from '../limits.ts';
+import { RecentReads } from './recent-reads.ts';
 
 export type KeyIndexPorts = Pick<
   Platform,
@@ -17,6 +18,7 @@ export class KeyIndexError extends OttlaError<'outdated' | 'damaged' | 'unreadab
 export class KeyIndexShared {
   readonly ports: KeyIndexPorts;
   readonly filePool: FilePool;
+  readonly recentReads: RecentReads = new RecentReads();
   readonly faults: Readonly<Record<'damaged' | 'failed', Count>>;
   readonly #indexCount: () => number;
   /** Verified blocks, in the order of their last use. */

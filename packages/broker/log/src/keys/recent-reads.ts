@@ -1,0 +1,60 @@
+/**
+ * The last reads by key of a node. Keys that were written together are often read together: 1,000 jobs that wake after one sleep have their
+ * steps in the same few ranges, and each would read 16 kB for a record of 100 bytes.
+ */
+import { KEY_LOOKUP_BYTES, KEY_LOOKUPS_CACHED_MAX } from '../limits.ts';
+import type { PartitionLog } from '../partition-log.ts';
+
+/** All batches from `startOffset` to below `endOffset`. */
+export interface BatchRange {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly bytes: number;
+  readonly batches: readonly Uint8Array[];
+}
+
+/** An index ends when its log is truncated, so for one index only compaction changes what an offset has. */
+interface Reader {
+  readonly source: { readonly log: Pick<PartitionLog, 'settings' | 'compactedOffset'> };
+}
+
+interface CachedRange extends BatchRange {
+  /** A closed index must not stay in memory. */
+  readonly reader: WeakRef<Reader>;
+  readonly compactedOffset: number;
+}
+
+export class RecentReads {
+  /** The one that was used last comes last. */
+  readonly #ranges: CachedRange[] = [];
+
+  at(reader: Reader, offset: number): BatchRange | undefined {
+    const { settings, compactedOffset } = reader.source.log;
+    if (settings.compacted) return undefined;
+    const position = this.#ranges.findLastIndex(
+      (range) =>
+        range.startOffset <= offset &&
+        offset < range.endOffset &&
+        range.compactedOffset === compactedOffset &&
+        range.reader.deref() === reader,
+    );
+    if (position < 0) return undefined;
+    this.#ranges.push(...this.#ranges.splice(position, 1));
+    return this.#ranges.at(-1);
+  }
+
+  /** Copies the batches, whose memory returns to its pool. */
+  add(reader: Reader, range: BatchRange): void {
+    const { settings, compactedOffset } = reader.source.log;
+    if (settings.compacted || range.bytes === 0 || range.bytes > KEY_LOOKUP_BYTES) return;
+    const memory = new Uint8Array(range.bytes);
+    let at = 0;
+    const batches = range.batches.map((batch) => {
+      memory.set(batch, at);
+      at += batch.length;
+      return memory.subarray(at - batch.length, at);
+    });
+    this.#ranges.push({ ...range, batches, reader: new WeakRef(reader), compactedOffset });
+    if (this.#ranges.length > KEY_LOOKUPS_CACHED_MAX) this.#ranges.shift();
+  }
+}
