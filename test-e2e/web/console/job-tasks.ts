@@ -44,6 +44,8 @@ export const jobTasks: Tasks = {
     for (const text of ['the signal <i>yes</i>', '<b>R-7</b>', '9007199254740993']) await visitor.sees(text);
     assert.equal(await visitor.page.locator(':is(main, dialog) :is(img, b, i)').count(), 0);
     await inspect('steps of a job');
+    await visitor.submit('Send signal', { Value: '{"by":"ada"}' }, `Sent the signal <i>yes</i> to job ${id}.`);
+    await until('the signal', async () => (await queue.getJob(id))?.steps[2]?.state, 'completed');
     await visitor.press('Close');
     await queue.close();
     await visitor.submit('Delete queue', { 'Type returns to confirm': 'returns' }, 'Deleted queue returns.');

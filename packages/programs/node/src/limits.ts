@@ -62,6 +62,8 @@ export const clusterBrokersMax = 30;
 export const virtualBrokersMax = 100;
 /** Milliseconds of virtual time in which a promise must settle. Above this limit, `clock.settle` fails. */
 export const virtualSettleMsMax = 600_000;
+/** Milliseconds after the start of a step for which a virtual clock keeps the pace of the real one. Then it runs ahead of the step. */
+export const virtualPacedMsMax = 3_000;
 /** Milliseconds of virtual time that data needs from one node to another. */
 export const virtualWireMs = 0.25;
 /** The largest share of the container's or machine's memory that a node uses, unless `memory.max.bytes` is set. */

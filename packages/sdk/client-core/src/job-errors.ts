@@ -46,16 +46,20 @@ export class JobFailedError extends OttlaClientError<'jobFailed'> {
 
 /**
  * Thrown into the handler of a job if a step has failed its last attempt, or if one of its children has failed. The `cause` has
- * the name, message and stack trace of the original error, but not its class. Unless you catch it, the job fails permanently.
+ * the name, message, code and stack trace of the original error, but not its class. Unless you catch it, the job fails permanently.
  */
 export class StepFailedError extends PortableError {
   static override readonly ottlaName: string = 'StepFailedError';
   override readonly name: string = 'StepFailedError';
   /** The name of the step. */
   readonly step: string;
+  /** The `code` of the original error, such as 'ECONNRESET'. 'timedOut' after the step's timeout, and 'interrupted' if its worker has stopped. */
+  readonly code: string | number | undefined;
 
   constructor(step: string, cause: Error) {
     super(`step ${step} has failed: ${cause.message}`, { cause });
     this.step = step;
+    const { code } = cause as { readonly code?: unknown };
+    this.code = typeof code === 'string' || typeof code === 'number' ? code : undefined;
   }
 }

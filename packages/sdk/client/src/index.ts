@@ -298,6 +298,7 @@ export type {
   BatchHandler,
   BatchJob,
   BatchOptions,
+  CancelRunOptions,
   ChildrenOptions,
   CommonJobOptions,
   Job,

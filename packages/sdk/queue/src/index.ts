@@ -53,12 +53,14 @@ export type {
   ScheduleTimes,
   WorkOptions,
 } from './options/options.ts';
+export type { StepOptions } from './options/step-settings.ts';
 export { Queue } from './queue.ts';
 export type { JobInfo, QueueTopic } from './records/job-codec.ts';
 export type { RequeuedJob } from './requeue.ts';
 export { groupConfigsOf } from './setup/group-configs.ts';
 export { journalTopicConfigs } from './setup/journal-topic.ts';
 export type {
+  CancelRunOptions,
   ChildrenOptions,
   JsonOf,
   Signal,
@@ -68,7 +70,6 @@ export type {
   StepInfo,
   StepJob,
   StepJobInfo,
-  StepOptions,
   StepQueueOptions,
   StepWorkOptions,
   WaitForOptions,

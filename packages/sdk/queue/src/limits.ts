@@ -86,6 +86,16 @@ export const stepStallsDefault = 25;
 export const inboxCheckMs = { min: 10_000, max: 3_600_000, whileRunning: 1_000 } as const;
 /** Milliseconds for which a worker postpones a job with steps: if its journal is out of reach or has changed, and if its version is newer. */
 export const stepPostponementMs = { journal: 200, version: 5_000 } as const;
+/** Milliseconds for which a job waits for an aborted step: after its handler has ended, and before it cleans up. Then it leaves the step behind. */
+export const abortedStepMsMax = { ended: 5_000, cancelled: 30_000 } as const;
+/** Milliseconds until the journal lists a running step, and between two checks for a cancellation with `cleanUp` while a step runs. */
+export const runningStepCheckMs = { listing: 1_000, cancellation: 5_000 } as const;
+/** Signals and children that a waiting job lists each time that it is postponed. With more, it lists only those that are new. */
+export const parkedSubjectsMax = 20;
+/** Characters with which a list of jobs names the first wait of a job with steps. The rest is cut. */
+export const waitWordsCharsMax = 80;
+/** Children of one job that a cancellation handles at once. The others follow. */
+export const cancelledAtOnceMax = 50;
 /** Milliseconds between two deletions of the journals of jobs that their topic has deleted. */
 export const journalSweepMs = 3_600_000;
 

@@ -10,6 +10,7 @@ export {
   type BatchOptions,
   BufferFullError,
   type CancelJobOptions,
+  type CancelRunOptions,
   type ChildrenOptions,
   type ClientErrorCode,
   ClosedError,

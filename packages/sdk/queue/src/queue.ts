@@ -41,7 +41,7 @@ import { JobResults } from './events/job-results.ts';
 import type { BatchHandler, JobHandler } from './job.ts';
 import type { Journals } from './journal/journals.ts';
 import { closeMs } from './limits.ts';
-import { checkNewJobs, refuseReplacing, warnIfNameComesFirst } from './options/call-checks.ts';
+import { checkJobWithSteps, checkNewJobs, warnIfNameComesFirst } from './options/call-checks.ts';
 import { type Duration, timeLimitMsOf } from './options/duration.ts';
 import {
   type AddManyOptions,
@@ -192,7 +192,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError('add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     warnIfNameComesFirst(this.#platform.logger, this.name, data, options);
-    if (this.#hasSteps) refuseReplacing(this.name, options);
+    if (this.#hasSteps) checkJobWithSteps(this.name, options);
     if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
     return await this.#add(data, options);
   }
@@ -226,7 +226,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError(
         'duplicates are found after the commit; use add, which drops a duplicate without reporting it',
       );
-    if (this.#hasSteps) refuseReplacing(this.name, options);
+    if (this.#hasSteps) checkJobWithSteps(this.name, options);
     // This rejects an empty `db`.
     this.#outbox.takes(options);
     const { signal } = options;
@@ -252,7 +252,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);
     const jobs = withCommonOptions(given, options);
-    if (this.#hasSteps) for (const job of jobs) refuseReplacing(this.name, job);
+    if (this.#hasSteps) for (const job of jobs) checkJobWithSteps(this.name, job);
     if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
     const { transaction, signal } = options;

@@ -1,8 +1,10 @@
 /** Jobs with steps, as applications see them. */
-import type { AbortOptions, Backoff } from '@ottla/client-core';
+import type { CancelJobOptions } from '@ottla/admin';
+import type { AbortOptions } from '@ottla/client-core';
 import type { Job } from './job.ts';
 import type { Duration } from './options/duration.ts';
 import type { NewJob, QueueOptions, WorkOptions } from './options/options.ts';
+import type { StepOptions } from './options/step-settings.ts';
 import type { Queue } from './queue.ts';
 import type { JobInfo } from './records/job-codec.ts';
 
@@ -44,14 +46,8 @@ export interface StepContext {
   readonly idempotencyKey: string;
   /** The attempt number of this step, starting at 1. */
   readonly attempt: number;
-}
-
-/** The options of `job.step`. */
-export interface StepOptions {
-  /** The maximum number of attempts for this step, from 1 to 255. They do not count for the job. Default: 3. */
-  readonly attempts?: number | undefined;
-  /** The delay between these attempts. Default: exponential, starting at 1 s. */
-  readonly backoff?: Backoff | undefined;
+  /** Aborted after the step's `timeout`, when the handler ends before the step, when the job is cancelled, and together with `job.signal`. */
+  readonly signal: AbortSignal;
 }
 
 /** The options of `job.waitFor`. */
@@ -79,6 +75,17 @@ export interface SignalOptions extends AbortOptions {
 export interface ChildrenOptions {
   /** Whether the call resolves like `Promise.allSettled`, instead of throwing if a child has failed. Default: false. */
   readonly allSettled?: boolean | undefined;
+  /** Whether the children continue when their parent is cancelled. Default: false. */
+  readonly detached?: boolean | undefined;
+}
+
+/** The options of `cancel` in a queue with steps. */
+export interface CancelRunOptions extends CancelJobOptions, AbortOptions {
+  /**
+   * Lets the handler undo its work, also if the job is active. Its open calls throw a `JobFailedError` with the state 'cancelled', and later
+   * calls run as usual. The job is cancelled when the handler ends. Default: false, so no more code of the handler runs.
+   */
+  readonly cleanUp?: boolean | undefined;
 }
 
 /**
@@ -117,7 +124,7 @@ export interface StepJob<Data = unknown, Key = string | null> extends Job<Data, 
       name: string,
       queue: Queue<ChildData, ChildKey, Received, ReceivedKey, Result>,
       jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>>[],
-      options?: { readonly allSettled?: false | undefined },
+      options?: ChildrenOptions & { readonly allSettled?: false | undefined },
     ): Promise<JsonOf<Result>[]>;
     <ChildData, ChildKey, Received, ReceivedKey, Result>(
       name: string,
@@ -126,6 +133,14 @@ export interface StepJob<Data = unknown, Key = string | null> extends Job<Data, 
       options: ChildrenOptions & { readonly allSettled: true },
     ): Promise<PromiseSettledResult<JsonOf<Result>>[]>;
   };
+  /** Adds up to 10,000 jobs to any queue, exactly once, and resolves with their ids. It does not wait for them, and they are not cancelled with this job. */
+  readonly start: <ChildData, ChildKey, Received, ReceivedKey, Result>(
+    name: string,
+    queue: Queue<ChildData, ChildKey, Received, ReceivedKey, Result>,
+    jobs: readonly NewJob<NoInfer<ChildData>, NoInfer<ChildKey>>[],
+  ) => Promise<string[]>;
+  /** Stops accepting signals, so `queue.signal` resolves with false from now on. Resolves with the accepted ones that no `waitFor` has used. */
+  readonly closeSignals: <Value = unknown>() => Promise<Signal<JsonOf<Value>>[]>;
 }
 
 /** Processes a job with steps. Returning completes the job, with the return value as its result. */
@@ -141,19 +156,24 @@ export interface StepWorkOptions<Data = unknown, Key = string | null, Result = u
    * once a worker with a higher version has stored a step of it. Default: 1.
    */
   readonly version?: number | undefined;
+  /** The `attempts`, `backoff` and `timeout` of the steps that do not set their own. */
+  readonly stepDefaults?: StepOptions | undefined;
 }
 
-/** A call of `step`, `sleep`, `waitFor` or `children`. A step is listed once its first attempt has ended. */
+/** A call of a handler. A step is listed when it has run for a second, or when its first attempt has ended. */
 export interface StepInfo {
   readonly name: string;
-  readonly kind: 'step' | 'sleep' | 'waitFor' | 'children';
-  /** A step that is 'waiting' waits for its next attempt. Only `waitFor` can be 'timedOut'. */
-  readonly state: 'waiting' | 'completed' | 'failed' | 'timedOut';
+  readonly kind: 'step' | 'sleep' | 'waitFor' | 'children' | 'start' | 'closeSignals';
+  /**
+   * A step that is 'waiting' waits for its next attempt. Only `waitFor` can be 'timedOut'. 'abandoned': the job has ended before the call,
+   * or the step's worker has stopped.
+   */
+  readonly state: 'running' | 'waiting' | 'completed' | 'failed' | 'timedOut' | 'cancelled' | 'abandoned';
   readonly startedAt: Date;
   readonly finishedAt?: Date | undefined;
   /** The end of the sleep, the timeout or the backoff, while the call waits. */
   readonly until?: Date | undefined;
-  /** For a step: the attempts that have ended. */
+  /** For a step: its attempts, including a running one. */
   readonly attempts?: number | undefined;
   /** The result of a step, or the `Signal` that has ended a wait. */
   readonly result?: unknown;
@@ -165,6 +185,8 @@ export interface StepInfo {
   readonly signals?: readonly string[] | undefined;
   /** For `children`: their queue and ids, and how many of them are known to have ended. */
   readonly children?: { readonly queue: string; readonly ids: readonly string[]; readonly ended: number } | undefined;
+  /** For `start`: the queue and the ids of the jobs. */
+  readonly started?: { readonly queue: string; readonly ids: readonly string[] } | undefined;
 }
 
 /** A job with its state and its steps. */
@@ -175,4 +197,6 @@ export interface StepJobInfo<Data = unknown, Key = string | null, Result = unkno
   readonly version: number | undefined;
   /** For a delayed job that waits in its steps: the words that follow "waits for", such as 'the signal approved'. */
   readonly waitsInSteps: string | undefined;
+  /** The signals that the job has accepted, and that its handler has not got. */
+  readonly unusedSignals: readonly Signal[];
 }

@@ -1,16 +1,25 @@
 import {
   type AbortOptions,
   detach,
+  flagOption,
   InvalidOptionError,
   integerOption,
   objectArgument,
   shown,
 } from '@ottla/client-core';
+import { stepSettingsOf } from './options/step-settings.ts';
 import { Queue } from './queue.ts';
 import { hasStepsKey, loadJournals, type QueueParts, queueParts } from './queue-parts.ts';
 import type { QueueTopic } from './records/job-codec.ts';
 import { runIdOf, signalMessageOf } from './records/step-values.ts';
-import type { SignalOptions, StepHandler, StepJobInfo, StepQueueOptions, StepWorkOptions } from './step-job.ts';
+import type {
+  CancelRunOptions,
+  SignalOptions,
+  StepHandler,
+  StepJobInfo,
+  StepQueueOptions,
+  StepWorkOptions,
+} from './step-job.ts';
 import type * as steps from './steps/index.ts';
 import { workSettingsOf } from './worker/work-settings.ts';
 import type { Worker } from './worker/worker.ts';
@@ -67,12 +76,17 @@ export class StepQueue<
     options: StepWorkOptions<Received, ReceivedKey, Result> = {},
   ): Worker {
     const parts = this.#parts;
-    const { version = 1, ...common } = objectArgument('options', options, 'an object, for example { concurrency: 10 }');
+    const {
+      version = 1,
+      stepDefaults: defaults,
+      ...common
+    } = objectArgument('options', options, 'an object, for example { concurrency: 10 }');
     const settings = workSettingsOf(parts.platform.logger, handler as never, common);
     integerOption('version', version, 1);
+    const stepDefaults = stepSettingsOf(defaults);
     const closed = new AbortController();
     const starting = Promise.all([loadSteps(), parts.journals()]).then(([{ startRunner }, journals]) =>
-      startRunner({ ...parts, journals, queue: this.name, settings, version, closed: closed.signal }),
+      startRunner({ ...parts, journals, queue: this.name, settings, version, stepDefaults, closed: closed.signal }),
     );
     detach(parts.platform.timers, starting);
     try {
@@ -89,7 +103,7 @@ export class StepQueue<
 
   /**
    * Sends a signal with a JSON value to the job with this id or `customId`. The signal is stored until a `waitFor` of that job uses it.
-   * Resolves with false if the job is unknown or has finished. A dead job gets the signal when it is redriven.
+   * Resolves with false if the job is unknown, has finished or has called `closeSignals`. A dead job gets the signal when it is redriven.
    */
   signal(jobId: string, name: string, value?: unknown, options: SignalOptions = {}): Promise<boolean> {
     const parts = this.#parts;
@@ -97,6 +111,36 @@ export class StepQueue<
       // The caller may change the value as soon as this call returns.
       const message = signalMessageOf(name, value, options, parts.platform.clock.wallMs());
       return parts.withJob(jobId, options, async () => (await parts.journals()).of(this.name).signal(jobId, message));
+    });
+  }
+
+  /**
+   * Like `Queue.cancel`, but it also cancels the job's children and theirs, unless they are detached. With `cleanUp`, the handler can undo
+   * its work first.
+   */
+  override cancel(id: string, options?: CancelRunOptions): Promise<boolean> {
+    const parts = this.#parts;
+    return parts.guard.run({ method: 'cancel', names: { active: true, cleanUp: true } }, options, async (options) => {
+      const active = flagOption('active', options?.active ?? false);
+      const cleanUp = flagOption('cleanUp', options?.cleanUp ?? false);
+      const [{ cancelRun }, journals] = await Promise.all([loadSteps(), parts.journals()]);
+      return parts.withJob(id, options, () => cancelRun(journals, this.name, id, { active, cleanUp }));
+    });
+  }
+
+  /** Skips a job's remaining delay, and the backoff of its steps. Its sleeps and other waits continue. Resolves with false if it is not delayed. */
+  override promote(id: string, options?: AbortOptions): Promise<boolean>;
+  /** Promotes all delayed jobs, and resolves with their number. Their steps keep their backoff. */
+  override promote(options: { readonly state: 'delayed' } & AbortOptions): Promise<number>;
+  override promote(
+    target: string | ({ readonly state: 'delayed' } & AbortOptions),
+    options?: AbortOptions,
+  ): Promise<unknown> {
+    if (typeof target === 'object') return super.promote(target);
+    const parts = this.#parts;
+    return parts.guard.run('promote', options, async () => {
+      const [{ promoteRun }, journals] = await Promise.all([loadSteps(), parts.journals()]);
+      return (await parts.withJob(target, options, () => promoteRun(journals, this.name, target))).wasDelayed;
     });
   }
 
@@ -111,7 +155,7 @@ export class StepQueue<
     return parts.guard.read('getJob', options, async () => {
       const runId = await parts.withJob(job.id, options, async (jobs) => runIdOf(jobs.knownLife, job.id));
       const [{ describeRun }, journals] = await Promise.all([loadSteps(), parts.journals()]);
-      return { ...job, checkpoint: undefined, ...(await describeRun(journals.of(this.name), runId, job.state)) };
+      return { ...job, checkpoint: undefined, ...(await describeRun(journals.of(this.name), runId, job)) };
     });
   }
 }

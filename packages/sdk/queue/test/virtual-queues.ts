@@ -24,7 +24,8 @@ export async function start(brokers = 1, settings: Readonly<Record<string, strin
 
 export const connection = () => ({
   bootstrapServers: cluster.grpcBootstrap,
-  platform: cluster.clientPlatform,
+  // The steps of these tests wait in virtual time.
+  platform: { ...cluster.clientPlatform, paceClockBy: undefined },
   logger: silentLogger,
 });
 export const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);

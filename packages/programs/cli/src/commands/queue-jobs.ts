@@ -18,7 +18,7 @@ import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
-import { detailsOf, type ShownSteps, type SignalFlags, sendSignal, stepsOf } from './queue-steps.ts';
+import { changeRun, detailsOf, type ShownSteps, type SignalFlags, sendSignal, stepsOf } from './queue-steps.ts';
 
 interface JobFlags extends ClientFlags {
   readonly topic?: string;
@@ -40,6 +40,7 @@ interface BulkFlags extends JobFlags {
 
 interface ChangeFlags extends JobFlags {
   readonly active?: boolean;
+  readonly cleanUp?: boolean;
 }
 
 /** Adds the commands to `ottla queue`. */
@@ -73,6 +74,7 @@ export function addJobCommands(queue: Command): void {
       '--active',
       'cancel the job even if it is running: its signal is aborted, and it is cancelled once its handler stops',
     )
+    .option('--clean-up', 'for a job with steps: let its handler undo its work first')
     .action((group: string, id: string, flags: ChangeFlags) => change('cancel', group, id, flags));
   command('promote <group> [id]', 'run a delayed job now, instead of waiting for its delay or backoff')
     .addOption(
@@ -120,8 +122,11 @@ function withJobs<Result>(
 
 type Columns = Readonly<Record<string, (job: JobDescription) => string>>;
 
+const waitOf = ({ waitsFor, waitsInSteps }: JobDescription): string | undefined =>
+  waitsInSteps ?? (waitsFor && jobWaitReasons[waitsFor]);
+
 const waitColumns: Columns = {
-  'waits for': ({ waitsFor }) => (waitsFor === undefined ? '-' : jobWaitReasons[waitsFor]),
+  'waits for': (job) => oneLine(waitOf(job) ?? '-'),
   until: ({ until }) => until?.toISOString() ?? '-',
   'last error': ({ error = '-' }) => oneLine(error),
 };
@@ -136,8 +141,9 @@ const timeColumns: Columns = {
   added: ({ addedAt }) => addedAt?.toISOString() ?? '-',
   started: ({ startedAt }) => startedAt?.toISOString() ?? '-',
   ran: ({ startedAt, finishedAt }) => spanText(startedAt, finishedAt),
-  details: ({ waitsFor, result, error }) => {
-    const wait = waitsFor && `waits for ${jobWaitReasons[waitsFor]}`;
+  details: (job) => {
+    const { result, error } = job;
+    const wait = job.waitsFor && `waits for ${waitOf(job)}`;
     return oneLine(error ?? wait ?? (result === undefined ? '-' : stringifyWithBigints(result)));
   },
 };
@@ -217,7 +223,11 @@ async function signal(group: string, id: string, name: string, flags: SignalFlag
   await withAdmin(flags, async (admin) => {
     if (await sendSignal(admin, group, id, name, flags)) return;
     const { state } = await existing(admin.queues.jobs(group, group), group, id);
-    throw new Error(`job ${id} is ${state}, so it takes no more signals`);
+    throw new Error(
+      ['active', 'delayed', 'ready'].includes(state)
+        ? `job ${id} has stopped accepting signals`
+        : `job ${id} is ${state}, so it takes no more signals`,
+    );
   });
   printOutcome(flags, `sent signal ${name} to job ${id} of ${group}`, { group, id, name, signalled: true });
 }
@@ -237,10 +247,14 @@ async function change(action: 'cancel' | 'promote', group: string, id: string, f
   const [done, states] =
     action === 'cancel' ? ['cancelled', 'ready, delayed, blocked or dead'] : ['promoted', 'delayed'];
   await withJobs(group, flags, async (jobs, { hasSteps }) => {
-    if (await (action === 'cancel' ? jobs.cancel(id, { active: flags.active }) : jobs.promote(id))) {
+    if (flags.cleanUp === true && hasSteps !== true)
+      throw new UsageError(`--clean-up needs a queue with steps, and ${group} has none`);
+    const changeJob = (): Promise<boolean> =>
+      action === 'cancel' ? jobs.cancel(id, { active: flags.active }) : jobs.promote(id);
+    if (await (hasSteps === true ? changeRun(action, group, id, flags) : changeJob())) {
       if (flags.active === true && (await jobs.get(id, { record: false }))?.state === 'active')
         notice(`job ${id} stays active until its handler stops`);
-      if (action === 'promote' && hasSteps === true) notice('a job that waits in a step continues to wait');
+      if (flags.cleanUp === true) notice(`job ${id} is cancelled when its handler has cleaned up`);
       return;
     }
     const { state } = await existing(jobs, group, id);

@@ -1,7 +1,7 @@
 /** The steps in `ottla queue job`, and `ottla queue signal`. */
 import type { Admin, JobStatus } from '@ottla/admin';
 import { messageOf, readJson, stringifyWithBigints } from '@ottla/base';
-import type { StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
+import type { CancelRunOptions, StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientOptionsOf, counted, withAdmin } from './client-options.ts';
 
@@ -11,7 +11,7 @@ export interface SignalFlags extends ClientFlags {
 }
 
 /** `stepsOmitted` explains why the journal could not be read. */
-export type ShownSteps = Partial<Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps'>> & {
+export type ShownSteps = Partial<Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps' | 'unusedSignals'>> & {
   readonly stepsOmitted?: string;
 };
 
@@ -21,8 +21,12 @@ const loadStepTools = async () => (await import('@ottla/queue')).loadSteps();
 export function stepsOf(flags: ClientFlags, queue: string, job: JobStatus): Promise<ShownSteps> {
   return withAdmin(flags, (admin) =>
     withClients(flags, admin, async (clients) => {
-      const { steps, version, waitsInSteps } = await (await loadStepTools()).stepsOfJob(clients, queue, job);
-      return { steps, version, waitsInSteps };
+      const { steps, version, waitsInSteps, unusedSignals } = await (await loadStepTools()).stepsOfJob(
+        clients,
+        queue,
+        job,
+      );
+      return { steps, version, waitsInSteps, ...(unusedSignals.length > 0 && { unusedSignals }) };
     }),
   ).catch((error: unknown) => ({ stepsOmitted: messageOf(error) }));
 }
@@ -37,6 +41,24 @@ export function sendSignal(
 ): Promise<boolean> {
   const signal = { name, value: flags.value === undefined ? undefined : parsedValue(flags.value), id: flags.id };
   return withClients(flags, admin, async (clients) => (await loadStepTools()).signalJob(clients, queue, jobId, signal));
+}
+
+/** Resolves with false if the state of the job does not allow the change. */
+export function changeRun(
+  action: 'cancel' | 'promote',
+  queue: string,
+  id: string,
+  flags: ClientFlags & Pick<CancelRunOptions, 'active' | 'cleanUp'>,
+): Promise<boolean> {
+  return withAdmin(flags, (admin) =>
+    withClients(flags, admin, async (clients) => {
+      const { cancelJob, promoteJob } = await loadStepTools();
+      if (action === 'cancel') return cancelJob(clients, queue, id, flags);
+      const { wasDelayed, waitsInSteps } = await promoteJob(clients, queue, id);
+      if (waitsInSteps === undefined) return wasDelayed;
+      throw new Error(`job ${id} still waits for ${waitsInSteps}; promote ends only a delay or a backoff`);
+    }),
+  );
 }
 
 function parsedValue(text: string): unknown {

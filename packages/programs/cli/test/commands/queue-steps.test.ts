@@ -53,6 +53,17 @@ test('a job shows its steps and its wait as plain text, and a signal ends the wa
   expect((await run('queue', 'signal', 'orders', 'order-8', 'approved')).err).toContain('has no job order-8');
 });
 
+test('a list shows the real wait, promote says why it cannot end that, and cancel lets the handler clean up', async () => {
+  await using queue = await queueWithWaitingJob('lists');
+
+  expect((await run('queue', 'jobs', 'lists', '--state', 'delayed')).out).toContain('the signal approved');
+  expect((await run('queue', 'promote', 'lists', 'order-7')).err).toContain('still waits for the signal approved');
+  expect((await run('queue', 'cancel', 'lists', 'order-7', '--clean-up')).code).toBe(0);
+
+  await expect(queue.result('order-7', patiently)).rejects.toThrow('was cancelled');
+  expect((await run('queue', 'job', 'lists', 'order-7')).out).toMatch(/^approved +waitFor +cancelled/m);
+});
+
 test('a 64-bit integer keeps its digits in a signal, and in the result that is shown', async () => {
   await using queue = await queueWithWaitingJob('ids');
 

@@ -45,10 +45,13 @@ export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobP
       );
       const word = done === 'cancelled' && state === 'dead' ? 'removed' : done;
       if (response[done]) return done === 'redriven' ? `Job ${id} runs again.` : `Job ${id} was ${word}.`;
+      if (response.waitsInSteps !== undefined)
+        throw new Error(`Job ${id} still waits for ${response.waitsInSteps}. Promote ends only a delay or a backoff.`);
       throw new Error(`Job ${id} was not ${word}, because it is ${(await send<Job>('GET', target)).state} now.`);
     };
   const redrive = change('redriven', path`api/v1/queues/${queue.group}/redrive`, { topic: queue.topic, job: id });
   const about = `job ${id}`;
+  const aboutChildren = queue.hasSteps === true ? ' Its children are cancelled too.' : '';
   const verb = state === 'dead' ? 'Remove' : 'Cancel';
   return (
     <>
@@ -72,7 +75,7 @@ export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobP
           title={`${verb} job ${id}`}
           submit={`${verb} the job`}
           dismiss="Keep the job"
-          loss={`No worker of ${queue.group} gets this job, and it cannot be redriven. Its record stays in the topic.`}
+          loss={`No worker of ${queue.group} gets this job, and it cannot be redriven. Its record stays in the topic.${aboutChildren}`}
           run={change('cancelled', `${target}/cancel`)}
         />
       )}
@@ -85,12 +88,56 @@ export function JobActions({ queue, job: { id, state, waitsFor, record } }: JobP
           title={`Cancel job ${id}`}
           submit="Cancel the job"
           dismiss="Keep the job"
-          loss="This aborts the signal of its handler, and the job ends as cancelled when the handler stops. What it has done so far is not undone."
+          loss={`This aborts the signal of its handler, and the job ends as cancelled when the handler stops. What it has done so far is not undone.${aboutChildren}`}
           run={change('cancelled', `${target}/cancel?active=true`)}
         />
       )}
     </>
   );
+}
+
+/** `awaited` is the name of a signal for which the job waits. */
+export function SendSignal({
+  queue,
+  job: { id, state },
+  awaited,
+}: JobProps & { readonly awaited: string | undefined }): ReactNode {
+  if (endedStates.includes(state) || state === 'duplicate') return undefined;
+  const run = async (values: Values): Promise<string> => {
+    const name = values('name');
+    const value = values('value').trim() === '' ? undefined : exactJson(values('value'));
+    const body = { name, value } satisfies RestInput<'signalJob'>;
+    const { signalled } = await send<RestResponse<'signalJob'>>(
+      'POST',
+      path`api/v1/queues/${queue.group}/jobs/${id}/signals`,
+      { body },
+    );
+    if (signalled) return `Sent the signal ${name} to job ${id}.`;
+    throw new Error(`Job ${id} has finished, or has stopped accepting signals.`);
+  };
+  return (
+    <Action
+      label="Send signal"
+      about={`job ${id}`}
+      needs={[['write', 'topic', `${queue.topic}.steps`]]}
+      variant="quiet"
+      title={`Send a signal to job ${id}`}
+      submit="Send"
+      run={run}
+    >
+      <Field label="Name" name="name" defaultValue={awaited} required />
+      <TextArea label="Value" name="value" rows={4} hint="JSON, or nothing." />
+    </Action>
+  );
+}
+
+/** The browser would round a large integer. */
+function exactJson(text: string): unknown {
+  return JSON.parse(checkedJson(text), (_, value: unknown) => {
+    if (Number.isInteger(value) && !Number.isSafeInteger(value))
+      throw new Error('The value has an integer that a browser would round. Send it with "ottla queue signal".');
+    return value;
+  });
 }
 
 type NewRecord = Exclude<RestInput<'writeRecords'>, readonly unknown[]>;
@@ -126,6 +173,7 @@ function AddCopy({ queue, id }: { readonly queue: QueueName; readonly id: string
       <p>
         This adds a new job with the same data, key and options, but without a delay or a custom id. Every group that
         reads {queue.topic} gets it.
+        {queue.hasSteps === true && ' The new job runs all steps again, also those that have completed.'}
       </p>
     </Action>
   );

@@ -15,16 +15,39 @@ export type JobSteps = RestResponse<'getJobSteps'>;
 type Step = JobSteps['steps'][number];
 
 const tones: Readonly<Record<Step['state'], Tone>> = {
+  running: 'accent',
   waiting: 'warning',
+  cancelled: 'neutral',
+  abandoned: 'neutral',
   completed: 'good',
   failed: 'bad',
   timedOut: 'neutral',
 };
 
-export function Steps({ steps }: Pick<JobSteps, 'steps'>): ReactNode {
+/** `endedMs` is the end of the job, if it has one. */
+export function Steps({
+  steps,
+  unusedSignals,
+  endedMs,
+}: Pick<JobSteps, 'steps' | 'unusedSignals'> & { readonly endedMs: number | undefined }): ReactNode {
+  const endOf = ({ startedMs, finishedMs, state }: Step): number =>
+    Math.max(
+      startedMs,
+      finishedMs ?? (state === 'running' || state === 'waiting' ? Date.now() : (endedMs ?? startedMs)),
+    );
+  const firstMs = steps.reduce((first, { startedMs }) => Math.min(first, startedMs), Infinity);
+  const totalMs = steps.reduce((total, step) => Math.max(total, endOf(step) - firstMs), 1);
+  const widthOf = (ms: number): string => `${(100 * ms) / totalMs}%`;
+  const bar = (step: Step): ReactNode => (
+    <div className={`track ${tones[step.state]}`} title={`Started ${second(step.startedMs)}`}>
+      <span style={{ width: widthOf(step.startedMs - firstMs) }} />
+      <span style={{ width: widthOf(endOf(step) - step.startedMs) }} />
+    </div>
+  );
   const columns: readonly Column<Step>[] = [
     ['Step', ({ name }) => visible(name)],
     ['State', ({ state }) => <Badge tone={tones[state]}>{state === 'timedOut' ? 'timed out' : state}</Badge>],
+    [`Over ${duration(totalMs)}`, bar],
     ['Took', ({ startedMs, finishedMs }) => duration(finishedMs && Math.max(0, finishedMs - startedMs)), 'number'],
     ['Details', (step) => <Details step={step} />, 'wide'],
   ];
@@ -43,20 +66,29 @@ export function Steps({ steps }: Pick<JobSteps, 'steps'>): ReactNode {
           {table}
         </Listing>
       )}
+      {unusedSignals.length > 0 && (
+        <p className="muted">Signals that it has not used: {visible(unusedSignals.join(', '))}</p>
+      )}
     </section>
   );
 }
 
-const hint = 'A step is listed once its first attempt has ended.';
+const hint = 'A step is listed once it has run for a second.';
 
 function Details({ step }: { readonly step: Step }): ReactNode {
-  const { kind, attempts = 1, untilMs, signals, children, result, error, stack } = step;
-  const json = result === undefined ? undefined : JSON.stringify(result);
+  const { kind, attempts = 1, untilMs, signals, children, started, result, error, stack } = step;
+  const json = result === undefined || started !== undefined ? undefined : JSON.stringify(result);
   return (
     <>
       {kind === 'sleep' && <div>Sleep</div>}
       {signals !== undefined && <div>Signal {visible(signals.join(' or '))}</div>}
       {children !== undefined && <Children {...children} />}
+      {started !== undefined && (
+        <div>
+          Started {counted(started.ids.length, 'job')} in {started.queue}
+          <JobLinks {...started} />
+        </div>
+      )}
       {attempts > 1 && <div>{counted(attempts, 'attempt')}</div>}
       {untilMs !== undefined && <div>{`${zoned(kind === 'step' ? 'Next attempt' : 'Until')} ${second(untilMs)}`}</div>}
       {error !== undefined && (
@@ -82,6 +114,14 @@ function Children({ queue, ids, ended }: NonNullable<Step['children']>): ReactNo
   return (
     <div>
       {count(ended)} of {counted(ids.length, 'job')} in {queue} ended
+      <JobLinks queue={queue} ids={ids} />
+    </div>
+  );
+}
+
+function JobLinks({ queue, ids }: NonNullable<Step['started']>): ReactNode {
+  return (
+    <>
       {ids.slice(0, linkedChildrenMax).map((id, index) => (
         <span key={index}>
           {index === 0 ? ': ' : ', '}
@@ -89,6 +129,16 @@ function Children({ queue, ids, ended }: NonNullable<Step['children']>): ReactNo
         </span>
       ))}
       {ids.length > linkedChildrenMax && ', …'}
-    </div>
+    </>
   );
+}
+
+/** A link to the job that waits for this one. Anybody who adds a job can set the header, so it may have another form. */
+export function parentLinkOf(
+  headers: readonly { readonly key: string; readonly value: string | null }[] = [],
+): ReactNode {
+  const header = headers.findLast(({ key }) => key === 'ottla-parent')?.value ?? '';
+  const [, queue, id] = /^\["([\w.-]+)","(\d+-\d+(?:@\w+)?)"/.exec(header) ?? [];
+  if (queue === undefined || id === undefined) return undefined;
+  return <a href={link(['queues', queue], { job: id })}>{`${id.replace(/@.*/, '')} in ${queue}`}</a>;
 }

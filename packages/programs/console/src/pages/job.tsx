@@ -14,8 +14,8 @@ import { Code, DataView } from '../ui/code.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Facts } from '../ui/page.tsx';
 import { Badge, Loaded, Notice, type Tone } from '../ui/states.tsx';
-import { type Job, JobActions, type JobProps, jobTarget, type QueueName } from './job-actions.tsx';
-import { type JobSteps, Steps } from './job-steps.tsx';
+import { type Job, JobActions, type JobProps, jobTarget, type QueueName, SendSignal } from './job-actions.tsx';
+import { type JobSteps, parentLinkOf, Steps } from './job-steps.tsx';
 
 const stateTones: Partial<Record<Job['state'], Tone>> = {
   active: 'accent',
@@ -65,6 +65,7 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
     'Waits for': waitsInSteps === undefined ? job.waitsForText : visible(waitsInSteps),
     [untilTitle(state)]: waitsInSteps === undefined ? job.untilMs && second(job.untilMs) : undefined,
     'Last error': job.error && visible(job.error),
+    Parent: parentLinkOf(record?.headers),
     'Duplicate of': duplicateOf && <a href={linkWith({ job: duplicateOf })}>{duplicateOf}</a>,
     [zoned('Added')]: job.addedMs && second(job.addedMs),
     [zoned('Ended')]: job.finishedMs && second(job.finishedMs),
@@ -80,10 +81,17 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
           {record && (
             <a href={link(['topics', queue.topic, 'records'], { record: id.replace('-', ':') })}>Record in the topic</a>
           )}
+          {hasSteps && (
+            <SendSignal
+              queue={queue}
+              job={job}
+              awaited={run.data?.steps.find((step) => step.state === 'waiting' && step.signals)?.signals?.[0]}
+            />
+          )}
           <JobActions queue={queue} job={job} />
         </div>
       </div>
-      {hasSteps && <Loaded query={run}>{({ steps }) => <Steps steps={steps} />}</Loaded>}
+      {hasSteps && <Loaded query={run}>{(data) => <Steps {...data} endedMs={job.finishedMs} />}</Loaded>}
       {(!hasSteps || job.failures !== undefined) && <Timeline job={job} />}
       {job.failuresOmitted !== undefined && <Notice>{sentence(job.failuresOmitted)}</Notice>}
       {job.stack !== undefined && <StackTrace stack={job.stack} />}

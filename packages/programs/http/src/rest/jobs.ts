@@ -10,9 +10,13 @@ import {
   listedJobStates,
 } from '@ottla/admin';
 import { HttpError } from '@ottla/http-guards';
+import type { loadSteps } from '@ottla/queue';
 import type { RestResponse } from './generated/rest-types.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesJson, encoding, headerList, textOrNull } from './record-shape.ts';
+
+/** Only a cluster with a queue with steps needs that code. */
+export const loadStepTools = async (): ReturnType<typeof loadSteps> => (await import('@ottla/queue')).loadSteps();
 
 const queuePath = '/queues/{queue}/topics/{topic}';
 
@@ -99,12 +103,23 @@ const cancelJob: Operation = {
   method: 'post',
   path: `${queuePath}/jobs/{job}/cancel`,
   rights: ['read group', 'read topic'],
-  summary: 'Ends a ready, delayed, blocked or dead job. Its record stays in the topic.',
+  summary:
+    'Ends a ready, delayed, blocked or dead job. Its record stays in the topic. In a queue with steps, it also cancels the children.',
   query: {
     'active?': flag('Also an active job: its signal is aborted, and it ends as cancelled when its handler stops.'),
+    'cleanUp?': flag(
+      'In a queue with steps: the handler gets an error and can undo its work, and the job is cancelled after that.',
+    ),
   },
   response: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
-  run: async (call) => ({ cancelled: await jobsOf(call).cancel(call.param('job'), { active: call.input.active }) }),
+  run: async (call) => {
+    const { c, param, input } = call;
+    if (await hasSteps(call))
+      return { cancelled: await (await loadStepTools()).cancelJob(c.var.clients, param('queue'), param('job'), input) };
+    if (input.cleanUp === true)
+      throw new HttpError(400, `cleanUp needs a queue with steps, and ${param('queue')} has none`);
+    return { cancelled: await jobsOf(call).cancel(param('job'), { active: input.active }) };
+  },
 };
 
 const promoteJob: Operation = {
@@ -112,9 +127,21 @@ const promoteJob: Operation = {
   method: 'post',
   path: `${queuePath}/jobs/{job}/promote`,
   rights: ['read group', 'read topic'],
-  summary: 'Ends the delay or back-off of a job.',
-  response: members({ promoted: flag('False if the job is not delayed, or if there is none.') }),
-  run: async (call) => ({ promoted: await jobsOf(call).promote(call.param('job')) }),
+  summary: 'Ends the delay or back-off of a job, or the back-off of its steps.',
+  response: members({
+    promoted: flag('False if the job is not delayed, if there is none, or if it continues to wait in its steps.'),
+    'waitsInSteps?': text('In the last case: the words that follow "waits for".'),
+  }),
+  run: async (call) => {
+    const { c, param } = call;
+    if (!(await hasSteps(call))) return { promoted: await jobsOf(call).promote(param('job')) };
+    const { wasDelayed, waitsInSteps } = await (await loadStepTools()).promoteJob(
+      c.var.clients,
+      param('queue'),
+      param('job'),
+    );
+    return { promoted: wasDelayed && waitsInSteps === undefined, waitsInSteps };
+  },
 };
 
 const drainJobs: Operation = {
@@ -139,6 +166,12 @@ export async function existingJob(jobs: JobAdmin, queue: string, id: string): Pr
   return job;
 }
 
+/** Such a queue has the name of its topic. */
+async function hasSteps({ c, param }: Call<unknown>): Promise<boolean> {
+  const queue = param('queue');
+  return queue === param('topic') && (await c.var.clients.admin.queues.describeTopic(queue, queue)).hasSteps === true;
+}
+
 function jobsOf({ c, param }: Call<unknown>): JobAdmin {
   return c.var.clients.admin.queues.jobs(param('queue'), param('topic'));
 }
@@ -150,11 +183,12 @@ function jobJson({
   finishedAt,
   failures,
   record,
+  waitsInSteps,
   ...status
 }: JobDescription): RestResponse<'getJob'> {
   return {
     ...status,
-    waitsForText: status.waitsFor && jobWaitReasons[status.waitsFor],
+    waitsForText: waitsInSteps ?? (status.waitsFor && jobWaitReasons[status.waitsFor]),
     failures: failures?.map(({ startedAt: start, at, ...failure }) => ({
       ...failure,
       startedMs: start?.getTime(),

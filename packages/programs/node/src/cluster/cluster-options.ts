@@ -26,6 +26,8 @@ export interface StartClusterOptions {
   readonly clock?: 'real' | 'virtual';
   /** The seed for all random numbers in a cluster with a virtual clock. Default: 1. */
   readonly seed?: number;
+  /** The date at which a virtual clock starts. Pass `new Date()` if your code computes dates from `Date.now()`. Default: 1 January 2024. */
+  readonly startTime?: Date;
   /** Address to listen on. Default: 127.0.0.1. */
   readonly host?: string;
   /**
@@ -61,6 +63,7 @@ const optionNames = [
   'dataDir',
   'clock',
   'seed',
+  'startTime',
   'host',
   'httpPort',
   'settings',
@@ -79,6 +82,11 @@ export function sizeOf(options: StartClusterOptions): ClusterSize {
   if (options.security === true && clock === 'virtual')
     throw wrong("security needs real connections: use clock: 'real'");
   if (!Number.isInteger(seed)) throw wrong(`seed is ${seed}, but it must be a whole number`);
+  if (
+    options.startTime !== undefined &&
+    (clock !== 'virtual' || !Number.isFinite((options.startTime as Partial<Date>).getTime?.()))
+  )
+    throw wrong("startTime must be a valid Date, and needs clock: 'virtual'");
   const brokers = options.brokers ?? options.metadataNodes ?? 3;
   const metadataNodes = options.metadataNodes ?? Math.min(brokers, clusterNodesMax);
   if (!Number.isInteger(metadataNodes) || metadataNodes < 1 || metadataNodes > clusterNodesMax)

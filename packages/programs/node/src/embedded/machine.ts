@@ -13,6 +13,8 @@ export type ClusterClientPlatform = Pick<
 > & {
   /** Whether the cluster's addresses exist only in memory. */
   readonly hasVirtualNetwork?: boolean;
+  /** Keeps a virtual clock at the pace of the real one while a step of a job runs. */
+  readonly paceClockBy?: ((work: Promise<unknown>) => void) | undefined;
 };
 
 /** The address of a machine. */

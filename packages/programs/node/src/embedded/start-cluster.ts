@@ -77,7 +77,7 @@ async function startVirtual(options: StartClusterOptions, size: ClusterSize): Pr
     ports: { ...virtualPorts, ...chosenPorts(options, id) },
   }));
   const clusterId = settingIn(options, nodeSettings.clusterId) ?? 'virtual-cluster';
-  return await startOn((machines) => createVirtualMachines(options.seed ?? 1, machines), options, {
+  return await startOn((machines) => createVirtualMachines(options, machines), options, {
     size,
     clusterId,
     addresses,

@@ -23,12 +23,16 @@ import type { NodeSettings } from '../settings/node-settings.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { Machine, MachineAddress, MachineNode, Machines, MachinesOptions } from './machine.ts';
 import { killedInStart, nodeWithStop } from './node-process.ts';
+import { createPacer } from './pacer.ts';
 
 const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
 
-export function createVirtualMachines(seed: number, options: MachinesOptions): Machines {
+export function createVirtualMachines(
+  { seed = 1, startTime }: { readonly seed?: number; readonly startTime?: Date },
+  options: MachinesOptions,
+): Machines {
   const randomness = createSeededRandomness(seed);
-  const time = new VirtualTime();
+  const time = new VirtualTime(startTime && { wallMs: startTime.getTime() });
   const clock = clockOf(time);
   const { network, links } = createVirtualLan(time, () => virtualWireMs, { createMemoryRpc, unaryCall });
   return {
@@ -41,6 +45,7 @@ export function createVirtualMachines(seed: number, options: MachinesOptions): M
       ...tools,
       logger: silentLogger,
       hasVirtualNetwork: true,
+      paceClockBy: createPacer(time),
     },
     isInMemory: true,
     servesKafkaClients: false,

@@ -60,6 +60,43 @@ test('a 64-bit integer keeps its digits in a signal and a step', async () => {
   expect(await (await fetch(`${url}/steps`)).text()).toContain('[9007199254740993]');
 });
 
+test('promote names the wait that it cannot end, and cancel reaches the children', async () => {
+  await using node = await startNode({
+    memory: true,
+    settings: { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
+  });
+  await using queue = new StepQueue('trees', { bootstrapServers: node.grpcBootstrap, keep: { completed: '1h' } });
+  queue.work((job) => job.children('branch', queue, [{ data: 1, customId: 'child', delay: '1d' }]));
+  const id = await queue.add(0);
+  const url = `http://127.0.0.1:${node.ports.http}/api/v1/queues/trees/topics/trees/jobs/${id}`;
+  const send = async (method: string, path: string): Promise<unknown> =>
+    (await fetch(url + path, { method, headers: { 'content-type': 'application/json' } })).json();
+  await expect.poll(() => send('GET', '')).toMatchObject({ waitsForText: 'its children in trees' });
+
+  expect(await send('POST', '/promote')).toEqual({ promoted: false, waitsInSteps: '1 of 1 job in trees' });
+  expect(await send('POST', '/cancel?active=true')).toEqual({ cancelled: true });
+
+  expect((await queue.getJob('child'))?.state).toBe('cancelled');
+});
+
+test('a virtual clock waits for a step with real I/O, and can start today', async () => {
+  await using cluster = await startCluster({ brokers: 1, clock: 'virtual', startTime: new Date() });
+  const { clock, clientPlatform: platform } = cluster;
+  const queue = new StepQueue('today', { bootstrapServers: cluster.grpcBootstrap, platform });
+  await loadSteps();
+  queue.work(async (job) => {
+    // A real timer stands for the I/O.
+    await job.step('query', () => new Promise((resolve) => setTimeout(resolve, 100)));
+    await job.sleep('trial', new Date(Date.now() + 3 * 86_400_000));
+  });
+  const id = await clock.settle(queue.add(''));
+
+  await clock.advance(2_000);
+
+  expect((await clock.settle(queue.getJob(id)))?.waitsInSteps).toBe('the end of the sleep trial');
+  await clock.settle(queue.close());
+});
+
 // KEDA scales on `ready` and `active`. The alert and `doctor` read `oldestReadyMs`.
 test('a job that waits in its steps is not overdue, and its age begins when it is woken', async () => {
   await loadSteps();

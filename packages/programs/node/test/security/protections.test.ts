@@ -118,7 +118,7 @@ function virtualNodes() {
   const ports = { kafka: 9092, grpc: 9093, peer: 9094, http: 9095 };
   const addresses = [1, 2, 3, 4].map((id) => ({ name: `node-${id}`, host: `node-${id}`, ports }));
   const options = { addresses, isInMemory: true, logger: silentLogger, errors: new PlannedErrors() };
-  const { all, clock, clientPlatform } = createVirtualMachines(1, options);
+  const { all, clock, clientPlatform } = createVirtualMachines({}, options);
   onTestFinished(async () => {
     await Promise.all(all.map((machine) => machine.kill()));
   });

@@ -76,6 +76,11 @@ export interface JobStatus {
    * the deadline for redriving it.
    */
   readonly until: Date | undefined;
+  /**
+   * For a delayed job that waits in its steps: the words that follow "waits for", such as 'the signal approved'. `until` is then its first
+   * deadline, if it has one.
+   */
+  readonly waitsInSteps?: string | undefined;
   /** The number of attempts so far, including a running one. */
   readonly attempts: number;
   /** The job's own limit, or that of the queue. */
@@ -171,6 +176,31 @@ export interface JobEventPage {
 const decoder = new TextDecoder();
 const dateOf = (ms: number | undefined): Date | undefined => (ms === undefined ? undefined : new Date(ms));
 
+/** The words that follow "waits for", and the first deadline. */
+export type RunWait = readonly [words: string, untilMs?: number];
+
+export const runCheckpointKey = 'ottla.steps';
+
+/** The checkpoint of a job with steps. Its delay ends at its next check for signals, so a list could not show its real wait otherwise. */
+export interface RunCheckpoint {
+  readonly [runCheckpointKey]: readonly [journalLength: number, words?: string, untilMs?: number];
+}
+
+function fieldsOfRun(
+  { state, waitsFor }: Pick<JobDetails, 'state' | 'waitsFor'>,
+  checkpoint: unknown,
+): Partial<JobStatus> {
+  const summary: unknown = (checkpoint as Partial<RunCheckpoint> | null | undefined)?.[runCheckpointKey];
+  if (!Array.isArray(summary)) return { checkpoint };
+  const [, words, untilMs] = summary as unknown[];
+  if (state !== 'delayed' || waitsFor !== 'time' || typeof words !== 'string') return { checkpoint: undefined };
+  return {
+    checkpoint: undefined,
+    waitsInSteps: words,
+    until: typeof untilMs === 'number' ? new Date(untilMs) : undefined,
+  };
+}
+
 export function describedJob(idOf: (offset: number) => string, { record, ...job }: JobDetails): JobDescription {
   const header = (name: string): string | undefined => {
     const value = record?.headers.findLast(({ key }) => key === name)?.value;
@@ -189,7 +219,7 @@ export function describedJob(idOf: (offset: number) => string, { record, ...job 
     error: job.error,
     ...failuresOf(job),
     progress: valueOf(job.progress),
-    checkpoint: valueOf(job.checkpoint),
+    ...fieldsOfRun(job, valueOf(job.checkpoint)),
     stalls: job.stalls,
     result: valueOf(job.result),
     duplicateOf: job.duplicateOf === undefined ? undefined : idOf(job.duplicateOf),

@@ -1,18 +1,23 @@
 /**
  * The stored format of jobs with steps. A job has two keys in the topic `QUEUE.steps`, both in one partition:
  *
- *   RUN         Its journal. Each record is an `Entry`. Only the job's worker appends, on the condition that it has seen the last one.
+ *   RUN         Its journal. Each record is an `Entry`. The job's worker appends, on the condition that it has seen the last one.
+ *               Others append only to cancel or promote the job, on the same condition.
  *   RUN/inbox   Its inbox. Each record is a list of `Message`. Anybody appends, without a condition.
  *
  * RUN is the id of the job with the incarnation of its topic. Values are JSON, and times are milliseconds since 1970.
+ *
+ * Workers of 0.10.0 may take turns with this one. They skip unknown entries and fields, and a `Fence` keeps them from a job that they would
+ * misread.
  */
 
-export type CallKind = 'step' | 'sleep' | 'waitFor' | 'children';
+export type CallKind = 'step' | 'sleep' | 'waitFor' | 'children' | 'start' | 'closeSignals';
 
 export interface StoredError {
   readonly name: string;
   readonly message: string;
   readonly stack?: string | undefined;
+  readonly code?: string | number | undefined;
 }
 
 /** A part of a result that JSON cannot hold. The stored value has null there. */
@@ -28,7 +33,7 @@ interface CallEntry {
   readonly name: string;
   readonly kind: CallKind;
   readonly startedMs: number;
-  /** The attempts of a step that have ended. */
+  /** The attempts of a step that count. */
   readonly attempts?: number | undefined;
   readonly error?: StoredError | undefined;
 }
@@ -38,7 +43,17 @@ export interface Begun extends CallEntry {
   readonly type: 'begun';
   readonly untilMs?: number | undefined;
   readonly signals?: readonly string[] | undefined;
-  readonly children?: { readonly queue: string; readonly group: string; readonly ids: readonly string[] } | undefined;
+  readonly children?: AddedJobs | undefined;
+  /** The number of the attempt that runs. If `attempts` includes it, it counts also if it is interrupted. */
+  readonly running?: number | undefined;
+}
+
+export interface AddedJobs {
+  readonly queue: string;
+  readonly group: string;
+  readonly ids: readonly string[];
+  /** A cancellation of the parent does not reach them. */
+  readonly detached?: boolean | undefined;
 }
 
 /** A call has its outcome. Handlers get outcomes in the order of these entries. */
@@ -51,32 +66,81 @@ export interface Done extends CallEntry {
   readonly used?: number | undefined;
   /** The outcomes of the children follow from this many messages of the inbox. They can be too large for an entry. */
   readonly messages?: number | undefined;
+  /** The call was open when a cancellation reached the handler. */
+  readonly cancelled?: true | undefined;
+  /**
+   * The step has ended after its handler was stopped, for example by a deployment. A signal may have come earlier, so the next worker
+   * decides the order, and stores the entry again without this field.
+   */
+  readonly unordered?: true | undefined;
 }
 
 /** While this is the last entry, a message with one of these subjects must wake the job. */
 export interface Parked {
   readonly type: 'parked';
   readonly subjects: readonly string[];
+  /** The position of an earlier `Parked` whose subjects apply too. 400 parallel waits would otherwise store 400 lists. */
+  readonly base?: number | undefined;
 }
 
-/** The job has died of these failed calls, which a redrive tries again. */
+/** The job has died. A redrive tries these failed calls again. */
 export interface Reset {
   readonly type: 'reset';
   readonly names: readonly string[];
+  /** The failure with which the job is about to die. */
+  readonly death?: { readonly attempt: number; readonly reason: string } | undefined;
 }
 
-export type NewEntry = Begun | Done | Parked | Reset;
-/** `version` is that of the worker. */
-export type Entry = NewEntry & { readonly version: number };
+/** `cancel` with `cleanUp`: the handler gets an error, and may run more steps. */
+export interface Cancel {
+  readonly type: 'cancel';
+  readonly atMs: number;
+}
+
+/** The job was cancelled while it was active. Its worker may not know that yet, and must add no more children. */
+interface Stopped {
+  readonly type: 'stopped';
+}
+
+/** It has `fenceVersion`, and so has `Cancel`. */
+interface Fence {
+  readonly type: 'fence';
+}
+
+/** The handler has returned, and the inbox gets the message `closedSubject` next. */
+interface Returned {
+  readonly type: 'returned';
+}
+
+export type NewEntry = Begun | Done | Parked | Reset | Cancel | Stopped | Fence | Returned;
+
+export interface EntryStamp {
+  /** That of the worker. */
+  readonly version: number;
+  /** Missing in the entries of 0.10.0. */
+  readonly format?: number | undefined;
+  /** The job has begun to close its inbox. Each later entry repeats this, because a sender reads only the last one. */
+  readonly closed?: true | undefined;
+}
+
+export type Entry = NewEntry & EntryStamp;
+
+export const entryFormat = 2;
+/** Higher than any that a worker can have, so one of 0.10.0 leaves the job alone. */
+export const fenceVersion = 1e99;
+/** Signals after this message of the inbox are not accepted. */
+export const closedSubject = 'closed';
+/** The message that stands for a cancelled call in workers and nodes that do not know `cancelled`. */
+export const cancelledError: StoredError = { name: 'JobFailedError', message: 'the job was cancelled' };
 
 /** A signal, or the outcome of a child. */
 export interface Message {
   readonly subject: string;
   readonly value?: unknown;
   readonly lost?: readonly LostPart[] | undefined;
-  /** Set for a child that has failed. */
+  /** Set for a child that has failed. Beside `lost`, it is only for a parent on 0.10.0, which would read null for the lost parts. */
   readonly error?: string | undefined;
-  /** Set for a signal. */
+  /** Without it, the time of the record applies. */
   readonly sentMs?: number | undefined;
   readonly id?: string | undefined;
 }

@@ -6,7 +6,7 @@ import { type Appended, confirmedReadsKey, KeyedTopic, type KeyRecord } from '@o
 import type { Producer, Transaction } from '@ottla/producer';
 import { partitionCountAgeMsMax, stepValueBytesMax } from '../limits.ts';
 import { type EncodedMessage, runIdOf } from '../records/step-values.ts';
-import type { Entry } from './entries.ts';
+import { closedSubject, type Entry, type Message, type Parked } from './entries.ts';
 
 export interface JournalParts {
   readonly client: ClientOptions<Duration>;
@@ -22,7 +22,7 @@ export type Position = Pick<Appended, 'position' | 'lifeId'>;
 /** The messages of one turn of the event loop for one job. */
 interface Post {
   readonly messages: EncodedMessage[];
-  readonly sent: Promise<void>;
+  readonly sent: Promise<boolean>;
   bytes: number;
 }
 
@@ -73,9 +73,10 @@ export class Journal {
 
   /**
    * Stores a message, and wakes the job if it waits for that. A sender writes the inbox and then reads the journal. A worker writes
-   * `parked` and then reads the inbox. So at least one of them sees the other's record.
+   * `parked` and then reads the inbox. So at least one of them sees the other's record. Resolves with false if the job had stopped
+   * accepting signals.
    */
-  post(runId: string, message: EncodedMessage): Promise<void> {
+  post(runId: string, message: EncodedMessage): Promise<boolean> {
     const bytes = Buffer.byteLength(message.json);
     let post = this.#posts.get(runId);
     if (post === undefined || post.bytes + bytes > stepValueBytesMax) {
@@ -94,45 +95,77 @@ export class Journal {
     // A repeated `add` returns the id of the duplicate.
     if (job?.duplicateOf !== undefined) return this.signal(job.duplicateOf, message);
     if (job === undefined || !signalledStates.includes(job.state)) return false;
-    await this.post(runIdOf(this.#jobs.knownLife, job.id), message);
-    return true;
+    return this.post(runIdOf(this.#jobs.knownLife, job.id), message);
   }
 
-  async #sendSoon(runId: string, messages: readonly EncodedMessage[]): Promise<void> {
+  async #sendSoon(runId: string, messages: readonly EncodedMessage[]): Promise<boolean> {
     await nextTurn(this.#parts.platform.timers);
     if (this.#posts.get(runId)?.messages === messages) this.#posts.delete(runId);
-    await this.store(runId, messages);
-    await this.#wake(runId, messages);
+    const position = await this.store(runId, messages);
+    let isAccepted = true;
+    const isWoken = await this.retry(async () => {
+      const entry = await this.lastEntry(runId);
+      if (entry?.closed === true) isAccepted = !(await this.#isClosedBefore(runId, position));
+      if (entry?.type !== 'parked' || !(await this.#isAwaited(runId, entry, messages))) return true;
+      if (await this.#jobs.promote(runId)) return true;
+      // The worker may have parked the job, and not postponed it yet. In any other state, the job reads its inbox before it waits.
+      const state = (await this.#jobs.get(runId, { record: false }))?.state;
+      return state === 'active' || state === 'delayed' ? undefined : true;
+    });
+    // A job that is not woken in time finds its message at its next check. So a stored message counts as sent.
+    if (isWoken === undefined) {
+      const advice = 'the message is stored, and the job finds it within an hour; promote the job to make it check now';
+      this.#parts.platform.logger.warn('queue.job.not_woken', { topic: this.topic, job: runId, advice });
+    }
+    return isAccepted;
   }
 
-  /** Like `post`, but it wakes nobody. */
-  async store(runId: string, messages: readonly EncodedMessage[]): Promise<void> {
+  /** Like `post`, but it wakes nobody. Resolves with the position of the record. */
+  async store(runId: string, messages: readonly EncodedMessage[]): Promise<number> {
     const key = encoder.encode(inboxOf(runId));
     const partition = partitionOf(key, await this.#partitionCount());
     const value = `[${messages.map(({ json }) => json).join()}]`;
-    await this.#parts.sender.producer.send({ topic: this.topic, partition, key, value });
+    return (await this.#parts.sender.producer.send({ topic: this.topic, partition, key, value })).offset;
   }
 
-  /** A job that is not woken in time finds its message at its next check. So a stored message counts as sent. */
-  async #wake(runId: string, messages: readonly EncodedMessage[]): Promise<void> {
+  async lastEntry(runId: string): Promise<Entry | undefined> {
+    const last = await this.last(runId);
+    return last && (JSON.parse(last.value) as Entry);
+  }
+
+  /** Repeats the call until it has a result, also after a transient error. Resolves with undefined if the time is up first. */
+  async retry<Result>(call: () => Promise<Result | undefined>): Promise<Result | undefined> {
     const { platform, timeoutMs } = this.#parts;
     const untilMs = platform.clock.monotonicMs() + timeoutMs;
     for (let round = 1; platform.clock.monotonicMs() < untilMs; round += 1) {
       try {
-        const last = await this.last(runId);
-        const entry = last && (JSON.parse(last.value) as Entry);
-        if (entry?.type !== 'parked' || !messages.some(({ subject }) => entry.subjects.includes(subject))) return;
-        if (await this.#jobs.promote(runId)) return;
-        // The worker may have parked the job, and not postponed it yet. In any other state, the job reads its inbox before it waits.
-        const state = (await this.#jobs.get(runId, { record: false }))?.state;
-        if (state !== 'active' && state !== 'delayed') return;
+        const result = await call();
+        if (result !== undefined) return result;
       } catch (error) {
         if (!isTransient(error)) throw error;
       }
       await wait(platform.timers, doubledMs(1, 250, round));
     }
-    const advice = 'the message is stored, and the job finds it within an hour; promote the job to make it look now';
-    platform.logger.warn('queue.job.not_woken', { topic: this.topic, job: runId, advice });
+    return undefined;
+  }
+
+  async #isAwaited(runId: string, { subjects, base }: Parked, messages: readonly EncodedMessage[]): Promise<boolean> {
+    const isListed = (list: readonly string[]): boolean => messages.some(({ subject }) => list.includes(subject));
+    if (isListed(subjects) || base === undefined) return isListed(subjects);
+    const query = { before: base + 1, backwards: true, limit: 1, skipDeleted: true };
+    for await (const { value } of this.#keys.history(runId, query)) {
+      const entry = JSON.parse(value) as Entry;
+      if (entry.type === 'parked') return isListed(entry.subjects);
+    }
+    return true;
+  }
+
+  /** The order of the inbox decides, so the sender and the worker agree on a signal that arrives while the job closes it. */
+  async #isClosedBefore(runId: string, position: number): Promise<boolean> {
+    const query = { before: position, backwards: true, skipDeleted: true };
+    for await (const { value } of this.#keys.history(inboxOf(runId), query))
+      if ((JSON.parse(value) as Message[]).some(({ subject }) => subject === closedSubject)) return true;
+    return false;
   }
 
   /** A topic with an index by key gets no further partitions, but it may have been created again. */
@@ -158,6 +191,11 @@ export class Journal {
 }
 
 export const inboxOf = (runId: string): string => `${runId}/inbox`;
+
+/** Whether somebody else has appended to the journal. */
+export function isConflict(error: unknown): boolean {
+  return error instanceof OttlaClientError && error.code === 'conflict';
+}
 
 /** Whether the same request may succeed later. A deleted topic does not come back with the job. */
 export function isTransient(error: unknown): boolean {

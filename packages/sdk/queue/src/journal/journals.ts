@@ -9,21 +9,23 @@ import { jobHeaders } from '../records/job-headers.ts';
 import { type EncodedMessage, isChildSubject, withValue } from '../records/step-values.ts';
 import type { ParentHeader } from './entries.ts';
 import { isTransient, Journal, type JournalParts } from './journal.ts';
-import { type KeptResult, keepResult } from './kept-results.ts';
+import { type KeptResult, keepResult, unreadablePart } from './kept-results.ts';
 
 type Transactions = Pick<TransactionPool, 'transaction'>;
 
 export class Journals {
   readonly parts: JournalParts;
   readonly #byQueue = new Map<string, Journal>();
+  readonly #open: (queue: string) => Journal;
   #pool: TransactionPool | undefined;
 
-  constructor(parts: JournalParts) {
+  constructor(parts: JournalParts, open = (queue: string): Journal => new Journal(parts, queue)) {
     this.parts = parts;
+    this.#open = open;
   }
 
   of(queue: string): Journal {
-    const journal = this.#byQueue.get(queue) ?? new Journal(this.parts, queue);
+    const journal = this.#byQueue.get(queue) ?? this.#open(queue);
     this.#byQueue.set(queue, journal);
     return journal;
   }
@@ -70,9 +72,12 @@ export function childMessageOf(
   subject: string,
   failure: string | undefined,
   { json, lost }: KeptResult,
+  sentMs?: number,
 ): EncodedMessage {
-  if (failure !== undefined) return { subject, json: JSON.stringify({ subject, error: failure }) };
-  return { subject, json: withValue({ subject, lost }, json) };
+  if (failure !== undefined) return { subject, json: JSON.stringify({ subject, sentMs, error: failure }) };
+  const part = unreadablePart(lost);
+  const error = part && `its result cannot be stored: ${part.reason}`;
+  return { subject, json: withValue({ subject, sentMs, lost, error }, json) };
 }
 
 /** Undefined for a dead letter, and for a header of another producer that has another form. */

@@ -38,6 +38,11 @@ export function lostResult(reason: string): KeptResult {
   return { json: undefined, lost: [{ path: [], reason: reason.slice(0, lostPartsCharsMax) }] };
 }
 
+/** The first part that a reader does not get back. */
+export function unreadablePart(lost: readonly LostPart[] | undefined): LostPart | undefined {
+  return lost?.find(({ primitive }) => primitive === undefined);
+}
+
 /** Changes `value`, so that reading a lost part throws. `owner` is the step or the child, for the message. */
 export function guardLostParts(owner: string, value: unknown, lost: readonly LostPart[] = []): unknown {
   for (const { path, reason, primitive } of lost) {

@@ -3,6 +3,7 @@ import type { Logger } from '@ottla/base';
 import { InvalidOptionError, listArgument, objectArgument, rejectUnknownOptions, warnOnce } from '@ottla/client-core';
 import { cachedIdPartitionsMax } from '../limits.ts';
 import { type AddOptions, jobOptionNames } from './options.ts';
+import { refuseOwnId } from './own-id.ts';
 
 export function checkNewJobs(jobs: readonly object[]): void {
   for (const job of listArgument('jobs', jobs))
@@ -12,11 +13,13 @@ export function checkNewJobs(jobs: readonly object[]): void {
       );
 }
 
-/** To a node, a job that sleeps between two steps has not started. So it would replace that job halfway, or drop the newer one. */
-export function refuseReplacing(
+/** Throws an `InvalidOptionError` for a job that a queue with steps would lose. */
+export function checkJobWithSteps(
   queue: string,
-  { debounce, keepOneMore }: Pick<AddOptions, 'debounce' | 'keepOneMore'>,
+  { customId, debounce, keepOneMore }: Pick<AddOptions, 'customId' | 'debounce' | 'keepOneMore'>,
 ): void {
+  refuseOwnId(queue, customId);
+  // To a node, a job that sleeps between two steps has not started. So it would replace that job halfway, or drop the newer one.
   if (debounce === undefined && keepOneMore !== true) return;
   throw new InvalidOptionError(
     `${debounce === undefined ? 'keepOneMore' : 'debounce'} does not work in queue ${queue}, because its jobs have steps; use the option in a queue without steps, whose handler adds the job to this one`,

@@ -26,6 +26,9 @@ export interface EncodedMessage {
 }
 
 export const signalSubject = (name: string): string => `signal ${name}`;
+/** Undefined for the subject of another message. */
+export const signalNameOf = (subject: string): string | undefined =>
+  subject.startsWith('signal ') ? subject.slice('signal '.length) : undefined;
 export const childSubject = (step: string, index: number): string => `child ${index} ${step}`;
 export const isChildSubject = (subject: string): boolean => subject.startsWith('child ');
 

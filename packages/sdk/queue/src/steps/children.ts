@@ -4,7 +4,7 @@ import type { JobStatus } from '@ottla/admin';
 import { stringifyWithBigints } from '@ottla/base';
 import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
 import type { HeldJob } from '../delivery/held-job.ts';
-import type { Begun, ParentHeader } from '../journal/entries.ts';
+import type { AddedJobs, Begun, ParentHeader } from '../journal/entries.ts';
 import { childMessageOf, type Journals } from '../journal/journals.ts';
 import { keepResult, lostResult } from '../journal/kept-results.ts';
 import { parentKey } from '../records/job-headers.ts';
@@ -12,7 +12,7 @@ import { childSubject } from '../records/step-values.ts';
 import type { ChildrenCall } from './calls.ts';
 import type { RunLog } from './run-log.ts';
 
-interface Parent {
+export interface Parent {
   readonly journals: Journals;
   readonly queue: string;
   readonly job: HeldJob;
@@ -28,7 +28,7 @@ export async function addChildren(parent: Parent, call: ChildrenCall, nowMs: num
   const { name, kind, queue, jobs } = call;
   const { log } = parent;
   const begun = (ids: readonly string[]): Begun => {
-    const children = { queue: queue.name, group: queue.group, ids };
+    const children = { queue: queue.name, group: queue.group, ids, detached: call.detached || undefined };
     return { type: 'begun', name, kind, startedMs: nowMs, children };
   };
   if (jobs.length === 0) {
@@ -37,6 +37,7 @@ export async function addChildren(parent: Parent, call: ChildrenCall, nowMs: num
   }
   if (queue.name === parent.queue) await refuseDeadlock(parent, call);
   const marked = jobs.map((job, index) => {
+    if (kind === 'start') return job;
     const header: ParentHeader = [parent.queue, log.runId, childSubject(name, index), queue.group];
     return { ...job, [parentKey]: JSON.stringify(header) };
   });
@@ -46,11 +47,12 @@ export async function addChildren(parent: Parent, call: ChildrenCall, nowMs: num
 }
 
 /** A waiting job keeps its key and its `customId`. A child that needs one of them would wait for its parent forever. */
-async function refuseDeadlock({ job, queue: name }: Parent, { queue, jobs }: ChildrenCall): Promise<void> {
+async function refuseDeadlock({ job, queue: name }: Parent, { kind, queue, jobs }: ChildrenCall): Promise<void> {
   if (job.customId !== undefined && jobs.some(({ customId }) => customId === job.customId))
     throw new InvalidOptionError(
-      'a child has the queue and the customId of its parent, so it would be dropped as a duplicate',
+      'a child has the queue and the customId of its parent, so it would be dropped as a duplicate; add a counter to its customId',
     );
+  if (kind === 'start') return;
   const key = stringifyWithBigints(job.key ?? null);
   const sharesKey = key !== 'null' && jobs.some((child) => stringifyWithBigints(child.key) === key);
   if (sharesKey && (await queue.describe()).ordersByKey === true)
@@ -65,7 +67,7 @@ async function refuseDeadlock({ job, queue: name }: Parent, { queue, jobs }: Chi
  */
 export async function findSilentChildren(parent: Parent, name: string, child: number): Promise<boolean> {
   const { log } = parent;
-  const children = log.state.begun(name)?.children as NonNullable<Begun['children']>;
+  const children = log.state.begun(name)?.children as AddedJobs;
   const jobs = parent.journals.parts.admin.queues.jobs(children.group, children.queue);
   const find = async (index: number): Promise<boolean> => {
     let job: JobStatus | undefined;
@@ -74,7 +76,12 @@ export async function findSilentChildren(parent: Parent, name: string, child: nu
     if (job !== undefined && unfinished.includes(job.state)) return false;
     // The error of a completed job is the reason why its result was not kept.
     const result = job?.error === undefined ? keepResult(job?.result) : lostResult(job.error);
-    const message = childMessageOf(childSubject(name, index), failureOf(job, children.queue), result);
+    const message = childMessageOf(
+      childSubject(name, index),
+      failureOf(job, children.queue),
+      result,
+      job?.finishedAt?.getTime(),
+    );
     await log.journal.store(log.runId, [message]);
     return true;
   };
@@ -91,7 +98,7 @@ function failureOf(job: JobStatus | undefined, queue: string): string | undefine
   return `it has ended without telling its parent, and its outcome is unknown; it may have been cancelled, a duplicate, or run by an older worker. Give queue ${queue} the option keep.completed`;
 }
 
-function noneIfDeleted(error: unknown): undefined {
+export function noneIfDeleted(error: unknown): undefined {
   const code = error instanceof OttlaClientError ? error.kafkaError : undefined;
   if (code === 'UNKNOWN_TOPIC_OR_PARTITION' || code === 'GROUP_ID_NOT_FOUND') return undefined;
   throw error;

@@ -14,6 +14,15 @@ export class OpenCalls {
     return name;
   }
 
+  /** In the order of the calls. */
+  get names(): string[] {
+    return [...this.#names];
+  }
+
+  get size(): number {
+    return this.#names.size;
+  }
+
   /** Throws an `InvalidOptionError`. */
   begin(call: Call): void {
     if (call.kind === 'waitFor') this.#beginWait(call.name, call.signals ?? []);

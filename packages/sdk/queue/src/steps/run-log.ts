@@ -2,10 +2,17 @@
 import { readJson } from '@ottla/base';
 import { RejectJobError } from '@ottla/client-core';
 import type { Transaction } from '@ottla/producer';
-import type { Entry, Message, NewEntry } from '../journal/entries.ts';
-import { inboxOf, type Journal, type Position } from '../journal/journal.ts';
+import {
+  closedSubject,
+  type Entry,
+  entryFormat,
+  fenceVersion,
+  type Message,
+  type NewEntry,
+} from '../journal/entries.ts';
+import { inboxOf, isConflict, type Journal, type Position } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
-import { inboxCharsMax, stepValueBytesMax } from '../limits.ts';
+import { inboxCharsMax, parkedSubjectsMax, stepValueBytesMax } from '../limits.ts';
 import { withValue } from '../records/step-values.ts';
 import { RunState } from './run-state.ts';
 
@@ -23,7 +30,11 @@ export class RunLog {
   readonly state: RunState = new RunState();
   readonly runId: string;
   readonly journal: Journal;
-  readonly #version: number;
+  /** Whether the job was cancelled without `cleanUp` since the journal was read. */
+  isStopped = false;
+  readonly #version: number | undefined;
+  /** The last `parked` entry with a complete list. */
+  #parkedBase: { readonly position: number; readonly subjects: ReadonlySet<string> } | undefined;
   #lastEntry: Position | undefined;
   #lastMessages: Position | undefined;
   #inboxChars = 0;
@@ -34,8 +45,8 @@ export class RunLog {
   /** The read of the inbox that has not begun yet. */
   #nextRead: Promise<void> | undefined;
 
-  /** `version` goes into the entries that this object writes. */
-  constructor(journal: Journal, runId: string, version: number) {
+  /** `version` goes into the entries that this object writes. Without it, they get the highest one of the journal. */
+  constructor(journal: Journal, runId: string, version?: number) {
     this.journal = journal;
     this.runId = runId;
     this.#version = version;
@@ -46,6 +57,8 @@ export class RunLog {
       const entry = readJson(record.value) as Entry;
       this.state.apply(entry, record.value.length);
       this.#lastEntry = record;
+      if (entry.type === 'parked' && entry.base === undefined && entry.subjects.length > 0)
+        this.#parkedBase = { position: record.position, subjects: new Set(entry.subjects) };
       each?.(entry);
     }
   }
@@ -61,11 +74,45 @@ export class RunLog {
           throw new RejectJobError(
             `the signals of the job and the results of its children exceed ${inboxCharsMax} characters; store large values elsewhere`,
           );
-        for (const message of readJson(record.value) as Message[]) this.state.receive(message);
+        for (const message of readJson(record.value) as Message[]) this.state.receive(message, record.timestamp);
       }
     });
     this.#reading = this.#nextRead;
     return this.#reading;
+  }
+
+  /** Stops accepting signals, after an entry that closes the inbox. Resolves when the state has all that were accepted. */
+  async closeInbox(): Promise<void> {
+    await this.stored;
+    if (this.state.closed !== undefined) return;
+    await this.journal.store(this.runId, [
+      { subject: closedSubject, json: JSON.stringify({ subject: closedSubject }) },
+    ]);
+    await this.readInbox();
+  }
+
+  /** Stores the subjects that wake the job, unless the last entry has them. No step may run. */
+  async park(subjects: readonly string[]): Promise<void> {
+    const { parked } = this.state;
+    const base = subjects.length > parkedSubjectsMax ? this.#parkedBase : undefined;
+    const added = subjects.filter((subject) => base?.subjects.has(subject) !== true);
+    const entry =
+      base !== undefined && added.length <= parkedSubjectsMax ? { subjects: added, base: base.position } : { subjects };
+    const isStored = [entry, { subjects }].some(
+      (one) => one.subjects.join('\n') === (parked?.subjects ?? []).join('\n') && one.base === parked?.base,
+    );
+    if (!isStored) this.write({ type: 'parked', ...entry });
+    await this.stored;
+  }
+
+  /** Reads a cancellation that came since the last append. Never rejects: after an error, the next append finds it. */
+  async checkForCancellation(): Promise<void> {
+    this.#batch = undefined;
+    this.#inOrder(async () => {
+      await this.#adoptCancellation().catch(() => false);
+      return this.#lastEntry;
+    });
+    await this.stored.catch(() => undefined);
   }
 
   /** Resolves when all entries so far are stored. */
@@ -78,13 +125,13 @@ export class RunLog {
    * first run of a handler sees the same as a replay.
    */
   write(entry: NewEntry, json?: string): void {
-    const value = withValue({ ...entry, version: this.#version }, json);
+    const value = withValue(this.#stamped(entry), json);
     this.state.apply(readJson(value) as Entry, value.length);
     if (this.#batch === undefined || this.#batch.chars + value.length > batchCharsMax) {
       const values: string[] = [];
       this.#inOrder(() => {
         if (this.#batch?.values === values) this.#batch = undefined;
-        return this.journal.append(this.runId, values, this.#lastEntry);
+        return this.#append(values);
       });
       this.#batch = { values, chars: 0 };
     }
@@ -92,12 +139,17 @@ export class RunLog {
     this.#batch.chars += value.length;
   }
 
+  /** Keeps the workers of 0.10.0 from this job, before an entry that they would misread. */
+  fence(): void {
+    if (!this.state.isFenced) this.write({ type: 'fence' });
+  }
+
   /** Stores the entry that `work` returns together with the records that it writes, or neither. */
   async writeWith(journals: Journals, work: (transaction: Transaction) => Promise<NewEntry>): Promise<void> {
     let value = '';
     let refusal = undefined as Error | undefined;
     const append = async (transaction: Transaction): Promise<Position> => {
-      value = JSON.stringify({ ...(await work(transaction)), version: this.#version });
+      value = JSON.stringify(this.#stamped(await work(transaction)));
       return this.journal.append(this.runId, [value], this.#lastEntry, transaction);
     };
     this.#batch = undefined;
@@ -112,6 +164,36 @@ export class RunLog {
     await this.stored;
     if (refusal !== undefined) throw refusal;
     this.state.apply(readJson(value) as Entry, value.length);
+  }
+
+  #stamped(entry: NewEntry): Entry {
+    const closes = entry.type === 'returned' || (entry.type === 'begun' && entry.kind === 'closeSignals');
+    const version = entry.type === 'fence' ? fenceVersion : (this.#version ?? this.state.versions.highest);
+    return { ...entry, version, format: entryFormat, closed: closes || this.state.isClosing ? true : undefined };
+  }
+
+  /** A step that has charged a card must store that also if the job was cancelled meanwhile, or the handler would not refund it. */
+  async #append(values: readonly string[]): Promise<Position> {
+    for (;;) {
+      try {
+        return await this.journal.append(this.runId, values, this.#lastEntry);
+      } catch (error) {
+        if (!isConflict(error) || !(await this.#adoptCancellation())) throw error;
+      }
+    }
+  }
+
+  /** Applies the entry after the last known one, if that is a cancellation. Any other one is from a worker that has the job now. */
+  async #adoptCancellation(): Promise<boolean> {
+    for await (const record of this.journal.read(this.runId, this.#lastEntry)) {
+      const entry = readJson(record.value) as Entry;
+      if (entry.type !== 'cancel' && entry.type !== 'stopped') break;
+      this.state.apply(entry, record.value.length);
+      this.isStopped ||= entry.type === 'stopped';
+      this.#lastEntry = record;
+      return true;
+    }
+    return false;
   }
 
   #inOrder(append: () => Promise<Position | undefined>): void {

@@ -1,4 +1,5 @@
 /** Turns the handler of a queue with steps into that of an ordinary worker. */
+import { type RunCheckpoint, type RunWait, runCheckpointKey } from '@ottla/admin';
 import {
   type ClientOptions,
   type ClientPlatform,
@@ -14,9 +15,13 @@ import type { HeldJob } from '../delivery/held-job.ts';
 import { isTransient } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
 import { stepPostponementMs } from '../limits.ts';
+import { runAsOwner } from '../options/own-id.ts';
+import type { StepSettings } from '../options/step-settings.ts';
 import { runIdOf } from '../records/step-values.ts';
 import type { WorkSettings } from '../worker/work-settings.ts';
 import { type ReportParts, report } from '../worker/worker-report.ts';
+import { endAsCancelled } from './cancel.ts';
+import { unreportedDeathOf } from './failures.ts';
 import { RunLog } from './run-log.ts';
 import { sweepRegularly } from './sweep.ts';
 import { type Ending, Turn } from './turn.ts';
@@ -28,6 +33,7 @@ interface RunnerParts {
   readonly queue: string;
   readonly settings: WorkSettings;
   readonly version: number;
+  readonly stepDefaults: StepSettings;
   /** Aborted when the worker has closed. */
   readonly closed: AbortSignal;
 }
@@ -59,22 +65,28 @@ export function startRunner(parts: RunnerParts): (job: HeldJob) => Promise<unkno
 }
 
 async function runTurn(runner: Runner, job: HeldJob): Promise<Ending> {
-  const { platform, journals, queue, tracing, version } = runner;
+  const { platform, journals, queue, tracing, version, stepDefaults } = runner;
   const { saveCheckpoint } = job;
-  let savedLength = Number(job.checkpoint ?? 0);
+  // A worker of 0.10.0 has saved only the length.
+  const saved = (job.checkpoint as Partial<RunCheckpoint> | undefined)?.[runCheckpointKey] ?? [
+    Number(job.checkpoint ?? 0),
+  ];
+  const [savedLength] = saved;
+  let savedText = saved.join();
   const log = new RunLog(journals.of(queue), runIdOf(job.lock.life, job.id), version);
   const { size, versions } = log.state;
-  const saveLength = async (): Promise<void> => {
-    if (savedLength === size.entries) return;
-    savedLength = size.entries;
+  const saveSummary = async (...wait: RunWait | []): Promise<void> => {
+    const checkpoint: RunCheckpoint = { [runCheckpointKey]: [size.entries, ...wait] };
+    if (savedText === checkpoint[runCheckpointKey].join()) return;
+    savedText = checkpoint[runCheckpointKey].join();
     // A partition has room for only so many checkpoints, and a job runs correctly without one.
-    await saveCheckpoint(savedLength).catch(() => undefined);
+    await saveCheckpoint(checkpoint).catch(() => undefined);
     job.checkpoint = undefined;
   };
   await log.readJournal();
   if (size.entries < savedLength) {
     const message = `topic ${log.journal.topic} has lost ${savedLength - size.entries} of the job's ${savedLength} entries, for example by a restore; a redrive repeats the lost steps`;
-    await saveLength();
+    await saveSummary();
     return { thrown: new RejectJobError(message) };
   }
   if (versions.highest > version) {
@@ -84,16 +96,23 @@ async function runTurn(runner: Runner, job: HeldJob): Promise<Ending> {
     }));
     return { waitMs: stepPostponementMs.version };
   }
+  const death = log.state.death && (await unreportedDeathOf(journals.parts.admin.queues.jobs(queue, queue), job, log));
+  if (death !== undefined) return { thrown: death };
   const inboxMs = log.state.usesInbox ? platform.clock.wallMs() : -Infinity;
   if (log.state.usesInbox) await log.readInbox();
   const reportAttempt = (error: unknown): void => report(runner.reportParts, error, job);
-  const turn = new Turn({ platform, journals, tracing, queue, job, log, saveLength, reportAttempt }, inboxMs);
+  const reportProblem = (error: unknown): void => report(runner.reportParts, error, undefined);
+  const turn = new Turn(
+    { platform, journals, tracing, queue, job, log, stepDefaults, saveSummary, reportAttempt, reportProblem },
+    inboxMs,
+  );
   Object.assign(job, turn.calls, {
     version: versions.first ?? version,
     checkpoint: undefined,
     saveCheckpoint: refuseCheckpoint,
   });
-  return turn.run(() => runner.settings.handler(job));
+  const ending = await runAsOwner(queue, job.customId, () => turn.run(() => runner.settings.handler(job)));
+  return 'cancelled' in ending ? { thrown: await endAsCancelled(journals, queue, job) } : ending;
 }
 
 /** An outage, or a second worker with the same job, must not use up the job's attempts. Any other fault is thrown, and fails the attempt. */

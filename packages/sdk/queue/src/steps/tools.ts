@@ -7,10 +7,13 @@ import type { KeyRecord } from '@ottla/keys';
 import type { Producer } from '@ottla/producer';
 import type { Entry, Message } from '../journal/entries.ts';
 import { Journal, type JournalParts, type Position } from '../journal/journal.ts';
+import { Journals } from '../journal/journals.ts';
 import { addMsDefault } from '../limits.ts';
 import { runIdOf, signalMessageOf } from '../records/step-values.ts';
-import type { StepJobInfo } from '../step-job.ts';
+import type { CancelRunOptions, StepJobInfo } from '../step-job.ts';
+import { cancelRun } from './cancel.ts';
 import { describeRun } from './describe-run.ts';
+import { type Promotion, promoteRun } from './promote.ts';
 
 /** The caller closes them. Only a signal uses the producer. */
 export interface StepClients {
@@ -19,7 +22,7 @@ export interface StepClients {
   readonly producer: Producer;
 }
 
-interface JobSteps extends Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps'> {
+interface JobSteps extends Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps' | 'unusedSignals'> {
   /** The names of the steps whose results were left out. */
   readonly omittedResults: ReadonlySet<string>;
 }
@@ -28,13 +31,13 @@ interface JobSteps extends Pick<StepJobInfo, 'steps' | 'version' | 'waitsInSteps
 export async function stepsOfJob(
   clients: StepClients,
   queue: string,
-  job: Pick<JobStatus, 'id' | 'state'>,
+  job: Pick<JobStatus, 'id' | 'state' | 'waitsFor'>,
   resultCharsMax: number = Infinity,
 ): Promise<JobSteps> {
   const runId = runIdOf(await clients.admin.queues.jobs(queue, queue).life(), job.id);
   const journal = new BriefJournal(partsOf(clients), queue, resultCharsMax);
   try {
-    return { ...(await describeRun(journal, runId, job.state)), omittedResults: journal.omittedResults };
+    return { ...(await describeRun(journal, runId, job)), omittedResults: journal.omittedResults };
   } finally {
     await journal.close();
   }
@@ -55,6 +58,34 @@ export async function signalJob(
     return await journal.signal(jobId, message);
   } finally {
     await journal.close();
+  }
+}
+
+/** Like `StepQueue.cancel`. The queue must have steps. */
+export function cancelJob(
+  clients: StepClients,
+  queue: string,
+  id: string,
+  options: Pick<CancelRunOptions, 'active' | 'cleanUp'>,
+): Promise<boolean> {
+  return withJournals(clients, (journals) => cancelRun(journals, queue, id, options));
+}
+
+/** Like `StepQueue.promote`. The queue must have steps. */
+export function promoteJob(clients: StepClients, queue: string, id: string): Promise<Promotion> {
+  return withJournals(clients, (journals) => promoteRun(journals, queue, id));
+}
+
+async function withJournals<Result>(
+  clients: StepClients,
+  use: (journals: Journals) => Promise<Result>,
+): Promise<Result> {
+  const parts = partsOf(clients);
+  const journals = new Journals(parts, (queue) => new BriefJournal(parts, queue, 0));
+  try {
+    return await use(journals);
+  } finally {
+    await journals.close();
   }
 }
 

@@ -1,371 +1,284 @@
 /**
  * One delivery of a job with steps. It starts the handler from the top, and continues until that ends or can only wait.
  *
- * A handler that must stop gets no error, because its `catch` would take that for a failed step. Its promises stay pending instead.
+ * One loop does all but run the steps. It gives the handler one outcome, lets it react, and only then chooses the next. So parallel branches
+ * take the same course in each replay. Stored outcomes come first, and then the events of the open calls, the earliest first.
  */
-import { isError, nextTurn } from '@ottla/base';
+import type { RunWait } from '@ottla/admin';
+import { counted, nextTurn } from '@ottla/base';
 import {
-  type ClientPlatform,
   detach,
   InvalidOptionError,
-  isRejection,
-  postponementMsOf,
+  InvalidStateError,
+  JobFailedError,
   RejectJobError,
   reasonOf,
   SerializationError,
-  StepFailedError,
-  type Tracing,
-  warnOnce,
+  whenAborted,
 } from '@ottla/client-core';
-import type { HeldJob } from '../delivery/held-job.ts';
 import { isLocked } from '../delivery/job-phase.ts';
-import type { Begun, Done } from '../journal/entries.ts';
+import { cancelledError, type Done } from '../journal/entries.ts';
 import type { Journals } from '../journal/journals.ts';
-import { keepResult } from '../journal/kept-results.ts';
-import { delayMsMax, inboxCheckMs, journalMax } from '../limits.ts';
-import { nameArgument } from '../records/step-values.ts';
-import type { StepContext, StepJob } from '../step-job.ts';
-import {
-  type Call,
-  childrenCall,
-  entryOfFailure,
-  nextMove,
-  resultOf,
-  type StepCall,
-  sleepCall,
-  stepCall,
-  type Wait,
-  waitForCall,
-} from './calls.ts';
-import { addChildren, findSilentChildren } from './children.ts';
-import { OpenCalls } from './open-calls.ts';
-import type { RunLog } from './run-log.ts';
-import type { Outcome } from './run-state.ts';
+import { abortedStepMsMax, delayMsMax, inboxCheckMs, journalMax, runningStepCheckMs } from '../limits.ts';
+import type { Call, ChildrenCall, StepCall } from './calls.ts';
+import { cancelChildren } from './cancel.ts';
+import { addChildren } from './children.ts';
+import type { CallEvent } from './events.ts';
+import { HandlerCalls, type HandlerParts, type JobMethods } from './handler-calls.ts';
+import { causeOfClass, needsFence } from './results.ts';
+import { type AttemptEnd, RunningSteps, type StepParts } from './running-steps.ts';
+import { Waits } from './waits.ts';
 
-export interface TurnParts {
-  readonly platform: ClientPlatform;
+/** The journal of `log` has been read, and its inbox too if the journal refers to that. */
+export interface TurnParts extends StepParts, HandlerParts {
   readonly journals: Journals;
-  readonly tracing: Tracing | undefined;
-  readonly queue: string;
-  readonly job: HeldJob;
-  /** Its journal has been read, and its inbox too if the journal refers to that. */
-  readonly log: RunLog;
-  /** Saves the length of the journal beside the job. */
-  readonly saveLength: () => Promise<void>;
-  readonly reportAttempt: (error: unknown) => void;
+  /** Saves the length of the journal beside the job, and its wait for the lists of jobs. */
+  readonly saveSummary: (...wait: RunWait) => Promise<void>;
 }
 
 /** `thrown` is from the handler or about it, and `fault` from the storage. */
 export type Ending =
   | { readonly result: unknown }
   | { readonly waitMs: number }
-  | { readonly thrown: unknown }
+  | { readonly thrown: unknown; readonly isFromHandler?: true }
   | { readonly fault: unknown };
-
-/** A call whose outcome the handler has not got yet. */
-interface Pending {
-  readonly call: Call;
-  readonly resolve: (result: unknown) => void;
-  readonly reject: (error: unknown) => void;
-}
-
-const nestedCallMessage =
-  'a step cannot call step, sleep, waitFor or children; make these calls in the handler, one after another';
 
 export class Turn {
   readonly #parts: TurnParts;
-  readonly #names = new Set<string>();
-  /** The calls with an outcome, the next one last. The handler gets an outcome only when it is stored. */
-  readonly #ready: (Pending & Outcome & { readonly stored: Promise<void> | undefined })[] = [];
-  readonly #waiting = new Map<Pending, Wait>();
-  readonly #openCalls = new OpenCalls();
-  /** Whether the synchronous start of a step's function is running. */
-  #isInStep = false;
-  /** The number of calls that run, read or write. */
-  #busy = 0;
-  /** The failures that the handler has got since its last call. */
-  readonly #unhandledFailures = new Set<string>();
-  /** When the last read of the inbox began. */
-  #inboxMs: number;
+  readonly #handler: HandlerCalls;
+  readonly #steps: RunningSteps;
+  /** An open call without an outcome is in one of `#steps`, `#waits`, `#unprepared` and `#interrupted`. */
+  readonly #waits: Waits;
+  /** The calls that must add jobs or close the inbox before they can wait. */
+  readonly #unprepared: Call[] = [];
+  /** The calls that a cancellation has aborted, or has kept from starting. */
+  readonly #interrupted: Call[] = [];
+  /** Whether this delivery has passed a cancellation on to its steps and children. */
+  #hasAborted = false;
+  /** Monotonic times for `#watchSteps`. */
+  readonly #checkedMs: { listing: number; cancellation: number };
   #ending: Ending | undefined;
   #changed: () => void = () => undefined;
 
+  /** `inboxMs` is when the last read of the inbox began. */
   constructor(parts: TurnParts, inboxMs: number) {
+    const nowMs = parts.platform.clock.monotonicMs();
     this.#parts = parts;
-    this.#inboxMs = inboxMs;
+    this.#checkedMs = { listing: nowMs, cancellation: nowMs };
+    this.#waits = new Waits(parts, inboxMs);
+    this.#steps = new RunningSteps(parts, (call, end) => this.#attemptEnded(call, end));
+    this.#handler = new HandlerCalls(parts, {
+      isInStep: () => this.#steps.isInStep,
+      hasRunningSteps: () => this.#steps.size > 0,
+      begin: (call) => this.#begin(call),
+      refuse: (name, cause) => this.#refuse(name, cause),
+      changed: () => this.#changed(),
+    });
   }
 
   /** The methods for the job. */
-  get calls(): Pick<StepJob, 'step' | 'sleep' | 'waitFor' | 'children'> {
-    const { clock } = this.#parts.platform;
-    const method =
-      <Rest extends unknown[]>(callOf: (name: string, ...rest: Rest) => Call) =>
-      (name: string, ...rest: Rest) =>
-        this.#call(name, () => callOf(name, ...rest)) as Promise<never>;
-    return {
-      step: method(stepCall),
-      sleep: method((name, duration) => sleepCall(name, duration, clock.wallMs())),
-      waitFor: method((name, options?: Parameters<typeof waitForCall>[1]) =>
-        waitForCall(name, options, clock.wallMs()),
-      ),
-      children: method(childrenCall) as StepJob['children'],
-    };
+  get calls(): JobMethods {
+    return this.#handler.methods();
   }
 
-  /** Resolves when no step runs, and all entries are stored. Never rejects. */
-  async run(handler: () => unknown): Promise<Ending> {
-    const { platform, log } = this.#parts;
+  /** Resolves when no step runs, and all entries are stored. `cancelled`: the handler has cleaned up. Never rejects. */
+  async run(handler: () => unknown): Promise<Ending | { readonly cancelled: true }> {
+    const { platform, job } = this.#parts;
+    const stopListening = whenAborted(platform.timers, job.signal, () => {
+      this.#steps.abort(job.signal.reason, Infinity);
+      this.#changed();
+    });
     const handling = new Promise((resolve) => resolve(handler())).then(
       (result) => {
-        this.#warnOfOpenCalls();
-        this.#end({ result });
+        this.#handler.returned();
+        this.#endHandler({ result });
       },
-      (thrown: unknown) => this.#end({ thrown }),
+      (thrown: unknown) => this.#endHandler({ thrown, isFromHandler: true }),
     );
     detach(platform.timers, handling);
-    try {
-      while (this.#ending === undefined || this.#busy > 0) {
-        // The handler reacts to one outcome before it gets the next. So parallel branches take the same course in each replay.
-        await nextTurn(platform.timers);
-        await this.#proceed();
-      }
-      const ending = this.#ending;
-      if ('fault' in ending) return ending;
-      const final = 'thrown' in ending ? { thrown: this.#prepareRedrive(ending.thrown) } : ending;
-      await log.stored;
-      return final;
-    } catch (fault) {
-      this.#ending = { fault };
-      while (this.#busy > 0) await this.#nextChange(Infinity);
-      return { fault };
+    while (this.#ending === undefined) {
+      await nextTurn(platform.timers);
+      this.#handler.reactsTo = undefined;
+      await this.#proceed().catch((fault: unknown) => this.#end({ fault }));
     }
+    for (const event of this.#waits.takeEndedSteps()) this.#storeUnordered(event);
+    while (this.#steps.size > 0) await this.#nextChange(Infinity);
+    stopListening();
+    return this.#conclude(this.#ending).catch((fault: unknown) => ({ fault }));
+  }
+
+  /** Whether a cancellation with `cleanUp` has not reached the handler yet. Until then, no call starts. */
+  get #isCancelling(): boolean {
+    const { state } = this.#parts.log;
+    return state.cancelledMs !== undefined && !state.isCleaningUp;
   }
 
   async #proceed(): Promise<void> {
-    if (this.#ending !== undefined) return this.#busy > 0 ? this.#nextChange(Infinity) : undefined;
-    if (this.#ready.length === 0) {
-      if (this.#busy === 0 && this.#waiting.size > 0) return this.#park();
-      await this.#watchWaits();
-    }
-    const next = this.#ready.pop();
-    await next?.stored;
-    if (next === undefined || (this.#ending as Ending | undefined) !== undefined) return;
-    this.#openCalls.end(next.call);
-    try {
-      next.resolve(resultOf(this.#parts.log.state, next.call, next.entry));
-    } catch (error) {
-      this.#unhandledFailures.add(next.call.name);
-      next.reject(error);
+    const { job, log } = this.#parts;
+    if (this.#ending !== undefined) return;
+    if (job.signal.aborted && this.#handler.open.size > 0) this.#end({ thrown: job.signal.reason });
+    else if (this.#handler.hasOutcome) await this.#handOver();
+    else if (this.#unprepared.length > 0) await this.#prepare(this.#unprepared.shift() as Call);
+    else if (this.#isCancelling && !this.#hasAborted) await this.#abortRun();
+    else {
+      const events = this.#waits.next(this.#isCancelling ? log.state.cancelledMs : undefined);
+      if (events === 'outdated') await this.#waits.refresh();
+      else if (events.length > 0) await this.#continueWith(events);
+      else await this.#wait();
     }
   }
 
-  /** A forgotten `await` would otherwise complete the job without its retries, waits and further steps, and without a word. */
-  #warnOfOpenCalls(): void {
-    const { platform, queue, job } = this.#parts;
-    const name = this.#openCalls.first;
-    if (name === undefined || this.#ending !== undefined) return;
-    warnOnce(platform.logger, 'queue.step.not_awaited', queue, () => ({
-      queue,
-      advice: `the handler of job ${job.id} returned before its call ${name} had ended, so nothing after that call runs; await each call, unless it has lost a Promise.race`,
-    }));
+  /** Nothing has happened to the open calls. */
+  async #wait(): Promise<void> {
+    if (this.#steps.size > 0) await this.#watchSteps();
+    else if (this.#isCancelling && this.#handler.open.size > 0) this.#cancelOpenCalls();
+    // A step could not start, because the job is cancelled or its journal is out of reach. `#conclude` finds that fault.
+    else if (this.#interrupted.length > 0) this.#end({ waitMs: 0 });
+    else if (this.#waits.size === 0) await this.#nextChange(Infinity);
+    else if (this.#waits.canEnd) await this.#park();
+    else {
+      const cause = new InvalidOptionError('it waits without a timeout for a signal, and the job accepts no more');
+      this.#refuse(this.#handler.open.first, cause);
+    }
+  }
+
+  async #handOver(): Promise<void> {
+    await this.#parts.log.stored;
+    this.#handler.handOver();
   }
 
   #end(ending: Ending): void {
-    this.#ending ??= ending;
+    if (this.#ending !== undefined) return;
+    this.#ending = ending;
+    this.#handler.state = 'stopped';
     this.#changed();
   }
 
-  #call(name: string, callOf: () => Call): Promise<unknown> {
-    const promise = new Promise((resolve, reject) => {
-      // A refusal would leave this promise pending, and with it the outer step, for which the turn waits.
-      if (this.#isInStep) throw new RejectJobError(nestedCallMessage);
-      if (this.#ending !== undefined) return;
-      try {
-        nameArgument('its name', name);
-        if (this.#names.has(name))
-          throw new InvalidOptionError('the name is used twice in one job; in a loop, add an index or an id to it');
-        this.#names.add(name);
-        this.#unhandledFailures.clear();
-        this.#begin({ call: callOf(), resolve, reject });
-      } catch (cause) {
-        this.#refuse(name, cause);
-      }
-    });
-    // A handler may await a call only after a later one. Its failure must not end the process meanwhile.
-    promise.catch(() => undefined);
-    return promise;
+  /** Nobody awaits the steps that still run, so they must not keep the job and its slot. */
+  #endHandler(ending: Ending): void {
+    if (this.#ending !== undefined) return;
+    this.#end(ending);
+    if (this.#steps.size > 0 && !this.#parts.job.signal.aborted)
+      this.#steps.abort(new InvalidStateError('the handler has ended before this step'), abortedStepMsMax.ended);
   }
 
   /** Another attempt would make the same mistake. The journal stays, so a redrive continues once the handler is corrected. */
   #refuse(name: unknown, cause: unknown): void {
     const step = typeof name === 'string' ? `step ${name.slice(0, 100)}` : 'a step';
-    this.#end({ thrown: new RejectJobError(`${step} is refused: ${reasonOf(cause)}`, { cause }) });
+    this.#endHandler({ thrown: new RejectJobError(`${step} is refused: ${reasonOf(cause)}`, { cause }) });
   }
 
-  #begin(pending: Pending): void {
-    const { state } = this.#parts.log;
-    const { name, kind } = pending.call;
-    const outcome = state.outcome(name);
-    const storedKind = (outcome?.entry ?? state.begun(name))?.kind ?? kind;
-    if (storedKind !== kind)
-      throw new InvalidOptionError(
-        `it calls ${kind}, but the job has stored it as ${storedKind}; give it another name`,
-      );
-    this.#openCalls.begin(pending.call);
-    if (outcome === undefined) this.#advance(pending);
-    else this.#offer(pending, outcome);
-  }
-
-  #offer(pending: Pending, outcome: Outcome, stored?: Promise<void>): void {
-    const at = this.#ready.findLastIndex(({ order }) => order > outcome.order) + 1;
-    this.#ready.splice(at, 0, { ...pending, ...outcome, stored });
+  #begin(call: Call): void {
+    const { log, platform } = this.#parts;
+    const { name, kind } = call;
+    const begun = log.state.begun(name);
+    const unordered = log.state.unordered(name);
+    const isWaiting = begun !== undefined && (kind === 'step' ? begun.untilMs !== undefined : kind !== 'closeSignals');
+    if (unordered !== undefined) this.#waits.addEndedStep(call, unordered);
+    else if (isWaiting) this.#waits.add(call, 'stored');
+    else if (this.#isCancelling) this.#interrupted.push(call);
+    else if (!this.#mayContinue(name)) return;
+    else if (call.kind === 'step') this.#steps.start(call);
+    else if (call.kind === 'children' || call.kind === 'start') this.#unprepared.push(call);
+    else {
+      const { untilMs, signals } = call as Call & { readonly untilMs?: number; readonly signals?: string[] };
+      if (begun === undefined)
+        log.write({ type: 'begun', name, kind, startedMs: platform.clock.wallMs(), untilMs, signals });
+      if (kind === 'closeSignals') this.#unprepared.push(call);
+      else this.#waits.add(call, 'new');
+    }
     this.#changed();
   }
 
-  #advance(pending: Pending): void {
-    this.#waiting.delete(pending);
-    this.#busy += 1;
-    const moving = this.#move(pending).catch((error: unknown) => {
-      if (error instanceof InvalidOptionError || error instanceof SerializationError)
-        this.#refuse(pending.call.name, error);
-      else this.#end({ fault: error });
-    });
-    const idle = (): void => {
-      this.#busy -= 1;
-      this.#changed();
-    };
-    detach(this.#parts.platform.timers, moving.finally(idle));
-  }
-
-  /** Continues until the call has an outcome, or must wait. */
-  async #move(pending: Pending): Promise<void> {
-    const { call } = pending;
+  async #prepare(call: Call): Promise<void> {
     const { log, platform } = this.#parts;
-    // Children that this turn adds have had no time to end without a report.
-    const checksChildren = call.kind === 'children' && log.state.begun(call.name) !== undefined;
-    while (this.#ending === undefined && log.state.outcome(call.name) === undefined) {
-      const nowMs = platform.clock.wallMs();
-      const move = nextMove(log.state, call, nowMs);
-      if (move.type === 'wait') {
-        const { child } = move;
-        if (child === undefined || !checksChildren || !(await findSilentChildren(this.#parts, call.name, child)))
-          return void this.#waiting.set(pending, move);
-        await this.#readInbox();
-      } else if (move.type === 'done' && this.#mayMissSignal(move)) await this.#readInbox();
-      else if (move.type === 'done') this.#write(pending, move);
-      else if (!this.#mayContinue()) return;
-      else if (move.type === 'begun') {
-        this.#write(pending, move);
-        if (call.kind === 'waitFor') await this.#readInbox();
-      } else if (call.kind === 'step') await this.#runStep(pending, call, nowMs);
-      else if (call.kind === 'children') await addChildren(this.#parts, call, nowMs);
+    if (this.#isCancelling || log.isStopped) {
+      this.#interrupted.push(call);
+      return;
+    }
+    try {
+      if (call.kind === 'closeSignals') await log.closeInbox();
+      else await addChildren(this.#parts, call as ChildrenCall, platform.clock.wallMs());
+      this.#waits.add(call, 'new');
+    } catch (error) {
+      const isMistake = error instanceof InvalidOptionError || error instanceof SerializationError;
+      if (!isMistake || this.#ending !== undefined) throw error;
+      this.#refuse(call.name, error);
     }
   }
 
-  /** An outcome is queued at once, so the order is that of the journal. */
-  #write(pending: Pending, entry: Begun | Done, json?: string): void {
-    const { log } = this.#parts;
-    log.write(entry, json);
-    if (entry.type === 'done') this.#offer(pending, log.state.outcome(entry.name) as Outcome, log.stored);
-  }
-
-  /** A wait times out only if the inbox was read after its deadline. */
-  #mayMissSignal({ name, kind, used }: Done): boolean {
-    return (
-      kind === 'waitFor' && used === undefined && this.#inboxMs < (this.#parts.log.state.begun(name)?.untilMs ?? 0)
-    );
-  }
-
-  async #readInbox(): Promise<void> {
-    const startMs = this.#parts.platform.clock.wallMs();
-    await this.#parts.log.readInbox();
-    this.#inboxMs = Math.max(this.#inboxMs, startMs);
-  }
-
-  /** Whether this worker may begin something new. Otherwise it ends the turn. Throws if the journal is full. */
-  #mayContinue(): boolean {
-    const { job, log, platform } = this.#parts;
-    const { entries, chars } = log.state.size;
-    if (entries >= journalMax.entries || chars >= journalMax.chars)
-      throw new InvalidOptionError(
-        `the journal of the job has reached its limit of ${journalMax.entries} entries or ${journalMax.chars} characters; give parts of the work to children, or continue in a new job`,
-      );
-    // After a blocked event loop, another worker may have the job, and have stored the next step.
-    const isHeld = isLocked(job) && platform.clock.monotonicMs() < job.lock.untilMs;
-    if (job.signal.aborted) this.#end({ thrown: job.signal.reason });
-    else if (!isHeld || job.isWorkerClosing) this.#end({ waitMs: 0 });
+  /** Whether this worker may begin something new. Otherwise it ends the turn. */
+  #mayContinue(name: string): boolean {
+    const { job, log } = this.#parts;
+    const { entries, listings, chars } = log.state.size;
+    if (entries - listings >= journalMax.entries || chars >= journalMax.chars) {
+      const message = `the journal of the job has reached its limit of ${journalMax.entries} entries or ${journalMax.chars} characters; give parts of the work to children, or continue in a new job`;
+      this.#refuse(name, new InvalidOptionError(message));
+    } else if (job.signal.aborted) this.#end({ thrown: job.signal.reason });
+    else if (!this.#isHeld || job.isWorkerClosing || log.isStopped) this.#end({ waitMs: 0 });
     return this.#ending === undefined;
   }
 
-  async #runStep(pending: Pending, call: StepCall, nowMs: number): Promise<void> {
-    const { job, log, platform, queue } = this.#parts;
-    const { name, kind } = call;
-    const { attempts = 0, startedMs = nowMs } = log.state.begun(name) ?? {};
-    const number = attempts + 1;
-    // Otherwise a sender would try to wake the job until this step has ended.
-    if (log.state.parkedOn.length > 0) log.write({ type: 'parked', subjects: [] });
-    try {
-      const result = await this.#traced(call, { idempotencyKey: `${queue}/${log.runId}/${name}`, attempt: number });
-      job.lock.hasAdvanced = true;
-      const { json, lost } = keepResult(result);
-      const done = {
-        type: 'done',
-        name,
-        kind,
-        startedMs,
-        finishedMs: platform.clock.wallMs(),
-        attempts: number,
-        lost,
-      } as const;
-      this.#write(pending, done, json);
-    } catch (thrown) {
-      // The step has followed the signal, and that is no failure of its own.
-      if (job.signal.aborted) {
-        this.#end({ thrown: job.signal.reason });
-        return;
-      }
-      const time = { nowMs: platform.clock.wallMs(), chance: platform.randomness.uint32() / 2 ** 32 };
-      const entry = entryOfFailure(call, { number, startedMs, thrown }, time);
-      if (entry.type === 'begun' && entry.error !== undefined)
-        this.#parts.reportAttempt(new StepFailedError(name, isError(thrown) ? thrown : new Error(reasonOf(thrown))));
-      this.#write(pending, entry);
+  /** After a blocked event loop, another worker may have the job, and have stored the next step. */
+  get #isHeld(): boolean {
+    const { job, platform } = this.#parts;
+    return isLocked(job) && platform.clock.monotonicMs() < job.lock.untilMs;
+  }
+
+  #attemptEnded(call: StepCall, { entry, json }: AttemptEnd): void {
+    if (entry === undefined) this.#interrupted.push(call);
+    else if (entry.type === 'begun') {
+      this.#parts.log.write(entry);
+      this.#waits.add(call, 'new');
+    } else if (this.#ending === undefined) this.#waits.addEndedStep(call, entry, json);
+    else this.#storeUnordered({ entry, json });
+    this.#changed();
+  }
+
+  #storeUnordered({ entry, json }: Pick<CallEvent, 'entry' | 'json'>): void {
+    if (entry !== undefined && entry.unordered !== true) this.#store({ ...entry, unordered: true }, json);
+  }
+
+  #store(entry: Done, json?: string): void {
+    const { log } = this.#parts;
+    if (needsFence(log.state, entry)) log.fence();
+    log.write(entry, json);
+  }
+
+  async #continueWith(events: readonly CallEvent[]): Promise<void> {
+    for (const { call, entry, json } of events) {
+      this.#waits.delete(call);
+      if (entry !== undefined) {
+        this.#store({ ...entry, unordered: undefined }, json);
+        this.#handler.offer(call);
+      } else if (this.#mayContinue(call.name)) this.#steps.start(call as StepCall);
     }
+    if (this.#handler.hasOutcome) await this.#handOver();
   }
 
-  #traced({ name, run }: StepCall, context: StepContext): unknown {
-    const { tracing } = this.#parts;
-    const start = (): unknown => {
-      this.#isInStep = true;
-      try {
-        return run(context);
-      } finally {
-        this.#isInStep = false;
-      }
-    };
-    if (tracing === undefined) return start();
-    const span = tracing.startInternal(`step ${name}`, tracing.active);
-    span.set({ 'ottla.step.name': name, 'ottla.step.attempt': context.attempt });
-    return span.run(start);
-  }
-
-  /** While a step runs, the job cannot be postponed. So this worker ends its sleeps, and checks for its messages. */
-  async #watchWaits(): Promise<void> {
-    const { clock } = this.#parts.platform;
-    const dueMsOf = ({ untilMs, subjects }: Wait): number =>
-      Math.min(untilMs, subjects.length > 0 ? this.#inboxMs + inboxCheckMs.whileRunning : Infinity);
-    let dueMs = Infinity;
-    for (const wait of this.#waiting.values()) dueMs = Math.min(dueMs, dueMsOf(wait));
-    await this.#nextChange(dueMs - clock.wallMs());
-    if (dueMs > clock.wallMs() || this.#ending !== undefined) return;
-    if ([...this.#waiting.values()].some(({ subjects }) => subjects.length > 0)) await this.#readInbox();
-    this.#resumeWaits();
+  /** While a step runs, the job cannot be postponed or woken. So this worker ends its sleeps, and checks for messages. */
+  async #watchSteps(): Promise<void> {
+    const { log, platform } = this.#parts;
+    const checked = this.#checkedMs;
+    const untilListingMs = (): number => checked.listing + runningStepCheckMs.listing - platform.clock.monotonicMs();
+    const untilInboxMs = this.#waits.msUntilInboxCheck();
+    if (untilInboxMs <= 0) return this.#waits.refresh();
+    if (untilListingMs() > 0)
+      return this.#nextChange(
+        Math.min(untilListingMs(), untilInboxMs, this.#isCancelling ? Infinity : this.#waits.msUntilNext()),
+      );
+    checked.listing = platform.clock.monotonicMs();
+    if (!this.#isHeld) return;
+    this.#steps.list();
+    if (checked.listing - checked.cancellation < runningStepCheckMs.cancellation) return;
+    checked.cancellation = checked.listing;
+    await log.checkForCancellation();
   }
 
   #nextChange(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
       const { timers } = this.#parts.platform;
-      const timer =
-        timeoutMs === Infinity ? undefined : timers.after(Math.min(Math.max(0, timeoutMs), inboxCheckMs.max), resolve);
+      const timer = timeoutMs === Infinity ? undefined : timers.after(Math.max(0, timeoutMs), resolve);
       this.#changed = () => {
         timer?.cancel();
         resolve();
@@ -373,51 +286,82 @@ export class Turn {
     });
   }
 
-  /** Advances the calls whose waits have ended or changed, and returns whether there were any. */
-  #resumeWaits(): boolean {
+  /** A step that succeeds although it was aborted still gives the handler its result, so that the handler can undo it. */
+  async #abortRun(): Promise<void> {
+    const { job, log, journals } = this.#parts;
+    this.#hasAborted = true;
+    // Any entry tells the caller of `cancel` that the job will not complete.
+    log.write({ type: 'parked', subjects: [] });
+    this.#steps.abort(new JobFailedError('cancelled', `job ${job.id} was cancelled`), abortedStepMsMax.cancelled);
+    await cancelChildren(journals, log.state, { cleanUp: true });
+  }
+
+  #cancelOpenCalls(): void {
     const { log, platform } = this.#parts;
-    const nowMs = platform.clock.wallMs();
-    const resumed = [...this.#waiting].filter(([{ call }, wait]) => {
-      const move = nextMove(log.state, call, nowMs);
-      return move.type !== 'wait' || move.child !== wait.child || nowMs >= wait.untilMs;
-    });
-    for (const [pending] of resumed) this.#advance(pending);
-    return resumed.length > 0;
+    const finishedMs = platform.clock.wallMs();
+    const calls = new Map([...this.#interrupted.splice(0), ...this.#waits.takeAll()].map((call) => [call.name, call]));
+    for (const name of this.#handler.open.names) {
+      const call = calls.get(name) as Call;
+      const { startedMs = finishedMs, attempts } = log.state.begun(name) ?? {};
+      log.write({
+        type: 'done',
+        name,
+        kind: call.kind,
+        startedMs,
+        finishedMs,
+        attempts,
+        error: cancelledError,
+        cancelled: true,
+      });
+      this.#handler.offer(call);
+    }
   }
 
   /** Ends the turn with a postponement, unless a wait ends meanwhile. `Journal.post` explains the order of the write and the read. */
   async #park(): Promise<void> {
-    const { log, platform, saveLength } = this.#parts;
-    if (this.#resumeWaits()) return;
-    const waits = [...this.#waiting.values()];
-    const subjects = [...new Set(waits.flatMap((wait) => wait.subjects))];
-    const callCount = this.#names.size;
-    if (subjects.join('\n') !== log.state.parkedOn.join('\n')) log.write({ type: 'parked', subjects });
-    await log.stored;
-    await Promise.all([saveLength(), subjects.length > 0 && this.#readInbox()]);
-    // A handler that awaits other things than steps may have made a further call.
-    if (this.#names.size > callCount || this.#resumeWaits()) return;
-    const untilMs = waits.reduce((first, wait) => Math.min(first, wait.untilMs), Infinity);
-    this.#end({ waitMs: Math.ceil(Math.min(Math.max(0, untilMs - platform.clock.wallMs()), delayMsMax)) });
+    const { log, saveSummary } = this.#parts;
+    const subjects = this.#waits.subjects();
+    const callCount = this.#handler.count;
+    await log.park(subjects);
+    await Promise.all([saveSummary(...this.#waits.summary()), subjects.length > 0 && this.#waits.readInbox()]);
+    const waitMs = Math.min(this.#waits.msUntilNext(), subjects.length > 0 ? inboxCheckMs.max : delayMsMax);
+    // A handler that awaits other things than steps may have made another call.
+    if (this.#handler.count > callCount || this.#ending !== undefined || this.#isCancelling) return;
+    if (waitMs <= 0 || subjects.join('\n') !== this.#waits.subjects().join('\n')) return;
+    this.#end({ waitMs: Math.ceil(waitMs) });
+    this.#handler.state = 'parked';
   }
 
-  /**
-   * Returns the error that ends the attempt. If the job dies of a failed step, a redrive should try that step again. That is wrong once the
-   * handler has reacted with a further call: an order must not be shipped after its refund.
-   */
-  #prepareRedrive(thrown: unknown): unknown {
+  async #conclude(ending: Ending): Promise<Ending | { readonly cancelled: true }> {
     const { job, log } = this.#parts;
-    const failure = stepFailureIn(thrown);
-    if (failure === undefined || postponementMsOf(thrown) !== undefined) return thrown;
-    const error = failure === thrown ? new RejectJobError(failure.message, { cause: failure.cause }) : thrown;
-    if ((isRejection(error) || job.isLastAttempt) && this.#unhandledFailures.has(failure.step) && !job.signal.aborted)
-      log.write({ type: 'reset', names: log.state.failedFrom(failure.step) });
-    return error;
+    if ('result' in ending) await this.#complete();
+    await log.stored;
+    const isThrown = 'thrown' in ending && ending.isFromHandler === true;
+    // A step that fails while the handler cleans up, such as a refund, must not vanish with the job.
+    const hasFailed =
+      isThrown && log.state.isCleaningUp && causeOfClass(ending.thrown, JobFailedError)?.state !== 'cancelled';
+    if (log.state.cancelledMs !== undefined && ('result' in ending || isThrown) && !hasFailed) {
+      if (this.#isCancelling && !this.#hasAborted) await this.#abortRun();
+      await log.stored;
+      return { cancelled: true };
+    }
+    if (!isThrown) return ending;
+    const thrown = this.#handler.failures.endAttempt(job, log, ending.thrown);
+    await log.stored;
+    return { thrown };
   }
-}
 
-/** The error itself, or one of its first causes. */
-function stepFailureIn(thrown: unknown, depth = 5): StepFailedError | undefined {
-  if (thrown instanceof StepFailedError) return thrown;
-  return depth > 0 && isError(thrown) ? stepFailureIn(thrown.cause, depth - 1) : undefined;
+  /** Adds the jobs of the calls that were not awaited, and reports the signals that came too late for the handler. */
+  async #complete(): Promise<void> {
+    const { job, log, queue, reportProblem } = this.#parts;
+    for (const call of this.#unprepared.splice(0)) await this.#prepare(call);
+    if (!log.state.awaitsSignals || log.state.cancelledMs !== undefined) return;
+    if (!log.state.isClosing) log.write({ type: 'returned' });
+    await log.closeInbox();
+    const unused = log.state.unusedSignals();
+    if (unused.length === 0) return;
+    const names = [...new Set(unused.map(({ name }) => name))].slice(0, 10).join(', ');
+    const message = `job ${job.id} of ${queue} has ended without using ${counted(unused.length, 'signal')} (${names}), which getJob lists in unusedSignals; to get them in the handler, call job.closeSignals()`;
+    reportProblem(new InvalidStateError(message));
+  }
 }

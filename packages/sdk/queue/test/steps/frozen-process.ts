@@ -1,7 +1,7 @@
 /** A process that stops just before one of its writes, as after SIGSTOP. One that never continues is as good as killed. */
 import type { RpcNetwork } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
-import { cluster } from '../virtual-queues.ts';
+import { cluster, connection } from '../virtual-queues.ts';
 
 /** The requests that change nothing, and those of the set-up. */
 const readPattern = /\/(Get|Describe|List|Read|Check|Create|Alter|Incremental)/;
@@ -10,6 +10,7 @@ export class FrozenProcess {
   /** The method of the write before which the process has stopped. */
   stoppedAt: string | undefined;
   readonly platform: ClientPlatform;
+  readonly #channels: ReturnType<RpcNetwork['channel']>[] = [];
   #writesLeft: number;
   #deferred: (() => void)[] | undefined;
 
@@ -17,7 +18,7 @@ export class FrozenProcess {
     this.#writesLeft = writesBefore;
     const { timers, rpc } = cluster.clientPlatform;
     this.platform = {
-      ...cluster.clientPlatform,
+      ...connection().platform,
       timers: {
         after: (ms, fire) => {
           let isCancelled = false;
@@ -43,6 +44,17 @@ export class FrozenProcess {
     });
   }
 
+  /** Stops for good, and closes the connections, as the kernel would. */
+  kill(): void {
+    this.#deferred = [];
+    for (const channel of this.#channels) channel.close();
+  }
+
+  /** Stops before the write after so many more. */
+  stopAfter(writes: number): void {
+    this.#writesLeft = writes;
+  }
+
   continue(): void {
     const deferred = this.#deferred ?? [];
     this.#deferred = undefined;
@@ -63,6 +75,7 @@ export class FrozenProcess {
   }
 
   #channel(real: ReturnType<RpcNetwork['channel']>): ReturnType<RpcNetwork['channel']> {
+    this.#channels.push(real);
     const running = (): Promise<void> => new Promise((resolve) => this.#run(resolve));
     return {
       close: () => real.close(),

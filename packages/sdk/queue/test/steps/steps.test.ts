@@ -204,20 +204,27 @@ describe('a step that throws', () => {
   test.each([
     ['escapes', 'shipped'],
     ['is wrapped', 'shipped'],
-    ['is refunded', 'step ship has failed: no stock'],
+    ['is replaced', 'shipped'],
+    ['is collected', 'shipped'],
+    ['is refunded', 'a redrive does not repeat step ship, because the handler has called refund after its failure'],
   ])('and whose error %s has this outcome after a redrive: %s', async (data, outcome) => {
     let isBroken = true;
     const ran: string[] = [];
     const ship = (): Promise<string> => (isBroken ? Promise.reject(new Error('no stock')) : Promise.resolve('shipped'));
-    const { queue } = working(async (job) => {
-      await job.step('pay', () => ran.push('pay'));
-      try {
-        return await job.step('ship', ship, { attempts: 1 });
-      } catch (cause) {
-        if (data === 'is refunded') await job.step('refund', () => ran.push('refund'));
-        throw data === 'is wrapped' ? new RejectJobError('cannot ship', { cause }) : cause;
-      }
-    });
+    const { queue } = working(
+      async (job) => {
+        await job.step('pay', () => ran.push('pay'));
+        try {
+          return await job.step('ship', ship, { attempts: 1 });
+        } catch (cause) {
+          if (data === 'is refunded') await job.step('refund', () => ran.push('refund'));
+          if (data === 'is replaced') throw new RejectJobError('cannot ship');
+          if (data === 'is collected') throw new AggregateError([cause]);
+          throw data === 'is wrapped' ? new RejectJobError('cannot ship', { cause }) : cause;
+        }
+      },
+      { attempts: 1 },
+    );
     const id = await begin(queue, data);
     expect(await settle(queue.getJob(id))).toMatchObject({ state: 'dead', attempts: 1 });
 
@@ -225,7 +232,7 @@ describe('a step that throws', () => {
     await settle(queue.redrive(id));
     await advance(2_000);
 
-    expect(await settle(queue.result(id).catch((error: unknown) => (error as Error).message))).toBe(outcome);
+    expect(await settle(queue.result(id).catch((error: unknown) => (error as Error).message))).toContain(outcome);
     expect(ran).toEqual(data === 'is refunded' ? ['pay', 'refund'] : ['pay']);
   });
 });
@@ -323,7 +330,7 @@ test('getJob shows the steps, and what the job waits for', async () => {
   });
   expect(Number(byName['answer']?.until) - Number(byName['answer']?.startedAt)).toBe(3 * dayMs);
   expect(job?.waitsInSteps).toBe(
-    'the signal yes or no, and 1 of 2 jobs in parts, and the end of the sleep nap, and 1 more',
+    'the signal yes or no, and the end of the sleep nap, and the next attempt of step ship, and 1 more',
   );
   expect(await settle(admin.queues.describeTopic('runs', 'runs'))).toMatchObject({ hasSteps: true });
 });

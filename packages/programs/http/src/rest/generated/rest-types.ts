@@ -188,6 +188,8 @@ export interface RestTypes<UnsetInput = never, UnsetResponse = undefined> {
     readonly input: {
       /** Also an active job: its signal is aborted, and it ends as cancelled when its handler stops. */
       readonly active?: boolean | UnsetInput;
+      /** In a queue with steps: the handler gets an error and can undo its work, and the job is cancelled after that. */
+      readonly cleanUp?: boolean | UnsetInput;
     };
     readonly response: {
       /** False if the job is in another state, or if there is none. */
@@ -1004,16 +1006,16 @@ export interface RestTypes<UnsetInput = never, UnsetResponse = undefined> {
     readonly response: {
       readonly steps: ReadonlyArray<{
         readonly name: string;
-        readonly kind: 'step' | 'sleep' | 'waitFor' | 'children';
-        /** A step that is `waiting` waits for its next attempt. */
-        readonly state: 'waiting' | 'completed' | 'failed' | 'timedOut';
+        readonly kind: 'step' | 'sleep' | 'waitFor' | 'children' | 'start' | 'closeSignals';
+        /** A step that is `waiting` waits for its next attempt. `abandoned`: the job has ended before the call, or the worker has stopped. */
+        readonly state: 'running' | 'waiting' | 'completed' | 'failed' | 'timedOut' | 'cancelled' | 'abandoned';
         /** Milliseconds since 1970. */
         readonly startedMs: number;
         /** Milliseconds since 1970. */
         readonly finishedMs?: number | UnsetResponse;
         /** The end of the sleep, the timeout or the backoff. Milliseconds since 1970. */
         readonly untilMs?: number | UnsetResponse;
-        /** The attempts that have ended. */
+        /** Including a running one. */
         readonly attempts?: number | UnsetResponse;
         /** Any JSON: the result of a step, or the name and value of the signal that ended a wait. */
         readonly result?: unknown | UnsetResponse;
@@ -1031,11 +1033,17 @@ export interface RestTypes<UnsetInput = never, UnsetResponse = undefined> {
           /** How many are known to have ended. */
           readonly ended: number;
         } | UnsetResponse;
+        readonly started?: {
+          readonly queue: string;
+          readonly ids: ReadonlyArray<string>;
+        } | UnsetResponse;
       }>;
       /** The `version` of the worker that has begun the job. */
       readonly version?: number | UnsetResponse;
       /** For a delayed job that waits in its steps: the words that follow "waits for". */
       readonly waitsInSteps?: string | UnsetResponse;
+      /** The names of the first 100 accepted signals that the handler has not got. */
+      readonly unusedSignals: ReadonlyArray<string>;
     };
   };
   readonly getKey: {
@@ -1556,8 +1564,10 @@ export interface RestTypes<UnsetInput = never, UnsetResponse = undefined> {
   readonly promoteJob: {
     readonly input: Record<string, never>;
     readonly response: {
-      /** False if the job is not delayed, or if there is none. */
+      /** False if the job is not delayed, if there is none, or if it continues to wait in its steps. */
       readonly promoted: boolean;
+      /** In the last case: the words that follow "waits for". */
+      readonly waitsInSteps?: string | UnsetResponse;
     };
   };
   readonly putKey: {
@@ -1872,7 +1882,7 @@ export interface RestTypes<UnsetInput = never, UnsetResponse = undefined> {
       readonly id?: string | UnsetInput;
     };
     readonly response: {
-      /** False if the job has finished, or if there is none. */
+      /** False if the job has finished or accepts no more signals, or if there is none. */
       readonly signalled: boolean;
     };
   };

@@ -1,0 +1,115 @@
+/**
+ * Cancels a job with steps, its children and theirs.
+ *
+ * A child must not escape by adding a grandchild just after its journal was read. So the caller first appends an entry to the journal of a
+ * running job. The transaction that adds children is conditional on the journal's last entry, and fails after that.
+ */
+import type { JobAdmin } from '@ottla/admin';
+import { InvalidStateError, JobFailedError, reasonOf, TimedOutError } from '@ottla/client-core';
+import type { HeldJob } from '../delivery/held-job.ts';
+import { type Entry, entryFormat, fenceVersion } from '../journal/entries.ts';
+import { isConflict, type Journal } from '../journal/journal.ts';
+import type { Journals } from '../journal/journals.ts';
+import { cancelledAtOnceMax } from '../limits.ts';
+import { runIdOf } from '../records/step-values.ts';
+import type { CancelRunOptions } from '../step-job.ts';
+import { noneIfDeleted } from './children.ts';
+import { RunLog } from './run-log.ts';
+import type { RunState } from './run-state.ts';
+
+type Options = Pick<CancelRunOptions, 'active' | 'cleanUp'>;
+
+/** Like `StepQueue.cancel`. */
+export async function cancelRun(journals: Journals, queue: string, id: string, options: Options): Promise<boolean> {
+  const jobs = journals.parts.admin.queues.jobs(queue, queue);
+  const job = await jobs.get(id, { record: false });
+  if (job === undefined) return false;
+  const journal = journals.of(queue);
+  const runId = runIdOf(jobs.knownLife, job.id);
+  if (options.cleanUp === true && ['ready', 'active', 'delayed', 'blocked'].includes(job.state)) {
+    const isAccepted = await requestCleanUp(journals, journal, jobs, runId);
+    if (isAccepted !== 'dead') return isAccepted;
+  }
+  const active = options.active === true;
+  const isCancelled = await jobs.cancel(runId, { active });
+  // A repeated call finishes the work of one that has failed halfway.
+  if (!isCancelled && job.state !== 'cancelled') return false;
+  try {
+    if (active) await append(journal, runId, { type: 'stopped', version: 0 });
+    const log = new RunLog(journal, runId);
+    await log.readJournal();
+    if (log.state.usesInbox) await log.readInbox();
+    await cancelChildren(journals, log.state, options);
+  } catch (cause) {
+    const message = `job ${job.id} of ${queue} is cancelled, but its children may not be; repeat the call, or cancel them one by one: ${reasonOf(cause)}`;
+    throw new InvalidStateError(message, { cause });
+  }
+  return isCancelled;
+}
+
+export async function cancelChildren(journals: Journals, state: RunState, { cleanUp }: Options): Promise<void> {
+  const { queues } = journals.parts.admin;
+  for (const { queue, group, ids } of state.attachedChildren()) {
+    const described = ids.length === 0 ? undefined : await queues.describeTopic(group, queue).catch(noneIfDeleted);
+    if (described === undefined) continue;
+    const jobs = queues.jobs(group, queue);
+    const cancel = (id: string): Promise<boolean> =>
+      described.hasSteps === true
+        ? cancelRun(journals, queue, id, { active: true, cleanUp })
+        : jobs.cancel(id, { active: true });
+    // The last ones come first, because the end of a running child would start the next one.
+    for (let end = ids.length; end > 0; end -= cancelledAtOnceMax)
+      await Promise.all(
+        ids
+          .slice(Math.max(0, end - cancelledAtOnceMax), end)
+          .reverse()
+          .map(cancel),
+      );
+  }
+}
+
+/** Ends a job whose handler has cleaned up. Resolves with the error that its worker must get. */
+export async function endAsCancelled(journals: Journals, queue: string, job: HeldJob): Promise<Error> {
+  await journals.parts.admin.queues.jobs(queue, queue).cancel(runIdOf(job.lock.life, job.id), { active: true });
+  job.lock.isCancelled = true;
+  return new JobFailedError('cancelled', `job ${job.id} was cancelled`);
+}
+
+/** Resolves with true once the job is sure to get the request, and with false if it has finished first. */
+async function requestCleanUp(
+  journals: Journals,
+  journal: Journal,
+  jobs: JobAdmin,
+  runId: string,
+): Promise<boolean | 'dead'> {
+  await append(journal, runId, { type: 'cancel', atMs: journals.parts.platform.clock.wallMs(), version: fenceVersion });
+  const isAccepted = await journal.retry(async () => {
+    if (await jobs.promote(runId)) return true;
+    const state = (await jobs.get(runId, { record: false }))?.state;
+    if (state === 'ready' || state === 'blocked' || state === 'cancelled') return true;
+    if (state === 'dead') return state;
+    if ((await journal.lastEntry(runId))?.type !== 'cancel') return true;
+    return state === 'active' || state === 'delayed' || state === 'dying' ? undefined : false;
+  });
+  // The job's worker has died, and the next one finds the request.
+  return isAccepted ?? true;
+}
+
+async function append(journal: Journal, runId: string, entry: Entry): Promise<void> {
+  const isStored = await journal.retry(async () => {
+    const last = await journal.last(runId);
+    const { type, closed } = last === undefined ? ({} as Partial<Entry>) : (JSON.parse(last.value) as Entry);
+    if (type === entry.type) return true;
+    try {
+      await journal.append(runId, [JSON.stringify({ ...entry, format: entryFormat, closed })], last);
+      return true;
+    } catch (error) {
+      if (!isConflict(error)) throw error;
+      return undefined;
+    }
+  });
+  if (isStored === undefined)
+    throw new TimedOutError(
+      `the cancellation of job ${runId} could not be stored in topic ${journal.topic}; try again`,
+    );
+}

@@ -1,0 +1,34 @@
+/** Promotes a job with steps. Waking it is not enough, because the journal has the end of each backoff. */
+import { isConflict } from '../journal/journal.ts';
+import type { Journals } from '../journal/journals.ts';
+import { runIdOf } from '../records/step-values.ts';
+import { describeLog } from './describe-run.ts';
+import { RunLog } from './run-log.ts';
+
+export interface Promotion {
+  readonly wasDelayed: boolean;
+  /** Set if the job only continues to wait: the words that follow "waits for". */
+  readonly waitsInSteps?: string | undefined;
+}
+
+export async function promoteRun(journals: Journals, queue: string, id: string): Promise<Promotion> {
+  const { admin, platform } = journals.parts;
+  const jobs = admin.queues.jobs(queue, queue);
+  const job = await jobs.get(id, { record: false });
+  if (job?.state !== 'delayed') return { wasDelayed: false };
+  const log = new RunLog(journals.of(queue), runIdOf(jobs.knownLife, job.id));
+  const { steps, waitsInSteps } = await describeLog(log, job);
+  const untilMs = platform.clock.wallMs();
+  const retries = steps.flatMap(({ name, kind, state }) =>
+    kind === 'step' && state === 'waiting' ? (log.state.begun(name) ?? []) : [],
+  );
+  for (const begun of retries) log.write({ ...begun, untilMs });
+  try {
+    await log.stored;
+  } catch (error) {
+    if (!isConflict(error)) throw error;
+    // A worker has the job now.
+    return { wasDelayed: false };
+  }
+  return { wasDelayed: await jobs.promote(log.runId), waitsInSteps: retries.length > 0 ? undefined : waitsInSteps };
+}

@@ -1,0 +1,127 @@
+/** Timeouts, cancellations and promotions of runs. */
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { StepFailedError, StepQueue } from '../../src/index.ts';
+import { advance, endOffset, nowMs, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
+import { begin, dayMs, run, startWithSteps, stepQueueOf, working } from './step-queues.ts';
+
+beforeEach(() => startWithSteps());
+afterEach(stop);
+
+const untilAborted = (signal: AbortSignal): Promise<never> =>
+  new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
+
+test('a timeout aborts and fails an attempt, and catch sees the code of each error in a replay', async () => {
+  const signals: AbortSignal[] = [];
+  const { queue } = working(
+    async (job) => {
+      const outcomes = await Promise.allSettled([
+        job.step('hung', ({ signal }) => signals.push(signal) && new Promise(() => undefined), { timeout: '1s' }),
+        job.step('declined', () => Promise.reject(Object.assign(new Error('no'), { code: 402 }))),
+      ]);
+      await job.sleep('replay', '1s');
+      return outcomes.map((outcome) => outcome.status === 'rejected' && (outcome.reason as StepFailedError).code);
+    },
+    {},
+    { stepDefaults: { attempts: 2, backoff: { delay: 0 } } },
+  );
+
+  expect(await run(queue, '')).toEqual(['timedOut', 402]);
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true, true]);
+});
+
+test('start adds its jobs once, and does not wait for them', async () => {
+  const mails = queueOf();
+  const { queue } = working(async (job) => {
+    const ids = await job.start('mail', mails, [{ data: 'welcome' }]);
+    await job.sleep('replay', '1s');
+    return ids;
+  });
+
+  expect([await run(queue, ''), await endOffset('jobs')]).toEqual([['0-0'], 2]);
+});
+
+test('a sleep takes a date with an offset, and names the days of one that is too far away', async () => {
+  const { queue } = working((job) => job.sleep('until', job.data));
+  const id = await begin(queue, '2024-01-02T09:00:00+02:00');
+
+  expect(await settle(queue.getJob(id))).toMatchObject({ steps: [{ until: new Date('2024-01-02T07:00Z') }] });
+  await expect(run(queue, new Date(nowMs() + 400 * dayMs).toISOString())).rejects.toThrow(
+    'in 400 days, and the limit is 366 days',
+  );
+  await expect(run(queue, '2024-01-02T09:00')).rejects.toThrow('it needs a time and an offset');
+});
+
+test('promote ends the backoff of a step, and a list shows what a job waits for', async () => {
+  const { queue } = working(async (job) => {
+    await job.step('pay', ({ attempt }) => attempt === 1 && Promise.reject(new Error('busy')), {
+      backoff: { delay: '1h' },
+    });
+    await job.waitFor('approved');
+  });
+  const id = await begin(queue, '');
+
+  expect(await settle(queue.promote(id))).toBe(true);
+  await advance(2_000);
+
+  const { jobs } = await settle(queue.listJobs('delayed'));
+  expect(jobs).toMatchObject([{ waitsInSteps: 'the signal approved', until: undefined, checkpoint: undefined }]);
+});
+
+describe('a cancellation', () => {
+  /** The root has the children 'child' and 'free'. That one is detached, and the other has a running 'grandchild'. */
+  function tree(events: string[]): StepQueue<string> {
+    const queue = stepQueueOf();
+    const jobsOf = (data: string) => [{ data, customId: data }];
+    queue.work(
+      async (job) => {
+        try {
+          if (job.data === 'root')
+            await Promise.all([
+              job.children('a', queue, jobsOf('child')),
+              job.children('b', queue, jobsOf('free'), { detached: true }),
+            ]);
+          else if (job.data === 'child') await job.children('a', queue, jobsOf('grandchild'));
+          else if (job.data === 'free') await job.sleep('nap', '1d');
+          else await job.step('work', ({ signal }) => untilAborted(signal));
+        } catch (error) {
+          await job.sleep('replay', '1s');
+          await job.step('refund', () => events.push(job.data));
+          throw error;
+        }
+      },
+      { concurrency: 5, onError: (error) => events.push(String(error)) },
+    );
+    return queue;
+  }
+
+  test.each([
+    [false, []],
+    [true, ['child', 'grandchild', 'root']],
+  ])('with cleanUp: %s reaches steps, children and theirs, but no detached one', async (cleanUp, refunds) => {
+    const events: string[] = [];
+    const queue = tree(events);
+    await begin(queue, 'root', 'root');
+
+    expect(await settle(queue.cancel('root', { cleanUp }))).toBe(true);
+    await advance(10_000);
+
+    const jobs = await settle(Promise.all(['root', 'child', 'grandchild', 'free'].map((id) => queue.getJob(id))));
+    expect(jobs.map((job) => `${job?.state} ${job?.steps[0]?.state}`)).toEqual([
+      ...Array<string>(3).fill('cancelled cancelled'),
+      'delayed waiting',
+    ]);
+    expect(events.sort()).toEqual(refunds);
+  });
+
+  test('gives the handler the result of a step that ignores it, and a failed refund leaves the job dead', async () => {
+    const { queue } = working(async (job) => {
+      const charge = await job.step('charge', () => sleep(9_000).then(() => 'ch_1'));
+      await job.step('ship', () => 'shipped').catch(() => job.step('refund', () => Promise.reject(new Error(charge))));
+    });
+    const id = await begin(queue, '');
+
+    await settle(queue.cancel(id, { cleanUp: true }));
+
+    await expect(settle(queue.result(id))).rejects.toThrow('step refund has failed: ch_1');
+  });
+});
