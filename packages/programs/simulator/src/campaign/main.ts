@@ -55,6 +55,7 @@ const all = [
   ...scenarios.map(({ name }) => (name === 'scale' ? scale : scenarioSubject(name))),
   testSubject('tests', fileOf),
   testSubject('joins', () => 'packages/sdk/streams/test/drawn-joins'),
+  testSubject('workflows', () => 'packages/sdk/queue/test/steps/generated-runs.search.test.ts'),
 ];
 const text = { type: 'string' } as const;
 const { values } = parseArgs({ strict: false, options: { minutes: text, seeds: text, workers: text, only: text } });
