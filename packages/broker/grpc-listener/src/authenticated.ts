@@ -113,10 +113,10 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   readonly #whyNotPrimary: ReturnType<SiteChecks['roleCheck']>;
   #inner: RpcStreamHandler<unknown> | undefined;
   #tracked: TrackedCall | undefined;
-  #grace: Timer | undefined;
+  #drainTimer: Timer | undefined;
   /** The status with which a draining stream ends. It tells the client to get a new token. */
   #drainStatus: RpcError | undefined;
-  /** It is checked again with the request, because a client can delay that. */
+  /** The user of a unary call. Its login is checked again when the request arrives, because a client can delay that. */
   #unaryPrincipal: Principal | undefined;
   #hasEnded = false;
   #isOver = false;
@@ -165,7 +165,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
       return;
     }
     this.#call.loggedIn?.();
-    // The message has the addresses of the other site, so it follows the login.
+    // Check the site only after the login, because the refusal reveals the addresses of the other site.
     const elsewhere = this.#siteRefusal();
     if (elsewhere !== undefined) {
       this.#abort(elsewhere);
@@ -174,7 +174,9 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     // A unary call that has begun its work may complete, so that its client knows the result.
     const isUnary = this.#registration.method.kind === 'unary';
     const siteEnd = this.#whyNotPrimary && (() => this.#siteEnd());
-    const openCall = isUnary ? undefined : openCalls.open(caller.principal, (error) => this.#lose(error), siteEnd);
+    const openCall = isUnary
+      ? undefined
+      : openCalls.open(caller.principal, (error) => this.#endOrDrain(error), siteEnd);
     this.#tracked = openCall;
     this.#unaryPrincipal = isUnary ? caller.principal : undefined;
     const stream = openCall === undefined ? this.#stream : this.#innerStream();
@@ -194,7 +196,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     return changed === undefined ? undefined : changedClusterRefusal(changed);
   }
 
-  /** This is no refusal, because the requests in flight may have had their effect. */
+  /** The error that ends an open stream when the site stops being primary. It is not a refusal: requests in flight may have succeeded. */
   #siteEnd(): RpcError | undefined {
     const reason = this.#whyNotPrimary?.();
     return reason === undefined ? undefined : new RpcError('unavailable', reason);
@@ -226,7 +228,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
    * Clients cannot repeat a change of a coordination key whose result is unknown. That stream is also drained at a switch of sites,
    * and it ends with success, which tells them that the remaining requests had no effect.
    */
-  #lose(error: RpcError): void {
+  #endOrDrain(error: RpcError): void {
     const { path } = this.#registration.method;
     const isCoordination = path === coordinationService.call.path;
     const drains = error.code === 'unauthenticated' ? writingPaths.has(path) : isCoordination;
@@ -235,13 +237,13 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
       return;
     }
     if (!isCoordination) this.#drainStatus = error;
-    this.#grace = this.#timers.after(expiredCallsMsMax, () => this.#abort(error));
+    this.#drainTimer = this.#timers.after(expiredCallsMsMax, () => this.#abort(error));
     this.#inner?.closing?.();
   }
 
   #release(): void {
     this.#tracked?.close();
-    this.#grace?.cancel();
+    this.#drainTimer?.cancel();
   }
 
   #abort(error: RpcError): void {

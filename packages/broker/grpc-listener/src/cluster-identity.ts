@@ -1,7 +1,7 @@
 /** The text by which a client recognizes its cluster. Clients only send it back, so its format and the comparison are both here. */
 import { type MetadataImage, pairIdOf } from '@ottla/metadata-core';
 
-/** Empty for a cluster that has not formed, and for a new standby. Neither accepts records. */
+/** "clusterId/bootstrapId/origin/era". Empty for a cluster that has not formed, and for a new standby; neither accepts records. */
 export function identityOf(image: MetadataImage): string {
   const { clusterId, bootstrapId = '' } = image.cluster;
   const origin = pairIdOf(image) ?? clusterId;

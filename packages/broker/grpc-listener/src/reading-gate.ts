@@ -22,7 +22,7 @@ export class ReadingGate {
   readonly #inFlightMax: number;
   #paused = false;
   #writable = true;
-  #held = 0;
+  #heldBytes = 0;
   #inFlight = 0;
   readonly #memory = { waiting: false, leave: (): void => undefined };
   #waitsForDisk = false;
@@ -55,7 +55,7 @@ export class ReadingGate {
   /** A request of this size has arrived. */
   entered(bytes: number): void {
     this.#inFlight += 1;
-    this.#held += bytes;
+    this.#heldBytes += bytes;
     this.#admission.requestMemory.charge(bytes);
     this.#evaluate();
   }
@@ -63,7 +63,7 @@ export class ReadingGate {
   /** A request got its response. `writable` is the return value of `write`. */
   responded(bytes: number, writable: boolean): void {
     this.#inFlight -= 1;
-    this.#held -= bytes;
+    this.#heldBytes -= bytes;
     this.#writable = this.#writable && writable;
     this.#admission.requestMemory.give(bytes);
     this.#evaluate();
@@ -95,8 +95,8 @@ export class ReadingGate {
     this.#closed = true;
     this.#throttle.cancel();
     if (this.#memory.waiting) this.#memory.leave();
-    this.#admission.requestMemory.give(this.#held);
-    this.#held = 0;
+    this.#admission.requestMemory.give(this.#heldBytes);
+    this.#heldBytes = 0;
   }
 
   #evaluate(): void {

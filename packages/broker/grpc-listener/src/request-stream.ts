@@ -142,7 +142,7 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
     this.gate.close();
     this.#rights.close();
     if (this.#refusal === undefined) this.stream.end();
-    // Clients repeat requests after this status. One that is on its way may be for a further topic, which is allowed.
+    // Use a status that clients retry, because a request in transit may be for another topic that the caller may still use.
     else this.stream.abort(new RpcError('aborted', this.#refusal.message));
   }
 }

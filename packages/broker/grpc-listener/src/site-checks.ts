@@ -55,7 +55,7 @@ function whyOtherCluster(image: MetadataImage, expected: RpcCallInfo['metadata']
     : undefined;
 }
 
-/** Only such a cluster can be paired as the replacement of a lost site. */
+/** Whether the cluster has no user topics, keys or schemas. Only such a cluster can be paired to replace a lost site. */
 function isEmpty({ topicIds, coordination, registry }: MetadataImage): boolean {
   for (const name of topicIds.keys()) if (!isInternalTopic(name)) return false;
   return coordination.keys.size === 0 && registry.schemas.size === 0;

@@ -50,7 +50,7 @@ export class KafkaListener {
   readonly #ports: Ports;
   #isStopping = false;
   #sweep: Timer | undefined;
-  #empty: (() => void) | undefined;
+  #onLastConnectionClosed: (() => void) | undefined;
 
   constructor(options: KafkaListenerOptions) {
     this.#options = options;
@@ -135,7 +135,7 @@ export class KafkaListener {
   #finishAll(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.#options.platform.timers.after(graceMs, resolve);
-      this.#empty = () => {
+      this.#onLastConnectionClosed = () => {
         timer.cancel();
         resolve();
       };
@@ -179,7 +179,7 @@ export class KafkaListener {
       platform.logger.debug('kafka.connection.closed', { remote: host, port, reason });
     else if (reason !== undefined)
       platform.logger.warn('kafka.connection.closed', { remote: host, port, reason, detail });
-    if (this.#connections.size === 0) this.#empty?.();
+    if (this.#connections.size === 0) this.#onLastConnectionClosed?.();
   }
 
   #sweepLater(): void {

@@ -25,7 +25,7 @@ interface Waiting {
 export class LargeRequests {
   readonly #platform: { readonly clock: Clock; readonly timers: Timers };
   readonly #bytesMax: number;
-  readonly #line: Waiting[] = [];
+  readonly #queuedRequests: Waiting[] = [];
   /** The next steps of running requests. */
   readonly #steps: (() => void)[] = [];
   #heldBytes = 0;
@@ -42,7 +42,7 @@ export class LargeRequests {
   }
 
   get waiting(): number {
-    return this.#line.length;
+    return this.#queuedRequests.length;
   }
 
   /**
@@ -51,12 +51,12 @@ export class LargeRequests {
    */
   enter(bytes: number, begin: (held: HeldObjects) => void): () => void {
     const waiter = { bytes, begin, isGone: false };
-    this.#line.push(waiter);
+    this.#queuedRequests.push(waiter);
     this.#advance();
     return () => {
       waiter.isGone = true;
-      const index = this.#line.indexOf(waiter);
-      if (index >= 0) this.#line.splice(index, 1);
+      const index = this.#queuedRequests.indexOf(waiter);
+      if (index >= 0) this.#queuedRequests.splice(index, 1);
     };
   }
 
@@ -74,12 +74,12 @@ export class LargeRequests {
     this.#platform.timers.soon(() => this.#run(step));
   }
 
-  /** The first step of the first request in the line, if there is memory for its objects. */
+  /** The first step of the first queued request, if there is memory for its objects. */
   #beginNext(): (() => void) | undefined {
-    const first = this.#line[0];
+    const first = this.#queuedRequests[0];
     if (first === undefined) return undefined;
     if (this.#heldBytes > 0 && this.#heldBytes + first.bytes > this.#bytesMax) return undefined;
-    this.#line.shift();
+    this.#queuedRequests.shift();
     const held = this.#hold(first.bytes);
     return () => {
       // The client may have gone in the turn before this one.

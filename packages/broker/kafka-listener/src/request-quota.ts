@@ -10,7 +10,7 @@ export class RequestQuota {
   /** When the handler was called; undefined after it has returned. */
   #workingSinceMs: number | undefined;
   #workedMs = 0;
-  #isPaid = false;
+  #isTimeCharged = false;
   /** For how long the client is throttled: the longest time that any quota demands, as in Kafka. */
   throttleMs = 0;
 
@@ -31,8 +31,8 @@ export class RequestQuota {
   worked(): void {
     if (this.#workingSinceMs !== undefined) this.#workedMs = this.#nowMs() - this.#workingSinceMs;
     this.#workingSinceMs = undefined;
-    if (this.#isPaid) return;
-    this.#pay();
+    if (this.#isTimeCharged) return;
+    this.#chargeTime();
   }
 
   /** Whether this many fetched bytes may be sent. */
@@ -49,13 +49,13 @@ export class RequestQuota {
 
   /** The response is about to be written: counts the time so far. */
   responding(): void {
-    if (this.#isPaid) return;
+    if (this.#isTimeCharged) return;
     if (this.#workingSinceMs !== undefined) this.#workedMs = this.#nowMs() - this.#workingSinceMs;
-    this.#pay();
+    this.#chargeTime();
   }
 
-  #pay(): void {
-    this.#isPaid = true;
+  #chargeTime(): void {
+    this.#isTimeCharged = true;
     // The quota is a percentage of the event loop's time: 10 ms in one second are 1 %.
     this.#add(this.#quotas.charge(this.#caller, QuotaName.requestPercentage, this.#workedMs / 10));
   }

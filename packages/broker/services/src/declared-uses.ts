@@ -17,7 +17,7 @@ export function usePath({ topic, kind, role, name }: TopicUse): string {
   return `${usesPrefix}${topic}/${kind}/${role}/${name}`;
 }
 
-/** Keys of another form are skipped: clients may write below the prefix until the cluster has the feature level. */
+/** All declared uses. Malformed keys are skipped: clients may write below the prefix until the cluster has the feature level. */
 export function declaredUses(image: MetadataImage): TopicUse[] {
   return listKeys(image, { prefix: usesPrefix, after: undefined, limit: declaredUsesMax }).keys.flatMap(({ path }) => {
     const [topic = '', kind = '', role = '', ...name] = path.slice(usesPrefix.length).split('/');
@@ -27,7 +27,7 @@ export function declaredUses(image: MetadataImage): TopicUse[] {
   });
 }
 
-/** Empty if the declaration has no group id. */
+/** The consumer group id that is stored with a use; empty if there is none. */
 export function declaredGroupId(image: MetadataImage, use: TopicUse): string {
   return new TextDecoder().decode(keyAt(image, usePath(use))?.value);
 }

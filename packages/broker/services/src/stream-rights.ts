@@ -39,7 +39,7 @@ export class StreamRights {
     if (!authorizer.isEnforced) return;
     this.#unsubscribe = authorizer.onChange(() => {
       if (this.#refusal !== undefined) return;
-      this.#refusal = this.#lost();
+      this.#refusal = this.#refusalIfAllLost();
       if (this.#refusal !== undefined) onLost(this.#refusal);
     });
   }
@@ -56,14 +56,14 @@ export class StreamRights {
       const { topics, topicIds } = this.#context.metadata.image();
       const name = topicId === '' ? topic : topics.get(topicId as TopicId)?.name;
       if (name === undefined || !topicIds.has(name) || !this.#permits(name)) continue;
-      // Each topic has at most two keys, so some of these topics were deleted.
+      // Bound the map. A topic has at most two keys, so beyond this size some entries belong to deleted topics.
       if (this.#topics.size >= 2 * topics.size) this.#topics.clear();
       this.#topics.set(key, name);
     }
   }
 
   /** The refusal, if no topic is left. */
-  #lost(): ProtocolOutcome | undefined {
+  #refusalIfAllLost(): ProtocolOutcome | undefined {
     const names = [...this.#topics.values()];
     const [name] = names;
     if (name === undefined || names.some((one) => this.#permits(one))) return undefined;

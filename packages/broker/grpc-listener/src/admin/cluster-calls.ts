@@ -72,7 +72,7 @@ function metadataOf(topic: TopicDescription, why: TopicDescription['outcome']): 
       replicaIds: partition.replicas,
       inSyncReplicaIds: partition.isr,
       offlineReplicaIds: partition.offlineReplicas,
-      // A client keeps the life with the leader. With an open end, it would give a new job the id of a lost one.
+      // Hide the leader while it is unknown where the topic's previous incarnation ends, or a new job could get the id of a lost one.
       ...(awaitsSharedEnd(topic.life, partition.index) && {
         error: itemError(ErrorCode.LEADER_NOT_AVAILABLE),
         leaderId: -1,

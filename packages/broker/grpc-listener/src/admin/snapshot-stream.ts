@@ -19,7 +19,7 @@ export function snapshotStream(parts: GrpcListenerParts): RpcServerHandler<SaveS
 }
 
 /** The snapshot that is being sent. */
-interface Telling {
+interface OutgoingSnapshot {
   readonly clusterId: string;
   readonly position: number;
   readonly records: Iterator<MetadataRecord>;
@@ -29,9 +29,9 @@ class SnapshotStream implements RpcStreamHandler<SaveSnapshotRequest> {
   readonly #parts: GrpcListenerParts;
   readonly #caller: Caller;
   readonly #stream: RpcStream<SaveSnapshotResponse>;
-  #isAsked = false;
+  #hasRequest = false;
   #isOver = false;
-  #telling: Telling | undefined;
+  #outgoing: OutgoingSnapshot | undefined;
 
   constructor(parts: GrpcListenerParts, caller: Caller, stream: RpcStream<SaveSnapshotResponse>) {
     this.#parts = parts;
@@ -40,8 +40,8 @@ class SnapshotStream implements RpcStreamHandler<SaveSnapshotRequest> {
   }
 
   message(): void {
-    if (this.#isAsked) return;
-    this.#isAsked = true;
+    if (this.#hasRequest) return;
+    this.#hasRequest = true;
     this.#parts.metrics.api('SaveSnapshot').requests.add(1);
     void this.#parts.services.quorum.readAll(this.#caller).then((read) => {
       this.#resume(() => {
@@ -51,14 +51,14 @@ class SnapshotStream implements RpcStreamHandler<SaveSnapshotRequest> {
           return;
         }
         const { image, position } = read.reply;
-        this.#telling = { clusterId: image.cluster.clusterId, position, records: snapshotRecords(image) };
-        this.#notify();
+        this.#outgoing = { clusterId: image.cluster.clusterId, position, records: snapshotRecords(image) };
+        this.#sendNextPart();
       });
     });
   }
 
   drained(): void {
-    this.#later();
+    this.#sendInNextTurn();
   }
 
   ended(): void {
@@ -74,23 +74,23 @@ class SnapshotStream implements RpcStreamHandler<SaveSnapshotRequest> {
 
   failed(): void {
     this.#isOver = true;
-    this.#telling = undefined;
+    this.#outgoing = undefined;
   }
 
-  #later(): void {
-    this.#parts.platform.timers.soon(() => this.#resume(() => this.#notify()));
+  #sendInNextTurn(): void {
+    this.#parts.platform.timers.soon(() => this.#resume(() => this.#sendNextPart()));
   }
 
-  #notify(): void {
-    const telling = this.#telling;
-    if (telling === undefined) return;
-    const { clusterId, position, records } = telling;
+  #sendNextPart(): void {
+    const outgoing = this.#outgoing;
+    if (outgoing === undefined) return;
+    const { clusterId, position, records } = outgoing;
     const part = nextPart(records);
     const isWritable = this.#stream.write({ clusterId, position, ...part });
     if (part.last) {
       this.failed();
       this.#stream.end();
-    } else if (isWritable) this.#later();
+    } else if (isWritable) this.#sendInNextTurn();
   }
 
   #resume(work: () => void): void {

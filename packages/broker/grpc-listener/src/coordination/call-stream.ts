@@ -44,7 +44,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
   readonly #meter: ApiMeter;
   readonly #longReads: LongReads;
   /** Responses that wait until the client has read the earlier ones. */
-  #late: (readonly [Call, CallResponse])[] = [];
+  #unsentResponses: (readonly [Call, CallResponse])[] = [];
   #isEnding = false;
   #isOver = false;
 
@@ -64,12 +64,12 @@ class CallStream implements RpcStreamHandler<CallRequests> {
   }
 
   message({ requests }: CallRequests): void {
-    // The stream ends: what comes in late is not begun, and the client asks another node.
     if (requests.length > coordinationCallsPerMessageMax) {
       const most = `one message holds at most ${coordinationCallsPerMessageMax} requests, not ${requests.length}; send more messages`;
       this.#fail(new RpcError('invalidArgument', most));
       return;
     }
+    // Requests that arrive while the stream is ending are not started. The client sends them to another node.
     for (const request of requests) if (!this.#isEnding && !this.#isOver) this.#begin(request);
   }
 
@@ -79,16 +79,16 @@ class CallStream implements RpcStreamHandler<CallRequests> {
     const call = { request, bytes, isLong };
     this.#gate.entered(bytes);
     this.#gate.throttle(costOfRequest(this.#parts, this.#caller));
-    if (isLong) this.#longReads.add(() => this.#do(call));
-    else this.#do(call);
+    if (isLong) this.#longReads.add(() => this.#serve(call));
+    else this.#serve(call);
   }
 
-  #do(call: Call): void {
+  #serve(call: Call): void {
     const timing = this.#parts.metrics.begin(this.#meter, 0);
     responseTo(this.#parts, this.#caller, call.request).then(
       (response) => {
         timing.responded();
-        this.#resume(() => this.#done(call, response));
+        this.#resume(() => this.#respondOrQueue(call, response));
       },
       (thrown: unknown) => {
         timing.responded();
@@ -101,7 +101,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
   drained(): void {
     this.#gate.drained();
     this.#resume(() => {
-      this.#giveLate();
+      this.#sendUnsent();
       this.#longReads.startWaiting();
     });
   }
@@ -118,7 +118,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
 
   failed(): void {
     this.#isOver = true;
-    this.#late = [];
+    this.#unsentResponses = [];
     this.#longReads.drop();
     this.#responses.drop();
     this.#gate.close();
@@ -128,21 +128,21 @@ class CallStream implements RpcStreamHandler<CallRequests> {
    * A response that cannot be sent yet is not encoded. In this form it shares its values with the metadata image and
    * needs little memory.
    */
-  #done(call: Call, response: CallResponse): void {
+  #respondOrQueue(call: Call, response: CallResponse): void {
     if (this.#isOver) return;
     if (this.#gate.isWritable) this.#respond(call, response);
-    else this.#late.push([call, response]);
+    else this.#unsentResponses.push([call, response]);
   }
 
-  #giveLate(): void {
+  #sendUnsent(): void {
     let given = 0;
     while (!this.#isOver && this.#gate.isWritable) {
-      const next = this.#late[given];
+      const next = this.#unsentResponses[given];
       if (next === undefined) break;
       given += 1;
       this.#respond(...next);
     }
-    this.#late.splice(0, given);
+    this.#unsentResponses.splice(0, given);
   }
 
   #respond({ bytes, isLong }: Call, response: CallResponse): void {

@@ -57,32 +57,36 @@ async function resultOf(
     case 'openSession': {
       const { owner, timeoutMs } = ask.value;
       return change({ kind: 'openSession', owner, timeoutMs }, ({ outcome, sessionId }) =>
-        unless(outcome, { kind: 'sessionOpened', value: { sessionId } }),
+        resultUnlessFailed(outcome, { kind: 'sessionOpened', value: { sessionId } }),
       );
     }
     case 'keepAlive':
-      return unless(await coordination.keepAlive(caller, sessionOf(ask.value.sessionId)), { kind: 'keptAlive' });
+      return resultUnlessFailed(await coordination.keepAlive(caller, sessionOf(ask.value.sessionId)), {
+        kind: 'keptAlive',
+      });
     case 'closeSession': {
       const sessionIds = [sessionOf(ask.value.sessionId)];
       return change({ kind: 'endSessions', sessionIds, reason: 'closed' }, ({ sessions: [ended] }) =>
-        unless(ended?.outcome, { kind: 'sessionClosed' }),
+        resultUnlessFailed(ended?.outcome, { kind: 'sessionClosed' }),
       );
     }
     case 'transaction':
       return change(transactOf(ask.value), (reply) =>
-        unless(reply.outcome, { kind: 'transaction', value: wireTransaction(reply) }),
+        resultUnlessFailed(reply.outcome, { kind: 'transaction', value: wireTransaction(reply) }),
       );
     case 'campaign': {
       const { election, sessionId, value, immediate } = ask.value;
       const requested = { ...electionOf(election), sessionId: sessionOf(sessionId), value, wait: !immediate };
       return change({ kind: 'campaign', ...requested }, (reply) =>
-        unless(reply.outcome, { kind: 'campaign', value: wireCandidacy(reply) }),
+        resultUnlessFailed(reply.outcome, { kind: 'campaign', value: wireCandidacy(reply) }),
       );
     }
     case 'resign': {
       const { election, sessionId, campaigned } = ask.value;
       const requested = { ...electionOf(election), sessionId: sessionOf(sessionId), campaigned: campaigned as never };
-      return change({ kind: 'resign', ...requested }, ({ outcome }) => unless(outcome, { kind: 'resigned' }));
+      return change({ kind: 'resign', ...requested }, ({ outcome }) =>
+        resultUnlessFailed(outcome, { kind: 'resigned' }),
+      );
     }
     default:
       return readOf(parts, caller, ask);
@@ -98,18 +102,18 @@ async function readOf(
   switch (ask.kind) {
     case 'get':
       mustBePath(ask.value.path);
-      return resultIfFound(await coordination.key(caller, ask.value), gotten);
+      return resultIfFound(await coordination.key(caller, ask.value), keyResult);
     case 'list': {
       const { prefix, after, limit } = ask.value;
       mustBePrefix(prefix);
       mustBePrefix(after);
       const query = { ...ask.value, after: after === '' ? undefined : after, limit: limit > 0 ? limit : Infinity };
-      return resultIfFound(await coordination.keys(caller, query), listed);
+      return resultIfFound(await coordination.keys(caller, query), keyListResult);
     }
     case 'election': {
       const { election, limit, stale } = ask.value;
       const query = { election: electionOf(election), limit: Math.max(1, limit), stale };
-      return resultIfFound(await coordination.candidates(caller, query), elected);
+      return resultIfFound(await coordination.candidates(caller, query), electionResult);
     }
     case 'sessions':
       return { kind: 'sessions', value: await listSessions(parts, caller, ask.value) };
@@ -125,12 +129,12 @@ function resultIfFound<Value>(
   return found.ok ? toResult(found.reply.value, found.reply.image.coordination.revision) : found.outcome;
 }
 
-function gotten(key: KeyState | undefined, revision: number): CallResult {
+function keyResult(key: KeyState | undefined, revision: number): CallResult {
   return { kind: 'get', value: { key: wireKey(key), revision } };
 }
 
 /** As many keys as fit into one response. */
-function listed({ keys, more }: KeyList, revision: number): CallResult {
+function keyListResult({ keys, more }: KeyList, revision: number): CallResult {
   const fitting = fittingCount(keys);
   const value = {
     keys: keys.slice(0, fitting).map((key) => wireKey(key)),
@@ -149,7 +153,7 @@ function fittingCount(keys: readonly KeyState[]): number {
   return keys.length;
 }
 
-function elected(candidates: readonly Candidate[], revision: number): CallResult {
+function electionResult(candidates: readonly Candidate[], revision: number): CallResult {
   let bytes = 0;
   for (const [at, { value }] of candidates.entries()) {
     bytes += candidateBytes + value.byteLength;
@@ -164,6 +168,6 @@ function elected(candidates: readonly Candidate[], revision: number): CallResult
 /** The numbers of a candidate and the headers of its fields, at most. */
 const candidateBytes = 48;
 
-function unless(outcome: ProtocolOutcome | undefined, result: CallResult): CallResult | ProtocolOutcome {
+function resultUnlessFailed(outcome: ProtocolOutcome | undefined, result: CallResult): CallResult | ProtocolOutcome {
   return outcome === undefined || outcome.code === ErrorCode.NONE ? result : outcome;
 }

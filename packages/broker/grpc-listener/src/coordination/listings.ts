@@ -87,10 +87,10 @@ export async function listElections(
 /** The numbers of a candidate and its session, with their field headers. */
 const candidateBytes = 200;
 
-/** At most. */
+/** The most bytes of UTF-8 that one UTF-16 code unit needs. */
 const utf8BytesPerChar = 3;
 
-/** 0 requests the maximum. */
+/** Caps a requested limit. A limit of 0 requests the maximum. */
 function atMost(requested: number, most: number): number {
   return requested > 0 ? Math.min(requested, most) : most;
 }
@@ -109,6 +109,7 @@ function wireDetails(
     candidate: wireCandidate(candidate),
     session,
     age: ageOf(campaigned),
+    // The token is the revision at which the candidate became the leader; 0 if it has not.
     leads: token === 0 ? undefined : ageOf(token),
   };
 }

@@ -18,8 +18,8 @@ export class RevisionAges {
   readonly #clock: Clock;
   /** The first note is the state at the start of this node. */
   #notes: Note[] = [];
-  #last = 0;
-  #isAsking = false;
+  #lastRevision = 0;
+  #isCatchingUp = false;
 
   /** Subscribes to the metadata. */
   constructor(metadata: MetadataAccess, clock: Clock) {
@@ -43,17 +43,17 @@ export class RevisionAges {
 
   #follow(revision: number): void {
     if (this.#notes.length === 0) this.#begin();
-    else if (revision > this.#last) this.#note(this.#last + 1);
-    this.#last = revision;
+    else if (revision > this.#lastRevision) this.#note(this.#lastRevision + 1);
+    this.#lastRevision = revision;
   }
 
   /** Revisions that are replayed before the node has caught up are from before its start. */
   #begin(): void {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
-    void this.#metadata.caughtUp().then((isIt) => {
-      this.#isAsking = false;
-      if (isIt) this.#notes = [{ revision: 0, atMs: this.#clock.monotonicMs() }];
+    if (this.#isCatchingUp) return;
+    this.#isCatchingUp = true;
+    void this.#metadata.caughtUp().then((isCaughtUp) => {
+      this.#isCatchingUp = false;
+      if (isCaughtUp) this.#notes = [{ revision: 0, atMs: this.#clock.monotonicMs() }];
     });
   }
 

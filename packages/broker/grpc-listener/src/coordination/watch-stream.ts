@@ -46,12 +46,12 @@ class WatchStream implements RpcStreamHandler<WatchRequest> {
       this.#stream.abort(thrown);
       return;
     }
-    this.#later();
+    this.#sendInNextTurn();
   }
 
   drained(): void {
     this.#isWritable = true;
-    this.#later();
+    this.#sendInNextTurn();
   }
 
   ended(): void {
@@ -78,7 +78,7 @@ class WatchStream implements RpcStreamHandler<WatchRequest> {
     const after = request.afterRevision as Revision;
     const { coordination } = this.#parts.services;
     const filter = filterOf(request);
-    const result = coordination.watch(this.#caller, filter, after, () => this.#later());
+    const result = coordination.watch(this.#caller, filter, after, () => this.#sendInNextTurn());
     if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
     this.#caller.openCall?.keepWhile('watch', () => coordination.watchRefusal(this.#caller, filter));
     if (result.reply !== undefined) return result.reply;
@@ -92,17 +92,17 @@ class WatchStream implements RpcStreamHandler<WatchRequest> {
    * Runs in a later turn, so that changes that are committed together are sent together, and nothing else waits for
    * them.
    */
-  #later(): void {
+  #sendInNextTurn(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#parts.platform.timers.soon(() => {
       this.#isScheduled = false;
-      this.#resume(() => this.#notify());
+      this.#resume(() => this.#sendNextBatch());
     });
   }
 
   /** Sends one batch of changes in each turn. */
-  #notify(): void {
+  #sendNextBatch(): void {
     if (this.#isOver) return;
     if (this.#watch?.hasLostLeader === true) {
       this.#end('This node has lost contact with the metadata leader; watch on another node from the last revision.');
@@ -112,7 +112,7 @@ class WatchStream implements RpcStreamHandler<WatchRequest> {
     const batch = this.#watch?.take();
     if (batch === undefined) return;
     this.#isWritable = this.#stream.write(wireBatch(batch));
-    this.#later();
+    this.#sendInNextTurn();
   }
 
   #resume(work: () => void): void {

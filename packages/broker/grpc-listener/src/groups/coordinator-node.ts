@@ -27,7 +27,7 @@ export async function coordinatorOf(
   return { ok: true, reply: { id: node.id, host: node.host ?? '', port: node.port, rack: node.rack ?? '' } };
 }
 
-/** A standby loads no group and no transaction, so its lists would be empty, and a client would search for the coordinator until its timeout. */
+/** Throws on a standby. It runs no coordinators, so its lists would be empty, and clients would search until their timeout. */
 export function mustRunCoordinators(metadata: GrpcListenerParts['metadata']): void {
   const refusal = standbyRefusal(metadata.image());
   if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);

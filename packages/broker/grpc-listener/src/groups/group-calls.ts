@@ -104,7 +104,7 @@ async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: st
 
 type GroupState = Pick<GroupDescription, 'state' | 'protocolType' | 'protocol' | 'members'>;
 
-/** Its positions are no committed offsets; `Queues.DescribeQueues` has them. */
+/** The state of a share group. It has no committed offsets; `Queues.DescribeQueues` returns its positions. */
 function shareGroup({ state, members }: NonNullable<GroupReplies['describeShare']>): GroupState {
   return {
     state,

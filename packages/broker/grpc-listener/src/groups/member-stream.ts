@@ -44,16 +44,16 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   readonly #caller: Caller;
   #request: JoinRequest | undefined;
   #epoch = 0;
-  #assignment = 0;
+  #assignmentNumber = 0;
   #partitions: readonly MemberTopic[] = [];
   #heartbeatIntervalMs = 0;
   #respondedId: number | undefined;
   #lastRequestMs = 0;
   #timer: Timer | undefined;
   #reconnectTimer: Timer | undefined;
-  #isAsking = false;
-  #asksAgain = false;
-  #isAway = false;
+  #isHeartbeatInFlight = false;
+  #needsAnotherHeartbeat = false;
+  #isDisconnected = false;
   #isOver = false;
 
   constructor(parts: GrpcListenerParts, groups: GroupStreams, stream: RpcStream<JoinResponse>, caller: Caller) {
@@ -94,7 +94,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   #enter({ memberEpoch, sessionTimeoutMs }: JoinRequest): void {
     const previous = this.#groups.enter(this);
     this.#epoch = memberEpoch > 0 ? Math.max(memberEpoch, previous ?? 0) : 0;
-    this.#watch(sessionTimeoutMs);
+    this.#checkSessionAfter(sessionTimeoutMs);
     // After a change of the ACLs the heartbeat is repeated. Its refusal ends the stream.
     this.#caller.openCall?.keepWhile('group', () => {
       this.refresh();
@@ -104,23 +104,23 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
 
   refresh(): void {
     const request = this.#request;
-    if (request === undefined || this.#isOver || (this.#isAway && request.memberEpoch >= 0)) return;
-    if (this.#isAsking) {
-      this.#asksAgain = true;
+    if (request === undefined || this.#isOver || (this.#isDisconnected && request.memberEpoch >= 0)) return;
+    if (this.#isHeartbeatInFlight) {
+      this.#needsAnotherHeartbeat = true;
       return;
     }
-    this.#isAsking = true;
-    this.#asksAgain = false;
+    this.#isHeartbeatInFlight = true;
+    this.#needsAnotherHeartbeat = false;
     const epoch = request.memberEpoch < 0 ? request.memberEpoch : this.#epoch;
-    this.#ask(heartbeatOf(request, epoch, this.#assignment), (result) => {
-      this.#isAsking = false;
+    this.#sendHeartbeat(heartbeatOf(request, epoch, this.#assignmentNumber), (result) => {
+      this.#isHeartbeatInFlight = false;
       if (!this.#isOver) this.#onHeartbeatResult(request, epoch, result);
     });
   }
 
   replaced(): void {
     this.#finish();
-    if (!this.#isAway) this.#stream.end();
+    if (!this.#isDisconnected) this.#stream.end();
   }
 
   drained(): void {
@@ -129,14 +129,14 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
 
   /** The client stays a member until its session times out, unless it is leaving. Then the response ends the stream. */
   ended(): void {
-    if (this.#isOver || this.#isAway || (this.#request?.memberEpoch ?? 0) < 0) return;
-    this.#goAway();
+    if (this.#isOver || this.#isDisconnected || (this.#request?.memberEpoch ?? 0) < 0) return;
+    this.#markDisconnected();
     this.#stream.end();
   }
 
   /** The node is shutting down. The member continues on another one. */
   closing(): void {
-    if (this.#isOver || this.#isAway) return;
+    if (this.#isOver || this.#isDisconnected) return;
     this.#finish();
     const kafkaCode = ErrorCode.NOT_COORDINATOR;
     this.#stream.abort(new RpcError('unavailable', 'the node is shut down; continue on another one', { kafkaCode }));
@@ -147,16 +147,16 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
    * with a blocked event loop. Such a client has been silent before the break, and keeps its whole session.
    */
   failed(): void {
-    if (this.#isOver || this.#isAway) return;
-    this.#goAway();
+    if (this.#isOver || this.#isDisconnected) return;
+    this.#markDisconnected();
     const request = this.#request;
     const silentMs = this.#parts.platform.clock.monotonicMs() - this.#lastRequestMs;
     if (request?.reconnectTimeoutMs !== undefined && silentMs < crashedSilenceMsMax)
       this.#awaitReconnect(request, request.reconnectTimeoutMs);
   }
 
-  #goAway(): void {
-    this.#isAway = true;
+  #markDisconnected(): void {
+    this.#isDisconnected = true;
     if (this.#request === undefined) this.#finish();
   }
 
@@ -170,7 +170,10 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     });
   }
 
-  #ask(request: ConsumerGroupHeartbeatRequest, respond: (result: Submitted<ConsumerHeartbeatReply>) => void): void {
+  #sendHeartbeat(
+    request: ConsumerGroupHeartbeatRequest,
+    respond: (result: Submitted<ConsumerHeartbeatReply>) => void,
+  ): void {
     const { clientId = '', host } = this.#caller;
     const heartbeat = { request, clientId, clientHost: host };
     const call = { path: membershipService.join.path, stream: this.#stream, failed: () => this.#finish() };
@@ -199,7 +202,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     this.#heartbeatIntervalMs = heartbeatIntervalMs;
     const isReassigned = this.#assign(result.reply);
     if (isChanged || isReassigned || this.#respondedId !== request.correlationId) this.#send(request);
-    if (this.#asksAgain || this.#request !== request) this.refresh();
+    if (this.#needsAnotherHeartbeat || this.#request !== request) this.refresh();
   }
 
   /** Returns whether the assignment has changed. */
@@ -216,15 +219,15 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     });
     // Members with the same regular expression share its topics, but may have different rights.
     const partitions = services.topics.visible(this.#caller, assigned);
-    if (this.#assignment > 0 && JSON.stringify(partitions) === JSON.stringify(this.#partitions)) return false;
-    this.#assignment += 1;
+    if (this.#assignmentNumber > 0 && JSON.stringify(partitions) === JSON.stringify(this.#partitions)) return false;
+    this.#assignmentNumber += 1;
     this.#partitions = partitions;
     return true;
   }
 
   #send({ correlationId, groupId, sessionTimeoutMs, reconnectTimeoutMs }: JoinRequest): void {
     this.#respondedId = correlationId;
-    if (this.#isAway) return;
+    if (this.#isDisconnected) return;
     this.#stream.write({
       correlationId,
       memberEpoch: this.#epoch,
@@ -234,7 +237,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
         this.#parts.services.groups.timesOf(groupId).consumerSessionTimeoutMs,
       ),
       reconnectTimeoutMs,
-      assignment: this.#assignment,
+      assignment: this.#assignmentNumber,
       partitions: this.#partitions,
     });
   }
@@ -245,7 +248,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
       return;
     }
     // Later requests of this stream must not join while the client is about to be sent away.
-    this.#isAsking = true;
+    this.#isHeartbeatInFlight = true;
     const found = await coordinatorOf(this.#parts, this.#caller, request.groupId);
     if (this.#isOver) return;
     if (found.ok) this.#end(request, { coordinator: found.reply });
@@ -254,7 +257,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
 
   #end({ correlationId }: JoinRequest, why: Pick<JoinResponse, 'error' | 'coordinator'>): void {
     this.#finish();
-    if (this.#isAway) return;
+    if (this.#isDisconnected) return;
     const nothing = { memberEpoch: 0, heartbeatIntervalMs: 0, sessionTimeoutMs: 0, assignment: 0, partitions: [] };
     this.#stream.write({ correlationId, ...nothing, ...why });
     this.#stream.end();
@@ -267,12 +270,12 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     this.#groups.leave(this);
   }
 
-  #watch(delayMs: number): void {
+  #checkSessionAfter(delayMs: number): void {
     this.#timer = this.#parts.platform.timers.after(delayMs, () => {
       const request = this.#request;
       if (request === undefined || this.#isOver) return;
       const leftMs = this.#lastRequestMs + request.sessionTimeoutMs - this.#parts.platform.clock.monotonicMs();
-      if (leftMs > 0) this.#watch(leftMs);
+      if (leftMs > 0) this.#checkSessionAfter(leftMs);
       else this.#expire(request, `nothing was received from the member for ${request.sessionTimeoutMs} ms`);
     });
   }
@@ -284,7 +287,9 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
       member: request.memberId,
       reason,
     });
-    this.#ask(heartbeatOf(request, leavingEpoch, this.#assignment), () => this.#groups.changed(request.groupId));
+    this.#sendHeartbeat(heartbeatOf(request, leavingEpoch, this.#assignmentNumber), () =>
+      this.#groups.changed(request.groupId),
+    );
     this.#end(request, { error: itemError(ErrorCode.UNKNOWN_MEMBER_ID, reason) });
   }
 }

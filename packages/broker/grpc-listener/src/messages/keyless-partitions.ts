@@ -9,7 +9,7 @@ interface Turn {
   bytes: number;
 }
 
-/** Counted for each record besides its value, so that empty records move on too. */
+/** Counted for each record besides its value, so that a series of empty records also moves on to the next partition. */
 const recordBytesMin = 16;
 
 /** Each request begins with a random partition, because a call knows nothing about the calls before it. */

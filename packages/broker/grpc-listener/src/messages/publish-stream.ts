@@ -37,7 +37,7 @@ class PublishServer implements RequestServer<PublishRequest> {
   readonly #meter: ApiMeter;
   /** Requests that wait while a topic for an earlier one is being created. The reading gate bounds their number. */
   readonly #queue: Requested[] = [];
-  #making = false;
+  #isCreatingTopics = false;
 
   constructor(call: PublishCall) {
     this.#call = call;
@@ -55,12 +55,12 @@ class PublishServer implements RequestServer<PublishRequest> {
   }
 
   #work(): void {
-    while (!this.#making && !this.#call.isOver) {
+    while (!this.#isCreatingTopics && !this.#call.isOver) {
       const requested = this.#queue[0];
       if (requested === undefined) return;
       const missing = this.#publisher.missingTopics(requested.request.records);
       if (missing.length > 0) {
-        this.#makeThenGoOn(missing);
+        this.#createTopicsAndContinue(missing);
         return;
       }
       this.#queue.shift();
@@ -69,11 +69,11 @@ class PublishServer implements RequestServer<PublishRequest> {
   }
 
   /** Creates topics. Afterwards the first request is published, even if the creation failed. */
-  #makeThenGoOn(missing: readonly string[]): void {
+  #createTopicsAndContinue(missing: readonly string[]): void {
     const call = this.#call;
-    this.#making = true;
+    this.#isCreatingTopics = true;
     const proceed = (made: MadeTopics): void => {
-      this.#making = false;
+      this.#isCreatingTopics = false;
       const requested = this.#queue.shift();
       if (requested !== undefined && !call.isOver) this.#publish(requested, made);
       this.#work();

@@ -84,7 +84,7 @@ function takeResults(
   }
 }
 
-/** The client does not know the batches, so an index in one would not help it. */
+/** The error of one record of a batch. It omits the index, because the client does not know how its records were batched. */
 function errorOfRecord(produced: ProduceResult, index: number): PublishResult['error'] {
   const { recordFaults = [] } = produced;
   if (recordFaults.length === 0) return produceError(produced);

@@ -58,24 +58,24 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   readonly #parts: GrpcListenerParts;
   readonly #stream: RpcStream<SubscribeResponse>;
   /** Ends the stream once the messages before the unreadable batch are sent. A client that skips the batch would otherwise lose them. */
-  #unreadable: RpcError | undefined;
+  #unreadableError: RpcError | undefined;
   readonly #caller: Caller;
   #request: SubscribeRequest | undefined;
-  /** With its id, because offsets are not valid in a recreated topic of the same name. */
+  /** The topic with its id, because the offsets are not valid in a recreated topic of the same name. */
   #topic: TopicReference = topicNamed('');
   #positions = new Map<number, number>();
   /** With `stopAtEnd`: the end offset of each partition when the call was accepted. */
-  #ends: ReadonlyMap<number, number> | undefined;
-  /** In the order in which they are sent, the last one first. */
-  #unread: UnreadBatch[] = [];
-  #ready: Message[] = [];
-  #sent = 0;
+  #endOffsets: ReadonlyMap<number, number> | undefined;
+  /** A stack: the next batch to send is the last element. */
+  #undecodedBatches: UnreadBatch[] = [];
+  #decodedMessages: Message[] = [];
+  #sentCount = 0;
   #writable = true;
   readonly #reading = new WaitingRequests();
   /** A read is running, or its result is about to be sent. */
   #busy = false;
   #throttle: Timer | undefined;
-  #over = false;
+  #isOver = false;
 
   constructor(parts: GrpcListenerParts, stream: RpcStream<SubscribeResponse>, caller: Caller) {
     this.#parts = parts;
@@ -113,7 +113,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   }
 
   failed(): void {
-    this.#over = true;
+    this.#isOver = true;
     this.#throttle?.cancel();
     this.#reading.cancelAll();
   }
@@ -127,24 +127,24 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     this.#topic = { name: request.topic, topicId: topicIds.get(request.topic) };
     const { positions, ends } = await startPositions(this.#parts, this.#caller, request);
     this.#positions = positions;
-    if (request.stopAtEnd) this.#ends = ends;
+    if (request.stopAtEnd) this.#endOffsets = ends;
     this.#advance();
   }
 
   /** Sends messages while the stream accepts them, then reads more. */
   #advance(): void {
-    if (this.#over || this.#request === undefined) return;
+    if (this.#isOver || this.#request === undefined) return;
     const most = inFlightOf(this.#request);
-    while (this.#writable && this.#sent < this.#ready.length) {
-      const messages = nextMessages(this.#ready, this.#sent, most);
-      this.#sent += messages.length;
+    while (this.#writable && this.#sentCount < this.#decodedMessages.length) {
+      const messages = nextMessages(this.#decodedMessages, this.#sentCount, most);
+      this.#sentCount += messages.length;
       this.#writable = this.#stream.write({ messages });
     }
     if (!this.#writable || this.#busy) return;
-    this.#ready = [];
-    this.#sent = 0;
-    if (this.#unreadable !== undefined) this.#fail(this.#unreadable);
-    else if (this.#unread.length > 0) this.#decode();
+    this.#decodedMessages = [];
+    this.#sentCount = 0;
+    if (this.#unreadableError !== undefined) this.#fail(this.#unreadableError);
+    else if (this.#undecodedBatches.length > 0) this.#decode();
     else if (this.#isAtEnd()) this.#end();
     else this.#read(this.#request);
   }
@@ -153,7 +153,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     this.#followNewPartitions(request);
     const isolation: IsolationLevel = request.readCommitted ? 'readCommitted' : 'readUncommitted';
     const wanted = [...this.#positions].filter(
-      ([partition, position]) => position < (this.#ends?.get(partition) ?? Infinity),
+      ([partition, position]) => position < (this.#endOffsets?.get(partition) ?? Infinity),
     );
     const fetch = {
       maxWaitMs: subscriptionWaitMs,
@@ -174,7 +174,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
       const open = this.#parts.services.fetch.fetch(this.#caller, fetch, (reply) => {
         finished();
         this.#resume(() => {
-          this.#take(
+          this.#onFetched(
             fetch.partitions.map(({ partition }) => partition),
             reply,
           );
@@ -184,17 +184,17 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     });
   }
 
-  #take(partitions: readonly number[], reply: FetchReply): void {
+  #onFetched(partitions: readonly number[], reply: FetchReply): void {
     this.#parts.services.fetch.release(reply.heldBytes);
     this.#parts.metrics.sent(reply.bytes);
-    if (this.#over) return;
+    if (this.#isOver) return;
     try {
       const isDenied = reply.results.some(({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       const refusal = isDenied
         ? topicDenial(this.#parts.admission, this.#caller, 'read', this.#topic)
         : standbyRefusal(this.#parts.metadata.image());
       if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
-      this.#unread = batchesOf(partitions, reply);
+      this.#undecodedBatches = batchesOf(partitions, reply);
       this.#advanceLater(costOfRead(this.#parts, this.#caller, reply.bytes));
     } catch (error) {
       this.#fail(rpcErrorOf(error));
@@ -211,21 +211,21 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
         this.#decodingFailed(error);
       }
     });
-    const opening = this.#unread.at(-1)?.opening;
+    const opening = this.#undecodedBatches.at(-1)?.opening;
     if (opening === undefined) this.#advanceLater(workMs);
     else void opening.catch((error: unknown) => this.#decodingFailed(error)).then(() => this.#advanceLater(workMs));
   }
 
   #decodingFailed(error: unknown): void {
-    const batch = this.#unread.at(-1);
+    const batch = this.#undecodedBatches.at(-1);
     if (error instanceof RecordBatchError && batch !== undefined)
-      this.#unreadable = unreadableBatchError(batch.partition, batch.bytes, error);
+      this.#unreadableError = unreadableBatchError(batch.partition, batch.bytes, error);
     else this.#fail(rpcErrorOf(error));
   }
 
   #decodeSome(): void {
     let bytes = 0;
-    for (let batch = this.#unread.at(-1); batch !== undefined; batch = this.#unread.at(-1)) {
+    for (let batch = this.#undecodedBatches.at(-1); batch !== undefined; batch = this.#undecodedBatches.at(-1)) {
       if (batch.cursor === undefined && !batch.isHidden) {
         const current = batch;
         const opened = openBatch(this.#parts.platform, batch.bytes);
@@ -237,7 +237,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
       }
       bytes = this.#decodeBatch(batch, bytes);
       if (bytes >= subscriptionResponseBytesMax) return;
-      this.#unread.pop();
+      this.#undecodedBatches.pop();
     }
   }
 
@@ -253,7 +253,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     while (cursor?.next() === true) {
       if (cursor.offset < (this.#positions.get(partition) ?? 0)) continue;
       const message = messageOfRecord(topic, partition, recordAt(cursor));
-      this.#ready.push(message);
+      this.#decodedMessages.push(message);
       this.#positions.set(partition, cursor.offset + 1);
       bytes += bytesOfMessage(message);
       if (bytes >= subscriptionResponseBytesMax) return bytes;
@@ -271,7 +271,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
    * is delayed.
    */
   #advanceLater(throttleMs: number): void {
-    if (this.#over) return;
+    if (this.#isOver) return;
     const { timers } = this.#parts.platform;
     const proceed = (isFree: boolean): void => {
       this.#resume(() => {
@@ -295,7 +295,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   }
 
   #followNewPartitions(request: SubscribeRequest): void {
-    if (request.partitions.length > 0 || this.#ends !== undefined) return;
+    if (request.partitions.length > 0 || this.#endOffsets !== undefined) return;
     const count = this.#parts.partitionCount(request.topic) ?? 0;
     for (let partition = 0; partition < count; partition += 1) {
       if (!this.#positions.has(partition)) this.#positions.set(partition, 0);
@@ -303,20 +303,20 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   }
 
   #isAtEnd(): boolean {
-    if (this.#ends === undefined) return false;
-    for (const [partition, end] of this.#ends) if ((this.#positions.get(partition) ?? 0) < end) return false;
+    if (this.#endOffsets === undefined) return false;
+    for (const [partition, end] of this.#endOffsets) if ((this.#positions.get(partition) ?? 0) < end) return false;
     return true;
   }
 
   #end(): void {
-    this.#over = true;
+    this.#isOver = true;
     this.#throttle?.cancel();
     this.#stream.end();
   }
 
   #fail(error: RpcError): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#isOver) return;
+    this.#isOver = true;
     this.#throttle?.cancel();
     this.#stream.abort(error);
   }

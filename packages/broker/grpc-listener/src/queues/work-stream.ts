@@ -83,14 +83,14 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   readonly #gate: ReadingGate;
   #started: Started | undefined;
   #partitions: readonly SessionPartition[] = [];
-  /** The leaders of the topic, as text. */
+  /** The leaders of the topic's partitions, joined into a string to detect a change. */
   #leaders: string | undefined;
-  /** The value in the last response. */
+  /** Whether the last response told the worker that the queue keeps results. */
   #keepsResults = false;
   #retentionMs: number | undefined;
   #recordsMax = 0;
-  #sent = 0;
-  #problemMs = -Infinity;
+  #sentRecords = 0;
+  #lastProblemReportMs = -Infinity;
   /** Resolves when the confirmations so far are sent. */
   #confirmed: Promise<void> = Promise.resolve();
   #heartbeat: Timer | undefined;
@@ -135,7 +135,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#run(Promise.all([this.#confirmed, left]).then(() => this.#stream.end()));
   }
 
-  /** The worker continues with its records at the next leader, so they are not released. */
+  /** The node stops, or the token has expired. After a stop, the worker keeps its records and continues at the next leader. */
   closing(): void {
     // After the expiry of a token, this node still leads, and the worker returns as after a lost connection.
     const hasExpired = this.#parts.admission.authenticator.endOf(this.#caller.principal) !== undefined;
@@ -148,7 +148,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     void this.#end('lost');
   }
 
-  get #arrivedMs(): number {
+  get #nowMs(): number {
     return Math.ceil(this.#parts.platform.clock.monotonicMs());
   }
 
@@ -175,12 +175,12 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#started = {
       ...start,
       topicId: topic.id,
-      atMs: this.#arrivedMs,
+      atMs: this.#nowMs,
       session,
       unfollow: services.queues.onChange(() => this.#followMetadata()),
     };
     this.#followMetadata();
-    this.#run(this.#beat(this.#started));
+    this.#run(this.#sendHeartbeat(this.#started));
     return undefined;
   }
 
@@ -201,13 +201,13 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#partitions = leaders.flatMap((leader, partition) => (leader === nodeId ? [{ topicId, partition }] : []));
     if (this.#isMember && this.#leaders !== leaders.join()) this.#write({ leadersChanged: true });
     this.#leaders = leaders.join();
-    // The worker would otherwise leave out the results of the jobs that it holds.
+    // Tell the worker at once that the queue now keeps results, or it would omit those of the jobs that it holds.
     if (this.#isMember && !this.#keepsResults && services.queues.rulesOf(groupId).resultsMs > 0) this.#write({});
     this.#take();
   }
 
-  /** Records are delivered from the first success on. Later failures only make the group's list of members incomplete. */
-  async #beat(started: Started): Promise<void> {
+  /** Reports the worker to the coordinator. Deliveries start after the first success; later retriable failures do not stop them. */
+  async #sendHeartbeat(started: Started): Promise<void> {
     const { services } = this.#parts;
     const result = await services.queues.groups.report(this.#caller, started, false);
     if (this.#isOver) return;
@@ -218,14 +218,14 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     }
     if (isGood && !this.#isMember) {
       this.#isMember = true;
-      // Behind a proxy that limits their size, no stream of a busy worker may last until its first regular inquiry.
+      // Inquire at once: a proxy that limits the size of streams may end each one before its first periodic inquiry.
       this.#write({ nodeMs: started.atMs, inquiries: this.#inquiries(false) });
       this.#take();
     }
     const problem = services.queues.activeLimitProblem(started.groupId, started.topicId);
     if (this.#isMember && problem !== undefined) this.#write({ problems: [problem] });
     const waitMs = isGood ? services.queues.rulesOf(started.groupId).heartbeatMs : workRetryMs;
-    this.#heartbeat = services.queues.sharedTimers.aligned(waitMs, () => this.#run(this.#beat(started)));
+    this.#heartbeat = services.queues.sharedTimers.aligned(waitMs, () => this.#run(this.#sendHeartbeat(started)));
   }
 
   #confirm(outcomes: readonly WorkOutcome[], stops: boolean): void {
@@ -259,7 +259,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
       },
     );
-    const nodeMs = this.#arrivedMs;
+    const nodeMs = this.#nowMs;
     this.#gate.entered(0);
     this.#confirmed = Promise.all([Promise.all(codes), this.#confirmed]).then(([all]) => {
       // A worker that stops cannot be asked later.
@@ -269,7 +269,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#run(this.#confirmed);
   }
 
-  /** A lock can lose its holder with each change of a queue, and queues also wake their sessions at regular times. */
+  /** Schedules an inquiry: asks the worker whether it has the records that are locked for it, because a delivery may have been lost. */
   #inquireSoon(): void {
     if (this.#inquiryTimer !== undefined || this.#isOver || !this.#isMember) return;
     this.#inquiryTimer = this.#parts.services.queues.sharedTimers.aligned(workInquiryMs, () => {
@@ -291,7 +291,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#inquireSoon();
     // A cancellation must not overtake the delivery of its record.
     if (!this.#isTaking) this.#started?.session.takeCancelled(this.#tellCancelled);
-    const recordsMax = this.#recordsMax - this.#sent;
+    const recordsMax = this.#recordsMax - this.#sentRecords;
     if (this.#isTaking || this.#isOver || !this.#isMember || recordsMax <= 0 || !this.#gate.isWritable) return;
     const { session } = this.#started as Started;
     let pauseMs = costOfFetched(this.#parts, this.#caller, 0);
@@ -322,11 +322,11 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     );
   }
 
-  /** Whether the partitions had records. Partitions with errors are tried again, or have moved to another node. */
+  /** Sends the records, and returns whether there were any. Partitions with errors are tried again, or have moved to another node. */
   #deliver(session: QueueSession, taken: Taken): boolean {
     this.#reportProblems(taken);
     const found = taken.deliveries.filter(({ ranges }) => ranges.length > 0);
-    if (this.#isOver || found.length === 0 || this.#sent >= this.#recordsMax) {
+    if (this.#isOver || found.length === 0 || this.#sentRecords >= this.#recordsMax) {
       session.putBack(taken);
       return found.length > 0;
     }
@@ -342,7 +342,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         batches.reduce((sum, { length }) => sum + length, 0),
       );
       if (bufferRef !== undefined) bufferRefs.push(bufferRef);
-      for (const { startOffset, endOffset } of ranges) this.#sent += endOffset - startOffset;
+      for (const { startOffset, endOffset } of ranges) this.#sentRecords += endOffset - startOffset;
       return {
         partition,
         batches: bytes,
@@ -363,8 +363,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   #reportProblems({ deliveries }: Taken): void {
     const failed = deliveries.filter(({ error }) => isUnreadable(error));
-    if (failed.length === 0 || this.#isOver || this.#arrivedMs < this.#problemMs + workProblemMs) return;
-    this.#problemMs = this.#arrivedMs;
+    if (failed.length === 0 || this.#isOver || this.#nowMs < this.#lastProblemReportMs + workProblemMs) return;
+    this.#lastProblemReportMs = this.#nowMs;
     const { nodeId } = this.#parts.metadata.quorum.local();
     const problems = failed.map(({ partition, error: code }) => ({
       code,
@@ -431,8 +431,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 }
 
 /**
- * A prefetched record counts for `activeMax`, so it would keep another worker from running one. In a fair queue, three workers with
- * fast handlers would hold six rounds of 250 keys; with order by key, they hold one round at most.
+ * How many records a worker may prefetch; undefined for no limit. None with `activeMax`, because they would count as active. A fair
+ * queue limits them, or fast workers would hold several jobs of each key. With order by key, they hold at most one anyway.
  */
 function prefetchMaxOf(
   rules: {

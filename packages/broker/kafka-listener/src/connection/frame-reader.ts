@@ -17,13 +17,13 @@ const earlyBytesFirst = 512;
  * each larger request would otherwise allocate up to three buffers.
  */
 const pooledEarlyBytesMin = 8 * 1024;
-/** A smaller rest of a frame is read together with the frames behind it, in one call. */
+/** The socket reads directly into a frame if at least this much is missing. A smaller rest shares one read with the next frames. */
 const lentBytesMin = 32 * 1024;
 
 /**
  * Splits a byte stream into frames: four bytes of size, then the frame itself. The socket reuses its chunks, so each
  * frame is copied once into memory of its own, after that memory is granted. Large frames take their buffer from a
- * pool. The content of a frame is decoded elsewhere. Only of a Produce request above the size limit, the records are
+ * pool. The content of a frame is decoded elsewhere. In a Produce request above the size limit, the records are
  * skipped, so that its partitions can get an error.
  *
  * INV-FRAME-1: without a grant, the reader holds at most `ungrantedFrameBytesMax` and one chunk.
@@ -40,7 +40,7 @@ export class FrameReader {
   #size = -1;
   #granted = false;
   /** The bytes that arrived before the frame's memory was granted. The buffer grows by doubling. */
-  #early: Uint8Array = nothing;
+  #earlyBuffer: Uint8Array = nothing;
   #earlyRef: BufferRef | undefined;
   #body: Uint8Array | undefined;
   #bodyRef: BufferRef | undefined;
@@ -191,9 +191,9 @@ export class FrameReader {
     }
     if (outline.frame === undefined) return this.#lacks('bytes');
     this.#outline = undefined;
-    this.#early = outline.frame;
-    this.#size = this.#early.length;
-    this.#filled = this.#early.length;
+    this.#earlyBuffer = outline.frame;
+    this.#size = this.#earlyBuffer.length;
+    this.#filled = this.#earlyBuffer.length;
     return true;
   }
 
@@ -206,8 +206,8 @@ export class FrameReader {
   /** Keeps the first bytes of a frame for which no memory is requested yet. */
   #keepEarly(): void {
     const rest = this.#chunk?.subarray(this.#position) ?? nothing;
-    if (this.#filled + rest.length > this.#early.length) this.#growEarly(this.#filled + rest.length);
-    this.#early.set(rest, this.#filled);
+    if (this.#filled + rest.length > this.#earlyBuffer.length) this.#growEarly(this.#filled + rest.length);
+    this.#earlyBuffer.set(rest, this.#filled);
     this.#filled += rest.length;
     this.#chunk = undefined;
     this.#want = 'bytes';
@@ -217,15 +217,16 @@ export class FrameReader {
     const most = Math.min(this.#size, ungrantedFrameBytesMax);
     const ref = needed < pooledEarlyBytesMin ? undefined : this.#buffers.take(most);
     const grown =
-      ref?.bytes ?? Buffer.allocUnsafeSlow(Math.min(most, Math.max(needed, 2 * this.#early.length, earlyBytesFirst)));
-    grown.set(this.#early.subarray(0, this.#filled));
+      ref?.bytes ??
+      Buffer.allocUnsafeSlow(Math.min(most, Math.max(needed, 2 * this.#earlyBuffer.length, earlyBytesFirst)));
+    grown.set(this.#earlyBuffer.subarray(0, this.#filled));
     this.#setEarly(grown, ref);
   }
 
   #setEarly(bytes: Uint8Array, ref?: BufferRef): void {
     this.#earlyRef?.release();
     this.#earlyRef = ref;
-    this.#early = bytes;
+    this.#earlyBuffer = bytes;
   }
 
   #gather(chunk: Uint8Array | undefined, left: number): Uint8Array | undefined {
@@ -254,11 +255,11 @@ export class FrameReader {
     if (earlyRef?.bytes.length === this.#size) {
       this.#bodyRef = earlyRef;
       this.#earlyRef = undefined;
-      this.#early = nothing;
+      this.#earlyBuffer = nothing;
       return earlyRef.bytes;
     }
     const body = this.#frameMemory();
-    if (this.#filled > 0) body.set(this.#early.subarray(0, this.#filled));
+    if (this.#filled > 0) body.set(this.#earlyBuffer.subarray(0, this.#filled));
     this.#setEarly(nothing);
     return body;
   }

@@ -37,12 +37,13 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
   inputEnded = false;
   /** The sum of `heldRequestBytes`. */
   #heldRequestBytes = 0;
+  /** A bitmask of `Hold` values; 0 if nothing stops the reading. */
   #holds = 0;
   #paused = false;
   #advancing = false;
   /** True while a handler is called. It may still read its frame after it has filled the response. */
-  #beginning = false;
-  #flushSoon = false;
+  #isInHandler = false;
+  #isFlushScheduled = false;
   /** When the last bytes arrived. The difference to the start of a request is its waiting time. */
   #chunkMs = 0;
   #closed = false;
@@ -51,7 +52,7 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
   #isEnded = false;
   #closeReason: CloseReason | undefined;
   #closeDetail: string | undefined;
-  #leaveMemoryLine: (() => void) | undefined;
+  #cancelMemoryWait: (() => void) | undefined;
 
   constructor(bytes: ByteConnection, parts: ConnectionParts<KafkaConnection>) {
     this.#bytes = bytes;
@@ -170,8 +171,8 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
 
   /** The current frame will never be complete: releases its memory. */
   #dropFrame(): void {
-    this.#leaveMemoryLine?.();
-    this.#leaveMemoryLine = undefined;
+    this.#cancelMemoryWait?.();
+    this.#cancelMemoryWait = undefined;
     const bytes = this.#reader.granted ? this.#reader.size : 0;
     this.#reader.drop();
     this.#ahead.drop();
@@ -188,7 +189,7 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
   }
 
   /** Closes the connection if the client is too slow or idle for too long. */
-  sweep(nowMs: number, pressed: Pressure): void {
+  sweep(nowMs: number, pressure: Pressure): void {
     if (this.#closed) return;
     const state = {
       reader: this.#reader,
@@ -198,17 +199,17 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
       bufferedBytes: this.#bytes.bufferedBytes,
       idleMsMax: this.#parts.idleMsMax,
     };
-    const found = overdue(state, nowMs, pressed);
+    const found = overdue(state, nowMs, pressure);
     if (found !== undefined) this.close(found.reason, found.detail);
     else this.login.sweep(nowMs);
   }
 
   responseFilled(pending: PendingResponse): void {
-    if (pending.keepsFrame && !this.#beginning) this.#releaseFrame(pending);
-    if (this.#flushSoon || this.#closed) return;
-    this.#flushSoon = true;
+    if (pending.keepsFrame && !this.#isInHandler) this.#releaseFrame(pending);
+    if (this.#isFlushScheduled || this.#closed) return;
+    this.#isFlushScheduled = true;
     this.#parts.timers.soon(() => {
-      this.#flushSoon = false;
+      this.#isFlushScheduled = false;
       this.#flush();
     });
   }
@@ -272,8 +273,8 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
       this.#reader.grant();
       return true;
     }
-    this.#leaveMemoryLine = frameMemory.wait(bytes, () => {
-      this.#leaveMemoryLine = undefined;
+    this.#cancelMemoryWait = frameMemory.wait(bytes, () => {
+      this.#cancelMemoryWait = undefined;
       this.#reader.grant();
       this.#watch.granted(this.#parts.clock.monotonicMs());
       this.#release(Hold.memory);
@@ -292,9 +293,9 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
     const { oversizedBytes } = this.#reader;
     if (oversizedBytes > 0) pending.recordsRefused = this.#tooLarge(oversizedBytes);
     this.#responses.push(pending);
-    this.#beginning = true;
+    this.#isInHandler = true;
     this.#parts.serve(this, frame, pending);
-    this.#beginning = false;
+    this.#isInHandler = false;
     if (pending.keepsFrame) this.#holdForDisk();
     if (!pending.keepsFrame) this.#giveRequestMemory(pending);
     else if (pending.chunks !== undefined) this.#releaseFrame(pending);

@@ -31,10 +31,10 @@ export interface Overdue {
 }
 
 /** Undefined if the connection may stay. */
-export function overdue(state: ConnectionState, nowMs: number, pressed: Pressure): Overdue | undefined {
-  const detail = slowFrame(state, nowMs, pressed.frames);
+export function overdue(state: ConnectionState, nowMs: number, othersWait: Pressure): Overdue | undefined {
+  const detail = slowFrame(state, nowMs, othersWait.frames);
   if (detail !== undefined) return { reason: 'frameTooSlow', detail };
-  if ((state.holds & Hold.output) !== 0) return unreadOutput(state, nowMs, pressed.responses);
+  if ((state.holds & Hold.output) !== 0) return unreadOutput(state, nowMs, othersWait.responses);
   return isIdle(state, nowMs) ? { reason: 'idle' } : undefined;
 }
 
@@ -43,19 +43,19 @@ export function overdue(state: ConnectionState, nowMs: number, pressed: Pressure
  * counts while the socket is paused because the client does not read its responses or is over its quota. (The
  * broker's own reasons to pause begin only between two frames.)
  */
-function slowFrame({ reader, watch, holds }: ConnectionState, nowMs: number, pressed: boolean): string | undefined {
+function slowFrame({ reader, watch, holds }: ConnectionState, nowMs: number, othersWait: boolean): string | undefined {
   const { granted, filledBytes, inFrame } = reader;
-  const slow = pressed && granted ? watch.tooSlowForOthers(nowMs, filledBytes) : undefined;
+  const slow = othersWait && granted ? watch.tooSlowForOthers(nowMs, filledBytes) : undefined;
   if (slow !== undefined || !inFrame || holds !== 0) return slow;
   return watch.tooSlow(nowMs, filledBytes);
 }
 
 /** A client that does not read its responses may stay as long as an idle one, unless other requests need the memory. */
-function unreadOutput(state: ConnectionState, nowMs: number, pressed: boolean): Overdue | undefined {
+function unreadOutput(state: ConnectionState, nowMs: number, othersWait: boolean): Overdue | undefined {
   const { watch, bufferedBytes, idleMsMax } = state;
   watch.noteBuffered(nowMs, bufferedBytes);
   const silentMs = watch.silentMs(nowMs);
-  if (silentMs <= (pressed ? answerStallMsMax : idleMsMax)) return undefined;
+  if (silentMs <= (othersWait ? answerStallMsMax : idleMsMax)) return undefined;
   return {
     reason: 'answersNotTaken',
     detail: `the client read no bytes for ${Math.round(silentMs)} ms, while ${bufferedBytes} bytes of responses were waiting`,

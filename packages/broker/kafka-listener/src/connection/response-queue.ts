@@ -13,7 +13,7 @@ export class ResponseQueue {
   readonly #clock: Clock;
   readonly #responses: PendingResponse[] = [];
   /** Written to the socket, but still in its send buffer. */
-  #untaken: PendingResponse[] = [];
+  #inSendBuffer: PendingResponse[] = [];
   /** Response memory of data in the socket's send buffer. */
   #undrainedBytes = 0;
 
@@ -64,7 +64,7 @@ export class ResponseQueue {
     let bufferRefs: BufferRef[] = [];
     for (let first = this.#responses[0]; first?.chunks !== undefined; first = this.#responses[0]) {
       this.#responses.shift();
-      if (first.chunks.length > 0) this.#untaken.push(first);
+      if (first.chunks.length > 0) this.#inSendBuffer.push(first);
       for (const chunk of first.chunks) {
         gathered.push(chunk);
         gatheredBytes += chunk.byteLength;
@@ -85,7 +85,7 @@ export class ResponseQueue {
   drained(): void {
     this.#responseMemory.give(this.#undrainedBytes);
     this.#undrainedBytes = 0;
-    this.#taken();
+    this.#noteSent();
   }
 
   /** The connection is closed: cancels the work on its responses. Returns the request memory that they still held. */
@@ -101,7 +101,7 @@ export class ResponseQueue {
       pending.abandon();
     }
     this.#responses.length = 0;
-    this.#untaken = [];
+    this.#inSendBuffer = [];
     this.#undrainedBytes = 0;
     this.#responseMemory.give(responseBytes);
     return requestBytes;
@@ -117,16 +117,16 @@ export class ResponseQueue {
           };
     if (this.#bytes.write(chunks, taken)) {
       if (heldBytes > 0) this.#responseMemory.give(heldBytes);
-      this.#taken();
+      this.#noteSent();
       return true;
     }
     this.#undrainedBytes += heldBytes;
     return false;
   }
 
-  #taken(): void {
+  #noteSent(): void {
     const nowMs = this.#clock.monotonicMs();
-    for (const pending of this.#untaken) pending.timing?.sent(nowMs);
-    this.#untaken = [];
+    for (const pending of this.#inSendBuffer) pending.timing?.sent(nowMs);
+    this.#inSendBuffer = [];
   }
 }

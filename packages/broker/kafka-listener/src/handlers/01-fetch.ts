@@ -42,7 +42,7 @@ export const fetchHandler: ApiHandler = defineHandler(fetchApi, {
     const mayUseReserve = !call.holdsResponses;
     const knowsZstd = call.version >= zstdFromVersion;
     const { rackId: rack } = request;
-    // Some clients send epoch 0 with each request, and always the same order.
+    // Partitions take turns only in a session. Some clients send epoch 0 with each request, and always list them in the same order.
     const client = { mayUseReserve, knowsZstd, takesTurns: request.sessionEpoch > 0, rangeReader: call.rangeReader };
     const requested = { maxWaitMs, ...bounds, isolation, rack, partitions, mayGive, ...client } as const;
     const open = fetch.fetch(call.caller, requested, (found) => {

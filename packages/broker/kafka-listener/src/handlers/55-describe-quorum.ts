@@ -53,7 +53,7 @@ function responseOf(
 }
 
 /**
- * Whether the request asks for the metadata partition, exactly once. Other partitions in the request do not matter.
+ * Whether the request asks for the metadata partition and nothing else.
  */
 function asksForMetadata({ topics }: DescribeQuorumRequest): boolean {
   const [topic] = topics;

@@ -34,7 +34,7 @@ export interface SessionFetch {
   readonly withhold: () => SessionResponse;
 }
 
-/** The session fields of a response. `told` contains the indexes of the partitions to include. */
+/** The session fields of a response. `reported` contains the indexes of the partitions to include. */
 export interface SessionResponse {
   readonly error: ErrorCode;
   readonly sessionId: number;

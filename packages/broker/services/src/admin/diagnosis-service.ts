@@ -108,7 +108,7 @@ export class DiagnosisService {
     const refusal = admission.refusal(caller, 'describe', clusterResource);
     if (refusal !== undefined) return failure(refusal);
     const [disk, peers = [], ofMetadata = []] = await Promise.all([
-      this.#diskInTime(),
+      this.#examineDiskWithTimeout(),
       this.#context.probePeers?.(),
       this.#context.examineMetadata?.(),
     ]);
@@ -117,7 +117,7 @@ export class DiagnosisService {
     const { nodeId } = metadata.quorum.local();
     const options = { includeFenced: true, through: caller.through };
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
-    // The client tries this address, and would take a port that is closed on purpose for a wrong setting.
+    // Omit the Kafka address while the port is closed on purpose. The client would try it, and report a wrong setting.
     const isKafkaClosed = whyKafkaIsClosed(metadata.image()) !== undefined;
     const kafka = isKafkaClosed || self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
     const partitions = this.#partitionHealth();
@@ -136,11 +136,11 @@ export class DiagnosisService {
         ...ofMetadata,
         ...ofDirectory,
         ...(isKafkaClosed ? [closedKafkaPorts] : []),
-        ...this.#behindTheirLogs(),
-        ...this.#unfreed(caller),
-        ...this.#flaws(caller),
+        ...this.#outdatedMetadataFindings(),
+        ...this.#unfreedSpaceFindings(caller),
+        ...this.#flawedBatchFindings(caller),
         ...this.#context.limits.findings(),
-        ...this.#openCluster(),
+        ...this.#unprotectedAclFindings(),
         ...listenerFindings([...metadata.image().brokers.values()], nodeId),
         ...formerReplicaFindings(logManager.logs.values(), metadata.image(), nodeId, logDirectory),
         ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),
@@ -148,13 +148,13 @@ export class DiagnosisService {
       openPorts,
       readPath,
       peers,
-      ...this.#damage(caller),
+      ...this.#damagedReplicaReport(caller),
     };
     return { ok: true, reply };
   }
 
-  /** A topic has its id instead of its name if the caller may not describe it. */
-  #damage(caller: Caller): Pick<NodeExamination, 'damagedReplicas' | 'damagedReplicasOmitted'> {
+  /** The damaged replicas of this node. A topic is shown by its id if the caller may not describe it. */
+  #damagedReplicaReport(caller: Caller): Pick<NodeExamination, 'damagedReplicas' | 'damagedReplicasOmitted'> {
     const { logManager, repairs, clock, metadata, admission } = this.#context;
     const all = damagedReplicas(logManager, repairs, clock.wallMs(), this.#context.setAside);
     const shown = all.slice(0, damagedReplicasShownMax).map(({ topicId, ...replica }) => {
@@ -165,8 +165,8 @@ export class DiagnosisService {
     return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
   }
 
-  /** Metadata from an older copy, started without a generation, gives its leaders epochs that their logs have passed. */
-  #behindTheirLogs(): NodeFinding[] {
+  /** Reports leaders whose epoch is below that of their log. This happens if old metadata is restored without a new generation. */
+  #outdatedMetadataFindings(): NodeFinding[] {
     const { partitions, metadata } = this.#context;
     const { length } = [...partitions].filter(
       ({ isLeader, leaderEpoch, log }) => isLeader && leaderEpoch < log.lastEpoch,
@@ -177,7 +177,7 @@ export class DiagnosisService {
     return [{ level: 'problem', check: 'leader epochs', found, remedy }];
   }
 
-  #flaws(caller: Caller): NodeFinding[] {
+  #flawedBatchFindings(caller: Caller): NodeFinding[] {
     const { partitions, admission } = this.#context;
     return flawFindings(
       [...partitions].filter(
@@ -187,8 +187,8 @@ export class DiagnosisService {
     );
   }
 
-  /** Rules for topics protect nothing while every user may delete them. */
-  #openCluster(): NodeFinding[] {
+  /** Warns if every user may change the ACLs, because the rules for topics then protect nothing. */
+  #unprotectedAclFindings(): NodeFinding[] {
     const { authorizer } = this.#context.admission;
     const ground = authorizer.groundOf({ principal: { kind: 'user', name: '' }, host: '' }, 'alter', clusterResource);
     if (ground !== 'noAcls' || !authorizer.allows(ground)) return [];
@@ -198,8 +198,8 @@ export class DiagnosisService {
     return [{ level: 'warning', check: 'access to the cluster', found, remedy }];
   }
 
-  /** The operator has deleted records to make room, and must learn why the space is not back. */
-  #unfreed(caller: Caller): NodeFinding[] {
+  /** Reports deleted records that still use disk space, so that the operator learns why the space is not free. */
+  #unfreedSpaceFindings(caller: Caller): NodeFinding[] {
     const { partitions, admission } = this.#context;
     return [...partitions]
       .flatMap(({ topicName: name, index, log: { unfreed } }) =>
@@ -217,7 +217,7 @@ export class DiagnosisService {
   }
 
   /** Undefined if the disk takes too long. Without a response, the client would blame the address of this node. */
-  #diskInTime(): Promise<NodeExamination['disk'] | undefined> {
+  #examineDiskWithTimeout(): Promise<NodeExamination['disk'] | undefined> {
     return new Promise((resolve) => {
       const timer = this.#context.timers.after(diskExaminationMsMax, () => resolve(undefined));
       void this.#disk().then((disk) => {

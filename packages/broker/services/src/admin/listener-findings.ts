@@ -1,4 +1,4 @@
-/** Finds the listeners that a broker lacks. It must still start without them, because a rolling restart adds or removes one broker by broker. */
+/** Finds listeners that some brokers are missing. That is only a warning, because a rolling restart changes one broker at a time. */
 import { nodesText } from '@ottla/base';
 import type { BrokerRegistration } from '@ottla/metadata-core';
 import { type ClientProtocol, endpointFor, endpointName } from '@ottla/partitions';
@@ -6,7 +6,7 @@ import type { NodeFinding } from './node-finding.ts';
 
 type Broker = Pick<BrokerRegistration, 'id' | 'endpoints' | 'fenced'>;
 
-/** One row for each listener of this node that others lack. Those cannot report it: a caller on that listener does not see them. */
+/** One row for each listener of this node that other brokers lack. A client of that listener cannot see them to get their report. */
 export function listenerFindings(brokers: readonly Broker[], nodeId: number): NodeFinding[] {
   const own = brokers.find(({ id }) => id === nodeId)?.endpoints ?? [];
   const findingsOf = (protocol: ClientProtocol, setting: string): NodeFinding[] => {

@@ -163,12 +163,12 @@ export class StandbyService {
     try {
       return { ok: true, reply: await work() };
     } catch (error) {
-      const isPassing = error instanceof RpcError && error.code === 'unavailable';
-      return failure(isPassing ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.POLICY_VIOLATION, messageOf(error));
+      const isTransient = error instanceof RpcError && error.code === 'unavailable';
+      return failure(isTransient ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.POLICY_VIOLATION, messageOf(error));
     }
   }
 
-  /** With other values, a promoted site would delete records that the primary keeps, or show them to everybody. */
+  /** The settings that both sites must share. Otherwise a promoted site could delete records early, or show them to everybody. */
   #sharedSettings(): string[] {
     const { defaults, admission } = this.#context;
     const configs = effectiveConfigOf(emptyImage, new Map(), defaults);

@@ -72,7 +72,7 @@ export class StorageService {
     return this.#change(caller, 'bucket.take_over', (storage) => storage.takeOver());
   }
 
-  /** Without the right to read the old topic, a caller could read it under a new name. */
+  /** Starts the restore of a topic. It needs `read` on the old topic, or the caller could read that under a new name. */
   async restoreTopic(caller: Caller, request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
     const { admission } = this.#context;
     const { topic, point, replace, groups, skipLost } = request;

@@ -65,7 +65,7 @@ export class TopicsService {
     return topics.map((topic) => this.#describeOne(caller, topic));
   }
 
-  /** Like `describe`, for a client that finds coordinators as the leaders of their topics. The records of these need the usual rights. */
+  /** Like `describe`, but also shows the internal topics whose leaders are coordinators. Reading their records needs the usual rights. */
   describeForRouting(caller: Caller, requested: readonly TopicReference[] | 'all'): TopicDescription[] {
     if (requested === 'all') return this.describe(caller, requested);
     return requested.map((topic) =>
@@ -73,7 +73,7 @@ export class TopicsService {
     );
   }
 
-  /** Undefined if it is not known whether somebody chose the topic's replication factor. */
+  /** Where the topic's replication factor comes from; undefined if that is not known. */
   replicationSourceOf(topicId: TopicId): ReplicationSource | undefined {
     const image = this.#context.metadata.image();
     const topic = image.topics.get(topicId);
@@ -151,7 +151,7 @@ export class TopicsService {
     if (!brokerConfigValue(metadata.image(), defaults, clusterConfigDeclarations.deleteTopicEnable))
       return topics.map((topic) => undeleted(topic, outcome(ErrorCode.TOPIC_DELETION_DISABLED)));
     const refusals = topics.map((topic) => this.#refusedDeletion(caller, topic));
-    const deleted = await this.#deleteInTurns(topics.filter((_, slot) => refusals[slot] === undefined));
+    const deleted = await this.#deleteInParts(topics.filter((_, slot) => refusals[slot] === undefined));
     for (const { name, outcome: result } of deleted.values())
       audited(this.#context, caller, { action: 'topic.delete', outcome: result, fields: { topic: name } });
     return topics.map(
@@ -159,7 +159,7 @@ export class TopicsService {
     );
   }
 
-  /** A topic that this node does not know is not passed on without a right, because the metadata leader may know it. */
+  /** The result if the caller may not delete the topic. Unknown topics are not forwarded, because the metadata leader may know them. */
   #refusedDeletion(caller: Caller, topic: TopicReference): DeletedTopic | undefined {
     const { admission, metadata } = this.#context;
     // The plan refuses a reference with both name and id, or with neither.
@@ -176,7 +176,7 @@ export class TopicsService {
   }
 
   /** Deletes many topics with several commands. After a failed command, the remaining topics get the same error. */
-  async #deleteInTurns(topics: readonly TopicReference[]): Promise<ReadonlyMap<TopicReference, DeletedTopic>> {
+  async #deleteInParts(topics: readonly TopicReference[]): Promise<ReadonlyMap<TopicReference, DeletedTopic>> {
     const { metadata } = this.#context;
     const deleted = new Map<TopicReference, DeletedTopic>();
     let failed: ProtocolOutcome | undefined;

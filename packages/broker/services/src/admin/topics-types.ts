@@ -12,7 +12,7 @@ export interface TopicDescription {
   /** Undefined if the request contained an unknown id. */
   readonly name: string | undefined;
   readonly topicId: TopicId;
-  /** Missing in the first life of a topic. */
+  /** The topic's incarnation after a restore. Missing if the topic is still in its first one. */
   readonly life?: TopicLife | undefined;
   readonly internal: boolean;
   readonly partitions: readonly PartitionDescription[];

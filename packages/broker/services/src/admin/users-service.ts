@@ -107,7 +107,7 @@ export class UsersService {
     return changes.length === 0 ? unknownUser(user) : this.#changeUser(caller, 'user.delete', { changes });
   }
 
-  /** Sets and deletes single credentials, as Kafka's clients do. That ends a paired one. Returns the result of each user. */
+  /** Sets and deletes single credentials, as Kafka's clients do. A credential made from the same password as a changed one is deleted. */
   async alter(caller: Caller, changes: readonly SaltedChange[]): Promise<ReadonlyMap<string, ProtocolOutcome>> {
     const refusal = this.#refusal(caller) ?? (changes.length > itemsPerCommandMax ? tooMany : undefined);
     if (refusal !== undefined) return new Map(changes.map(({ user }) => [user, refusal]));
@@ -152,7 +152,7 @@ export class UsersService {
   }
 }
 
-/** Basic ends a name at its first colon, PLAIN separates with NUL, and ACLs give `*` and ANONYMOUS a meaning. */
+/** Validates a name and password. HTTP Basic ends a name at a colon, PLAIN separates with NUL, and ACLs reserve `*` and ANONYMOUS. */
 function problemOf(user: string, password: string): ProtocolOutcome | undefined {
   const unacceptable = (sentence: string): ProtocolOutcome => outcome(ErrorCode.UNACCEPTABLE_CREDENTIAL, sentence);
   if (user.includes(':') || user !== printable(user).trim())

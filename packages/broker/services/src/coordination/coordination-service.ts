@@ -70,28 +70,28 @@ export class CoordinationService {
   ): Promise<Submitted<ReplyTo<Command>>> {
     const { isEnforced } = this.#admission.authorizer;
     let refusal = isEnforced ? this.#commandRefusal(caller, command) : undefined;
-    if (isEnforced && refusal === undefined && this.#lacksSession(sessionsOf(command)))
+    if (isEnforced && refusal === undefined && this.#hasNewerSessionId(sessionsOf(command)))
       refusal = await this.#afterCatchingUp(sessionsOf(command), () => this.#commandRefusal(caller, command));
     refusal ??= this.#brokersRefusal(command);
     if (refusal !== undefined) return failure(refusal);
-    const foreign = command.kind === 'endSessions' ? this.#foreign(caller, command.sessionIds) : [];
+    const foreign = command.kind === 'endSessions' ? this.#sessionsOfOthers(caller, command.sessionIds) : [];
     const { kind, name: user } = caller.principal;
     const owned = command.kind === 'openSession' && kind !== 'anonymous' ? { ...command, user } : command;
     const result = await this.#metadata.submit(owned, requestId === '' ? {} : { requestId: scoped(caller, requestId) });
     if (result.kind !== 'committed') return failure(result.outcome);
     for (const session of foreign) this.#admission.audit.changed(caller, 'session.close', { session });
     if (!isEnforced || !('results' in result.reply)) return { ok: true, reply: result.reply };
-    return { ok: true, reply: { ...result.reply, results: this.#readable(caller, result.reply) } };
+    return { ok: true, reply: { ...result.reply, results: this.#hideUnreadableValues(caller, result.reply) } };
   }
 
   async keepAlive(caller: Caller, session: SessionId): Promise<ProtocolOutcome> {
     const check = (): ProtocolOutcome | undefined => this.#mayUse(caller, session);
     const { isEnforced } = this.#admission.authorizer;
     let refusal = isEnforced ? check() : undefined;
-    if (isEnforced && refusal === undefined && this.#lacksSession([session]))
+    if (isEnforced && refusal === undefined && this.#hasNewerSessionId([session]))
       refusal = await this.#afterCatchingUp([session], check);
     if (refusal !== undefined) return refusal;
-    if (this.#isBrokers(session)) return brokersSession;
+    if (this.#isBrokerSession(session)) return brokersSession;
     const sign = await this.#metadata.keepAlive(session);
     if (sign === 'alive') return success;
     return sign === 'notLeader' ? noLeader : sessionGone(session);
@@ -193,7 +193,7 @@ export class CoordinationService {
     return refusal;
   }
 
-  /** Only those may have a session who can hold something with it. */
+  /** Refuses a session to a caller who may write no key, lock or election, unless it is an administrator. */
   #mayHold(caller: Caller): ProtocolOutcome | undefined {
     const { authorizer } = this.#admission;
     if (this.#canHold(caller)) return undefined;
@@ -214,15 +214,15 @@ export class CoordinationService {
     return denial && outcome(denial.code, `Session ${id} belongs to another user. ${denial.message}`);
   }
 
-  #foreign(caller: Caller, ids: readonly SessionId[]): readonly SessionId[] {
+  #sessionsOfOthers(caller: Caller, ids: readonly SessionId[]): readonly SessionId[] {
     return ids.filter((id) => {
       const session = this.#metadata.image().coordination.sessions.get(id);
       return session !== undefined && !isOwn(caller, session);
     });
   }
 
-  /** The id of a session is a revision, so this node cannot know the user of a later one. */
-  #lacksSession(sessions: readonly SessionId[]): boolean {
+  /** Whether a session is newer than this node's image, so that its user is unknown. The id of a session is a revision. */
+  #hasNewerSessionId(sessions: readonly SessionId[]): boolean {
     const revision: number = this.#metadata.image().coordination.revision;
     return sessions.some((id) => id > revision);
   }
@@ -232,7 +232,7 @@ export class CoordinationService {
     check: () => ProtocolOutcome | undefined,
   ): Promise<ProtocolOutcome | undefined> {
     if (!(await this.#metadata.caughtUp())) return noLeader;
-    return this.#lacksSession(sessions) ? sessionGone(Math.max(...sessions)) : check();
+    return this.#hasNewerSessionId(sessions) ? sessionGone(Math.max(...sessions)) : check();
   }
 
   #brokersRefusal(command: CoordinationCommand): ProtocolOutcome | undefined {
@@ -243,15 +243,15 @@ export class CoordinationService {
       if (changesUses && hasCapability(this.#metadata.image(), 'declaredUses')) return reservedUse;
       return writes.some(({ path }) => path.startsWith(schedulesPrefix)) ? reservedKey : undefined;
     }
-    return sessionsOf(command).some((session) => this.#isBrokers(session)) ? brokersSession : undefined;
+    return sessionsOf(command).some((session) => this.#isBrokerSession(session)) ? brokersSession : undefined;
   }
 
-  #isBrokers(session: SessionId): boolean {
+  #isBrokerSession(session: SessionId): boolean {
     return isBrokerOwner(this.#metadata.image().coordination.sessions.get(session)?.owner ?? '');
   }
 
   /** The right to write or delete a key does not reveal its previous value. */
-  #readable(caller: Caller, { results }: TransactReply): TransactReply['results'] {
+  #hideUnreadableValues(caller: Caller, { results }: TransactReply): TransactReply['results'] {
     return results.map((result) => {
       if (this.#admission.permits(caller, 'read', keyResource(result.path))) return result;
       const { key, previous } = result;
@@ -267,7 +267,7 @@ function isOwn({ principal }: Caller, { user, owner }: SessionState): boolean {
   return user !== undefined && (user === principal.name || user === principal.formerName);
 }
 
-/** A repeated request gets the stored reply, so users must not share request ids. */
+/** Prefixes the request id with the user. A repeated request gets the stored reply, so users must not share ids. */
 function scoped({ principal }: Caller, requestId: string): string {
   if (principal.kind === 'anonymous' && !requestId.includes('\0')) return requestId;
   return `${principal.name.slice(0, requestIdUserCharsMax)}\0${requestId}`;

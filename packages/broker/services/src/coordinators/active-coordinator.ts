@@ -64,7 +64,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
   readonly #onFailure: (code: ErrorCode) => void;
   readonly #receivers = new Map<RequestId, ReplyReceiver<Reply>>();
   readonly #timers = new Map<string, Deadline>();
-  #requests = 0;
+  #lastRequestId = 0;
   /** The records of the next append. */
   #records: CoordinatorRecord[] = [];
   #held: HeldReply<Reply>[] = [];
@@ -73,10 +73,10 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
   /** The next check for held replies that wait too long. */
   #heldCheck: Deadline | undefined;
   /** The number of the last append, and of the last one that is committed. */
-  #appended = 0;
-  #committed = 0;
+  #lastAppendNumber = 0;
+  #committedAppendNumber = 0;
   /** The number of the last append that too few replicas had. */
-  #rejected = 0;
+  #rejectedAppendNumber = 0;
   #awaitsEnd = false;
   #isClosed = false;
   #endsWaits = false;
@@ -96,15 +96,15 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
 
   /** The log may end with records that are not committed yet. Replies that depend on them wait. */
   start(): void {
-    this.#appended += 1;
+    this.#lastAppendNumber += 1;
     this.#awaitEnd();
     this.#perform(this.#machine.started(this.#now()));
   }
 
   /** Handles a request. The receiver may be called immediately. */
   ask(input: (to: RequestId) => Input, receiver: ReplyReceiver<Reply>): Cancel {
-    this.#requests += 1;
-    const to = this.#requests as RequestId;
+    this.#lastRequestId += 1;
+    const to = this.#lastRequestId as RequestId;
     this.#receivers.set(to, receiver);
     this.#perform(this.#machine.handle(input(to), this.#now()));
     if (this.#endsWaits) this.#failWaiting();
@@ -127,10 +127,10 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
   appendMarker(batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     this.#flush();
     if (this.#isClosed) return undefined;
-    const write = { writer: 'transactionMarker', acks: 'all', waiter: this, slot: this.#appended + 1 } as const;
+    const write = { writer: 'transactionMarker', acks: 'all', waiter: this, slot: this.#lastAppendNumber + 1 } as const;
     const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), write);
     if (outcome.kind === 'refused') return outcome;
-    this.#appended += 1;
+    this.#lastAppendNumber += 1;
     this.#machine.transactionEnded?.(end);
     return outcome;
   }
@@ -170,8 +170,8 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
   }
 
   acknowledged(append: number): void {
-    this.#committed = Math.max(this.#committed, append);
-    const first = this.#held.findIndex((held) => held.append > this.#committed);
+    this.#committedAppendNumber = Math.max(this.#committedAppendNumber, append);
+    const first = this.#held.findIndex((held) => held.append > this.#committedAppendNumber);
     const ready = first < 0 ? this.#held : this.#held.slice(0, first);
     this.#held = first < 0 ? [] : this.#held.slice(first);
     this.#sendCommitted();
@@ -187,7 +187,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     // The records are in the log, but the clients must not rely on them yet.
     this.#failHeld((held) => held.append === append);
     // They are committed when enough replicas are in sync again. Until then, later replies that depend on them wait.
-    this.#rejected = Math.max(this.#rejected, append);
+    this.#rejectedAppendNumber = Math.max(this.#rejectedAppendNumber, append);
     this.#awaitEnd();
   }
 
@@ -222,11 +222,11 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
   #awaitEnd(): void {
     if (this.#awaitsEnd) return;
     this.#awaitsEnd = true;
-    const append = this.#appended;
+    const append = this.#lastAppendNumber;
     const ended = (end: () => void): void => {
       this.#awaitsEnd = false;
       end();
-      if (!this.#isClosed && this.#rejected > this.#committed) this.#awaitEnd();
+      if (!this.#isClosed && this.#rejectedAppendNumber > this.#committedAppendNumber) this.#awaitEnd();
     };
     const waiter: AppendWaiter = {
       acknowledged: () => ended(() => this.acknowledged(append)),
@@ -254,7 +254,7 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
         const { to, reply, when } = effect;
         const append = when === 'now' ? 0 : this.#lastAppend;
         const untilMs = this.#context.clock.monotonicMs() + coordinatorCommitMsMax;
-        (append <= this.#committed ? ready : this.#held).push({ append, to, reply, untilMs });
+        (append <= this.#committedAppendNumber ? ready : this.#held).push({ append, to, reply, untilMs });
       }
     }
     this.#checkHeldLater();
@@ -264,13 +264,13 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
 
   /** The number of the append that contains the last record so far. */
   get #lastAppend(): number {
-    return this.#appended + (this.#records.length > 0 ? 1 : 0);
+    return this.#lastAppendNumber + (this.#records.length > 0 ? 1 : 0);
   }
 
   /** The messages leave in a later turn, because the partition may be in the middle of a step. */
   #sendCommitted(): void {
-    if ((this.#unsent[0]?.append ?? Infinity) > this.#committed) return;
-    const ready = this.#unsent.filter(({ append }) => append <= this.#committed);
+    if ((this.#unsent[0]?.append ?? Infinity) > this.#committedAppendNumber) return;
+    const ready = this.#unsent.filter(({ append }) => append <= this.#committedAppendNumber);
     this.#unsent = this.#unsent.slice(ready.length);
     this.#context.timers.soon(() => {
       for (const { message } of ready) if (!this.#isClosed) this.#context.send?.(message, this);
@@ -292,11 +292,11 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     if (this.#isClosed || this.#records.length === 0) return;
     const records = this.#records;
     this.#records = [];
-    this.#appended += 1;
+    this.#lastAppendNumber += 1;
     const batches = batchesOf(records, this.#context);
     for (const [index, batch] of batches.entries()) {
       const acks = index === batches.length - 1 ? 'all' : 'none';
-      const write = { writer: 'coordinator', acks, waiter: this, slot: this.#appended } as const;
+      const write = { writer: 'coordinator', acks, waiter: this, slot: this.#lastAppendNumber } as const;
       const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), write);
       if (outcome.kind === 'refused') {
         this.#onFailure(outcome.errorCode as ErrorCode);

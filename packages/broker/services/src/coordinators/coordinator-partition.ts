@@ -36,7 +36,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
   /** Counts loads, so that an outdated one has no effect. */
   #loads = 0;
   /** Events that arrived during the load. */
-  #missed: Input[] = [];
+  #inputsDuringLoad: Input[] = [];
 
   constructor(partition: Partition, context: CoordinatorContext<Input, Reply, Message>) {
     this.#partition = partition;
@@ -64,7 +64,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
   /** An event of the cluster. Only the coordinator of the partition handles it. */
   notify(input: Input): void {
     if (this.#active !== undefined) this.#active.notify(input);
-    else if (this.#epoch !== undefined) this.#missed.push(input);
+    else if (this.#epoch !== undefined) this.#inputsDuringLoad.push(input);
   }
 
   /** The broker is stopping: requests that wait for other members fail. Others are still served. */
@@ -81,7 +81,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
     const epoch = isLeader && mode.kind !== 'standby' ? leaderEpoch : undefined;
     if (epoch === this.#epoch) return;
     this.#epoch = epoch;
-    this.#missed = [];
+    this.#inputsDuringLoad = [];
     this.#drop();
     if (epoch !== undefined) void this.#load();
     else this.#context.loadEnded?.(this.#partition.index);
@@ -120,7 +120,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
     const active = new ActiveCoordinator(machine, this.#partition, this.#context, (code) => this.#failed(code));
     this.#active = active;
     active.start();
-    for (const input of this.#missed.splice(0)) active.notify(input);
+    for (const input of this.#inputsDuringLoad.splice(0)) active.notify(input);
     this.#context.loadEnded?.(partition);
   }
 

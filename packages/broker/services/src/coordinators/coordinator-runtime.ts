@@ -40,6 +40,7 @@ export class CoordinatorRuntime<Input, Reply, Message = never> {
 
   /** Partitions of a topic were opened: starts their coordinators. Another node may have become the leader meanwhile. */
   partitionsOpened(): void {
+    // Iterating creates the coordinators that are missing.
     for (const _ of this.#all());
     for (const index of this.#waiters.partitions) if (!this.#isLoading(index)) this.#waiters.loadEnded(index);
   }
@@ -48,7 +49,7 @@ export class CoordinatorRuntime<Input, Reply, Message = never> {
   ask(index: number, input: (to: RequestId) => Input, receiver: ReplyReceiver<Reply>): Cancel {
     const { nodeId, topic } = this.#context;
     const { partition, currentLeader } = findPartition(this.#context, topicNamed(topic), index);
-    if (partition !== undefined) return this.#of(partition).ask(input, receiver);
+    if (partition !== undefined) return this.#coordinatorOf(partition).ask(input, receiver);
     // This node leads the partition, and is still opening its log.
     const isOpening = currentLeader?.leaderId === nodeId;
     receiver.failed(isOpening ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NOT_COORDINATOR);
@@ -71,13 +72,13 @@ export class CoordinatorRuntime<Input, Reply, Message = never> {
   /** Appends a marker through the coordinator of a partition. Undefined unless that is loaded on this node. */
   appendMarker(index: number, batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     const { partition } = findPartition(this.#context, topicNamed(this.#context.topic), index);
-    return partition && this.#of(partition).appendMarker(batch, end);
+    return partition && this.#coordinatorOf(partition).appendMarker(batch, end);
   }
 
   #isLoading(index: number): boolean {
     const { nodeId, topic } = this.#context;
     const { partition, currentLeader } = findPartition(this.#context, topicNamed(topic), index);
-    return partition === undefined ? currentLeader?.leaderId === nodeId : this.#of(partition).isLoading;
+    return partition === undefined ? currentLeader?.leaderId === nodeId : this.#coordinatorOf(partition).isLoading;
   }
 
   /** Tells an event of the cluster to all coordinators on this node. */
@@ -94,10 +95,10 @@ export class CoordinatorRuntime<Input, Reply, Message = never> {
   *#all(): Generator<CoordinatorPartition<Input, Reply, Message>> {
     const { partitions, topic } = this.#context;
     for (const partition of partitions.topicNamed(topic)?.partitions ?? [])
-      if (partition !== undefined) yield this.#of(partition);
+      if (partition !== undefined) yield this.#coordinatorOf(partition);
   }
 
-  #of(partition: Partition): CoordinatorPartition<Input, Reply, Message> {
+  #coordinatorOf(partition: Partition): CoordinatorPartition<Input, Reply, Message> {
     const known = this.#coordinators.get(partition);
     if (known !== undefined) return known;
     const coordinator = new CoordinatorPartition(partition, this.#context);

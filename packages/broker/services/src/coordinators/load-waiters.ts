@@ -14,7 +14,7 @@ export class LoadWaiters {
   readonly #deadlines: Deadlines;
   readonly #waitMsMax: number;
   readonly #waiters = new Set<Waiter>();
-  #isOver = false;
+  #isStopping = false;
 
   constructor({ clock, deadlines }: { readonly clock: Clock; readonly deadlines: Deadlines }, waitMsMax: number) {
     this.#clock = clock;
@@ -24,7 +24,7 @@ export class LoadWaiters {
 
   /** Calls `proceed` once: when the load has ended, after the time limit, or when nothing waits any longer. */
   add(partition: number, proceed: () => void): Cancel {
-    if (this.#isOver) {
+    if (this.#isStopping) {
       proceed();
       return nothingToCancel;
     }
@@ -57,7 +57,7 @@ export class LoadWaiters {
 
   /** The broker is stopping. From now on no request waits. */
   endAll(): void {
-    this.#isOver = true;
+    this.#isStopping = true;
     this.#end(() => true);
   }
 

@@ -43,7 +43,7 @@ export class DiskWatch {
   /** The directory of the latest call that has waited for the timeout. */
   #hungDirectory = '';
   /** Whether `problem` was read since the last probe began, as for `/readyz` or the metrics. */
-  #isAsked = false;
+  #isMonitored = false;
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
@@ -65,7 +65,7 @@ export class DiskWatch {
 
   /** Why the disk keeps this node from being ready; undefined if it works. */
   get problem(): string | undefined {
-    this.#isAsked = true;
+    this.#isMonitored = true;
     const { phase, waitMs, timeoutMs } = this.#health;
     if (phase === 'working') return undefined;
     const disk = `the disk of ${this.#hungDirectory}`;
@@ -87,7 +87,7 @@ export class DiskWatch {
     if (timeoutMs === 0 || probeDisk === undefined) return;
     const elapsedMs = Math.min(diskProbeMsMax, this.#health.timeoutMs / diskProbesPerTimeoutMin);
     this.#ticker = repeat(platform.timers, elapsedMs, () => {
-      // A late timer counts like a punctual one, so a pause of the process is not taken for a wait of the disk.
+      // Count only the nominal interval if the timer is late, so that a pause of the process does not count as a wait for the disk.
       const waitedMs =
         this.#probing === undefined
           ? 0
@@ -110,11 +110,11 @@ export class DiskWatch {
     const { nodeId, metadata } = this.#options;
     const { brokers } = metadata.image();
     const isOnlyBroker = brokers.size === 1 && brokers.has(nodeId);
-    return !isOnlyBroker || this.#isAsked || this.#health.phase !== 'working';
+    return !isOnlyBroker || this.#isMonitored || this.#health.phase !== 'working';
   }
 
   async #probe(probeDisk: DiskProbe): Promise<void> {
-    this.#isAsked = false;
+    this.#isMonitored = false;
     const { clock, logger } = this.#options.platform;
     const calling = (directory: string): void => {
       this.#step({ kind: 'responded' });

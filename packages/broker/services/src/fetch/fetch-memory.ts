@@ -30,7 +30,7 @@ export class FetchMemory {
   #fromReserve = false;
   /** Too little memory in the reserve was free, too. */
   #lacksReserve = false;
-  #leaveLine: (() => void) | undefined;
+  #cancelWait: (() => void) | undefined;
 
   /** `bytesMax` is the broker's `fetch.max.bytes`. */
   constructor(memory: Admission['responseMemory'], request: FetchRequest, bytesMax: number) {
@@ -100,30 +100,30 @@ export class FetchMemory {
   whenFree(wake: () => void): void {
     const responseMemory = this.#memory;
     const readAgain = (): void => {
-      this.#leaveLine = undefined;
+      this.#cancelWait = undefined;
       wake();
     };
     if (this.#lacksReserve) {
-      this.#leaveLine?.();
+      this.#cancelWait?.();
       if (responseMemory.hasReserved(fetchGrantBytesMin, reservedGrantShare)) readAgain();
-      else this.#leaveLine = responseMemory.waitReserved(fetchGrantBytesMin, reservedGrantShare, readAgain);
+      else this.#cancelWait = responseMemory.waitReserved(fetchGrantBytesMin, reservedGrantShare, readAgain);
       return;
     }
-    if (this.#leaveLine !== undefined) return;
+    if (this.#cancelWait !== undefined) return;
     if (responseMemory.tryTake(fetchGrantBytesMin)) {
       responseMemory.give(fetchGrantBytesMin);
       readAgain();
       return;
     }
-    this.#leaveLine = responseMemory.wait(fetchGrantBytesMin, () => {
+    this.#cancelWait = responseMemory.wait(fetchGrantBytesMin, () => {
       responseMemory.give(fetchGrantBytesMin);
       readAgain();
     });
   }
 
   stopWaiting(): void {
-    this.#leaveLine?.();
-    this.#leaveLine = undefined;
+    this.#cancelWait?.();
+    this.#cancelWait = undefined;
   }
 
   /** Whether too little response memory is left for a useful read. */

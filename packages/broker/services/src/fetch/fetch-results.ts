@@ -111,8 +111,8 @@ export function unreadAt(
   error: ErrorCode,
   { metadata }: Pick<ReplicaSelection, 'metadata'>,
 ): FetchResult | Promise<FetchResult> {
-  const isBehindLog = error === ErrorCode.OFFSET_OUT_OF_RANGE && startOffset > partition.log.endOffset;
-  if (!isBehindLog || !partition.isLeader || partition.state.replicas.length === 1)
+  const isBeyondLog = error === ErrorCode.OFFSET_OUT_OF_RANGE && startOffset > partition.log.endOffset;
+  if (!isBeyondLog || !partition.isLeader || partition.state.replicas.length === 1)
     return unreadFetch(partition, error, hasCapability(metadata.image(), 'replicaRepairs'));
   return metadata.caughtUp().then((isCurrent) => {
     if (isCurrent && partition.isLeader) return unreadFetch(partition, error);
@@ -122,7 +122,7 @@ export function unreadAt(
 
 /**
  * The results of a broker to which the metadata leader does not respond. Another broker may lead its partitions and have new records, so readers
- * that have reached the end, or are behind it, look up the leader. Otherwise clients would reset a position that only the new leader's log
+ * that are at or beyond the end look up the leader. Otherwise clients would reset a position that only the new leader's log
  * contains. All others get their records: if there is no metadata leader, nobody else has them.
  */
 export function withoutLeader(

@@ -77,7 +77,7 @@ export class FetchService {
   }
 }
 
-/** With a larger `minBytes`, records wait for the deadline, so it is exact. */
+/** When a fetch stops waiting. Long waits are rounded up to share timers, unless `minBytes` > 1 can make records wait for the end. */
 export function deadlineOf(
   { maxWaitMs, minBytes }: Pick<FetchRequest, 'maxWaitMs' | 'minBytes'>,
   nowMs: number,
@@ -109,19 +109,19 @@ class Fetch {
   readonly #deadlineMs: number;
   readonly #memory: FetchMemory;
   #delayed: DelayedFetch | undefined;
-  #over = false;
+  #isFinished = false;
   #reading = false;
-  /** The current or last read had to wait for the disk. */
-  #slow = false;
+  /** The current or last read has waited for the disk, or has let other work run. */
+  #readHasYielded = false;
   /** The current read ends the fetch, whatever it finds. */
-  #last = false;
+  #isLastRead = false;
   /** The current read has left out records that are available. */
   #hasMore = false;
   /** The fetch should have waited, but there was no room for another waiting request. */
   #hadNoRoom = false;
   #results: FetchResult[] = [];
   #bytes = 0;
-  /** The part of them that is in ranges of files. */
+  /** The part of `#bytes` that is in ranges of files. */
   #rangeBytes = 0;
   /** The pooled memory of the batches, if any. */
   #bufferRefs: BufferRef[] = [];
@@ -136,20 +136,20 @@ class Fetch {
 
   begin(): OpenFetch {
     this.#read(false);
-    if (this.#over) return finishedFetch;
+    if (this.#isFinished) return finishedFetch;
     return {
       cancel: () => this.#cancel(),
       respondNow: () => {
-        if (!this.#over) this.#expired();
+        if (!this.#isFinished) this.#expired();
       },
     };
   }
 
   #cancel(): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#isFinished) return;
+    this.#isFinished = true;
     this.#memory.giveBack();
-    this.#drop();
+    this.#releaseBatches();
     this.#unpark();
   }
 
@@ -159,9 +159,9 @@ class Fetch {
     this.#results = [];
     this.#bytes = 0;
     this.#rangeBytes = 0;
-    this.#last = last;
+    this.#isLastRead = last;
     this.#hasMore = false;
-    this.#slow = false;
+    this.#readHasYielded = false;
     this.#reading = true;
     this.#readFrom(0);
   }
@@ -174,9 +174,9 @@ class Fetch {
     const { partitions } = this.#request;
     for (let next = slot; next < partitions.length; next += 1) {
       if (next - slot === partitionsReadPerTurnMax) {
-        this.#slow = true;
+        this.#readHasYielded = true;
         this.#context.soon(() => {
-          if (!this.#over) this.#readFrom(next);
+          if (!this.#isFinished) this.#readFrom(next);
         });
         return;
       }
@@ -185,31 +185,34 @@ class Fetch {
       const room = this.#isFull ? noRoom : this.#memory.roomAfter(this.#bytes, this.#rangeBytes);
       const result = readPartition(this.#context, this.#call, item, room);
       if (result instanceof Promise) {
-        this.#slow = true;
-        void result.catch(() => failedFetch(ErrorCode.KAFKA_STORAGE_ERROR)).then((found) => this.#readOn(next, found));
+        this.#readHasYielded = true;
+        void result
+          .catch(() => failedFetch(ErrorCode.KAFKA_STORAGE_ERROR))
+          .then((found) => this.#continueRead(next, found));
         return;
       }
-      this.#take(next, result);
+      this.#addResult(next, result);
     }
     this.#finish();
   }
 
-  #readOn(slot: number, result: FetchResult): void {
-    if (this.#over) {
+  #continueRead(slot: number, result: FetchResult): void {
+    if (this.#isFinished) {
       releaseAll(result.bufferRefs);
       return;
     }
-    this.#take(slot, result);
+    this.#addResult(slot, result);
     this.#readFrom(slot + 1);
   }
 
-  #take(slot: number, result: FetchResult): void {
+  #addResult(slot: number, result: FetchResult): void {
     this.#results[slot] = result;
     for (const bufferRef of result.bufferRefs) this.#bufferRefs.push(bufferRef);
     this.#bytes += result.bytes;
     if (result.range !== undefined) this.#rangeBytes += result.bytes;
     const { error, divergingEpoch, preferredReplica } = result;
-    if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
+    if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined)
+      this.#isLastRead = true;
     if (result.hasMore) this.#hasMore = true;
   }
 
@@ -234,10 +237,10 @@ class Fetch {
   #finish(): void {
     this.#reading = false;
     const { minBytes, partitions } = this.#request;
-    if (this.#slow && this.#hasLostRight()) this.#readAgain();
-    else if (!this.#last && !this.#isEnough && partitions.length > 0) this.#wait(minBytes - this.#bytes);
+    if (this.#readHasYielded && this.#hasLostRight()) this.#readAgain();
+    else if (!this.#isLastRead && !this.#isEnough && partitions.length > 0) this.#wait(minBytes - this.#bytes);
     else if (this.#memory.holdAll(this.#memoryBytes)) this.#complete();
-    else if (this.#last) this.#withhold();
+    else if (this.#isLastRead) this.#withhold();
     else this.#wait(minBytes);
   }
 
@@ -254,12 +257,12 @@ class Fetch {
 
   #readAgain(): void {
     this.#memory.giveBack();
-    this.#drop();
+    this.#releaseBatches();
     this.#read(true);
   }
 
   #complete(): void {
-    this.#over = true;
+    this.#isFinished = true;
     this.#unpark();
     if (this.#bytes > 0 && this.#request.mayGive?.(this.#bytes) === false) {
       this.#withhold();
@@ -281,10 +284,10 @@ class Fetch {
   }
 
   #withhold(): void {
-    this.#over = true;
+    this.#isFinished = true;
     this.#unpark();
     this.#memory.giveBack();
-    this.#drop();
+    this.#releaseBatches();
     this.#call.respond({ isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] });
   }
 
@@ -301,7 +304,7 @@ class Fetch {
   #wait(lackingBytes: number): void {
     const { lacksMemory } = this.#memory;
     this.#memory.giveBack();
-    this.#drop();
+    this.#releaseBatches();
     const { waiting } = this.#context;
     if (this.#delayed === undefined) {
       const isLate = this.#deadlineMs <= waiting.after(0);
@@ -311,11 +314,11 @@ class Fetch {
     } else {
       this.#delayed.rearm(lackingBytes);
     }
-    if (lacksMemory && !this.#over && !this.#reading) this.#memory.whenFree(() => this.#delayed?.wakeNow());
+    if (lacksMemory && !this.#isFinished && !this.#reading) this.#memory.whenFree(() => this.#delayed?.wakeNow());
   }
 
   /** Releases the batches. */
-  #drop(): void {
+  #releaseBatches(): void {
     releaseAll(this.#bufferRefs);
     this.#bufferRefs = [];
     this.#results = [];
@@ -334,16 +337,16 @@ class Fetch {
       if (partition !== undefined) delayed.watch(partition);
     }
     // New records may have arrived during a slow read, when nothing watched for them.
-    if (this.#slow) delayed.wakeNow();
+    if (this.#readHasYielded) delayed.wakeNow();
   }
 
   /** It runs after the turn of the event. So producers get their responses first, and one response has all batches of that turn. */
   #woken(): void {
-    if (!this.#over && !this.#reading) this.#read(false);
+    if (!this.#isFinished && !this.#reading) this.#read(false);
   }
 
   #expired(): void {
-    if (this.#reading) this.#last = true;
+    if (this.#reading) this.#isLastRead = true;
     else this.#read(true);
   }
 

@@ -40,7 +40,7 @@ export class GroupOffsetsService {
     this.#context = context;
   }
 
-  /** A busy node handles thousands of small commits a second, so this path copies no object. */
+  /** Commits offsets. It avoids copying objects, because a busy node handles thousands of small commits a second. */
   commit(caller: Caller, request: CommitRequest, respond: (result: Submitted<readonly ErrorCode[]>) => void): Cancel {
     const found = this.#findAll(caller, 'read', request.offsets, 'must exist');
     const offsets: OffsetToCommit[] = [];
@@ -140,7 +140,7 @@ export class GroupOffsetsService {
     });
   }
 
-  /** A consumer that asks before a restore has stored its position would begin by `auto.offset.reset`. */
+  /** Whether a restore has yet to store this group's offsets. A consumer that fetched them now would use `auto.offset.reset`. */
   #awaitsRestore(groupId: string, found: readonly FoundTopic[]): boolean {
     const { metadata, groups } = this.#context;
     return found.some(({ topicId }) => {

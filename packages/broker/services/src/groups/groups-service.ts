@@ -172,7 +172,7 @@ export class GroupsService implements HostedCoordinator {
     respond: (result: Submitted<GroupReplies[Kind]>) => void,
   ): Cancel {
     const groupId = groupOf(request as unknown as AnyRequest);
-    // The group stores the name, and a coordinator of an earlier version fails at one that it does not know.
+    // The group stores the assignor's name, and a coordinator of an earlier version fails on a name that it does not know.
     const { serverAssignor } = (request as { request?: { serverAssignor?: unknown } }).request ?? {};
     if (serverAssignor === 'copartitioned' && !hasCapability(this.#context.metadata.image(), 'copartitioning')) {
       respond(failure(ErrorCode.UNSUPPORTED_ASSIGNOR));
@@ -202,7 +202,7 @@ export class GroupsService implements HostedCoordinator {
       replied: (reply) => respond({ ok: true, reply: reply as GroupReplies[Kind] }),
       failed: (code) => respond(failure(code)),
     };
-    // Some clients give up after a few errors at the start. Later requests must not hold back the responses behind them.
+    // First requests wait for the load, because some clients give up after a few errors. Others would hold back later responses.
     return kind === 'join' || kind === 'loadShare'
       ? this.#runtime.askLoaded(partition, input, receiver)
       : this.#runtime.ask(partition, input, receiver);

@@ -12,7 +12,7 @@ import {
   shareConfigs,
 } from '@ottla/metadata-core';
 
-/** Kafka has neither config. Every `Queue` sets the first. */
+/** Whether a group's configs are those of a queue. Kafka has neither of the two, and every `Queue` sets the first. */
 function isOfQueue(configs: ReadonlyMap<string, string>): boolean {
   return configs.has(shareConfigs.readsDelays.name) || configs.has(shareConfigs.isPaused.name);
 }
@@ -29,7 +29,7 @@ export function configuredGroups(image: MetadataImage): string[] {
     .map(({ name }) => name);
 }
 
-/** Clients repeat their request after the error. */
+/** Deletes all configs of the group. If that is not committed, it returns an error that clients retry. */
 export async function deleteQueueConfigs(metadata: MetadataAccess, name: string): Promise<ErrorCode> {
   const resource = { type: ConfigResourceType.group, name };
   const changes = [...configOf(metadata.image(), resource).keys()].map((config) => ({

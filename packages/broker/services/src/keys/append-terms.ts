@@ -1,4 +1,4 @@
-/** The steps that an append needs in addition if it belongs to a transaction, or is deduplicated. */
+/** Handles the terms of a conditional append: its transaction and its deduplication. */
 import type { Admission } from '@ottla/admission';
 import { ErrorCode, outcome, type ProtocolOutcome, type ThrottledLog } from '@ottla/base';
 import type { Caller } from '@ottla/login';
@@ -39,7 +39,7 @@ export function termsProblem(
   );
 }
 
-/** Such an append is not refused, because a burst of records would then stop all writers until the window has passed. */
+/** Warns if `retention.bytes` has cut the deduplication window short. Refusing would let a burst of records stop all writers. */
 export function warnOfCutWindow(warnings: ThrottledLog, partition: Partition, { deduplication }: KeyAppend): void {
   if (deduplication === undefined || deduplication.windowMs === 0) return;
   const { topicName: topic, log } = partition;
@@ -96,7 +96,7 @@ export async function attemptInTransaction(
   const result = await attempt({ use }).finally(use);
   if (use() !== ErrorCode.NONE) return keyFailure(use(), gateMessages.get(use()));
   if (result?.kind !== 'repeated') return result;
-  // Only a response was lost if the log has this sequence number. The command is new then, and its job must still be added.
+  // If the log has this sequence number, the record is from this transaction and only its response was lost. It is no duplicate.
   const known = partition.log.producers.describeOne(producerId);
   const isOwn = known?.producerEpoch === producerEpoch && known.lastSequence >= baseSequence;
   return isOwn ? { kind: 'appended', position: result.position } : result;

@@ -10,7 +10,7 @@ export interface IndexContext extends Pick<Platform, 'clock' | 'timers'> {
   readonly shared: KeyIndexShared;
   readonly diskSpace: Pick<DiskSpace, 'freeBytes' | 'minBytes'>;
   readonly turns: Readonly<Record<BackgroundWork, Budget>>;
-  /** Separate, so that a bucket that hangs does not stop the other indexes. */
+  /** Limits the concurrent index steps. The budgets are separate, so that a hung bucket does not stop the other indexes. */
   readonly steps: Readonly<Record<'disk' | 'bucket', Budget>>;
   readonly problems: ThrottledLog;
 }
@@ -75,7 +75,7 @@ export class IndexedPartition {
         index.ensureCurrent();
       }
     };
-    await this.#inTime(advance(), () => {
+    await this.#withTimeout(advance(), () => {
       isLate = true;
       return `The index by key is being built, and has reached offset ${index.endOffset} of ${committedEnd}; try again later.`;
     });
@@ -85,15 +85,15 @@ export class IndexedPartition {
   /** Resolves when the high watermark has reached an offset. */
   async committed(endOffset: number): Promise<void> {
     const { partition } = this;
-    const isOver = (): boolean => !partition.isLeader || partition.highWatermark >= endOffset;
-    if (!isOver()) {
+    const isDoneWaiting = (): boolean => !partition.isLeader || partition.highWatermark >= endOffset;
+    if (!isDoneWaiting()) {
       let resolve = (): void => undefined;
       const reached = new Promise<void>((done) => (resolve = done));
-      const changed = (): void => (isOver() ? resolve() : undefined);
+      const changed = (): void => (isDoneWaiting() ? resolve() : undefined);
       const waiter = { moreBytes: changed, changed };
       partition.watch(waiter);
       const reason = 'Earlier records of the partition still wait for a replica; try again shortly.';
-      await this.#inTime(reached, () => reason).finally(() => partition.unwatch(waiter));
+      await this.#withTimeout(reached, () => reason).finally(() => partition.unwatch(waiter));
     }
     if (!partition.isLeader) throw new KeyRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
@@ -109,7 +109,7 @@ export class IndexedPartition {
     return this.#step;
   }
 
-  #inTime(work: Promise<void>, late: () => string): Promise<void> {
+  #withTimeout(work: Promise<void>, late: () => string): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer = this.#context.timers.after(keyWaitMsMax, () =>
         reject(new KeyRefusal(ErrorCode.OFFSET_NOT_AVAILABLE, late())),

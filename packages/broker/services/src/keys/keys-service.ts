@@ -37,7 +37,7 @@ export class KeysService {
   readonly indexes: KeyIndexes;
   readonly #context: KeysContext;
   readonly #warnings: ThrottledLog;
-  /** Separate, so that a bucket that hangs does not stop the reads of other topics. */
+  /** Limits the concurrent reads. The budgets are separate, so that a hung bucket does not stop the reads of other topics. */
   readonly #reads = { local: new Budget(keyReadsMax), tiered: new Budget(keyReadsMax) };
 
   constructor(context: KeysContext) {
@@ -63,7 +63,7 @@ export class KeysService {
         if (request.confirmsLeader === true && !(await this.#stillLeads(partition, partition.leaderEpoch)))
           throw new KeyRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         const index = await indexed.caughtUp();
-        const page = await this.#inTurn(index, () => readKey(index, request));
+        const page = await this.#withinReadBudget(index, () => readKey(index, request));
         if (page.records.length > 0 || clock.monotonicMs() >= untilMs || signal?.aborted === true)
           return { kind: 'page', ...page, logStartOffset: partition.records.startOffset };
         const key = keyHashOf(request.key);
@@ -131,7 +131,7 @@ export class KeysService {
     }
   }
 
-  /** Resolves with undefined if the key has changed between the check and the write. */
+  /** Checks the condition and writes the append. Resolves with undefined if the key has changed between the two. */
   async #attempt(
     { writer }: KeyedReplica,
     index: KeyIndex,
@@ -142,7 +142,9 @@ export class KeysService {
     const checkedEnd = index.endOffset;
     const holds = holdsByIndex(index, key, append);
     const refused =
-      holds === true || (await holds) ? undefined : await this.#inTurn(index, () => checkByRecords(index, append));
+      holds === true || (await holds)
+        ? undefined
+        : await this.#withinReadBudget(index, () => checkByRecords(index, append));
     return refused ?? (await writer.write({ append, key, index, checkedEnd, pass }));
   }
 
@@ -192,7 +194,7 @@ export class KeysService {
     throw new KeyRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  #inTurn<Result>({ source }: KeyIndex, read: () => Promise<Result>): Promise<Result> {
+  #withinReadBudget<Result>({ source }: KeyIndex, read: () => Promise<Result>): Promise<Result> {
     return this.#reads[source.records === source.log ? 'local' : 'tiered'].use(1, read);
   }
 

@@ -14,7 +14,7 @@ import {
 
 type Content = Pick<NewRecord, 'value' | 'headers'>;
 
-/** A repetition belongs to another trace, and is the same command all the same. */
+/** Headers that may differ between an append and its repetition, which belongs to another trace and has another stamp. */
 const uncomparedHeaders: ReadonlySet<string> = new Set([
   appendIdHeader,
   appendStampHeader,
@@ -56,7 +56,7 @@ export async function repetitionAfterExpected(
     count += 1;
     if (hasId(record, id)) {
       const knownCount = stampOf(record)?.count ?? (mayLackRecords(index, startOffset) ? records.length : count);
-      return compared(index, append, record.offset, knownCount);
+      return compareWithStored(index, append, record.offset, knownCount);
     }
   }
   return undefined;
@@ -80,7 +80,8 @@ export async function repetitionInWindow(index: KeyIndex, append: KeyAppend): Pr
     }
     if (stamp !== undefined && stamp.atMs <= sinceMs)
       old ??= { startOffset: record.offset + 1 - stamp.count, previous: stamp.previous };
-    else if (stamp !== undefined && hasId(record, id)) return compared(index, append, record.offset, stamp.count);
+    else if (stamp !== undefined && hasId(record, id))
+      return compareWithStored(index, append, record.offset, stamp.count);
     count += 1;
     // A long history from before the use of deduplication has no stamps, so only its timestamps can show its age.
     if (count > deduplicatedRecordsMax && (stamp?.atMs ?? record.timestampMs) > sinceMs)
@@ -93,7 +94,12 @@ export async function repetitionInWindow(index: KeyIndex, append: KeyAppend): Pr
 }
 
 /** Compares an append with the stored one that has its id. The records of an append have consecutive offsets. */
-async function compared(index: KeyIndex, append: KeyAppend, position: number, count: number): Promise<KeyAppendResult> {
+async function compareWithStored(
+  index: KeyIndex,
+  append: KeyAppend,
+  position: number,
+  count: number,
+): Promise<KeyAppendResult> {
   const startOffset = position + 1 - count;
   const message = `The append that ends at position ${position} has the same id and other records; give each command its own id.`;
   const reused = { kind: 'idReused', position, outcome: outcome(ErrorCode.INVALID_REQUEST, message) } as const;
@@ -110,7 +116,7 @@ interface RecordRange {
   readonly recordsMax: number;
 }
 
-/** The pages grow, because most searches end after a few records. */
+/** Reads the committed records of the append's key. The pages start small, because most searches end after a few records. */
 async function* recordsOf(
   index: KeyIndex,
   { key, transaction }: KeyAppend,

@@ -162,7 +162,7 @@ export class GroupLagMetrics {
       );
       const committed = offsets.ok ? offsets.reply : [];
       if (!offsets.ok) this.#failures += 1;
-      // A large group leaves the rest to smaller ones.
+      // Skip a group that does not fit, so that smaller ones can use the rest of the limit.
       const isMeasured = committed.length <= left;
       left -= isMeasured ? Math.max(1, committed.length) : 1;
       if (!isMeasured) continue;

@@ -58,7 +58,7 @@ export class OffsetsService {
     const results: ListOffsetResult[] = [];
     for (const item of requested) {
       if (results.length % partitionsReadPerTurnMax === partitionsReadPerTurnMax - 1) await nextTurn(this.#context);
-      const found = this.#led(caller, 'describe', item);
+      const found = this.#findLedPartition(caller, 'describe', item);
       results.push(
         'error' in found
           ? { ...noOffset, error: found.error }
@@ -73,7 +73,7 @@ export class OffsetsService {
     // As in Kafka, where followers send this request.
     const asker = this.#context.admission.permits(caller, 'clusterAction', clusterResource) ? nodeCaller : caller;
     return requested.map((item) => {
-      const found = this.#led(asker, 'describe', item);
+      const found = this.#findLedPartition(asker, 'describe', item);
       if ('error' in found) return { error: found.error, leaderEpoch: -1, endOffset: -1 };
       const { log, leaderEpoch, topicId } = found.partition;
       // A consumer that comes from the source of a mirror has an epoch of that cluster. Java's resets its position if the epoch is unknown.
@@ -95,10 +95,10 @@ export class OffsetsService {
   }
 
   async #deleteOne(caller: Caller, item: DeleteRecordsPartition, timeoutMs: number): Promise<DeletedRecords> {
-    const found = this.#led(caller, 'delete', { ...item, currentLeaderEpoch: -1 });
+    const found = this.#findLedPartition(caller, 'delete', { ...item, currentLeaderEpoch: -1 });
     if ('error' in found) return { error: found.error, logStartOffset: -1 };
     const { partition } = found;
-    // A drill must leave the records of its point.
+    // Mirrors are read-only. A standby in a failover drill must keep the records of the recovery point to which it returns.
     const isCopy = partition.mode.kind === 'mirror' || partition.log.settings.pointEnds !== undefined;
     const refusal = isCopy ? ErrorCode.POLICY_VIOLATION : this.#reasonToKeep(partition.topicName);
     if (refusal !== ErrorCode.NONE) return { error: refusal, logStartOffset: -1 };
@@ -133,7 +133,7 @@ export class OffsetsService {
   }
 
   /** The partition, if this broker leads it and the caller is authorized; otherwise the error. */
-  #led(
+  #findLedPartition(
     caller: Caller,
     operation: Operation,
     item: Requested,

@@ -51,7 +51,7 @@ export class PeerCalls {
   readonly #links = new Map<BrokerId, Link>();
   readonly #problems: ThrottledLog;
   /** Numbers calls and streams. */
-  #count = 0;
+  #lastId = 0;
   #isClosed = false;
 
   constructor(context: PeerCallsContext) {
@@ -84,8 +84,8 @@ export class PeerCalls {
 
   #send(link: Link, path: string, request: Uint8Array): Promise<Uint8Array | undefined> {
     const { clock, deadlines } = this.#context;
-    this.#count += 1;
-    const id = this.#count;
+    this.#lastId += 1;
+    const id = this.#lastId;
     const { received } = link;
     return new Promise((resolve) => {
       const call: PendingCall = {
@@ -98,7 +98,7 @@ export class PeerCalls {
         },
         expire: () => {
           call.finish(undefined);
-          // A silent stream must not collect further calls.
+          // Close the stream if nothing has arrived on it since this call, so that later calls use a new one.
           if (link.received === received) this.#fail(link, `no response within ${peerCallMsMax} ms`);
         },
       };
@@ -129,9 +129,9 @@ export class PeerCalls {
     });
     const link: Link = { to, channel, calls, pending: new Map(), received: 0 };
     this.#links.set(to, link);
-    this.#count += 1;
+    this.#lastId += 1;
     const hello = { clusterId: cluster.clusterId, from: nodeId, fromEpoch: own.epoch, to };
-    stream.write({ hello, streamNumber: this.#count, calls: [] });
+    stream.write({ hello, streamNumber: this.#lastId, calls: [] });
     return link;
   }
 

@@ -36,8 +36,8 @@ export class BatchOpener {
   readonly #context: OpenerContext;
   readonly #shared: SharedOpening;
   /** The batches that wait for a group, the oldest first. Between two turns, they wait only if all groups are in flight. */
-  readonly #members: Member[] = [];
-  #memberBytes = 0;
+  readonly #awaitingGroup: Member[] = [];
+  #awaitingGroupBytes = 0;
   #groupsInFlight = 0;
   /** The memory of the groups that have ended. A new buffer for each group would cost the event loop more than all else. */
   readonly #freeMemory: SharedArrayBuffer[] = [];
@@ -61,7 +61,7 @@ export class BatchOpener {
     return this.#shared.offer(toOpen) ?? this.#openInMainThread(toOpen);
   }
 
-  /** The small batches do not wait for the end of the turn. */
+  /** Opens the waiting small batches now, instead of at the end of this turn of the event loop. */
   hurry(): void {
     this.#shared.resolveAll();
   }
@@ -74,23 +74,25 @@ export class BatchOpener {
   #openInWorker(toOpen: BatchToOpen): Promise<PreparedBatch> {
     const { batch, codec } = toOpen;
     const suitsGroup = codec === batchCodec(batch, 0) && batch.length < openingGroupBytesMax;
-    return suitsGroup && this.#memberBytes < awaitingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
+    return suitsGroup && this.#awaitingGroupBytes < awaitingGroupBytesMax
+      ? this.#openInGroup(toOpen)
+      : this.#openAlone(toOpen);
   }
 
   get #hasRoomForGroup(): boolean {
     return this.#groupsInFlight < openingGroupsPerThread * Math.max(1, this.#context.workerPool.threads);
   }
 
-  #join(toOpen: BatchToOpen): Promise<PreparedBatch> {
+  #openInGroup(toOpen: BatchToOpen): Promise<PreparedBatch> {
     return new Promise((resolve) => {
-      this.#members.push({ toOpen, resolve });
-      this.#memberBytes += toOpen.batch.length;
-      if (this.#memberBytes >= openingGroupBytesMin && this.#hasRoomForGroup) this.#sendGroup();
-      this.#watchTurn();
+      this.#awaitingGroup.push({ toOpen, resolve });
+      this.#awaitingGroupBytes += toOpen.batch.length;
+      if (this.#awaitingGroupBytes >= openingGroupBytesMin && this.#hasRoomForGroup) this.#sendGroup();
+      this.#sendAtEndOfTurn();
     });
   }
 
-  #watchTurn(): void {
+  #sendAtEndOfTurn(): void {
     if (this.#awaitsEndOfTurn) return;
     this.#awaitsEndOfTurn = true;
     this.#context.timers.soon(() => {
@@ -100,7 +102,7 @@ export class BatchOpener {
   }
 
   #sendGroups(): void {
-    while (this.#members.length > 0 && this.#hasRoomForGroup) this.#sendGroup();
+    while (this.#awaitingGroup.length > 0 && this.#hasRoomForGroup) this.#sendGroup();
   }
 
   #sendGroup(): void {
@@ -109,15 +111,15 @@ export class BatchOpener {
     const bytes = Buffer.from(memory);
     let at = 0;
     let count = 0;
-    for (const { toOpen } of this.#members) {
+    for (const { toOpen } of this.#awaitingGroup) {
       if (at >= openingGroupBytesMax) break;
       // `set` would copy into shared memory byte by byte.
       bytes.fill(toOpen.batch, at, at + toOpen.batch.length);
       at += toOpen.batch.length;
       count += 1;
     }
-    const members = this.#members.splice(0, count);
-    this.#memberBytes -= at;
+    const members = this.#awaitingGroup.splice(0, count);
+    this.#awaitingGroupBytes -= at;
     const ended = (times: ReadTimesOutput | undefined): void => {
       this.#groupsInFlight -= 1;
       this.#freeMemory.push(memory);
@@ -151,7 +153,7 @@ function inputOf({ batch, codec, batchBytesMax, keylessMax }: BatchToOpen, outpu
   return { batch, codec, batchBytesMax, keylessMax, outputBytesMax, ratioMax: DECOMPRESSION_LIMITS.ratioMax };
 }
 
-/** The batch was not stored, so the client may send it again. */
+/** Converts a failure of the worker pool into a retriable error, because the batch was not stored. */
 function unprepared(error: unknown): PreparedBatch {
   if (!(error instanceof WorkerError)) throw error;
   const faultCode = error.code === 'closed' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.KAFKA_STORAGE_ERROR;

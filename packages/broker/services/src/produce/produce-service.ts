@@ -94,7 +94,7 @@ export class ProduceService {
     return new StreamRights(this.#context, caller, 'write', onLost);
   }
 
-  /** Before the broker gives up its partitions. A producer with `acks=0` would not send these batches again. */
+  /** Appends the waiting batches before the broker gives up its partitions. A producer with `acks=0` would not send them again. */
   appendWaiting(): void {
     this.#wide.appendAll();
     this.#context.opener.hurry();
@@ -136,7 +136,7 @@ export class ProduceService {
     }
   }
 
-  /** After the last slot has begun. Returns false if the request completed at once. */
+  /** Waits for the acknowledgements, once all partitions have begun their appends. False if the request has completed at once. */
   #await(request: ProduceRequest, delayed: DelayedProduce, respond: Respond): boolean {
     const { waiting } = this.#context;
     if (!delayed.isOpen) {
@@ -382,7 +382,7 @@ function failure(error: ErrorCode, message?: string): ProduceResult {
   };
 }
 
-/** A batch with a guard joins many small appends, each of which is awaited, so it must not wait for other requests. */
+/** The request's size, by which the log decides to gather writes. 0 for conditional appends, which must not wait for other requests. */
 function gatherBytesOf({ guard, partitions }: ProduceRequest): number {
   return guard === undefined ? partitions.reduce((sum, { batches }) => sum + (batches?.length ?? 0), 0) : 0;
 }

@@ -3,7 +3,7 @@
  * loop reads further requests. The event loop never waits for a worker: at the end of the turn it opens all that is left, also a batch on
  * which a worker is still working. So a worker that is slow, missing or dead delays nothing.
  *
- * The members have successive numbers, and none outlasts the turn of the event loop in which it was offered.
+ * A member is a batch in the ring. Members have successive numbers, and none outlasts the turn in which it was offered.
  */
 import { assert, CodecId, WorkerError } from '@ottla/base';
 import { BATCH_RING_SLOTS, BatchRing, batchCodec, serveRingTask } from '@ottla/record-batch';
@@ -77,12 +77,12 @@ export class SharedOpening {
     this.#resolve(ring, this.#members.length);
   }
 
-  /** The event loop needs one of the cores, and other tasks need a thread. */
+  /** One less than the pool has: the event loop needs a core, and other tasks need a thread. */
   get #workersMax(): number {
     return this.#context.workerPool.threads - 1;
   }
 
-  /** A worker that dies while it opens a batch blocks that slot for good. */
+  /** The ring. It is replaced if it is idle but has no free slot, because a worker that dies blocks its slot for good. */
   #usableRing(): { readonly ring: BatchRing; readonly bytes: Buffer } {
     const isUnused = this.#workers === 0 && this.#members.length === 0;
     if (this.#shared === undefined || (isUnused && !this.#shared.ring.hasFreeSlot)) {

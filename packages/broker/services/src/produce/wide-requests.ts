@@ -24,7 +24,7 @@ interface Waiting {
   from: number;
 }
 
-/** The partitions of a transaction stay together, because those of one turn share a call to its coordinator. */
+/** Whether a request is sliced. A transactional one is not, because the partitions of one turn share a call to the coordinator. */
 function isWide({ partitions, transactionalId = '' }: ProduceRequest): boolean {
   return partitions.length > batchesAppendedPerTurnMax && transactionalId === '';
 }
@@ -36,7 +36,7 @@ export class WideRequests {
   readonly #waiting: Waiting[] = [];
   #bytes = 0;
   #isRunning = false;
-  #smallOpen = 0;
+  #smallRequestsInFlight = 0;
   #endPause: (() => void) | undefined;
   #nextPauseMs = 0;
 
@@ -69,7 +69,8 @@ export class WideRequests {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       if (isWide(first.request)) {
         await backgroundStep(this.#context);
-        if (this.#smallOpen > 0 && this.#context.clock.monotonicMs() >= this.#nextPauseMs) await this.#pause();
+        if (this.#smallRequestsInFlight > 0 && this.#context.clock.monotonicMs() >= this.#nextPauseMs)
+          await this.#pause();
       }
       this.#appendSlice();
     }
@@ -82,7 +83,7 @@ export class WideRequests {
     const { request, from } = first;
     const end = request.partitions.length;
     first.from = isWide(request) ? Math.min(end, from + batchesPerSlice) : end;
-    // Before the append, whose response may bring the next request.
+    // Dequeue before the append, because its response may bring the next request.
     if (first.from === end) {
       this.#waiting.shift();
       this.#count(first.topics, -1);
@@ -91,14 +92,14 @@ export class WideRequests {
     first.append(from, first.from);
   }
 
-  /** Another request awaits its acknowledgement. That takes four turns of the event loop, which are short without slices. */
+  /** A small request awaits its acknowledgement. Slices pause meanwhile, because they would lengthen the four turns that this takes. */
   smallBegan(): void {
-    this.#smallOpen += 1;
+    this.#smallRequestsInFlight += 1;
   }
 
   smallEnded(): void {
-    this.#smallOpen -= 1;
-    if (this.#smallOpen === 0) this.#endPause?.();
+    this.#smallRequestsInFlight -= 1;
+    if (this.#smallRequestsInFlight === 0) this.#endPause?.();
   }
 
   /** Pauses take at most half of the time, and far less on a node that always has open requests. */
@@ -111,7 +112,7 @@ export class WideRequests {
         const nowMs = clock.monotonicMs();
         timer.cancel();
         this.#endPause = undefined;
-        this.#nextPauseMs = nowMs + (this.#smallOpen > 0 ? sliceRunMs : nowMs - startMs);
+        this.#nextPauseMs = nowMs + (this.#smallRequestsInFlight > 0 ? sliceRunMs : nowMs - startMs);
         timers.soon(resolve);
       };
     });
@@ -125,7 +126,7 @@ export class WideRequests {
     }
   }
 
-  /** A topic may become known between two requests, and a client may then change from its name to its id. */
+  /** Both the names and the ids of the topics, because a client may switch from one to the other between two requests. */
   #topicsOf(items: readonly ProducePartition[]): Set<string> {
     const topics = new Set<string>();
     for (const { topic } of items) {

@@ -11,7 +11,7 @@ const dayMs = 86_400_000;
 /** By the name of the zone in lower case, so there are a few hundred at most. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** The first run behind `afterMs`. Throws if there is none. */
+/** The first run after `afterMs`. Throws if there is none. */
 export function nextCronMs(fields: CronFieldCollection, timeZone: string, afterMs: number): number {
   for (let fromMs = afterMs; fromMs < afterMs + cronSearchYearsMax * 366 * dayMs; ) {
     const runMs = nextByNearOffsets(fields, timeZone, fromMs);

@@ -11,14 +11,14 @@ export interface Times {
   readonly everyMs: number;
 }
 
-/** The last run that is due, the number of earlier ones that it replaces, and the run behind it. */
+/** The last run that is due, the number of earlier ones that it replaces, and the next run. */
 export interface DueRun {
   readonly plannedMs: number;
   readonly missed: number;
   readonly nextMs: number;
 }
 
-/** The first planned time behind `afterMs`. Throws if the expression is invalid, or has no such time. */
+/** The first planned time after `afterMs`. Throws if the expression is invalid, or has no such time. */
 export async function nextRunMs(times: Times, afterMs: number): Promise<number> {
   return times.cron === '' ? afterMs + times.everyMs : (await parseCron(times))(afterMs);
 }
@@ -50,7 +50,7 @@ export async function dueRun(times: Times, plannedMs: number, nowMs: number): Pr
   return { plannedMs: lastMs, missed: missedRunsCountedMax, nextMs: runAfter(nowMs) };
 }
 
-/** Resolves with the function that gives the first run behind a time. */
+/** Resolves with the function that gives the first run after a time. */
 async function parseCron({ cron, timeZone, name }: Times): Promise<(afterMs: number) => number> {
   const { CronExpressionParser } = await import('cron-parser');
   // With the seed, "H" means the same time on all nodes.

@@ -32,7 +32,7 @@ export function recordProblem(
   );
 }
 
-/** A key changes with each run, so most of them are parsed once. */
+/** Caches the runs per second of each stored schedule. An entry is replaced when its schedule runs or changes. */
 const rates = new WeakMap<KeyState, number>();
 
 function rateOf(key: KeyState): number {
@@ -41,7 +41,7 @@ function rateOf(key: KeyState): number {
   return rate;
 }
 
-/** Schedules that are set at the same moment can pass a limit together. */
+/** The error if the schedule would exceed a limit of its topic or the cluster. Schedules set at the same moment can evade it. */
 export function limitProblem(image: MetadataImage, schedule: StoredSchedule): ProtocolOutcome | undefined {
   const [own, prefix] = [schedule.name, ''].map((name) => schedulePath(schedule.topicId, name)) as [string, string];
   const others = scheduleKeys(image).filter(({ path }) => path !== own);

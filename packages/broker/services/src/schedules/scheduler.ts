@@ -52,7 +52,7 @@ export class Scheduler implements HostedCoordinator {
     const hasNewPhase = standby?.before?.phase !== standby?.after?.phase;
     if (hasNewPhase) for (const entry of this.#entries.values()) forgetRun(entry);
     if (!this.#hasListed || hasNewPhase || partitions.length > 0 || topicsDeleted.length > 0) this.topicChanged();
-    for (const { key } of coordination?.keys ?? []) if (key.startsWith(schedulesPrefix)) this.#examine(key);
+    for (const { key } of coordination?.keys ?? []) if (key.startsWith(schedulesPrefix)) this.#scheduleStep(key);
   }
 
   topicChanged(): void {
@@ -60,7 +60,7 @@ export class Scheduler implements HostedCoordinator {
       ? [...this.#entries.keys()]
       : scheduleKeys(this.#context.metadata.image()).map(({ path }) => path);
     this.#hasListed = true;
-    for (const path of paths) this.#examine(path);
+    for (const path of paths) this.#scheduleStep(path);
   }
 
   endWaits(): void {
@@ -72,8 +72,8 @@ export class Scheduler implements HostedCoordinator {
     this.endWaits();
   }
 
-  /** A step that is in progress may have read the old state, so another one follows it at once. */
-  #examine(path: string): void {
+  /** Schedules a step for this schedule now. If one is running, it may have read the old state, so another follows it. */
+  #scheduleStep(path: string): void {
     if (this.#isStopped) return;
     const entry: Entry = this.#entries.get(path) ?? {
       path,
@@ -171,7 +171,7 @@ function afterDeletion(image: MetadataImage, schedule: StoredSchedule): StoredSc
   return isUndone(next, schedule) ? undefined : scheduleFor(next, schedule);
 }
 
-/** A clock that was 30 days ahead for a moment has planned the next run of an hourly schedule in 30 days. */
+/** Whether the stored next run is too far away, as when a clock that was briefly 30 days ahead has planned an hourly run. */
 async function isPlannedTooLate(entry: Entry, schedule: StoredSchedule, nowMs: number): Promise<boolean> {
   const { nextMs } = schedule;
   if (entry.checked?.nextMs === nextMs && entry.checked.atMs <= nowMs) return false;

@@ -40,7 +40,7 @@ const noLeader = outcome(
 );
 const changedMeanwhile = outcome(ErrorCode.REQUEST_TIMED_OUT, 'The schedule was changed at the same time; try again.');
 
-/** Changes and lists schedules. Who may write to a topic may plan writes to it. */
+/** Changes and lists schedules. A change needs the `write` permission on the topic. */
 export class SchedulesService {
   readonly #context: SchedulesContext;
 
@@ -73,7 +73,7 @@ export class SchedulesService {
     const refusal =
       recordProblem(image, defaults, topic.name, after) ?? (hasSameTimes ? undefined : limitProblem(image, after));
     if (refusal !== undefined) return failure(refusal);
-    // All processes of a program may set it at their start.
+    // Store nothing if the schedule is unchanged, because every process of a program may set it at its start.
     const hasSameOptions = JSON.stringify(before?.options) === JSON.stringify(record.options);
     if (hasSameTimes && hasSameOptions && before.key === record.key && before.value === record.value)
       return { ok: true, reply: nextMs };

@@ -32,8 +32,8 @@ export interface PartitionProducers {
  */
 export class ProducersService {
   readonly #context: ProducersContext;
-  #next = 0;
-  #end = 0;
+  #nextId = 0;
+  #blockEndId = 0;
   #refill: Promise<ProtocolOutcome> | undefined;
   #waiters = 0;
 
@@ -60,22 +60,22 @@ export class ProducersService {
 
   /** An unused id. Undefined if the block is used up; then the next one is requested. */
   takeId(): number | undefined {
-    if (this.#next >= this.#end) {
+    if (this.#nextId >= this.#blockEndId) {
       void this.#requestBlock();
       return undefined;
     }
-    this.#next += 1;
-    return this.#next - 1;
+    this.#nextId += 1;
+    return this.#nextId - 1;
   }
 
-  /** The logs of a standby get the producers of another cluster, which may have the ids of this block. */
+  /** Discards the rest of the block. A standby's logs receive the producers of another cluster, which may use the same ids. */
   dropIds(): void {
-    this.#next = this.#end;
+    this.#nextId = this.#blockEndId;
   }
 
   /** Waits until this broker has unused ids. */
   async stockIds(): Promise<ProtocolOutcome> {
-    if (this.#next < this.#end) return success;
+    if (this.#nextId < this.#blockEndId) return success;
     if (this.#waiters >= producerIdWaitersMax) return outcome(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     this.#waiters += 1;
     try {
@@ -108,8 +108,8 @@ export class ProducersService {
         : await metadata.submit({ kind: 'allocateProducerIds', brokerId: nodeId, brokerEpoch });
     if (result?.kind !== 'committed' || result.reply.outcome.code !== ErrorCode.NONE)
       return outcome(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
-    this.#next = result.reply.firstProducerId;
-    this.#end = result.reply.firstProducerId + result.reply.count;
+    this.#nextId = result.reply.firstProducerId;
+    this.#blockEndId = result.reply.firstProducerId + result.reply.count;
     return success;
   }
 }

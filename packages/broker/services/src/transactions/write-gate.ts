@@ -59,7 +59,7 @@ export class WriteGate {
 
   /** Calls `proceed` once, immediately or after the coordinator's response. Writes of one producer keep their order. */
   enter(partition: Partition, writer: TransactionWriter, bytes: number, proceed: (pass: WritePass) => void): void {
-    const known = this.#of(partition, writer.producerId).find(
+    const known = this.#verificationsOf(partition, writer.producerId).find(
       (one) => one.writer.producerEpoch === writer.producerEpoch,
     );
     if (known === undefined && stateInLog(partition, writer) !== undefined) {
@@ -86,16 +86,16 @@ export class WriteGate {
 
   /** A marker was appended. One that has the next epoch belongs to the transaction before that epoch. */
   markerWritten(partition: Partition, marker: ProducerEpoch & { readonly hasNextEpoch: boolean }): void {
-    for (const verification of this.#of(partition, marker.producerId))
+    for (const verification of this.#verificationsOf(partition, marker.producerId))
       if (!marker.hasNextEpoch || marker.producerEpoch > verification.writer.producerEpoch)
         verification.isOutdated = true;
   }
 
-  #of(partition: Partition, producerId: number): readonly Verification[] {
+  #verificationsOf(partition: Partition, producerId: number): readonly Verification[] {
     return this.#verifications.get(partition)?.get(producerId) ?? [];
   }
 
-  #set(partition: Partition, producerId: number, verifications: Verification[]): void {
+  #setVerifications(partition: Partition, producerId: number, verifications: Verification[]): void {
     const byProducer = this.#verifications.get(partition) ?? new Map<number, Verification[]>();
     if (verifications.length > 0) byProducer.set(producerId, verifications);
     else byProducer.delete(producerId);
@@ -107,16 +107,16 @@ export class WriteGate {
     const { producerId, producerEpoch, verifyOnly, transactionalId } = writer;
     const { leaderEpoch } = partition;
     const verification = { partition, writer, leaderEpoch, waiting: [], code: tryAgain, isOutdated: false, passes: 0 };
-    this.#set(partition, producerId, [...this.#of(partition, producerId), verification]);
+    this.#setVerifications(partition, producerId, [...this.#verificationsOf(partition, producerId), verification]);
     const key = `${producerId} ${producerEpoch} ${verifyOnly} ${transactionalId}`;
     const unsent = this.#unsent.get(key) ?? [];
-    if (unsent.length === 0) this.#context.soon(() => void this.#ask(key, writer));
+    if (unsent.length === 0) this.#context.soon(() => void this.#askCoordinator(key, writer));
     unsent.push(verification);
     this.#unsent.set(key, unsent);
     return verification;
   }
 
-  async #ask(key: string, writer: TransactionWriter): Promise<void> {
+  async #askCoordinator(key: string, writer: TransactionWriter): Promise<void> {
     const verifications = this.#unsent.get(key) ?? [];
     this.#unsent.delete(key);
     const partitions = verifications.map(({ partition }) => ({
@@ -136,7 +136,7 @@ export class WriteGate {
     }
   }
 
-  /** A refusal is final, so that the next write asks the coordinator again. */
+  /** The pass for one write. A refused pass is used up at once, so that the next write asks the coordinator again. */
   #passOf(verification: Verification): WritePass {
     if (verification.code === ErrorCode.NONE) return { use: () => this.#use(verification) };
     const code = this.#use(verification);
@@ -147,10 +147,10 @@ export class WriteGate {
     const { partition, writer } = verification;
     verification.passes -= 1;
     if (verification.passes === 0)
-      this.#set(
+      this.#setVerifications(
         partition,
         writer.producerId,
-        this.#of(partition, writer.producerId).filter((one) => one !== verification),
+        this.#verificationsOf(partition, writer.producerId).filter((one) => one !== verification),
       );
     const isOutdated = verification.isOutdated || partition.leaderEpoch !== verification.leaderEpoch;
     return (

@@ -43,7 +43,7 @@ export class Applier {
 
   take(what: ToApply): void {
     this.#waiting.push(what);
-    this.#go();
+    this.#applyWaiting();
   }
 
   /** Applies nothing more. */
@@ -52,7 +52,7 @@ export class Applier {
     this.#waiting = [];
   }
 
-  #go(): void {
+  #applyWaiting(): void {
     while (!this.#isRestoring && !this.#isStopped) {
       const next = this.#waiting.shift();
       if (next === undefined) return;
@@ -75,7 +75,7 @@ export class Applier {
       this.#applied = snapshot.index;
       this.#isRestoring = false;
       this.#apply(then);
-      this.#go();
+      this.#applyWaiting();
     } catch (error) {
       this.#options.failed(error);
     }

@@ -1,11 +1,11 @@
 /**
- * Gives `RaftNode` its ticks with few wake-ups of the process. Ticks that have no effect are made up for before the next input.
+ * Gives `RaftNode` its ticks with few wake-ups of the process. Ticks without an effect get no timer; they run before the next input.
  *
  * A follower whose heartbeats arrive in time sets its timer only to the next multiple of `quietTicksMax` ticks, where other periodic checks
  * run anyway (`alignedTimers`). A timer that each heartbeat postponed would save nothing, because Node also wakes for a cancelled timer.
  * Once a heartbeat is overdue, each tick has its timer, so the election timeout ends on time.
  *
- * The ticks of a leader move towards the multiples of their pause for the same reason. Those of followers do not, because nodes that
+ * A leader shifts its ticks towards multiples of their interval, also to share wake-ups. Followers do not, because nodes that
  * share a clock would campaign at the same moment.
  */
 import { nextMultipleMs, type Platform, type Repeater, repeat, untilWoken } from '@ottla/base';

@@ -14,8 +14,8 @@ export interface VoterDirectoriesOptions {
 }
 
 /**
- * Requests pass from any directory. If node 3 was down while node 2 got a new disk, only the appends of node 2 as the leader can tell it
- * about that.
+ * The messages that count only from the recorded directory: votes and acknowledgements. Requests pass from any directory. If node 3 was
+ * down while node 2 got a new disk, only the appends of node 2 as the leader can tell it about that.
  */
 const isCounted: Readonly<Record<Message['kind'], boolean>> = {
   preVote: false,
@@ -46,7 +46,7 @@ export class VoterDirectories {
     this.#seen.set(id, options.own);
   }
 
-  /** For a change of the membership, which keeps the directories that it has already. */
+  /** The directories that the next membership change may record. It does not replace those that the membership has already. */
   get recordable(): ReadonlyMap<NodeId, string> {
     return this.#options.mayRecord() ? this.#seen : new Map();
   }

@@ -13,6 +13,7 @@ export interface StalledLearner {
   readonly match: number;
 }
 
+/** A learner's progress as a string to compare, and since when it has not changed. */
 interface Mark {
   readonly text: string;
   readonly sinceMs: number;

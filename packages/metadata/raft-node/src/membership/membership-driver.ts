@@ -74,14 +74,14 @@ export class MembershipDriver {
   ): Promise<DriveOutcome> {
     const drive = { voters, leaving, learners, endMs: this.#nowMs() + withinMs, isCancelled };
     return (
-      (await this.#takeIn(drive)) ??
+      (await this.#addLearners(drive)) ??
       (await this.#untilCaughtUp(drive)) ??
       (await this.#changeVoters(drive)) ?? { kind: 'done' }
     );
   }
 
   /** New members become learners. Learners with another address get the new one. */
-  async #takeIn(drive: Drive): Promise<DriveOutcome | undefined> {
+  async #addLearners(drive: Drive): Promise<DriveOutcome | undefined> {
     const settled = await this.#until(drive, isSettled);
     if (settled !== undefined) return settled;
     const { voters } = drive;

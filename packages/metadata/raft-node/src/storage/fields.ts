@@ -75,7 +75,7 @@ export class FieldReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   #at = 0;
-  #isWell = true;
+  #isValid = true;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
@@ -84,7 +84,7 @@ export class FieldReader {
 
   /** Whether all fields were present and no bytes are left. */
   get isWhole(): boolean {
-    return this.#isWell && this.#at === this.#bytes.byteLength;
+    return this.#isValid && this.#at === this.#bytes.byteLength;
   }
 
   get hasMore(): boolean {
@@ -99,7 +99,7 @@ export class FieldReader {
     if (!this.#has(8)) return 0;
     const value = this.#view.getUint32(this.#at) * twoToThe32 + this.#view.getUint32(this.#at + 4);
     this.#at += 8;
-    if (!Number.isSafeInteger(value)) this.#isWell = false;
+    if (!Number.isSafeInteger(value)) this.#isValid = false;
     return value;
   }
 
@@ -112,7 +112,7 @@ export class FieldReader {
   text(): string {
     const length = this.number();
     if (length > storedTextBytesMax || !this.#has(length)) {
-      this.#isWell = false;
+      this.#isValid = false;
       return '';
     }
     this.#at += length;
@@ -127,7 +127,7 @@ export class FieldReader {
   }
 
   #has(count: number): boolean {
-    if (this.#at + count > this.#bytes.byteLength) this.#isWell = false;
-    return this.#isWell;
+    if (this.#at + count > this.#bytes.byteLength) this.#isValid = false;
+    return this.#isValid;
   }
 }

@@ -138,7 +138,7 @@ async function bootstrap(
   return withStorage(options, store, { bootstrap, state, stored, pieces, broken: new Map() });
 }
 
-/** Nothing, or the legacy log as a snapshot in the first slot. */
+/** The first content of a store: an empty log, or the legacy log as a snapshot in the first slot. */
 function beginning(
   membership: Membership,
   legacy: LegacyLog | undefined,

@@ -71,7 +71,7 @@ export class RaftStorage {
       operations.push(this.#putPiece(slot, piece));
       bytes += piece.byteLength;
       if (bytes < snapshotBatchBytes) continue;
-      if (!(await this.#durable(operations))) return 'failed';
+      if (!(await this.#writeDurably(operations))) return 'failed';
       operations = [];
       bytes = 0;
     }
@@ -80,8 +80,8 @@ export class RaftStorage {
       this.#delete([slot]);
       return 'overtaken';
     }
-    this.#point(slot, operations);
-    return (await this.#durable(operations)) ? 'saved' : 'failed';
+    this.#markAsNewest(slot, operations);
+    return (await this.#writeDurably(operations)) ? 'saved' : 'failed';
   }
 
   /** Deletes the entries below `first`, except those that no stored snapshot contains (INV-STORE-2). */
@@ -165,7 +165,7 @@ export class RaftStorage {
     assert(slot.snapshot.index === snapshot.index, 'what is installed was received');
     assert(reachOf(slot) === snapshot.bytes, 'what is installed was received to its end');
     operations.push(...entryDeletions(this.#state.first, this.#state.last + 1));
-    this.#point(slot, operations);
+    this.#markAsNewest(slot, operations);
     const last = snapshot.index;
     this.#state = { ...this.#state, first: (last + 1) as LogIndex, last };
     for (const old of this.#slots.below(snapshot.index, new Set())) this.#forget(old, operations);
@@ -185,7 +185,7 @@ export class RaftStorage {
   }
 
   /** From now on this is the newest snapshot. */
-  #point(slot: Slot, operations: KeyValueOperation[]): void {
+  #markAsNewest(slot: Slot, operations: KeyValueOperation[]): void {
     const { number, snapshot } = slot;
     const value = seal(descriptionKey, encodeDescription({ slot: number, snapshot }), this.#crc32c);
     operations.push({ kind: 'put', key: descriptionKey, value });
@@ -206,7 +206,7 @@ export class RaftStorage {
     if (operations.length > 0) this.#queue.add({ operations, state: this.#state, done: nothing });
   }
 
-  /** A snapshot that is being read is deleted afterwards. */
+  /** Adds the operations that delete a snapshot. One that is being read is only marked, and its last reader deletes it. */
   #forget(slot: Slot, operations: KeyValueOperation[]): void {
     slot.isDue = slot.readers > 0;
     if (slot.isDue) return;
@@ -214,8 +214,8 @@ export class RaftStorage {
     this.#slots.forget(slot);
   }
 
-  /** Whether it became durable. */
-  #durable(operations: readonly KeyValueOperation[]): Promise<boolean> {
+  /** Queues the operations, and resolves with whether they became durable. */
+  #writeDurably(operations: readonly KeyValueOperation[]): Promise<boolean> {
     return new Promise((resolve) => {
       this.#queue.add({ operations, state: this.#state, done: () => resolve(true), dropped: () => resolve(false) });
     });

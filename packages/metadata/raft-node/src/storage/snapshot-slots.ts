@@ -74,7 +74,7 @@ export class SnapshotSlots {
     );
   }
 
-  /** Complete snapshots that end below `index` and have no readers. */
+  /** Complete snapshots that end below `index`, except those whose index is in `inUse`. */
   below(index: LogIndex, inUse: ReadonlySet<number>): readonly Slot[] {
     return [...this.#slots.values()].filter(
       (slot) =>

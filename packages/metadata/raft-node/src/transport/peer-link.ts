@@ -57,7 +57,7 @@ export class PeerLink {
   #failures = 0;
   #timer: Timer | undefined;
   /** Runs while a frame has no response. */
-  #silence: Timer | undefined;
+  #heartbeatTimer: Timer | undefined;
   /** Additional milliseconds for large frames. */
   #graceMs = 0;
   /** Successive streams that were closed because the other node did not respond in time. */
@@ -161,21 +161,21 @@ export class PeerLink {
 
   #expectHeartbeat(stream: RpcStream<DeliverRequest>, frame: readonly Queued[]): void {
     this.#graceMs += frame.reduce((sum, { bytes }) => sum + bytes, 0) / linkBytesPerMsMin;
-    this.#silence ??= this.#waitForHeartbeat(stream, linkSilenceMsMax);
+    this.#heartbeatTimer ??= this.#waitForHeartbeat(stream, linkSilenceMsMax);
   }
 
   #waitForHeartbeat(stream: RpcStream<DeliverRequest>, ms: number): Timer {
     return this.#options.timers.after(ms, () => {
-      const graceMs = this.#graceMs + (this.#isLate ? 0 : this.#moreMs);
+      const graceMs = this.#graceMs + (this.#isLate ? 0 : this.#extraWaitMs);
       this.#graceMs = 0;
       this.#isLate = true;
-      this.#silence = graceMs >= 1 ? this.#waitForHeartbeat(stream, graceMs) : undefined;
-      if (this.#silence === undefined) this.#onSilence(stream);
+      this.#heartbeatTimer = graceMs >= 1 ? this.#waitForHeartbeat(stream, graceMs) : undefined;
+      if (this.#heartbeatTimer === undefined) this.#onSilence(stream);
     });
   }
 
   /** The additional time for a late response. */
-  get #moreMs(): number {
+  get #extraWaitMs(): number {
     return Math.min(linkSilenceMsMax * this.#silentStreams, linkSilenceMsMost - linkSilenceMsMax);
   }
 
@@ -187,8 +187,8 @@ export class PeerLink {
   }
 
   #stopWaiting(): void {
-    this.#silence?.cancel();
-    this.#silence = undefined;
+    this.#heartbeatTimer?.cancel();
+    this.#heartbeatTimer = undefined;
     this.#graceMs = 0;
     this.#isLate = false;
   }
@@ -200,7 +200,7 @@ export class PeerLink {
     this.#stopWaiting();
     if (!this.#isFull) return;
     this.#graceMs = graceMs;
-    this.#silence = this.#waitForHeartbeat(stream, linkSilenceMsMax);
+    this.#heartbeatTimer = this.#waitForHeartbeat(stream, linkSilenceMsMax);
   }
 
   /** The first response is the welcome, the others are heartbeats. */

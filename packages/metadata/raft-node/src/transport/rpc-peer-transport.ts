@@ -61,7 +61,7 @@ export class RpcPeerTransport implements PeerTransport {
    */
   readonly #announcedAddresses: Map<NodeId, string>;
   /** Members that have contacted this node before its start. */
-  readonly #early = new Set<NodeId>();
+  readonly #contactedBeforeStart = new Set<NodeId>();
   #receiver: PeerReceiver | undefined;
   /** Functions that end the incoming streams. */
   readonly #incoming = new Set<() => void>();
@@ -82,9 +82,9 @@ export class RpcPeerTransport implements PeerTransport {
 
   start(receiver: PeerReceiver): Promise<void> {
     this.#receiver = receiver;
-    // They wait before they try again, unless they learn that this node is running.
-    for (const id of this.#early) this.#linkTo(id);
-    this.#early.clear();
+    // Nodes that were refused before the start are backing off. A stream from this node makes them retry at once.
+    for (const id of this.#contactedBeforeStart) this.#linkTo(id);
+    this.#contactedBeforeStart.clear();
     for (const id of this.#options.announcesTo?.() ?? []) this.#linkTo(id);
     return Promise.resolve();
   }
@@ -252,7 +252,7 @@ export class RpcPeerTransport implements PeerTransport {
     if (this.#receiver === undefined || this.#isClosed) {
       stream.abort(new RpcError('unavailable', `node ${id} does not accept Raft messages now; try again shortly`));
       if (this.#isClosed) return undefined;
-      if (this.#announcedAddresses.has(from)) this.#early.add(from);
+      if (this.#announcedAddresses.has(from)) this.#contactedBeforeStart.add(from);
       return undefined;
     }
     this.#log.over(incomingLogKey(from), 'peer.accepted', { peer: from });
@@ -288,7 +288,7 @@ export class RpcPeerTransport implements PeerTransport {
   }
 }
 
-/** These texts may be stored in the membership and in the data directory. */
+/** Whether the texts of a hello are short enough. They may be stored in the membership and in the data directory. */
 function isBounded({ clusterId, address, directoryId = '' }: RaftHello): boolean {
   return Math.max(clusterId.length, directoryId.length) <= directoryIdCharsMax && address.length <= peerAddressCharsMax;
 }

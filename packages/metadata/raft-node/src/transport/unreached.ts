@@ -1,7 +1,7 @@
 /** The reason why the peer port of another node does not respond, as text for operators. Pure. */
 import type { RpcError } from '@ottla/base';
 
-/** A part of a sentence. */
+/** The reason as a clause that callers put into their own sentence. */
 export function unreachedText({ code, reason, message }: RpcError, address: string): string {
   if (code === 'deadlineExceeded') return `${address} did not respond in time`;
   // The message of that error is advice for clients.
