@@ -3,6 +3,7 @@ import { Consumer } from '@ottla/consumer';
 import { startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { avro, defineTopic, SchemaRegistry } from '@ottla/schemas';
+import { Streams, Topology } from '@ottla/streams';
 import { expect, onTestFinished, test } from 'vitest';
 
 const sale = avro<{ total: number }>({ type: 'record', name: 'Sale', fields: [{ name: 'total', type: 'int' }] });
@@ -31,4 +32,18 @@ test('without a client, the default registry is refused for another cluster than
 
   expect(() => new Producer({ bootstrapServers, valueSerializer: sale })).toThrow(/give it .* the option registry/);
   expect(() => new Consumer({ bootstrapServers, keyDeserializer: sale })).toThrow(/give it .* the option registry/);
+});
+
+test('a stream application refuses the default registry on another cluster than the local one', async () => {
+  const node = await startNode({ memory: true });
+  onTestFinished(() => node.stop());
+  const client = await node.connect();
+  await (await client.admin()).createTopics([{ name: 'totals' }, { name: 'sales' }]);
+  const topology = new Topology();
+  topology
+    .stream('totals')
+    .mapValues((text) => ({ total: Number(text) }))
+    .to(defineTopic('sales', { value: sale }));
+
+  await expect(new Streams(topology, { applicationId: 'sales', client }).start()).rejects.toThrow(/option registry/);
 });
