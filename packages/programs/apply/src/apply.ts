@@ -63,7 +63,10 @@ async function readAndPlan(
   return planChanges(file, state, pruning);
 }
 
-/** The further steps of a new topic need that topic, and new partitions need the end of the key index. */
+/**
+ * The steps that the cluster can validate in advance. Only the first one if it creates the topic or drops its key index, because the later
+ * steps would be refused until it is done.
+ */
 function stepsToValidate({ steps, fields }: Change): readonly Step[] {
   const dropsIndex = fields.some(({ name, from }) => name === keyIndexConfig && from === 'true');
   return steps[0]?.kind === 'createTopic' || dropsIndex ? steps.slice(0, 1) : steps;

@@ -27,7 +27,7 @@ interface ExportOptions {
   readonly sections?: readonly Section[] | undefined;
 }
 
-/** The empty name stands for the cluster itself. */
+/** Whether the object with this name is exported. The empty name stands for the cluster itself. */
 type Filter = (name: string) => boolean;
 
 /** Resolves with the content of the file. Objects are sorted, so two exports can be compared line by line. */

@@ -9,8 +9,8 @@ export function boundHeapGrowth(): void {
   setFlagsFromString('--heap-growing-percent=50');
 }
 
-/** Twice what V8 lets young buffers take before it collects them. */
-const roomBytes = 64 * 1024 * 1024;
+/** The heap growth to allow for receive buffers: twice what V8 lets young buffers take before it collects them. */
+const bufferRoomBytes = 64 * 1024 * 1024;
 const checkMs = 5_000;
 /** V8's own largest step. */
 const percentMax = 300;
@@ -34,12 +34,13 @@ export function adaptHeapGrowth(needsRoomForBuffers: boolean): void {
   let readersAtLastCheck = 0;
   let collections = 0;
   let relaxedUntilMs = 0;
+  // The current `--heap-growing-percent`; 0 leaves the choice to V8.
   let percent = 0;
   const adapt = (): void => {
     // On a fast machine, a wave of new readers causes that many collections by itself.
-    const isWave = readers - readersAtLastCheck >= manyReaders;
+    const hasManyNewReaders = readers - readersAtLastCheck >= manyReaders;
     readersAtLastCheck = readers;
-    if (!isWave && collections > tightCollectionsMax) relaxedUntilMs = performance.now() + relaxedMs;
+    if (!hasManyNewReaders && collections > tightCollectionsMax) relaxedUntilMs = performance.now() + relaxedMs;
     collections = 0;
     const usual = needsRoomForBuffers ? percentForBuffers() : 0;
     const wanted = hasManyReaders && performance.now() >= relaxedUntilMs ? tightPercent : usual;
@@ -64,7 +65,10 @@ export function adaptHeapGrowth(needsRoomForBuffers: boolean): void {
   setInterval(adapt, checkMs).unref();
 }
 
-/** A new percentage applies from the next full collection. Until then, new sockets would lie scattered in garbage, whose pages they keep. */
+/**
+ * Forces a full collection, because a new percentage applies only from the next one. Until then, new sockets would be allocated among
+ * garbage, and would keep its pages from being freed.
+ */
 function collectSmallHeap(): void {
   if (getHeapStatistics().used_heap_size > forcedHeapBytesMax) return;
   setFlagsFromString('--expose-gc');
@@ -81,6 +85,6 @@ function isFullCollection(entry: object): boolean {
  * collection every few megabytes, which took a third of a follower's time. A large heap keeps V8's own rule, which is 0.
  */
 function percentForBuffers(): number {
-  const percent = Math.min(percentMax, Math.round((100 * roomBytes) / getHeapStatistics().used_heap_size));
+  const percent = Math.min(percentMax, Math.round((100 * bufferRoomBytes) / getHeapStatistics().used_heap_size));
   return percent < 100 ? 0 : percent;
 }

@@ -7,7 +7,9 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const semiSpaceBytesMax = 8 * 1024 * 1024;
-/** A node is under load after so many collections in a row, each within so many milliseconds of the last. An idle one would grow for nothing. */
+/**
+ * A node counts as busy after `collectionsMin` collections in a row, at most `pauseMsMax` apart. Only then may the young generation grow.
+ */
 const load = { collectionsMin: 5, pauseMsMax: 2_000 };
 
 /**

@@ -73,7 +73,7 @@ export type Reading<Result> = Pick<
   'data' | 'error' | 'refetch' | 'isFetching' | 'isFetchedAfterMount' | 'dataUpdatedAt'
 >;
 
-/** Reads a path again and again. A refusal is asked seldom, because the node logs each one. */
+/** Polls a path. It stops after a 401, and polls only once a minute after a 403, because the node logs each refusal. */
 export function useApi<Result>(target: string | undefined, everyMs: number = refreshMs): Reading<Result> {
   const query = useQuery({
     queryKey: [target],

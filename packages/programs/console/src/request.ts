@@ -33,7 +33,7 @@ export async function request(
   return (early && (await early)) ?? fetch(urlOf(target), { method, headers, body: sent, signal: signal ?? null });
 }
 
-/** The address of the page is no base: in an application, it can lack the slash at its end. */
+/** Resolves against the script's URL, because the page's URL can lack its trailing slash when the console is mounted in an application. */
 function urlOf(target: string): URL {
   const script = document.querySelector<HTMLScriptElement>('script[src*="console/early-"]');
   return new URL(`../${target}`, script?.src);

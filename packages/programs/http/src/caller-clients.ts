@@ -25,12 +25,12 @@ export class CallerClients {
   /** The user, or the address of an anonymous caller. */
   readonly #owner: string;
   readonly #clock: Clock;
-  /** The requests of each topic in `alone`. */
-  readonly #turns = new SerialQueues<string>();
+  /** Serializes the calls of `alone`, by topic. */
+  readonly #exclusiveWrites = new SerialQueues<string>();
   #admin: Admin | undefined;
   #coordination: Coordination | undefined;
   #producer: Producer | undefined;
-  #producerOfTurns: Producer | undefined;
+  #exclusiveProducer: Producer | undefined;
 
   /** `readers` has the open consumers of all callers, each with its owner. */
   constructor(node: NodeAccess, caller: Caller, readers: Map<Consumer, string>) {
@@ -61,15 +61,15 @@ export class CallerClients {
     return this.#options;
   }
 
-  /** Gives `write` a producer whose batches for this topic have no records of other requests. These wait for their turn. */
+  /** Runs `write` with a producer that no other request uses for this topic meanwhile, so an invalid record fails only its own request. */
   async alone<Result>(topic: string, write: (producer: Producer) => Promise<Result>): Promise<Result> {
-    const producer = (this.#producerOfTurns ??= this.#newProducer());
+    const producer = (this.#exclusiveProducer ??= this.#newProducer());
     const deadlineMs = this.#clock.monotonicMs() + httpRecordsMsMax / 2;
     const turn = async (): Promise<Result> => {
       if (this.#clock.monotonicMs() <= deadlineMs) return write(producer);
       throw new HttpError(503, `nothing was stored, because earlier requests for ${topic} took too long; try again`);
     };
-    return this.#turns.run(topic, turn);
+    return this.#exclusiveWrites.run(topic, turn);
   }
 
   #newProducer(): Producer {
@@ -114,12 +114,12 @@ export class CallerClients {
       this.#admin?.close(),
       this.#coordination?.close(),
       this.#producer?.close(0),
-      this.#producerOfTurns?.close(0),
+      this.#exclusiveProducer?.close(0),
     ]);
   }
 }
 
-interface Kept {
+interface PoolEntry {
   readonly clients: CallerClients;
   requests: number;
   idle: Timer | undefined;
@@ -128,8 +128,8 @@ interface Kept {
 /** Keeps clients between requests, so that the records of many requests share batches and a producer id. */
 export class ClientPool {
   readonly #node: NodeAccess;
-  /** In the order of their last use. */
-  readonly #kept = new Map<string, Kept>();
+  /** The clients of each caller, the least recently used first. */
+  readonly #entries = new Map<string, PoolEntry>();
   readonly #readers = new Map<Consumer, string>();
 
   constructor(node: NodeAccess) {
@@ -139,23 +139,23 @@ export class ClientPool {
   async with(caller: Caller, use: (clients: CallerClients) => Promise<void>): Promise<void> {
     // Rights depend on the host too, and the end of a login on its mechanism and token.
     const key = JSON.stringify([caller.principal, caller.host]);
-    const kept = this.#kept.get(key) ?? {
+    const kept = this.#entries.get(key) ?? {
       clients: new CallerClients(this.#node, caller, this.#readers),
       requests: 0,
       idle: undefined,
     };
     kept.idle?.cancel();
     kept.requests += 1;
-    this.#kept.delete(key);
-    this.#kept.set(key, kept);
+    this.#entries.delete(key);
+    this.#entries.set(key, kept);
     try {
       await use(kept.clients);
     } finally {
       kept.requests -= 1;
-      if (kept.requests === 0 && this.#kept.has(key))
+      if (kept.requests === 0 && this.#entries.has(key))
         kept.idle = this.#node.platform.timers.after(callerIdleMs, () => void this.#drop(key));
-      for (const [other, { requests }] of this.#kept) {
-        if (this.#kept.size <= idleCallersMax) break;
+      for (const [other, { requests }] of this.#entries) {
+        if (this.#entries.size <= idleCallersMax) break;
         if (requests === 0) void this.#drop(other);
       }
     }
@@ -163,12 +163,12 @@ export class ClientPool {
 
   async close(): Promise<void> {
     const readers = [...this.#readers.keys()].map((reader) => reader.close());
-    await Promise.all([...readers, ...[...this.#kept.keys()].map((key) => this.#drop(key))]);
+    await Promise.all([...readers, ...[...this.#entries.keys()].map((key) => this.#drop(key))]);
   }
 
   async #drop(key: string): Promise<void> {
-    const kept = this.#kept.get(key);
-    this.#kept.delete(key);
+    const kept = this.#entries.get(key);
+    this.#entries.delete(key);
     kept?.idle?.cancel();
     await kept?.clients.close();
   }

@@ -5,20 +5,20 @@ import { type Context, Hono } from 'hono';
 import type { HttpEnv } from './context.ts';
 import { connectProbeMsMax, connectResponseMsMax, connectWorkerKeptMs } from './limits.ts';
 
-/** The worker that was found last. Each search is a failed login in the audit log, so the result is kept. */
-interface Chosen {
+/** The cached address of a worker. Each search probes without a login, which the audit log records as a failed one. */
+interface CachedWorker {
   url: string;
   untilMs: number;
 }
 
 export function connectRoutes(): Hono<HttpEnv> {
   const routes = new Hono<HttpEnv>();
-  const chosen: Chosen = { url: '', untilMs: -Infinity };
+  const chosen: CachedWorker = { url: '', untilMs: -Infinity };
   for (const path of ['/connectors/*', '/connector-plugins/*']) routes.all(path, (c) => forward(c, chosen));
   return routes;
 }
 
-async function forward(c: Context<HttpEnv>, chosen: Chosen): Promise<Response> {
+async function forward(c: Context<HttpEnv>, chosen: CachedWorker): Promise<Response> {
   const { node, authorization, body } = c.var;
   const { pathname, search } = new URL(c.req.url);
   // Segments such as `..` are resolved now, and must not have left these paths.

@@ -15,16 +15,16 @@ export interface HttpEnv {
     readonly node: NodeAccess;
     readonly live: LiveReaders;
     readonly tokens: KeyTokens;
-    /** If it is set, the caller is its issuer, and the variables after `caller` are missing. */
+    /** The request's key token, if it has one. `caller` is then the token's issuer, and the variables after `caller` are not set. */
     readonly token: KeyToken | undefined;
     readonly caller: Caller;
     /** The caller's login, from the header or from its session. */
     readonly authorization: string | undefined;
-    /** Undefined without a session. A stream asks before each part. */
+    /** Tells whether the browser session has ended; undefined without a session. A stream calls it before it sends each part. */
     readonly hasSessionEnded: (() => boolean) | undefined;
     readonly sessions: LoginSessions;
     readonly body: Uint8Array;
-    /** For the pages of records of all requests. */
+    /** Limits how many pages of records all requests build at once. */
     readonly pages: RequestBudget;
     /** The SDKs, with the rights of the caller. */
     readonly clients: CallerClients;

@@ -59,7 +59,7 @@ export interface TopicAccess {
   readonly life: TopicLife;
   readonly partitionCount: number;
   readonly hasKeyIndex: boolean;
-  /** For each caller. */
+  /** For each caller, in order: why it may not read the topic, or undefined if it may. */
   readonly refusals: readonly (ReadRefusal | undefined)[];
 }
 
@@ -76,7 +76,7 @@ export interface NodeFacts {
   readonly requiresLogin: boolean;
   /** The origins whose pages may follow a key with a token. `*` allows all. */
   readonly allowedOrigins: readonly string[];
-  /** The first one protects new tokens. */
+  /** The secrets of key tokens. The first one encrypts new tokens; all are accepted. */
   readonly tokenSecrets: readonly string[];
   /** The Connect workers behind `/connect`. */
   readonly connectUrls: readonly string[];
@@ -121,9 +121,9 @@ export interface NodeAccess extends NodeFacts {
   networkOf(caller: Caller): RpcNetwork;
   /** The configs that apply to a topic, as far as this node knows. */
   topicConfig(topic: string): Promise<TopicConfig>;
-  /** Empty if this node knows no such topic. */
+  /** The id of a topic; empty if this node knows no such topic. */
   topicId(topic: string): Promise<string>;
-  /** Undefined on a primary or an unpaired cluster, as far as this node knows. */
+  /** Why this site is not the primary, as far as this node knows. Undefined on a primary or an unpaired cluster. */
   whyNotPrimary(): Promise<{ readonly reason: string; readonly clusterId: string } | undefined>;
   /** With `confirmsRefusal`, the node catches up with the metadata before it reports a refusal, a missing topic or a missing index. */
   readonly topicAccess: (topic: string, callers: readonly Caller[], confirmsRefusal: boolean) => Promise<TopicAccess>;
@@ -172,7 +172,7 @@ export interface RegistryAccess
   lastId(caller: Caller): Promise<number>;
   /** The items in parts, none of which is empty. A request has one listing. */
   list(request: Incoming, caller: Caller, listing: Listing, page: Page): AsyncGenerator<readonly unknown[], undefined>;
-  /** The first values as JSON, or why they cannot be decoded: at least one, and as many as a thread decodes in one job. */
+  /** Decodes a prefix of `values`: at least one, and at most one job of a decoding thread. Each result is JSON, or the reason it failed. */
   decode(caller: Caller, values: readonly FramedValue[]): Promise<readonly DecodedValue[]>;
   /** A value in JSON text, encoded with the latest version of the subject. */
   encode(caller: Caller, subject: string, json: string): Promise<SchemaJobs['encode']['result']>;

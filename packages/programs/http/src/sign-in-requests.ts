@@ -22,7 +22,7 @@ export async function signInStep(c: Context<HttpEnv>, sessions: LoginSessions, b
     throw new HttpError(400, `the body needs a Content-Length of at most ${signInBodyBytesMax}`);
   await bodies.with(incoming, async (body) => {
     const signIn = await provider.finish(responseIn(body));
-    // Without the challenge of the refusal, for which the browser would open its password dialog.
+    // Rethrow a refusal without its `WWW-Authenticate` header, which would open the browser's password dialog.
     const { principal } = await c.var.node.identify(incoming, signIn.authorization).catch((error: unknown) => {
       throw error instanceof HttpError ? new HttpError(error.status, error.message) : error;
     });

@@ -1,4 +1,4 @@
-/** The fields of those arguments whose fields are optional, so that a misspelled one would silently get its default. */
+/** The known fields of arguments with optional fields. Without a check, a misspelled field would silently get its default. */
 import type { KnownOptions } from '@ottla/client-core';
 
 type Fields = Omit<KnownOptions, 'event'>;

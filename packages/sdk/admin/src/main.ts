@@ -1,4 +1,4 @@
-/** The real network for `admin.diagnose`. The ports of a client have no plain TCP, which the Kafka addresses need. */
+/** Probes Kafka addresses for `admin.diagnose`. It uses real sockets, because the client's platform interface has no plain TCP. */
 import { connect } from 'node:net';
 import { addressText, parseAddress } from '@ottla/client-core';
 import { connectTimeoutMs } from './limits.ts';
@@ -52,7 +52,7 @@ function addressIn(response: Buffer, nodeId: number | undefined): string | undef
       at = portAt + 6 + Math.max(0, response.readInt16BE(portAt + 4));
     }
   } catch {
-    // The bytes are an alert of TLS, or only the start of a long list. A large cluster has advertised addresses.
+    // The bytes are a TLS alert, or only the start of a long broker list. The advertised address then stays unchecked.
   }
   return undefined;
 }

@@ -183,7 +183,7 @@ async function newOffsets(
   });
 }
 
-/** Undefined means the end of the partition, because no record is late enough. */
+/** The requested offset of each partition, before clamping. Undefined means its end, because no record is late enough. */
 async function wantedOffsets(
   admin: Source,
   partitions: readonly TopicPartition[],

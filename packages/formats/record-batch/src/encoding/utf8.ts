@@ -1,6 +1,6 @@
 /**
- * Header names as UTF-8. Short texts in plain code, because a pure package has no platform's encoder. What is no
- * text is read with a replacement character in place of each bad sequence, as every Kafka client does.
+ * Encodes and decodes header names as UTF-8. It is written by hand, because a pure package cannot use the platform's encoder. Invalid bytes
+ * are decoded as replacement characters.
  */
 const replacement = 0xfffd;
 

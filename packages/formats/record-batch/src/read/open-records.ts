@@ -54,7 +54,9 @@ export function openRecords(
   }
 }
 
-/** For example, a stored zstd batch may have more data after the frame with its last record, or lack the end of that frame. */
+/**
+ * Lets decompression stop once all records are complete. A stored zstd batch may have data after its last record, or an unfinished frame.
+ */
 function untilLastRecord({ outputBytesMax, ratioMax }: DecompressionLimits, recordCount: number): DecompressionBounds {
   return { outputBytesMax, ratioMax, isComplete: (records) => hasExactly(recordCount, records) };
 }

@@ -30,7 +30,7 @@ export class RecordCursor {
   readonly #baseTimestampMs: number;
   readonly #lastOffset: number;
   readonly #appendTimeMs: number | undefined;
-  #left: number;
+  #recordsLeft: number;
   #keyAt = 0;
   #keyBytes = -1;
   #valueAt = 0;
@@ -47,11 +47,11 @@ export class RecordCursor {
     this.#baseOffset = view.batchBaseOffset(bytes, at);
     this.#lastOffset = view.batchLastOffset(bytes, at);
     this.#baseTimestampMs = view.batchBaseTimestamp(bytes, at);
-    this.#left = view.batchRecordCount(bytes, at);
+    this.#recordsLeft = view.batchRecordCount(bytes, at);
     const hasAppendTime = view.batchTimestampType(bytes, at) === view.TimestampType.logAppendTime;
     this.#appendTimeMs = hasAppendTime ? view.batchMaxTimestamp(bytes, at) : undefined;
     this.offset = (this.#baseOffset - 1) as Offset;
-    if (this.#left < 0) throw malformed('the number of records is negative');
+    if (this.#recordsLeft < 0) throw malformed('the number of records is negative');
   }
 
   /**
@@ -60,11 +60,11 @@ export class RecordCursor {
    */
   next(): boolean {
     const reader = this.#reader;
-    if (this.#left === 0) {
+    if (this.#recordsLeft === 0) {
       if (reader.at !== reader.endsAt) throw malformed('bytes follow behind the last record');
       return false;
     }
-    this.#left -= 1;
+    this.#recordsLeft -= 1;
     const length = reader.length();
     this.#endsAt = reader.at + length;
     reader.skipByte();

@@ -49,7 +49,7 @@ export function timesOfRecords(bytes: Uint8Array, batch: OpenedRecords): RecordT
   let { at } = batch;
   let earliestDelta = Number.POSITIVE_INFINITY;
   let latestDelta = Number.NEGATIVE_INFINITY;
-  const absent = -1 - batch.baseTimestampMs;
+  const noTimestampDelta = -1 - batch.baseTimestampMs;
   for (let left = batch.recordCount; left > 0; left -= 1) {
     if (at + RECORD_BYTES_MIN > endsAt) throw malformed('the records end too early');
     let byte = bytes[at++] as number;
@@ -75,7 +75,7 @@ export function timesOfRecords(bytes: Uint8Array, batch: OpenedRecords): RecordT
     }
     const delta = byte < 0x80 ? (coded >>> 1) ^ -(coded & 1) : new VarintReader(bytes, timeAt, next).varlong();
     if (delta > latestDelta) latestDelta = delta;
-    if (delta < earliestDelta && delta !== absent) earliestDelta = delta;
+    if (delta < earliestDelta && delta !== noTimestampDelta) earliestDelta = delta;
     at = next;
   }
   if (at !== endsAt) throw malformed('bytes follow behind the last record');

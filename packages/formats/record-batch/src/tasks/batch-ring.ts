@@ -25,6 +25,7 @@ export class BatchRing {
       memory ?? new Uint8Array(new SharedArrayBuffer(headerBytes + BATCH_RING_SLOTS * MAIN_THREAD_BATCH_BYTES_MAX));
     this.#words = new Int32Array(this.memory.buffer, 0, headerWords);
     this.#doubles = new Float64Array(this.memory.buffer, 0, headerWords / 2);
+    // Mark every slot as finished by an imaginary earlier batch, so that it counts as free.
     if (memory === undefined) for (let number = -BATCH_RING_SLOTS; number < 0; number += 1) this.finish(number);
   }
 
@@ -90,7 +91,7 @@ export class BatchRing {
     return Atomics.load(this.#words, slotOf(number) + SlotWord.finished) === ((number + 1) | 0);
   }
 
-  /** Undefined while the batch is not finished, or if it was finished without them. */
+  /** The timestamps of a batch. Undefined while it is not finished, or if it was finished without timestamps. */
   timesOf(number: number): RecordTimes | undefined {
     if (!this.isFinished(number)) return undefined;
     const slot = slotOf(number);

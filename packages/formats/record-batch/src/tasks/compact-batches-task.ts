@@ -38,7 +38,7 @@ export interface CompactBatchesInput {
   readonly superseded: Uint8Array;
   /** Records below it are removed, whatever their keys are. Default: 0. */
   readonly startOffset?: number;
-  /** Other records from this offset on stay. */
+  /** Records at or above this offset are kept, unless they are below `startOffset`. */
   readonly endOffset: number;
   /** Tombstones whose delete horizon is at or before this time are removed. */
   readonly nowMs: number;
@@ -109,7 +109,7 @@ class RecordFilter {
   readonly #firstOffset: number;
   readonly #superseded: Uint32Array;
   /** The position in `superseded`. */
-  #next = 0;
+  #supersededIndex = 0;
 
   constructor(input: CompactBatchesInput, tools: TaskTools) {
     this.#input = input;
@@ -166,8 +166,8 @@ class RecordFilter {
       return false;
     }
     const relative = offset - this.#firstOffset;
-    while ((this.#superseded[this.#next] ?? Number.POSITIVE_INFINITY) < relative) this.#next += 1;
-    return this.#superseded[this.#next] !== relative;
+    while ((this.#superseded[this.#supersededIndex] ?? Number.POSITIVE_INFINITY) < relative) this.#supersededIndex += 1;
+    return this.#superseded[this.#supersededIndex] !== relative;
   }
 
   #open(batch: Uint8Array): Uint8Array {

@@ -5,7 +5,7 @@ import { BatchRing } from './batch-ring.ts';
 import { timesIfValid } from './read-times-task.ts';
 
 export interface ServeRingInput {
-  /** That of the ring. */
+  /** The shared memory of the ring. */
   readonly memory: Uint8Array;
   /** The task ends when nobody has woken it for that long, or after that many waits or batches. */
   readonly idleMsMax: number;

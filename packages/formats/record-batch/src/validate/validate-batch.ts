@@ -33,16 +33,16 @@ export function validateBatch(
  * The format number has the same position in all formats. So an old message is detected before its size is checked.
  */
 function checkFraming(bytes: Uint8Array, at: number, endsAt: number, rules: BatchRules): BatchFault | undefined {
-  const there = endsAt - at;
-  if (at < 0 || endsAt > bytes.length || there < batchPrefixBytes) return batchFaults.truncated;
-  const hasMagic = there > BatchField.magic;
+  const availableBytes = endsAt - at;
+  if (at < 0 || endsAt > bytes.length || availableBytes < batchPrefixBytes) return batchFaults.truncated;
+  const hasMagic = availableBytes > BatchField.magic;
   const magic = view.batchMagic(bytes, at);
   if (hasMagic && (magic === 0 || magic === 1)) return batchFaults.oldFormat;
   const size = view.batchSizeBytes(bytes, at);
   if (size < batchHeaderBytes) return batchFaults.sizeImpossible;
   if (hasMagic && magic !== batchMagic2) return batchFaults.unknownFormat;
   if (size > rules.batchBytesMax) return tooLarge(size, rules.batchBytesMax);
-  return size > there ? batchFaults.truncated : undefined;
+  return size > availableBytes ? batchFaults.truncated : undefined;
 }
 
 function tooLarge(size: number, sizeMax: number): BatchFault {

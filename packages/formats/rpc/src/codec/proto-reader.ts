@@ -135,6 +135,7 @@ export class ProtoReader {
     }
   }
 
+  /** The start of the bytes that the last `#take` has checked. */
   #start = 0;
   /** The end of the next `length` bytes, which begin at `#start`. */
   #take(length: number): number {

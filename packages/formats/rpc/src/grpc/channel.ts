@@ -66,7 +66,7 @@ export class GrpcChannel implements RpcChannel {
   constructor(ports: GrpcChannelPorts, options: RpcChannelOptions) {
     this.#ports = ports;
     this.#options = options;
-    this.#begin('calls');
+    this.#openInner('calls');
   }
 
   unary<Request, Response>(
@@ -91,7 +91,7 @@ export class GrpcChannel implements RpcChannel {
       tlsFault: () => inner.connections.tlsFault,
       released: (isReset) => {
         inner.isShortOfIds ||= (innermostCall(call)?.http2Stream?.id ?? 0) > streamIdMax;
-        this.#callOver(inner, isReset);
+        this.#onCallEnded(inner, isReset);
       },
       buffers: options.borrowsResponses === true ? this.#ports.buffers : undefined,
     });
@@ -103,27 +103,27 @@ export class GrpcChannel implements RpcChannel {
 
   close(): void {
     this.#closed = true;
-    for (const inner of [...this.#retired, ...this.#current.values()]) this.#end(inner);
+    for (const inner of [...this.#retired, ...this.#current.values()]) this.#closeInner(inner);
     this.#retired.clear();
   }
 
   #innerFor(purpose: Purpose): InnerChannel {
-    const inner = this.#current.get(purpose) ?? this.#begin(purpose);
+    const inner = this.#current.get(purpose) ?? this.#openInner(purpose);
     if (!inner.isShortOfIds && !inner.resets.isFull(this.#ports.clock.monotonicMs())) return inner;
-    const next = this.#begin(purpose);
-    if (inner.openCalls === 0) this.#end(inner);
+    const next = this.#openInner(purpose);
+    if (inner.openCalls === 0) this.#closeInner(inner);
     else this.#retired.add(inner);
     return next;
   }
 
-  #callOver(inner: InnerChannel, isReset: boolean): void {
+  #onCallEnded(inner: InnerChannel, isReset: boolean): void {
     inner.openCalls -= 1;
     inner.connections.callOver();
     if (isReset) inner.resets.add(this.#ports.clock.monotonicMs());
-    if (inner.openCalls === 0 && this.#retired.delete(inner)) this.#end(inner);
+    if (inner.openCalls === 0 && this.#retired.delete(inner)) this.#closeInner(inner);
   }
 
-  #begin(purpose: Purpose): InnerChannel {
+  #openInner(purpose: Purpose): InnerChannel {
     const { host, port, silenceMsMax, tls } = this.#options;
     const connections = new MonitoredConnections({
       ...this.#ports,
@@ -146,11 +146,11 @@ export class GrpcChannel implements RpcChannel {
   #replace(purpose: Purpose, stuck: MonitoredConnections): void {
     const before = this.#current.get(purpose);
     if (this.#closed || before?.connections !== stuck) return;
-    this.#begin(purpose);
-    this.#end(before);
+    this.#openInner(purpose);
+    this.#closeInner(before);
   }
 
-  #end({ channel, connecting, connections }: InnerChannel): void {
+  #closeInner({ channel, connecting, connections }: InnerChannel): void {
     channel.close();
     connecting.close();
     connections.close();

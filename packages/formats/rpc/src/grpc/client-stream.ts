@@ -35,7 +35,7 @@ export interface GrpcClientStreamSetting {
   readonly buffers: BufferPool | undefined;
 }
 
-/** open → (halfClosed) → over. `over` is entered once: by the status of the call or by `abort`. */
+/** open → (halfClosed) → finished. It finishes once: by the status of the call or by `abort`. */
 export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   readonly #call: GrpcCall;
   readonly #handler: RpcStreamHandler<Response>;
@@ -45,11 +45,11 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   readonly #queue: Array<Buffer | MessageParts> = [];
   readonly #window: SendWindow;
   readonly #setting: GrpcClientStreamSetting;
-  #sending = false;
-  #ending = false;
+  #isSending = false;
+  #isEnding = false;
   #paused = false;
-  #readOpen = false;
-  #over = false;
+  #isReadPending = false;
+  #isFinished = false;
   /** References to the pooled buffers of responses; undefined until the library's decoder is replaced. */
   #bufferRefs: MessageBufferRefs | undefined;
 
@@ -78,7 +78,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   }
 
   write(message: Request, released?: () => void): boolean {
-    const isOpen = !this.#over && !this.#ending;
+    const isOpen = !this.#isFinished && !this.#isEnding;
     // The library does not report when it has read the memory, so `released` is not called.
     if (isOpen && released !== undefined && this.#request.encodeInParts !== undefined)
       return this.#write(new MessageParts(this.#request.encodeInParts(message)));
@@ -104,26 +104,26 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   }
 
   end(): void {
-    if (this.#over || this.#ending) return;
-    this.#ending = true;
+    if (this.#isFinished || this.#isEnding) return;
+    this.#isEnding = true;
     this.#send();
   }
 
   abort(error: RpcError): void {
-    if (this.#over) return;
+    if (this.#isFinished) return;
     this.#finish(true);
     this.#call.cancelWithStatus(status.CANCELLED, error.message);
   }
 
   /** Passes the next message on; the library accepts one at a time. */
   #send(): void {
-    if (this.#sending || this.#over) return;
+    if (this.#isSending || this.#isFinished) return;
     const message = this.#queue.shift();
     if (message === undefined) {
-      if (this.#ending) this.#call.halfClose();
+      if (this.#isEnding) this.#call.halfClose();
       return;
     }
-    this.#sending = true;
+    this.#isSending = true;
     const call = message instanceof MessageParts ? this.#framedCallFor(message) : undefined;
     if (message instanceof MessageParts && call !== undefined)
       this.#sendPieces(call, piecesOf(message), message.byteLength);
@@ -133,33 +133,36 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
     }
   }
 
-  /** Undefined for a message that is too large: the library refuses it. */
+  /**
+   * The inner call that takes a message in parts. Undefined if there is none, or if the message is too large, so that the library refuses
+   * it.
+   */
   #framedCallFor({ byteLength }: MessageParts): FramedCall | undefined {
     return byteLength > this.#setting.requestBytesMax ? undefined : framedCallOf(this.#call);
   }
 
   #sendPieces(call: FramedCall, [piece, ...rest]: readonly Buffer[], messageBytes: number): void {
     if (piece === undefined) this.#sent(messageBytes);
-    else if (!this.#over)
+    else if (!this.#isFinished)
       call.sendMessageWithContext({ callback: () => this.#sendPieces(call, rest, messageBytes) }, piece);
   }
 
   #sent(bytes: number): void {
-    this.#sending = false;
-    if (this.#over) return;
+    this.#isSending = false;
+    if (this.#isFinished) return;
     this.#window.give(bytes);
     this.#send();
   }
 
   #read(): void {
-    if (this.#paused || this.#readOpen || this.#over) return;
-    this.#readOpen = true;
+    if (this.#paused || this.#isReadPending || this.#isFinished) return;
+    this.#isReadPending = true;
     this.#call.startRead();
   }
 
   #received(bytes: Buffer): void {
-    this.#readOpen = false;
-    if (this.#over) return;
+    this.#isReadPending = false;
+    if (this.#isFinished) return;
     const decoded = decode(this.#response, bytes);
     if (decoded.error !== undefined) {
       const error = new RpcError('internal', `${this.#path} received an invalid response: ${decoded.error.message}`);
@@ -174,7 +177,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   }
 
   #chooseDecoder(): void {
-    if (this.#over) return;
+    if (this.#isFinished) return;
     const { buffers } = this.#setting;
     replaceDecoder(this.#call, (messageBytesMax) => {
       if (buffers === undefined) return new ResponseDecoder(messageBytesMax);
@@ -184,7 +187,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   }
 
   #ended(outcome: StatusObject): void {
-    if (this.#over) return;
+    if (this.#isFinished) return;
     // The library aborts a call whose deadline has passed.
     this.#finish(outcome.code === status.DEADLINE_EXCEEDED);
     if (outcome.code === status.OK) this.#handler.ended();
@@ -192,7 +195,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
   }
 
   #finish(isReset: boolean): void {
-    this.#over = true;
+    this.#isFinished = true;
     this.#queue.length = 0;
     this.#setting.released(isReset);
   }

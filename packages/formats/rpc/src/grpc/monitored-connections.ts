@@ -20,7 +20,7 @@ type Socket = Parameters<ReturnType<ChannelCredentials['_createSecureConnector']
 export interface MonitoredConnectionsOptions {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Undefined: only the first data is awaited. */
+  /** The longest silence that is tolerated while a call is open. If undefined, only the wait for the first data is limited. */
   readonly silenceMsMax: number | undefined;
   /** Makes the TLS handshake, and resolves with the socket to use. Undefined: plain text. */
   readonly secure?: ((socket: object) => Promise<object>) | undefined;
@@ -40,7 +40,7 @@ export class MonitoredConnections {
   tlsFault: string | undefined;
   readonly #options: MonitoredConnectionsOptions;
   readonly #sockets = new Map<Socket, LastReceived>();
-  #connecting: Timer | undefined;
+  #connectTimer: Timer | undefined;
   #checkTimer: Timer | undefined;
   #openCalls = 0;
   #isClosed = false;
@@ -73,7 +73,7 @@ export class MonitoredConnections {
           return { socket: secured, secure: 'encrypted' in secured };
         },
         waitForReady: () => {
-          this.#begin();
+          this.#startConnectTimer();
           return connector.waitForReady();
         },
         getCallCredentials: () => connector.getCallCredentials(),
@@ -104,7 +104,7 @@ export class MonitoredConnections {
    */
   close(): void {
     this.#isClosed = true;
-    this.#connecting?.cancel();
+    this.#connectTimer?.cancel();
     for (const socket of this.#sockets.keys()) {
       if (socket.bytesRead === 0) socket.destroy();
       const timer = this.#options.timers.after(closingMsMax, () => socket.destroy());
@@ -113,18 +113,18 @@ export class MonitoredConnections {
   }
 
   /** The library starts connecting, sometimes after the channel was closed. */
-  #begin(): void {
+  #startConnectTimer(): void {
     if (this.#isClosed) return;
-    this.#connecting?.cancel();
-    this.#connecting = this.#options.timers.after(this.#firstDataMs, () => {
-      this.#connecting = undefined;
+    this.#connectTimer?.cancel();
+    this.#connectTimer = this.#options.timers.after(this.#firstDataMs, () => {
+      this.#connectTimer = undefined;
       this.#options.stuck();
     });
   }
 
   #connected(socket: Socket): void {
-    this.#connecting?.cancel();
-    this.#connecting = undefined;
+    this.#connectTimer?.cancel();
+    this.#connectTimer = undefined;
     if (this.#isClosed) {
       socket.destroy();
       return;

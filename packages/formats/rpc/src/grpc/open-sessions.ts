@@ -19,10 +19,10 @@ export class OpenSessions {
   readonly #sessions = new Map<ServerHttp2Session, object | undefined>();
   readonly #sockets = new Set<Duplex>();
   readonly #timers: Timers;
-  #open = 0;
+  #openCount = 0;
   /** The number of HTTP/2 servers that are not closed. */
-  #servers = 0;
-  #closed: () => void = () => undefined;
+  #openServerCount = 0;
+  #onAllClosed: () => void = () => undefined;
 
   constructor(timers: Timers) {
     this.#timers = timers;
@@ -30,7 +30,7 @@ export class OpenSessions {
 
   /** The number of open connections. */
   get size(): number {
-    return this.#open;
+    return this.#openCount;
   }
 
   /** Call this when the server listens. With `pending`, a session gets its windows at its login. */
@@ -43,9 +43,9 @@ export class OpenSessions {
     for (const http2Server of servers) {
       http2Server.maxConnections = connectionsMax;
       windows.startSmall(http2Server);
-      this.#servers += 1;
+      this.#openServerCount += 1;
       http2Server.once('close', () => {
-        this.#servers -= 1;
+        this.#openServerCount -= 1;
         this.#checkClosed();
       });
       http2Server.on('connection', (socket: Duplex) => {
@@ -60,18 +60,18 @@ export class OpenSessions {
       http2Server.on('session', (session: ServerHttp2Session) => {
         this.add(session);
         if (pending === undefined) windows.admit(session);
-        else pending.add(session, this.#open >= connectionsMax);
+        else pending.add(session, this.#openCount >= connectionsMax);
       });
     }
   }
 
-  /** Returns whether this version of Node has the native part under the expected key. */
+  /** Tracks a session. Returns whether its native part was found, which depends on the internals of Node. */
   add(session: ServerHttp2Session): boolean {
     const native = nativePartOf(session);
     this.#sessions.set(session, native);
-    this.#open += 1;
+    this.#openCount += 1;
     session.once('close', () => {
-      this.#open -= 1;
+      this.#openCount -= 1;
       this.#checkClosed();
       // Memory that is freed after this turn is freed before any new task runs.
       this.#timers.soon(() => this.#sessions.delete(session));
@@ -81,12 +81,12 @@ export class OpenSessions {
 
   /** Calls back when the server is closed and no connection is open. */
   whenClosed(callback: () => void): void {
-    this.#closed = callback;
+    this.#onAllClosed = callback;
     this.#checkClosed();
   }
 
   #checkClosed(): void {
-    if (this.#open === 0 && this.#servers === 0) this.#closed();
+    if (this.#openCount === 0 && this.#openServerCount === 0) this.#onAllClosed();
   }
 
   /** Drops all connections, including data that their clients have not read. */

@@ -15,7 +15,7 @@ interface Pending {
   readonly session: ServerHttp2Session;
   readonly host: Host;
   readonly deadline: Timer;
-  /** The connection and its calls. */
+  /** What counts toward the limits: 1 for the connection, plus 1 for each open call. */
   open: number;
 }
 
@@ -32,8 +32,8 @@ export class PendingSessions {
   readonly #byNumber = new Map<string, Pending>();
   readonly #bySession = new WeakMap<object, Pending>();
   readonly #hosts = new Map<string, Host>();
-  #open = 0;
-  #count = 0;
+  #openCount = 0;
+  #lastNumber = 0;
 
   constructor(timers: Timers, windows: ReceiveWindows) {
     this.#windows = windows;
@@ -45,16 +45,16 @@ export class PendingSessions {
     if (isFull) this.#dropOldest(this.#busiest());
     const address = session.socket.remoteAddress ?? '';
     const host = this.#hosts.get(address) ?? { address, sessions: new Set(), open: 0 };
-    this.#count += 1;
+    this.#lastNumber += 1;
     const deadline = this.#timers.after(grpcLoginMsMax, () => this.#drop(pending));
-    const pending: Pending = { number: String(this.#count), session, host, deadline, open: 0 };
+    const pending: Pending = { number: String(this.#lastNumber), session, host, deadline, open: 0 };
     this.#hosts.set(address, host);
     host.sessions.add(pending);
     this.#byNumber.set(pending.number, pending);
     this.#bySession.set(session, pending);
     session.once('close', () => this.#forget(pending));
-    this.#change(pending, 1);
-    this.#shrink(host);
+    this.#addToCounts(pending, 1);
+    this.#enforceLimits(host);
   }
 
   /** Call this before the library reads the headers. */
@@ -62,10 +62,10 @@ export class PendingSessions {
     const pending = stream.session && this.#bySession.get(stream.session);
     headers[sessionKey] = pending?.number ?? '';
     if (pending === undefined) return;
-    stream.once('close', () => this.#change(pending, -1));
-    this.#change(pending, 1);
-    // The library needs the session of a call that it begins.
-    if (this.#isExceeded(pending.host)) this.#timers.next(() => this.#shrink(pending.host));
+    stream.once('close', () => this.#addToCounts(pending, -1));
+    this.#addToCounts(pending, 1);
+    // Drop connections in a later task, because the library still needs the session to begin this call.
+    if (this.#isExceeded(pending.host)) this.#timers.next(() => this.#enforceLimits(pending.host));
   }
 
   /** The function that ends the limits for the connection of a call; undefined if it has none. */
@@ -77,19 +77,19 @@ export class PendingSessions {
     };
   }
 
-  #change(pending: Pending, change: number): void {
+  #addToCounts(pending: Pending, change: number): void {
     if (!this.#byNumber.has(pending.number)) return;
     pending.open += change;
     pending.host.open += change;
-    this.#open += change;
+    this.#openCount += change;
   }
 
   #isExceeded(host: Host): boolean {
-    return host.open > openBeforeLoginPerHostMax || this.#open > openBeforeLoginMax;
+    return host.open > openBeforeLoginPerHostMax || this.#openCount > openBeforeLoginMax;
   }
 
-  /** The address with the most loses its oldest connection, so that strangers cannot keep a new client out. */
-  #shrink(host: Host): void {
+  /** While a limit is exceeded, drops the oldest connection of the busiest address, so that one address cannot keep other clients out. */
+  #enforceLimits(host: Host): void {
     while (this.#isExceeded(host)) this.#dropOldest(host.open > openBeforeLoginPerHostMax ? host : this.#busiest());
   }
 
@@ -112,7 +112,7 @@ export class PendingSessions {
   /** Returns whether the connection was pending. */
   #forget(pending: Pending): boolean {
     const { number, session, host, deadline } = pending;
-    this.#change(pending, -pending.open);
+    this.#addToCounts(pending, -pending.open);
     if (!this.#byNumber.delete(number)) return false;
     deadline.cancel();
     this.#bySession.delete(session);

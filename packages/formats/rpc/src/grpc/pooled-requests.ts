@@ -60,7 +60,7 @@ export class PooledDecoder {
   #pieces: Buffer[] = [];
   #bytes = 0;
   /** The size of the message with its header; undefined until the header has arrived. */
-  #wanted: number | undefined;
+  #messageBytes: number | undefined;
 
   constructor(buffers: BufferPool, bufferRefs: MessageBufferRefs, messageBytesMax: number) {
     this.#buffers = buffers;
@@ -72,12 +72,12 @@ export class PooledDecoder {
   write(bytes: Buffer): Buffer[] {
     const messages: Buffer[] = [];
     for (let at = 0; at < bytes.length; ) {
-      const piece = bytes.subarray(at, at + (this.#wanted ?? headerBytes) - this.#bytes);
+      const piece = bytes.subarray(at, at + (this.#messageBytes ?? headerBytes) - this.#bytes);
       this.#pieces.push(piece);
       this.#bytes += piece.length;
       at += piece.length;
-      if (this.#wanted === undefined && this.#bytes === headerBytes) this.#wanted = this.#readHeader();
-      if (this.#bytes === this.#wanted) messages.push(this.#join());
+      if (this.#messageBytes === undefined && this.#bytes === headerBytes) this.#messageBytes = this.#readHeader();
+      if (this.#bytes === this.#messageBytes) messages.push(this.#join());
     }
     this.#chunks.push(bytes);
     if (messages.length > 0) this.#freeChunks();
@@ -100,7 +100,7 @@ export class PooledDecoder {
     const bytes = this.#bytes;
     this.#pieces = [];
     this.#bytes = 0;
-    this.#wanted = undefined;
+    this.#messageBytes = undefined;
     if (bytes < pooledBytesMin) return Buffer.concat(pieces, bytes);
     const bufferRef = this.#buffers.take(bytes);
     const { buffer, byteOffset } = bufferRef.bytes;

@@ -21,7 +21,7 @@ export class ReceiveWindows {
   readonly #largeMax: number;
   readonly #forUploads = new WeakSet<Http2Session>();
   readonly #admitted = new WeakSet<Http2Session>();
-  /** A paused call keeps its window's bytes in memory, so there are at most `#largeMax`. */
+  /** The upload connections with large windows. They are limited to `#largeMax`, because a paused call keeps a whole window in memory. */
   readonly #large = new Set<Http2Session>();
   /** The admitted connections for uploads that have the usual windows, the oldest first. Empty unless `#large` is full. */
   readonly #waiting = new Set<Http2Session>();

@@ -11,36 +11,36 @@ export class SecuredSessions {
   readonly #tls: TlsServer;
   readonly #numbers = new WeakMap<object, string>();
   readonly #securities = new Map<string, ConnectionSecurity>();
-  readonly #guards: (() => void)[] = [];
-  #count = 0;
+  readonly #guardClosers: (() => void)[] = [];
+  #lastNumber = 0;
 
   constructor(tls: TlsServer) {
     this.#tls = tls;
   }
 
   guard(server: Http2Server): void {
-    this.#guards.push(this.#tls.guard(server));
+    this.#guardClosers.push(this.#tls.guard(server));
     server.on('session', (session) => this.#add(session));
     server.prependListener('stream', ({ session }: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       headers[sessionKey] = (session && this.#numbers.get(session)) ?? '';
     });
   }
 
-  /** Undefined for a call that must be refused. */
+  /** The TLS details of a call's connection. Undefined if it has none; the call must then be refused. */
   securityOf(metadata: RpcMetadata): ConnectionSecurity | undefined {
     return this.#securities.get(metadata.get(sessionKey) ?? '');
   }
 
   /** Drops the unfinished handshakes. */
   close(): void {
-    for (const close of this.#guards) close();
+    for (const close of this.#guardClosers) close();
   }
 
   #add(session: ServerHttp2Session): void {
     const security = this.#tls.securityOf(session.socket);
     if (security === undefined) return;
-    this.#count += 1;
-    const number = String(this.#count);
+    this.#lastNumber += 1;
+    const number = String(this.#lastNumber);
     this.#numbers.set(session, number);
     this.#securities.set(number, security);
     session.once('close', () => this.#securities.delete(number));

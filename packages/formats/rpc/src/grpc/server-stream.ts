@@ -34,13 +34,13 @@ export interface GrpcStreamSetting {
   readonly next: (task: () => void) => void;
 }
 
-/** open → over. `over` is entered once: by `end`, by `abort`, or when the client has disconnected. */
+/** open → finished. It finishes once: by `end`, by `abort`, or when the client has disconnected. */
 export class GrpcServerStream implements RpcStream<unknown> {
   readonly #call: GrpcServerCall;
   readonly #response: MessageCodec<unknown>;
   readonly #window: SendWindow;
   #handler: RpcStreamHandler<unknown> | undefined;
-  #over = false;
+  #isFinished = false;
   readonly #setting: GrpcStreamSetting;
 
   constructor(call: GrpcServerCall, response: MessageCodec<unknown>, setting: GrpcStreamSetting) {
@@ -53,8 +53,8 @@ export class GrpcServerStream implements RpcStream<unknown> {
   /** Starts the handler of the call. */
   start(registration: RpcRegistration, info: RpcCallInfo): void {
     const call = this.#call;
-    call.on('cancelled', () => this.#gone('cancelled', 'the client gave up the call, or its deadline passed'));
-    call.on('close', () => this.#gone('unavailable', 'the connection to the client was lost'));
+    call.on('cancelled', () => this.#onClientGone('cancelled', 'the client gave up the call, or its deadline passed'));
+    call.on('close', () => this.#onClientGone('unavailable', 'the connection to the client was lost'));
     try {
       this.#handler = registration.handler(this, info);
     } catch (thrown) {
@@ -63,15 +63,15 @@ export class GrpcServerStream implements RpcStream<unknown> {
     }
     call.on('data', (bytes: Buffer) => this.#received(registration.method.request, bytes));
     call.on('end', () => {
-      if (isCutOff(call)) this.#gone('cancelled', 'the client gave up the call, or its connection was lost');
-      else if (!this.#over) this.#handler?.ended();
+      if (isCutOff(call)) this.#onClientGone('cancelled', 'the client gave up the call, or its connection was lost');
+      else if (!this.#isFinished) this.#handler?.ended();
     });
   }
 
   write(message: unknown, released?: () => void): boolean {
-    if (released !== undefined && !this.#over && this.#response.encodeInParts !== undefined)
+    if (released !== undefined && !this.#isFinished && this.#response.encodeInParts !== undefined)
       return this.#send(new MessageParts(this.#response.encodeInParts(message)), released);
-    const goOn = !this.#over && this.#send(bufferOf(this.#response.encode(message)));
+    const goOn = !this.#isFinished && this.#send(bufferOf(this.#response.encode(message)));
     released?.();
     return goOn;
   }
@@ -87,7 +87,7 @@ export class GrpcServerStream implements RpcStream<unknown> {
     this.#call.write(message, (error?: Error | null) => {
       // After an error, bytes may still be on their way to the socket, so their memory is not released.
       if (error === undefined || error === null) released?.();
-      if (!this.#over) this.#window.give(message.byteLength);
+      if (!this.#isFinished) this.#window.give(message.byteLength);
     });
     return goOn;
   }
@@ -97,7 +97,7 @@ export class GrpcServerStream implements RpcStream<unknown> {
   }
 
   resume(): void {
-    if (!this.#over) this.#call.resume();
+    if (!this.#isFinished) this.#call.resume();
   }
 
   end(): void {
@@ -111,7 +111,7 @@ export class GrpcServerStream implements RpcStream<unknown> {
   }
 
   #received(codec: MessageCodec<unknown>, bytes: Buffer): void {
-    if (this.#over) return;
+    if (this.#isFinished) return;
     const decoded = decode(codec, bytes);
     if (decoded.error === undefined) {
       const bufferRef = this.#setting.bufferRefs.get(bytes.buffer);
@@ -132,25 +132,25 @@ export class GrpcServerStream implements RpcStream<unknown> {
 
   /** The listener begins to close. */
   closing(): void {
-    if (!this.#over) this.#handler?.closing?.();
+    if (!this.#isFinished) this.#handler?.closing?.();
   }
 
   /** Ends the call on both sides, because the server is shutting down. */
   shutDown(error: RpcError): void {
-    if (this.#over) return;
+    if (this.#isFinished) return;
     this.abort(error);
     this.#handler?.failed(error);
   }
 
   #finish(): boolean {
-    if (this.#over) return false;
-    this.#over = true;
+    if (this.#isFinished) return false;
+    this.#isFinished = true;
     this.#setting.released();
     return true;
   }
 
-  /** Both events also occur for most successful calls. The error is created only for the others. */
-  #gone(code: RpcStatusName, message: string): void {
+  /** Fails the call unless it has finished. The library also emits `cancelled` and `close` after most successful calls. */
+  #onClientGone(code: RpcStatusName, message: string): void {
     if (!this.#finish()) return;
     this.#handler?.failed(new RpcError(code, message));
   }

@@ -111,7 +111,7 @@ function register(
 ): void {
   const { method } = registration;
   const identity = (bytes: Buffer): Buffer => bytes;
-  // Those in parts never come so far.
+  // A `MessageParts` never reaches this serializer, because `acceptResponseParts` sends or joins it first.
   const whole = (message: Buffer | MessageParts): Buffer => message as Buffer;
   const take = (call: GrpcServerCall): void => {
     const released = (): boolean => open.delete(stream);

@@ -32,26 +32,26 @@ export class MemoryCall<Request, Response> {
   readonly #method: RpcMethod<Request, Response>;
   readonly #client: RpcStreamHandler<Response>;
   readonly #setting: MemoryCallSetting;
-  readonly #up: Pipe;
-  readonly #down: Pipe;
+  readonly #requests: Pipe;
+  readonly #responses: Pipe;
   readonly #deadline: Timer | undefined;
   #server: RpcStreamHandler<unknown> | undefined;
   /** The server has completed the call. */
   #serverDone = false;
   #outcome: RpcError | undefined;
-  #over = false;
+  #isOver = false;
   #isScheduled = false;
 
   constructor(method: RpcMethod<Request, Response>, client: RpcStreamHandler<Response>, setting: MemoryCallSetting) {
     this.#method = method;
     this.#client = client;
     this.#setting = setting;
-    this.#up = new Pipe(
-      () => this.#wake(),
+    this.#requests = new Pipe(
+      () => this.#schedulePump(),
       () => this.#client.drained(),
     );
-    this.#down = new Pipe(
-      () => this.#wake(),
+    this.#responses = new Pipe(
+      () => this.#schedulePump(),
       () => this.#serverDone || this.#server?.drained(),
     );
     if (setting.deadlineMs !== undefined)
@@ -63,35 +63,35 @@ export class MemoryCall<Request, Response> {
     return {
       write: (request, released) => {
         const codec = this.#method.request;
-        if (released !== undefined && codec.encodeInParts !== undefined && this.#up.isOpen)
-          return this.#ask(new MessageParts(codec.encodeInParts(request)), released);
+        if (released !== undefined && codec.encodeInParts !== undefined && this.#requests.isOpen)
+          return this.#sendRequest(new MessageParts(codec.encodeInParts(request)), released);
         const bytes = codec.encode(request);
         released?.();
-        return this.#ask(bytes);
+        return this.#sendRequest(bytes);
       },
-      pause: () => this.#down.pause(),
-      resume: () => this.#down.resume(),
-      end: () => this.#up.end(),
+      pause: () => this.#responses.pause(),
+      resume: () => this.#responses.resume(),
+      end: () => this.#requests.end(),
       abort: () => this.#cancel(new RpcError('cancelled', 'the client gave up the call')),
     };
   }
 
   /** Passes the call to a server. */
   serve(registration: RpcRegistration, info: RpcCallInfo): void {
-    if (this.#over) return;
+    if (this.#isOver) return;
     try {
       this.#server = registration.handler(this.#serverEnd(registration), info);
     } catch (thrown) {
       this.#finish(asRpcError(thrown));
     }
-    this.#wake();
+    this.#schedulePump();
   }
 
   /**
    * Ends the call on both sides, because the connection is lost, the deadline has passed, or the server has stopped.
    */
   break(error: RpcError): void {
-    if (this.#over) return;
+    if (this.#isOver) return;
     const server = this.#serverDone ? undefined : this.#server;
     this.#close();
     server?.failed(error);
@@ -100,76 +100,76 @@ export class MemoryCall<Request, Response> {
 
   /** The listener begins to close. */
   closing(): void {
-    if (!this.#over && !this.#serverDone) this.#server?.closing?.();
+    if (!this.#isOver && !this.#serverDone) this.#server?.closing?.();
   }
 
   /** Like `break`, in a later turn. */
-  #wakeWith(error: RpcError): void {
+  #breakSoon(error: RpcError): void {
     this.#setting.timers.soon(() => this.break(error));
   }
 
   #serverEnd(registration: RpcRegistration): RpcStream<unknown> {
     return {
       write: (response, released) => {
-        if (this.#serverDone || this.#over) {
+        if (this.#serverDone || this.#isOver) {
           released?.();
           return false;
         }
         const codec = registration.method.response;
         if (released !== undefined && codec.encodeInParts !== undefined)
-          return this.#respond(new MessageParts(codec.encodeInParts(response)), released);
+          return this.#sendResponse(new MessageParts(codec.encodeInParts(response)), released);
         const bytes = codec.encode(response);
         released?.();
-        return this.#respond(bytes);
+        return this.#sendResponse(bytes);
       },
-      pause: () => this.#up.pause(),
-      resume: () => this.#up.resume(),
+      pause: () => this.#requests.pause(),
+      resume: () => this.#requests.resume(),
       end: () => this.#finish(undefined),
       abort: (error) => this.#finish(error),
     };
   }
 
-  #ask(message: Uint8Array | MessageParts, released?: () => void): boolean {
+  #sendRequest(message: Uint8Array | MessageParts, released?: () => void): boolean {
     const { requestBytesMax } = this.#setting;
-    if (message.byteLength <= requestBytesMax) return this.#up.write(message, released);
+    if (message.byteLength <= requestBytesMax) return this.#requests.write(message, released);
     released?.();
-    this.#wakeWith(tooLarge(this.#method.path, message.byteLength, requestBytesMax));
+    this.#breakSoon(tooLarge(this.#method.path, message.byteLength, requestBytesMax));
     return false;
   }
 
-  #respond(message: Uint8Array | MessageParts, released?: () => void): boolean {
+  #sendResponse(message: Uint8Array | MessageParts, released?: () => void): boolean {
     const { responseBytesMax } = this.#setting;
-    if (message.byteLength <= responseBytesMax) return this.#down.write(message, released);
+    if (message.byteLength <= responseBytesMax) return this.#responses.write(message, released);
     released?.();
-    this.#wakeWith(tooLarge(this.#method.path, message.byteLength, responseBytesMax));
+    this.#breakSoon(tooLarge(this.#method.path, message.byteLength, responseBytesMax));
     return false;
   }
 
   #finish(outcome: RpcError | undefined): void {
-    if (this.#serverDone || this.#over) return;
+    if (this.#serverDone || this.#isOver) return;
     this.#serverDone = true;
     this.#outcome = outcome;
-    this.#up.cut();
-    this.#down.end();
+    this.#requests.cut();
+    this.#responses.end();
   }
 
   #cancel(error: RpcError): void {
-    if (this.#over) return;
+    if (this.#isOver) return;
     const server = this.#serverDone ? undefined : this.#server;
     this.#close();
     this.#setting.timers.soon(() => server?.failed(error));
   }
 
   #close(): void {
-    this.#over = true;
+    this.#isOver = true;
     this.#deadline?.cancel();
-    this.#up.cut();
+    this.#requests.cut();
     // A node counts the memory of a delivery until it is released, so each aborted call would shrink its budget for good.
-    for (const released of this.#down.cut()) released();
+    for (const released of this.#responses.cut()) released();
     this.#setting.over();
   }
 
-  #wake(): void {
+  #schedulePump(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#setting.timers.soon(() => this.#pump());
@@ -177,13 +177,13 @@ export class MemoryCall<Request, Response> {
 
   #pump(): void {
     this.#isScheduled = false;
-    if (this.#over) return;
+    if (this.#isOver) return;
     if (this.#server !== undefined && !this.#serverDone)
-      this.#up.pump({ message: (bytes) => this.#requested(bytes), ended: () => this.#server?.ended() });
-    this.#down.pump({ message: (bytes) => this.#onResponse(bytes), ended: () => this.#conclude() });
+      this.#requests.pump({ message: (bytes) => this.#onRequest(bytes), ended: () => this.#server?.ended() });
+    this.#responses.pump({ message: (bytes) => this.#onResponse(bytes), ended: () => this.#conclude() });
   }
 
-  #requested(bytes: Uint8Array): void {
+  #onRequest(bytes: Uint8Array): void {
     const decoded = decode(this.#method.request, bytes);
     if (decoded.error === undefined) {
       this.#server?.message(decoded.message);
@@ -203,7 +203,7 @@ export class MemoryCall<Request, Response> {
   }
 
   #conclude(): void {
-    if (this.#over) return;
+    if (this.#isOver) return;
     const outcome = this.#outcome;
     this.#close();
     if (outcome === undefined) this.#client.ended();

@@ -26,8 +26,8 @@ export class MemoryChannel implements RpcChannel {
   readonly #ports: MemoryChannelPorts;
   readonly #options: RpcChannelOptions;
   readonly #calls = new Set<MemoryCall<unknown, unknown>>();
-  readonly #held: (() => void)[] = [];
-  #open = 0;
+  readonly #waitingCalls: (() => void)[] = [];
+  #openCount = 0;
   #closed = false;
 
   constructor(ports: MemoryChannelPorts, options: RpcChannelOptions) {
@@ -79,8 +79,8 @@ export class MemoryChannel implements RpcChannel {
   }
 
   #admit(call: MemoryCall<unknown, unknown>, server: MemoryServer | undefined, connect: () => void): void {
-    if (this.#open < (server?.streamsPerConnectionMax ?? Infinity)) connect();
-    else if (this.#held.length < heldCallsMax) this.#held.push(connect);
+    if (this.#openCount < (server?.streamsPerConnectionMax ?? Infinity)) connect();
+    else if (this.#waitingCalls.length < heldCallsMax) this.#waitingCalls.push(connect);
     else
       call.break(
         new RpcError('resourceExhausted', 'Too many calls to this server are waiting; wait until some have ended.'),
@@ -93,7 +93,7 @@ export class MemoryChannel implements RpcChannel {
     path: string,
     options: RpcCallOptions,
   ): void {
-    this.#open += 1;
+    this.#openCount += 1;
     if (server === undefined || server !== this.#ports.find()) {
       const { host, port } = this.#options;
       const message = `${path} did not reach the server: nothing listens on ${host}:${port}`;
@@ -108,8 +108,8 @@ export class MemoryChannel implements RpcChannel {
   }
 
   #release(server: MemoryServer | undefined, call: MemoryCall<unknown, unknown>): void {
-    this.#open -= 1;
+    this.#openCount -= 1;
     server?.release(call);
-    this.#held.shift()?.();
+    this.#waitingCalls.shift()?.();
   }
 }

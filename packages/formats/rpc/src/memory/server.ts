@@ -20,10 +20,10 @@ export class MemoryServer implements RpcListener {
   /** Open calls with the clients that started them. */
   readonly #calls = new Map<MemoryCall<unknown, unknown>, string>();
   /** The number of open calls of each client. */
-  readonly #peers = new Map<string, number>();
+  readonly #callCountsByPeer = new Map<string, number>();
   readonly #timers: Timers;
   readonly #closing: () => void;
-  #emptied: (() => void) | undefined;
+  #onLastCallEnded: (() => void) | undefined;
 
   /** `closing` is called when the server accepts no new calls any more. */
   constructor(
@@ -53,13 +53,13 @@ export class MemoryServer implements RpcListener {
       call.break(new RpcError('unimplemented', `The server does not implement the method ${path}`));
       return;
     }
-    const ofPeer = this.#peers.get(info.peer) ?? 0;
-    if (ofPeer === 0 && this.#peers.size >= this.#connectionsMax) {
+    const ofPeer = this.#callCountsByPeer.get(info.peer) ?? 0;
+    if (ofPeer === 0 && this.#callCountsByPeer.size >= this.#connectionsMax) {
       const { host, port } = this.address;
       call.break(new RpcError('unavailable', `${path} did not reach ${host}:${port}: it has too many connections`));
       return;
     }
-    this.#peers.set(info.peer, ofPeer + 1);
+    this.#callCountsByPeer.set(info.peer, ofPeer + 1);
     this.#calls.set(call, info.peer);
     call.serve(registration, info);
   }
@@ -68,32 +68,32 @@ export class MemoryServer implements RpcListener {
   release(call: MemoryCall<unknown, unknown>): void {
     const peer = this.#calls.get(call);
     this.#calls.delete(call);
-    if (peer !== undefined) this.#left(peer);
-    if (this.#calls.size === 0) this.#emptied?.();
+    if (peer !== undefined) this.#removeCallOf(peer);
+    if (this.#calls.size === 0) this.#onLastCallEnded?.();
   }
 
   /** Only channels with an open call count as connections. */
   get connections(): number {
-    return this.#peers.size;
+    return this.#callCountsByPeer.size;
   }
 
   close(graceMs: number): Promise<void> {
     this.#closing();
     return new Promise((resolve) => {
       const timer = this.#timers.after(graceMs, () => this.#cancelAll());
-      this.#emptied = () => {
+      this.#onLastCallEnded = () => {
         timer.cancel();
         resolve();
       };
       for (const call of [...this.#calls.keys()]) call.closing();
-      if (this.#calls.size === 0) this.#emptied();
+      if (this.#calls.size === 0) this.#onLastCallEnded();
     });
   }
 
-  #left(peer: string): void {
-    const others = (this.#peers.get(peer) ?? 0) - 1;
-    if (others > 0) this.#peers.set(peer, others);
-    else this.#peers.delete(peer);
+  #removeCallOf(peer: string): void {
+    const others = (this.#callCountsByPeer.get(peer) ?? 0) - 1;
+    if (others > 0) this.#callCountsByPeer.set(peer, others);
+    else this.#callCountsByPeer.delete(peer);
   }
 
   #cancelAll(): void {

@@ -10,7 +10,7 @@ export const primaryOnlyKey = 'ottla-primary-only';
 /** The key for a change that may go to a standby, but not during a drill, whose end would discard it. The refusal is the same. */
 export const noDrillKey = 'ottla-no-drill';
 
-/** The refusal. Its status tells it from that of `onlyForNode`. */
+/** The refusal of a site that is not the primary. It has the same Kafka code as the refusal of `onlyForNode`, but another gRPC status. */
 export function notPrimaryRefusal(message: string): RpcError {
   return new RpcError('failedPrecondition', message, { kafkaCode: ErrorCode.REBOOTSTRAP_REQUIRED });
 }

@@ -4,11 +4,11 @@
  */
 import { streamQueueBytesMax } from '../limits.ts';
 
-/** INV-SEND-1: `drained` fires once after each time `take` returned false, when at most half of the mark is left. */
+/** INV-SEND-1: `drained` fires once after each time `take` returned false, when at most half of `streamQueueBytesMax` is left. */
 export class SendWindow {
   readonly #drained: () => void;
   #queuedBytes = 0;
-  #held = false;
+  #mustPause = false;
 
   constructor(drained: () => void) {
     this.#drained = drained;
@@ -17,15 +17,15 @@ export class SendWindow {
   /** Adds queued bytes. False: pause until `drained`. */
   take(bytes: number): boolean {
     this.#queuedBytes += bytes;
-    if (this.#queuedBytes >= streamQueueBytesMax) this.#held = true;
-    return !this.#held;
+    if (this.#queuedBytes >= streamQueueBytesMax) this.#mustPause = true;
+    return !this.#mustPause;
   }
 
   /** Removes sent bytes. */
   give(bytes: number): void {
     this.#queuedBytes -= bytes;
-    if (!this.#held || this.#queuedBytes > streamQueueBytesMax / 2) return;
-    this.#held = false;
+    if (!this.#mustPause || this.#queuedBytes > streamQueueBytesMax / 2) return;
+    this.#mustPause = false;
     this.#drained();
   }
 }

@@ -27,8 +27,8 @@ class UnaryServing<Request, Response> implements RpcStreamHandler<Request> {
   readonly #path: string;
   readonly #stream: RpcStream<Response>;
   readonly #handle: (request: Request) => Response | Promise<Response>;
-  #requested = false;
-  #over = false;
+  #hasRequest = false;
+  #hasFailed = false;
 
   constructor(path: string, stream: RpcStream<Response>, handle: (request: Request) => Response | Promise<Response>) {
     this.#path = path;
@@ -37,11 +37,11 @@ class UnaryServing<Request, Response> implements RpcStreamHandler<Request> {
   }
 
   message(request: Request): void {
-    if (this.#requested) {
+    if (this.#hasRequest) {
       this.#fail(new RpcError('invalidArgument', `${this.#path} accepts one request; more than one was sent`));
       return;
     }
-    this.#requested = true;
+    this.#hasRequest = true;
     void this.#respond(request);
   }
 
@@ -50,17 +50,18 @@ class UnaryServing<Request, Response> implements RpcStreamHandler<Request> {
   }
 
   ended(): void {
-    if (!this.#requested) this.#fail(new RpcError('invalidArgument', `${this.#path} needs one request; none was sent`));
+    if (!this.#hasRequest)
+      this.#fail(new RpcError('invalidArgument', `${this.#path} needs one request; none was sent`));
   }
 
   failed(): void {
-    this.#over = true;
+    this.#hasFailed = true;
   }
 
   async #respond(request: Request): Promise<void> {
     try {
       const response = await this.#handle(request);
-      if (this.#over) return;
+      if (this.#hasFailed) return;
       this.#stream.write(response);
       this.#stream.end();
     } catch (thrown) {
@@ -69,8 +70,8 @@ class UnaryServing<Request, Response> implements RpcStreamHandler<Request> {
   }
 
   #fail(error: RpcError): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#hasFailed) return;
+    this.#hasFailed = true;
     this.#stream.abort(error);
   }
 }

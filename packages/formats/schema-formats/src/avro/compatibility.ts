@@ -31,16 +31,16 @@ export function avroProblems(reader: AvroType, writer: AvroType, reading: Readin
 
 class Comparison {
   readonly #budget = new Budget();
-  readonly #known = new PairMap<AvroType, Problems>();
+  readonly #problemsByPair = new PairMap<AvroType, Problems>();
   readonly #branches = new Map<AvroUnion, Map<string, AvroType[]>>();
   /** An ambiguous alias fails the whole check, also inside a branch that is not chosen. */
   readonly #ambiguous: Incompatibility[] = [];
-  readonly #reader: string;
-  readonly #writer: string;
+  readonly #readerLabel: string;
+  readonly #writerLabel: string;
   readonly #readerIsNew: boolean;
 
   constructor(reading: Reading) {
-    [this.#reader, this.#writer] = rolesOf(reading);
+    [this.#readerLabel, this.#writerLabel] = rolesOf(reading);
     this.#readerIsNew = reading.reader === 'new';
   }
 
@@ -54,12 +54,12 @@ class Comparison {
   #compare(reader: AvroType, writer: AvroType, path: string): Problems {
     return this.#budget.nested(() => {
       if (reader.kind !== 'record' || writer.kind !== 'record') return this.#types(reader, writer, path);
-      const known = this.#known.get(reader, writer);
+      const known = this.#problemsByPair.get(reader, writer);
       if (known !== undefined) return known;
       // A recursive use of the pair counts as compatible.
-      this.#known.set(reader, writer, []);
+      this.#problemsByPair.set(reader, writer, []);
       const problems = merged([this.#names(reader, writer, path), this.#fields(reader, writer, path)]);
-      this.#known.set(reader, writer, problems);
+      this.#problemsByPair.set(reader, writer, problems);
       return problems;
     });
   }
@@ -73,12 +73,12 @@ class Comparison {
     if (reader.kind === 'enum' && writer.kind === 'enum')
       return [...this.#names(reader, writer, path), ...this.#symbols(reader, writer, path)];
     if (reader.kind === 'fixed' && writer.kind === 'fixed') {
-      const reason = `The size is ${reader.size} in ${this.#reader} and ${writer.size} in ${this.#writer}.`;
+      const reason = `The size is ${reader.size} in ${this.#readerLabel} and ${writer.size} in ${this.#writerLabel}.`;
       const size = { rule: 'FIXED_SIZE_MISMATCH', path, reason, remedy: 'Keep the size, or add another field.' };
       return [...this.#names(reader, writer, path), ...(reader.size === writer.size ? [] : [size])];
     }
     if (reader.kind === writer.kind || promotions[reader.kind]?.includes(writer.kind) === true) return [];
-    const reason = `The type ${branchName(reader)} of ${this.#reader} cannot read the type ${branchName(writer)} of ${this.#writer}.`;
+    const reason = `The type ${branchName(reader)} of ${this.#readerLabel} cannot read the type ${branchName(writer)} of ${this.#writerLabel}.`;
     const remedy = this.#readerIsNew
       ? `Keep ${branchName(writer)}, if necessary in a union, or add another field with a default.`
       : `Keep ${branchName(reader)}, and add another field for the new type.`;
@@ -96,7 +96,7 @@ class Comparison {
       if (problems.length === 0) return [];
       if (branch.kind === writer.kind && candidates.has(branch)) closest ??= problems;
     }
-    const reason = `The union in ${this.#reader} has no branch for the type ${branchName(writer)} of ${this.#writer}.`;
+    const reason = `The union in ${this.#readerLabel} has no branch for the type ${branchName(writer)} of ${this.#writerLabel}.`;
     const remedy = this.#readerIsNew
       ? `Add ${branchName(writer)} to the union.`
       : `Leave ${branchName(writer)} out, and add another field for it.`;
@@ -123,7 +123,7 @@ class Comparison {
   #names(reader: AvroNamed, writer: AvroNamed, path: string): Problems {
     this.#budget.spend(reader.aliases.length);
     if (simpleName(reader.name) === simpleName(writer.name) || reader.aliases.includes(writer.name)) return [];
-    const reason = `The ${reader.kind} is named ${reader.name} in ${this.#reader} and ${writer.name} in ${this.#writer}.`;
+    const reason = `The ${reader.kind} is named ${reader.name} in ${this.#readerLabel} and ${writer.name} in ${this.#writerLabel}.`;
     const remedy = this.#readerIsNew ? `Keep the name, or add "aliases": ["${writer.name}"].` : 'Keep the name.';
     return [{ rule: 'NAME_MISMATCH', path, reason, remedy }];
   }
@@ -135,7 +135,7 @@ class Comparison {
     const symbols = new Set(reader.symbols);
     const missing = writer.symbols.filter((symbol) => !symbols.has(symbol));
     if (missing.length === 0) return [];
-    const reason = `The enum ${reader.name} in ${this.#reader} lacks ${excerpt(missing.join(', '))} and has no default.`;
+    const reason = `The enum ${reader.name} in ${this.#readerLabel} lacks ${excerpt(missing.join(', '))} and has no default.`;
     const remedy = this.#readerIsNew
       ? 'Keep the symbols, or give the enum a "default".'
       : 'Register a version that gives the enum a "default" before you add symbols.';
@@ -151,13 +151,13 @@ class Comparison {
         const path = `${parent}.${field.name}`;
         const [match, second] = [field.name, ...field.aliases].flatMap((name) => written.get(name) ?? []);
         if (match !== undefined && second !== undefined) {
-          const reason = `The field in ${this.#reader} matches both ${match.name} and ${second.name} in ${this.#writer}.`;
+          const reason = `The field in ${this.#readerLabel} matches both ${match.name} and ${second.name} in ${this.#writerLabel}.`;
           const remedy = 'Remove the alias, or one of the two fields.';
           this.#ambiguous.push({ rule: 'AMBIGUOUS_ALIAS', path, reason, remedy });
         }
         if (match !== undefined) return this.#compare(field.type, match.type, path);
         if (field.default !== undefined) return [];
-        const reason = `The field has no default in ${this.#reader} and is missing from ${this.#writer}.`;
+        const reason = `The field has no default in ${this.#readerLabel} and is missing from ${this.#writerLabel}.`;
         const remedy = this.#readerIsNew
           ? 'Give it a "default", or list its former name in "aliases".'
           : 'Keep the field, or first register a version that gives it a "default".';

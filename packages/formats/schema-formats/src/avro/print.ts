@@ -23,7 +23,7 @@ export function printAvro(root: AvroType, printing: AvroPrinting): string {
   return print(root, '', 0);
 
   function print(type: AvroType, namespace: string, depth: number): string {
-    // Types that are used before their definition move inwards, and the result must be readable again.
+    // A type is printed in full at its first use, which can nest it deeper than in the source. The result must still be parseable.
     if (depth > nestingDepthMax)
       throw new SchemaError('SCHEMA_TOO_COMPLEX', `the types of the schema need more than ${nestingDepthMax} levels`);
     if (type.kind === 'union') return `[${type.branches.map((branch) => print(branch, namespace, depth + 1)).join()}]`;

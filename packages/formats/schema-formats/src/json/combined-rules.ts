@@ -44,13 +44,18 @@ export function compareCombined(found: Findings, reader: CombinedNode, writer: C
     found.report('SUM_TYPE_NARROWED', found.path, `The alternatives are ${counts}`, remedy);
   }
   const { unread, unused } = match(found.walk, read, written);
-  const [lost] = unread;
-  if (lost === undefined || unused.length === 0) return;
+  const [firstUnread] = unread;
+  if (firstUnread === undefined || unused.length === 0) return;
   // The subschema of the same kind is probably the changed one, and its problems name the field.
-  const changed = unused.find((part) => followed(part).kind === followed(lost).kind);
-  if (changed !== undefined) found.descend(changed, lost);
+  const changed = unused.find((part) => followed(part).kind === followed(firstUnread).kind);
+  if (changed !== undefined) found.descend(changed, firstUnread);
   const reason = `A subschema of ${found.writer} has no subschema of its own in ${found.reader} that accepts its values.`;
-  found.report('COMBINED_TYPE_SUBSCHEMAS_CHANGED', lost.path, reason, 'Keep the subschema, or change it compatibly.');
+  found.report(
+    'COMBINED_TYPE_SUBSCHEMAS_CHANGED',
+    firstUnread.path,
+    reason,
+    'Keep the subschema, or change it compatibly.',
+  );
 }
 
 /** The parts by their content. */
@@ -65,7 +70,7 @@ function distinct({ budget }: Walk, { parts, source }: CombinedNode): Map<string
   );
 }
 
-/** Gives as many of the writer's parts as possible a part of the reader for themselves (Kuhn's algorithm). */
+/** Pairs as many of the writer's parts as possible with distinct, compatible parts of the reader (bipartite matching, Kuhn's algorithm). */
 function match(
   walk: Walk,
   read: ReadonlyMap<string, JsonNode>,

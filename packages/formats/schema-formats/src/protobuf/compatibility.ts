@@ -42,18 +42,18 @@ class Comparison {
   readonly #seen = new PairMap<DescMessage, true>();
   /** A queue instead of recursion, because a chain of messages can be long. */
   readonly #pairs: [reader: DescMessage, writer: DescMessage][] = [];
-  readonly #reader: string;
-  readonly #writer: string;
+  readonly #readerLabel: string;
+  readonly #writerLabel: string;
   readonly #readerIsNew: boolean;
 
   constructor(reading: Reading) {
-    [this.#reader, this.#writer] = rolesOf(reading);
+    [this.#readerLabel, this.#writerLabel] = rolesOf(reading);
     this.#readerIsNew = reading.reader === 'new';
   }
 
   run(reader: DescFile, writer: DescFile): Incompatibility[] {
     if (reader.proto.package !== writer.proto.package) {
-      const reason = `The package is '${reader.proto.package}' in ${this.#reader} and '${writer.proto.package}' in ${this.#writer}.`;
+      const reason = `The package is '${reader.proto.package}' in ${this.#readerLabel} and '${writer.proto.package}' in ${this.#writerLabel}.`;
       this.#report('PACKAGE_CHANGED', 'package', reason, 'Keep the package, or use another subject.');
     }
     this.#messages(reader.messages, writer.messages);
@@ -79,7 +79,7 @@ class Comparison {
     const byName = new Map(read.map((message) => [message.name, message]));
     for (const message of written) {
       const match = byName.get(message.name);
-      const reason = `The message is in ${this.#writer} and missing from ${this.#reader}.`;
+      const reason = `The message is in ${this.#writerLabel} and missing from ${this.#readerLabel}.`;
       const remedy = this.#readerIsNew
         ? 'Keep the message.'
         : 'Import it from another schema, or use the level BACKWARD.';
@@ -97,7 +97,7 @@ class Comparison {
       writer.oneofs.filter(({ name, fields }) => names.has(name) || fields.some(({ number }) => read.has(number))),
     );
     for (const field of writer.fields.filter(({ number }) => !read.has(number))) {
-      const missing = `is in ${this.#writer} and missing from ${this.#reader}.`;
+      const missing = `is in ${this.#writerLabel} and missing from ${this.#readerLabel}.`;
       if (field.oneof !== undefined && kept.has(field.oneof)) {
         const remedy = this.#readerIsNew
           ? 'Keep the field, and mark it as deprecated.'
@@ -120,7 +120,7 @@ class Comparison {
       const match = written.get(field.number);
       if (match !== undefined) this.#field(field, match);
       else if (labelOf(field) === 'required') {
-        const reason = `The required field ${field.number} is in ${this.#reader} and missing from ${this.#writer}.`;
+        const reason = `The required field ${field.number} is in ${this.#readerLabel} and missing from ${this.#writerLabel}.`;
         this.#report('REQUIRED_FIELD_ADDED', pathOf(field), reason, this.#requiredRemedy(this.#readerIsNew));
       }
     }
@@ -138,7 +138,7 @@ class Comparison {
     this.#report(
       isMultiple ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF',
       `${oneof.parent.typeName}.${oneof.name}`,
-      `The oneof in ${this.#reader} has fields that ${this.#writer} can set together: ${fields.map(({ name }) => name).join(', ')}.`,
+      `The oneof in ${this.#readerLabel} has fields that ${this.#writerLabel} can set together: ${fields.map(({ name }) => name).join(', ')}.`,
       'Leave existing fields where they are, and use new field numbers.',
     );
   }
@@ -149,7 +149,7 @@ class Comparison {
       this.#report(
         rule,
         path,
-        `Field ${reader.number} is ${read} in ${this.#reader} and ${written} in ${this.#writer}.`,
+        `Field ${reader.number} is ${read} in ${this.#readerLabel} and ${written} in ${this.#writerLabel}.`,
         remedy,
       );
     if (

@@ -59,16 +59,16 @@ const headOf = (keyword: string, { visibility, name }: Declaration): string =>
 
 class Printer {
   readonly #file: FileNode;
-  readonly #normal: Normalizing | undefined;
+  readonly #normalizing: Normalizing | undefined;
 
   constructor(file: FileNode, normal: Normalizing | undefined) {
     this.#file = file;
-    this.#normal = normal;
+    this.#normalizing = normal;
   }
 
   file(): string {
     const { syntax, package: name, imports, options, services } = this.#file;
-    const omitted = syntax === undefined || (syntax === 'proto2' && this.#normal !== undefined);
+    const omitted = syntax === undefined || (syntax === 'proto2' && this.#normalizing !== undefined);
     const importLines = [undefined, 'public', 'weak', 'option'].flatMap((kind) => {
       const paths = new Set(imports.filter(({ modifier }) => modifier === kind).map(({ path }) => path));
       const start = kind === undefined ? 'import' : `import ${kind}`;
@@ -88,17 +88,17 @@ class Printer {
   }
 
   #sorted<T>(items: readonly T[], compare: (a: T, b: T) => number): readonly T[] {
-    return this.#normal === undefined ? items : items.toSorted(compare);
+    return this.#normalizing === undefined ? items : items.toSorted(compare);
   }
 
   #name(type: TypeName): string {
-    return this.#normal === undefined ? type.text : (type.resolved ?? type.text);
+    return this.#normalizing === undefined ? type.text : (type.resolved ?? type.text);
   }
 
   #types({ messages, enums }: Pick<Scope, 'messages' | 'enums'>): string[] {
     return [
       ...messages
-        .filter(({ options }) => this.#normal === undefined || !isSet(options, 'map_entry'))
+        .filter(({ options }) => this.#normalizing === undefined || !isSet(options, 'map_entry'))
         .map((message) => this.#message(headOf('message', message), message)),
       ...enums.map((node) => this.#enum(node)),
     ];
@@ -115,7 +115,10 @@ class Printer {
     );
     const [plain, groups] = this.#fields(members.get(undefined) ?? []);
     const extensions = message.extensions.flatMap(({ ranges, options }) =>
-      (this.#normal === undefined ? [ranges] : ranges.map((range) => [range])).map((ranges) => ({ ranges, options })),
+      (this.#normalizing === undefined ? [ranges] : ranges.map((range) => [range])).map((ranges) => ({
+        ranges,
+        options,
+      })),
     );
     // In message indexes, Java does not count the entry that `map<>` implies, and others do. They agree if the entries come last.
     const early = plain.some((line) => line.startsWith('map<')) ? message.messages : [];
@@ -143,15 +146,15 @@ class Printer {
   #field(field: FieldNode): string {
     const { name, type, group, jsonName, at } = field;
     let value = field.default;
-    if (value?.kind === 'word' && this.#normal !== undefined)
+    if (value?.kind === 'word' && this.#normalizing !== undefined)
       value = { kind: 'word', text: wordDefault(value.text, type.text) ?? value.text };
     const special: OptionNode[] = value === undefined ? [] : [{ name: ['default'], value, at }];
-    if (jsonName !== undefined && (this.#normal === undefined || jsonName !== jsonNameOf(name)))
+    if (jsonName !== undefined && (this.#normalizing === undefined || jsonName !== jsonNameOf(name)))
       special.push({ name: ['json_name'], value: { kind: 'string', bytes: Buffer.from(jsonName) }, at });
     const end = `= ${field.number}${this.#list(field.options, special)}`;
     const label = field.label === undefined ? '' : `${field.label} `;
     if (group !== undefined) return this.#message(`${label}group ${group.name} ${end}`, group);
-    const [key, item] = this.#normal?.mapEntry(type)?.fields.toSorted(byNumber) ?? [];
+    const [key, item] = this.#normalizing?.mapEntry(type)?.fields.toSorted(byNumber) ?? [];
     const mapKey = key?.type.text ?? field.mapKey;
     if (mapKey === undefined) return `${label}${this.#name(type)} ${name} ${end};\n`;
     return `map<${mapKey}, ${this.#name(item?.type ?? type)}> ${name} ${end};\n`;
@@ -173,7 +176,7 @@ class Printer {
     const merged = new Map<unknown, { name: string; fields: FieldNode[] }>();
     for (const node of nodes) {
       const name = this.#name(node.extendee);
-      const key = this.#normal === undefined ? node : name;
+      const key = this.#normalizing === undefined ? node : name;
       const entry = merged.get(key) ?? { name, fields: [] };
       for (const field of node.fields) entry.fields.push(field);
       merged.set(key, entry);
@@ -194,7 +197,7 @@ class Printer {
   }
 
   #reserved(statements: readonly (readonly (RangeNode | string)[])[], max: number): string[] {
-    const lists = this.#normal === undefined ? statements : statements.flat().map((item) => [item]);
+    const lists = this.#normalizing === undefined ? statements : statements.flat().map((item) => [item]);
     return this.#sorted(lists, byStart).map((items) => `reserved ${this.#ranges(items, max)};\n`);
   }
 
@@ -202,17 +205,17 @@ class Printer {
     const textOf = (item: RangeNode | string): string => {
       if (typeof item === 'string') return isEdition(this.#file.syntax) ? item : `"${item}"`;
       const last = item.to === 'max' ? max : item.to;
-      if (last === undefined || (last === item.from && this.#normal !== undefined)) return String(item.from);
+      if (last === undefined || (last === item.from && this.#normalizing !== undefined)) return String(item.from);
       return `${item.from} to ${last === max ? 'max' : last}`;
     };
     return items.map(textOf).join(', ');
   }
 
   #options(options: readonly OptionNode[], special: readonly OptionNode[]): string[] {
-    const all = this.#normal?.options(options) ?? options;
+    const all = this.#normalizing?.options(options) ?? options;
     const keyOf = ({ name }: OptionNode): string => name[0]?.replace('(', '') ?? '';
     return [...this.#sorted(all, (a, b) => byText(keyOf(a), keyOf(b))), ...special].map(
-      ({ name, value }) => `${name.join('.')} = ${printValue(value, this.#normal !== undefined)}`,
+      ({ name, value }) => `${name.join('.')} = ${printValue(value, this.#normalizing !== undefined)}`,
     );
   }
 

@@ -117,7 +117,7 @@ export function* namesFor(text: string, scope: string): Generator<string> {
   yield isFull ? text.slice(1) : text;
 }
 
-/** Undefined for a `.proto` file. Each one that declares something has a sign that base64 lacks. */
+/** Decodes a descriptor in base64. Undefined for `.proto` text: any declaration contains a character that base64 lacks. */
 export function descriptorBytesIn(text: string): Uint8Array | undefined {
   const digits = text.trim().replace(/\r?\n/g, '');
   return /^[A-Za-z0-9+/]+={0,2}$/.test(digits) ? Buffer.from(digits, 'base64') : undefined;

@@ -1,4 +1,4 @@
-/** A note on topics that name three or more replicas, and have no `min.insync.replicas=2`. Earlier versions have created them so. */
+/** Warns of topics with three or more replicas in the file that inherit `min.insync.replicas=1`, as those from earlier versions do. */
 import { topicsText } from '@ottla/base';
 import type { ClusterFile } from '../model.ts';
 import { type Clients, collect } from './clients.ts';

@@ -48,7 +48,7 @@ export async function readSchemas(
     subjects.push({ name, line, config });
     drafts.set(name, own);
   }
-  return { subjects, schemas: inOrder(drafts) };
+  return { subjects, schemas: sortByReferences(drafts) };
 }
 
 function readConfig({
@@ -97,7 +97,7 @@ function typeOfPath(path: string): SchemaType | undefined {
   return /\.proto$/i.test(path) ? 'PROTOBUF' : undefined;
 }
 
-function inOrder(drafts: ReadonlyMap<string, readonly Draft[]>): WantedSchema[] {
+function sortByReferences(drafts: ReadonlyMap<string, readonly Draft[]>): WantedSchema[] {
   const begun = new Set<Draft>();
   const finished = new Map<Draft, WantedSchema>();
 

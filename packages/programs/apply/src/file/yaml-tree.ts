@@ -39,7 +39,7 @@ class TreeBuilder {
   readonly #problems: Problem[];
   /** An anchor is added when its value is complete, so no value can contain itself. */
   readonly #anchors = new Map<string, { readonly tree: Tree; readonly values: number }>();
-  #values = 0;
+  #valueCount = 0;
 
   constructor(lines: LineCounter, problems: Problem[]) {
     this.#lines = lines;
@@ -47,13 +47,13 @@ class TreeBuilder {
   }
 
   build(node: ParsedNode | null, line: number): Tree {
-    if (node === null || this.#values > clusterFileValuesMax) return { kind: 'empty', line };
-    const before = this.#values;
-    this.#values += isAlias(node) ? (this.#anchors.get(node.source)?.values ?? 1) : 1;
-    if (this.#values > clusterFileValuesMax)
+    if (node === null || this.#valueCount > clusterFileValuesMax) return { kind: 'empty', line };
+    const before = this.#valueCount;
+    this.#valueCount += isAlias(node) ? (this.#anchors.get(node.source)?.values ?? 1) : 1;
+    if (this.#valueCount > clusterFileValuesMax)
       return this.#refuse(line, `the file has more than ${clusterFileValuesMax} values; split it`);
     const tree = this.#convert(node, line);
-    if (node.anchor !== undefined) this.#anchors.set(node.anchor, { tree, values: this.#values - before });
+    if (node.anchor !== undefined) this.#anchors.set(node.anchor, { tree, values: this.#valueCount - before });
     return tree;
   }
 

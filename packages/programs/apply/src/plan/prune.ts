@@ -45,7 +45,7 @@ function* pruneSchedules(file: ClusterFile, state: ClusterState, { prefixes }: P
   }
 }
 
-/** The topics that stream applications and Connect create for their state. Those of 0.5.0 do not declare them. */
+/** Matches the state topics of stream applications and Connect by name, because version 0.5.0 did not declare their uses. */
 const stateTopic = /-(changelog|repartition|topology)$|^[\w-]+-offsets\./;
 
 /** The list of queues omits those whose group the user may not describe. Their topics still show these configs. */

@@ -91,7 +91,7 @@ export function topicsOf(
     const name = deadLetterTopicOf(queue, state);
     const namesRetention = Object.keys(topics.get(name)?.configs ?? {}).some((config) => config in endlessRetention);
     const configs = { ...deadLetterTopicConfigs, ...(!namesRetention && endlessRetention) };
-    // The export of a queue whose topic for dead letters was deleted must not bring that back.
+    // Create the dead-letter topic only if the file lists it, or the queue newly uses it. Applying an export must not revive a deleted one.
     if (name !== '' && (topics.has(name) || getsDeadLetterTopic(queue, state)))
       need(name, queue.line, { partitions: 1, configs });
     for (const [kept, retention] of Object.entries(queue.topicConfigs)) {
@@ -108,19 +108,22 @@ export function topicsOf(
   return topics;
 }
 
-/** After the plan. Empty if there is none. */
+/** The queue's dead-letter topic once the plan is applied; empty if it will have none. */
 export function deadLetterTopicOf(queue: WantedQueue, state: Groups): string {
   return configsAfter(queue, state)[deadLetterConfig] ?? '';
 }
 
-/** After the plan. */
+/** Whether the queue has steps once the plan is applied. */
 const hasSteps = (queue: WantedQueue, state: Groups): boolean => configsAfter(queue, state)[stepsConfig] === 'true';
 
 function getsDeadLetterTopic(queue: WantedQueue, state: Groups): boolean {
   return isNew(queue, state) || deadLetterTopicOf(queue, state) !== state.groups.get(queue.name)?.[deadLetterConfig];
 }
 
-/** An existing group gets no defaults: they would change the order and the retries of its running members. */
+/**
+ * The group's configs once the plan is applied. Only a new queue gets the defaults, which would change the order and retries of a running
+ * one.
+ */
 function configsAfter(queue: WantedQueue, state: Groups): WantedValues {
   return { ...(isNew(queue, state) && queue.defaults), ...state.groups.get(queue.name), ...queue.configs };
 }
@@ -134,10 +137,10 @@ function* planConfigs(
 ): Generator<PlanItem> {
   const change = configChange(kind, name, present, configs);
   if (change.steps.length > 0) yield { action: 'update', kind, name, line, ...change };
-  yield* omissionNote(`${kind} ${name}`, lastingNames(present), configs);
+  yield* omissionNote(`${kind} ${name}`, permanentConfigNames(present), configs);
 }
 
-const lastingNames = (configs: Values): string[] => Object.keys(configs).filter((name) => !isTemporary(name));
+const permanentConfigNames = (configs: Values): string[] => Object.keys(configs).filter((name) => !isTemporary(name));
 
 function configChange(
   type: ConfigOwner,
@@ -204,9 +207,11 @@ function* planTopic(topic: NeededTopic, present: TopicState): Generator<PlanItem
     };
   }
   if (steps.length > 0) yield { action: 'update', kind: 'topic', name, line, fields, steps };
-  const isKept = [keyIndexConfig, takesDeadLettersConfig].some((config) => present.configs[config] === 'true');
-  const initial = isKept ? { ...initialConfigs, ...endlessRetention } : initialConfigs;
-  const chosen = lastingNames(present.configs).filter(
+  const keepsRecordsForever = [keyIndexConfig, takesDeadLettersConfig].some(
+    (config) => present.configs[config] === 'true',
+  );
+  const initial = keepsRecordsForever ? { ...initialConfigs, ...endlessRetention } : initialConfigs;
+  const chosen = permanentConfigNames(present.configs).filter(
     (config) => present.configs[config] !== (topic.initial.configs[config] ?? initial[config]),
   );
   yield* omissionNote(`topic ${name}`, chosen, configs);
@@ -214,11 +219,11 @@ function* planTopic(topic: NeededTopic, present: TopicState): Generator<PlanItem
 
 /** A cluster of three or more brokers stores this with a topic that names no replication factor. */
 const automaticConfigs: Values = { 'min.insync.replicas': '2' };
-/** For a new topic that names no retention. The cluster adds them with a key index, and the plan for dead letters. */
+/** The retention of a new topic that sets none, if it has a key index (set by the cluster) or takes dead letters (set by the plan). */
 const endlessRetention: Values = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const initialConfigs: Values = { ...automaticConfigs, ...queueTopicConfigs, ...deadLetterTopicConfigs };
 
-/** Each worker sets it if the group has no value. */
+/** Workers set this config themselves if the group has none, so it is not reported as omitted from the file. */
 const locksConfig = 'share.partition.max.record.locks';
 
 function* planQueue(queue: WantedQueue, state: Groups): Generator<PlanItem> {
@@ -239,7 +244,7 @@ function* planQueue(queue: WantedQueue, state: Groups): Generator<PlanItem> {
     yield { action: topics.length === 0 ? 'create' : 'update', kind: 'queue', name, line, fields, steps };
   for (const topic of topics)
     if (!queue.topics.includes(topic)) yield { note: `queue ${name} also reads topic ${topic}, which the file omits` };
-  const chosen = lastingNames(present).filter(
+  const chosen = permanentConfigNames(present).filter(
     (config) => config !== locksConfig && present[config] !== defaults[config],
   );
   yield* omissionNote(`queue ${name}`, chosen, configs);

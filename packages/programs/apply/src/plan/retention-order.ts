@@ -33,7 +33,10 @@ export function safeOrder(
   return related.every((name) => name in present) ? 'brokersFirst' : 'neither';
 }
 
-/** A broker gets its own retention before that of `all` changes, and returns to that of `all` afterwards. */
+/**
+ * Orders the changes so that no broker briefly inherits a wrong retention: first those that set their own, then `all`, then those that
+ * remove their own.
+ */
 export function brokersInOrder({ brokers }: ClusterFile): WantedResource[] {
   const rank = ({ name, configs }: WantedResource): number => {
     if (name === 'all') return 0;

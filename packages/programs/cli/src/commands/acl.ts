@@ -77,13 +77,13 @@ const columns = {
 async function grant(user: string, flags: AclFlags): Promise<void> {
   checkNames(targetsOf(flags));
   const who = { principal: principalOf(user), permission: permissionOf(flags) };
-  // A producer that is denied must not lose the right to describe, which it may need as a consumer.
-  const isImplied = (acl: Pick<Acl, 'operation' | 'resourceType'>): boolean =>
+  // Denying one role must spare the rules that producers and consumers share, because the user may still need them for the other.
+  const isSparedByDeny = (acl: Pick<Acl, 'operation' | 'resourceType'>): boolean =>
     flags.deny === true &&
     (flags.viewer ?? flags.operator) !== true &&
-    isShared(acl) &&
+    isSharedByProducerAndConsumer(acl) &&
     flags.operation?.includes(acl.operation) !== true;
-  const rights = rightsOf(flags).filter((right) => !isImplied(right));
+  const rights = rightsOf(flags).filter((right) => !isSparedByDeny(right));
   const acls = rights.flatMap((right) => (flags.host ?? ['*']).map((host): Acl => ({ ...who, ...right, host })));
   const { reason } = await withAdmin(flags, async (admin) => {
     await admin.acls.create(acls);
@@ -125,7 +125,7 @@ async function revoke(user: string, flags: AclFlags & { readonly all?: boolean }
   const filters = isWhole ? [{ principal }] : filtersOf(principal, flags);
   await withAdmin(flags, async (admin) => {
     const deleted = await admin.acls.delete(
-      await withoutNeeded(admin, await withoutKeptRoles(admin, filters, flags), flags),
+      await withoutRulesOfOtherRole(admin, await withoutKeptRoles(admin, filters, flags), flags),
     );
     if (deleted.length === 0)
       throw new Error(
@@ -145,7 +145,7 @@ function filtersOf(principal: string, flags: AclFlags): readonly AclFilter[] {
 }
 
 /** Producers and consumers share some rules. These stay while the user keeps the other role on a topic. */
-async function withoutNeeded(
+async function withoutRulesOfOtherRole(
   admin: Admin,
   filters: readonly AclFilter[],
   flags: AclFlags,
@@ -155,10 +155,10 @@ async function withoutNeeded(
   const ofTopics = filters.filter((one) => one.resourceType === 'topic' && one.operation === 'describe');
   const kept = (await Promise.all(ofTopics.map((one) => admin.acls.list({ ...one, operation })))).flat();
   const names = new Set(kept.flatMap(({ resourceName: name }) => [name, `${name}-key`, `${name}-value`]));
-  return filters.filter((one) => !isShared(one) || !names.has(one.resourceName ?? ''));
+  return filters.filter((one) => !isSharedByProducerAndConsumer(one) || !names.has(one.resourceName ?? ''));
 }
 
-/** The roles of a queue share some rules too. Those of a role that the user has completely, and keeps, stay. */
+/** The roles of a queue share some rules too. Leaves out the rules of each other role that the user holds completely. */
 async function withoutKeptRoles(
   admin: Admin,
   filters: readonly AclFilter[],
@@ -176,7 +176,7 @@ async function withoutKeptRoles(
   return filters.filter((one) => !kept.includes(rightKey(one)));
 }
 
-function isShared({ resourceType, operation }: AclFilter): boolean {
+function isSharedByProducerAndConsumer({ resourceType, operation }: AclFilter): boolean {
   return resourceType === 'topic' ? operation === 'describe' : resourceType === 'subject' && operation === 'read';
 }
 

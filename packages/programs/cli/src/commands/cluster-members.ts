@@ -27,7 +27,7 @@ interface ChangeFlags extends ReplaceFlags {
 const timeoutSecondsDefault = 300;
 /** Kubernetes waits up to five minutes before it starts a failed container again. */
 const readmissionSecondsDefault = 600;
-/** Checks whether another membership change has ended, before this one is requested anyway. */
+/** How often to check whether another membership change has ended, before this one is requested anyway. */
 const settledChecksMax = 10;
 const settledCheckMs = 300;
 
@@ -99,10 +99,10 @@ async function readmitMember(text: string, flags: ReadmitFlags): Promise<void> {
 async function change(given: ChangeFlags, named: Required<MemberChange>): Promise<void> {
   const wanted = await withWholeHosts(given, named);
   const flags = await withOtherServers(given, wanted.remove);
-  const { left, done } = await undone(flags, wanted);
-  if (left.add.length + left.remove.length === 0) await takeBack(flags, wanted.remove);
+  const { left, done } = await remainingChange(flags, wanted);
+  if (left.add.length + left.remove.length === 0) await cancelPendingAddition(flags, wanted.remove);
   else {
-    if (left.add.length > 0) await refuseStrangers(flags, wanted.remove);
+    if (left.add.length > 0) await refuseUnknownNodes(flags, wanted.remove);
     if (flags.force !== true) await refuseLoss(flags, left.remove);
     await untilDone(flags, left);
   }
@@ -139,8 +139,8 @@ async function withOtherServers(flags: ChangeFlags, leaving: readonly number[]):
   return { ...flags, bootstrapServer: [...new Set(servers.join(',').split(','))].join(',') };
 }
 
-/** The leader may still probe a node that is no member, in order to add it. The removal cancels that. */
-async function takeBack(flags: ChangeFlags, remove: readonly number[]): Promise<void> {
+/** Requests the removal of nodes that are not members. This cancels their addition, if the leader is still probing them. */
+async function cancelPendingAddition(flags: ChangeFlags, remove: readonly number[]): Promise<void> {
   if (remove.length === 0) return;
   try {
     await untilDone(flags, { add: [], remove });
@@ -153,7 +153,7 @@ async function takeBack(flags: ChangeFlags, remove: readonly number[]): Promise<
  * Returns the part of the change that is not in effect yet, after the current change has ended. Without a known leader,
  * returns the whole change.
  */
-function undone(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<LeftToDo> {
+function remainingChange(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<LeftToDo> {
   return pollUntil(defaultClientPlatform(), { intervalMs: settledCheckMs }, async (attempt) => {
     const { quorum } = (await queryServers(flags, () => Promise.resolve())).health;
     if (quorum?.changing === false) return leftToDo(wanted, quorum);
@@ -162,10 +162,10 @@ function undone(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<Lef
 }
 
 /**
- * If the id of the node to replace is mistyped, the new node would only be added. A node that was removed by an earlier command is still
- * registered as a broker.
+ * Throws if a node to replace is neither a member nor a broker: with a mistyped id, the new node would only be added. A node that an
+ * earlier command has removed passes, because it is still registered as a broker.
  */
-async function refuseStrangers(flags: ChangeFlags, remove: readonly number[]): Promise<void> {
+async function refuseUnknownNodes(flags: ChangeFlags, remove: readonly number[]): Promise<void> {
   const { health } = await queryServers(flags, () => Promise.resolve());
   const { quorum, brokers } = health;
   if (quorum === undefined) return;

@@ -98,7 +98,7 @@ export async function connectOptionsOf(flags: ConnectFlags, files?: readonly str
     flags.allowEnv.length > 0
       ? flags.allowEnv.flatMap((text) => text.split(','))
       : [files === undefined ? 'CONNECT_*' : '*'];
-  // The login of this process is available only by its exact name.
+  // A wildcard never matches OTTLA_*, which holds this process's own login. Only an exact name allows such a variable.
   const isAllowed = (name: string): boolean =>
     patterns.some(
       (one) => one === name || (one.endsWith('*') && name.startsWith(one.slice(0, -1)) && !name.startsWith('OTTLA_')),
@@ -130,7 +130,7 @@ export async function readConnectors(files: readonly string[]): Promise<Readonly
   return (await Promise.all(files.map((file) => readConnectorFile(homePath('the file', file))))).flat();
 }
 
-/** Beside another gRPC port, 9095 may belong to another cluster. */
+/** The registry's default address: port 9095 on each host. Undefined unless gRPC uses 9093, because 9095 may then be another cluster's. */
 function registryBeside(servers: string): string | undefined {
   const hosts = servers.split(',').map((server) => server.trim().replace(/:9093$/, ''));
   return hosts.some((host) => /:\d+$/.test(host)) ? undefined : hosts.map((host) => `${host}:9095`).join();

@@ -34,7 +34,7 @@ export async function consumeAsMember(
   deserializers?: Decoding['deserializers'],
 ): Promise<void> {
   const group = flags.group ?? '';
-  mustFit(group, flags);
+  checkGroupFlags(group, flags);
   const notices = new GroupNotices(group, notice);
   const consumer = new Consumer<Bytes, Bytes>({
     ...clientOptionsOf(flags),
@@ -89,7 +89,7 @@ async function print(consumer: Consumer<Bytes, Bytes>, how: Printing): Promise<v
       if (!isWritten) return;
       // The last records of a poll that are not printed go to the next member.
       if (printed.length < polled.length) {
-        await consumer.commit(offsetsBehind(printed));
+        await consumer.commit(offsetsAfter(printed));
         return;
       }
     }
@@ -106,7 +106,7 @@ function nothingAfterWakeup(error: unknown): readonly never[] {
 }
 
 /** The next offset of each partition. */
-function offsetsBehind(records: readonly ConsumerRecord<Bytes, Bytes>[]): OffsetToCommit[] {
+function offsetsAfter(records: readonly ConsumerRecord<Bytes, Bytes>[]): OffsetToCommit[] {
   const offsets = new Map(
     records.map(({ topic, partition, offset, leaderEpoch }) => [
       partition,
@@ -121,7 +121,7 @@ function failIfUnreachable(consumer: Consumer<Bytes, Bytes>): void {
   if (lost.length > 0) throw new Error(`not read to the end: ${partitionsText(lost)}: ${lost[0]?.reason ?? ''}`);
 }
 
-function mustFit(group: string, { partition, offset, time }: ConsumeFlags): void {
+function checkGroupFlags(group: string, { partition, offset, time }: ConsumeFlags): void {
   if (group === '') throw new UsageError('--group needs a name');
   if (partition.length > 0)
     throw new UsageError('--partition does not fit to --group: the group assigns the partitions to its members');

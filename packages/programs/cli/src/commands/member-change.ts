@@ -34,7 +34,7 @@ export async function changeUntilDone(
     isTransient(error) || (attempt > 1 && isNoMember(error));
   try {
     await retry(defaultClientPlatform(), { shouldRetry, pauseMs: retryAfterMs, timeoutMs }, async (attempt) => {
-      if (attempt === 1 || !(await isSo(admin, change))) await admin.changeMembers(change);
+      if (attempt === 1 || !(await isInEffect(admin, change))) await admin.changeMembers(change);
     });
   } finally {
     progress?.end();
@@ -47,8 +47,8 @@ export function isNoMember(error: unknown): boolean {
   return error instanceof Error && (error as { kafkaError?: unknown }).kafkaError === 'VOTER_NOT_FOUND';
 }
 
-/** An attempt without a response may have succeeded. */
-async function isSo(admin: Admin, change: Required<MemberChange>): Promise<boolean> {
+/** Whether the change is already complete. An earlier attempt without a response may have succeeded. */
+async function isInEffect(admin: Admin, change: Required<MemberChange>): Promise<boolean> {
   const { quorum } = await admin.describeQuorum();
   return quorum !== undefined && isThrough(change, quorum);
 }
@@ -64,7 +64,7 @@ class ChangeProgress {
   readonly #admin: Admin;
   readonly #newMembers: readonly number[];
   readonly #timer: NodeJS.Timeout;
-  #reported = '';
+  #lastLine = '';
 
   constructor(admin: Admin, { add }: Required<MemberChange>) {
     this.#admin = admin;
@@ -88,8 +88,8 @@ class ChangeProgress {
   }
 
   #notify(line: string): void {
-    if (line === this.#reported) return;
-    this.#reported = line;
+    if (line === this.#lastLine) return;
+    this.#lastLine = line;
     notice(line);
   }
 }

@@ -22,19 +22,19 @@ export interface ReadmitFlags extends ClientFlags {
   readonly force?: boolean;
 }
 
-/** Resolves with a sentence when the node votes. `address`: its peer port; by default the one in the membership. */
+/** Resolves with a sentence when the node votes. `given` is its peer address; by default the one in the membership. */
 export async function readmit(flags: ReadmitFlags, id: number, given: string | undefined): Promise<string> {
   const endMs = performance.now() + flags.timeout * 1000;
   const member = await memberOf(flags, id, endMs);
   const address = given ?? member?.address;
   if (address === undefined)
     throw new UsageError(`node ${id} is no member, so its address is unknown; write ${id}@<host>:<peer port>`);
-  // A learner with contact is the node with its new directory. One without is a voter that the cluster has replaced.
+  // A learner that responds already runs with its new directory. A silent one is the old voter, whose vote the cluster has moved.
   const hasContact = member !== undefined && (await responds(flags, id, endMs));
   if (member?.role === 'voter' && hasContact)
     return `node ${id} votes and responds, so it needs no readmission; nothing was changed`;
   await withAdmin(flags, async (admin) => {
-    if (!hasContact) await settleLoss(admin, id, flags.force === true);
+    if (!hasContact) await refuseOrAcceptLoss(admin, id, flags.force === true);
     const options = { timeoutMs: endMs - performance.now(), showsProgress: false };
     if (member !== undefined && member.role !== 'outgoing' && !hasContact)
       await changeUntilDone(admin, { add: [], remove: [id] }, options);
@@ -73,8 +73,11 @@ async function responds(flags: ClientFlags, id: number, endMs: number): Promise<
   return true;
 }
 
-/** The brokers of the host would lead their partitions with empty logs if no other replica is complete. Refuses that, or accepts it. */
-async function settleLoss(admin: Admin, id: number, isForced: boolean): Promise<void> {
+/**
+ * Handles partitions whose only complete replicas were on this host. Throws if they have other replicas, or without `--force`. Otherwise it
+ * unregisters their brokers, so that these partitions can start again with empty logs.
+ */
+async function refuseOrAcceptLoss(admin: Admin, id: number, isForced: boolean): Promise<void> {
   const further = furtherBrokersOf(await admin.describeQuorum(), [id]);
   const isOnHost = (holder: number): boolean => holder === id || further.includes(holder);
   const topics = await admin.describeTopics([], { sizes: false });

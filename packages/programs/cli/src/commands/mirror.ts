@@ -229,7 +229,7 @@ async function remove(name: string, flags: ClientFlags & { readonly deleteTopics
     flags.deleteTopics === true
       ? await withAdmin(flags, (admin) => consultOtherUses(admin, { kind: 'link', name }, flags))
       : {};
-  // Nothing reports the late writes to the source afterwards.
+  // Read the notices about late writes to the source first, because nothing reports them once the mirror is deleted.
   const notices = await withAdmin(flags, async ({ mirrors }) => {
     const status = await mirrors.status(name);
     await mirrors.delete(name, { deleteTopics: flags.deleteTopics });

@@ -44,7 +44,7 @@ type PlainRecord = ProducerRecord<string | Uint8Array, Uint8Array>;
 /** Milliseconds between two checks for partitions that cannot be written. */
 const checkMs = 250;
 
-/** Concurrent calls of `sendMany`. Above: reading of the input waits. */
+/** The most concurrent calls of `settleMany`. At this limit, reading the input pauses. */
 const callsMax = 16;
 /** Records of one call. The others follow in the next call. */
 const recordsPerCall = 2000;
@@ -161,8 +161,8 @@ class Sending {
   readonly #producer: Producer<string | Uint8Array, Uint8Array>;
   readonly #progress: Progress | undefined;
   readonly #calls = new Set<Promise<void>>();
-  #gathered: ProducerRecord<string | Uint8Array, Uint8Array>[] = [];
-  #scheduled = false;
+  #unsent: ProducerRecord<string | Uint8Array, Uint8Array>[] = [];
+  #isSendScheduled = false;
   #failure: unknown;
   stored = 0;
   storedBytes = 0;
@@ -180,15 +180,15 @@ class Sending {
   async add(record: PlainRecord, encode?: (record: PlainRecord) => PlainRecord | undefined): Promise<void> {
     try {
       const encoded = encode === undefined ? record : encode(record);
-      if (encoded !== undefined) this.#gathered.push(encoded);
+      if (encoded !== undefined) this.#unsent.push(encoded);
     } catch (error) {
       this.#failure ??= error;
     }
-    if (this.#gathered.length >= recordsPerCall) this.#send();
-    else if (!this.#scheduled) {
-      this.#scheduled = true;
+    if (this.#unsent.length >= recordsPerCall) this.#send();
+    else if (!this.#isSendScheduled) {
+      this.#isSendScheduled = true;
       setImmediate(() => {
-        this.#scheduled = false;
+        this.#isSendScheduled = false;
         this.#send();
       });
     }
@@ -212,9 +212,9 @@ class Sending {
   }
 
   #send(): void {
-    const records = this.#gathered;
+    const records = this.#unsent;
     if (records.length === 0) return;
-    this.#gathered = [];
+    this.#unsent = [];
     const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     const call = this.#producer.settleMany(records).then(
       ({ stored, error }) => {

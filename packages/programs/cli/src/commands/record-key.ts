@@ -27,7 +27,10 @@ export interface KeyFlags extends RegistryFlags {
 export const lifeIdHelp =
   'the lifeId that --json printed with the position; the position is rejected if a restore has made it stale';
 
-/** The warnings about positions and cut histories. A command has returned no position before, so it cannot refuse ambiguous ones. */
+/**
+ * Prints the SDK's warnings about ambiguous positions and histories that retention has cut. A command only warns of an ambiguous position,
+ * because its new client cannot know where the position came from.
+ */
 const warnings: Logger = {
   ...silentLogger,
   warn: (event, fields) => {
@@ -56,7 +59,7 @@ export function keyCommand(parent: Command, name: string, description: string): 
     );
 }
 
-/** Node replaces or skips what it cannot decode, which would name another key. */
+/** Decodes the typed key, and rejects invalid input. Node would silently replace or skip it, and so select another key. */
 export function keyBytes(text: string, { keyEncoding }: KeyFlags): Uint8Array {
   if (keyEncoding === 'text') {
     if (text.includes('\ufffd'))

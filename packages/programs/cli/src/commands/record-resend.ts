@@ -38,7 +38,10 @@ interface ResendFlags extends ClientFlags {
 /** The largest copy in bytes. It is far above the producer's default, so that the limit of the topic decides. */
 const copyBytesMax = 33_554_432;
 
-/** A larger record has probably fitted its topic only because it was compressed. A smaller one might not fit if gzip made it grow. */
+/**
+ * Copies are compressed if a record exceeds this size, because it probably fitted its topic only when compressed. Smaller records stay
+ * uncompressed, because gzip could make them grow beyond the limit.
+ */
 const plainCopyBytesMax = 1_048_576;
 
 /** Adds the command. */

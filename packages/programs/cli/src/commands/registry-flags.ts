@@ -28,7 +28,7 @@ export async function registryOf(flags: RegistryFlags): Promise<SchemaRegistry> 
   });
 }
 
-/** Beside another gRPC port, 9095 may belong to another cluster, whose ids mean other schemas. */
+/** Port 9095 on the server's host. Throws unless gRPC uses 9093, because 9095 may then belong to another cluster with other schema ids. */
 function registryBeside(server: string): string {
   const address = server.trim();
   if (/:\d+$/.test(address) && !address.endsWith(':9093'))

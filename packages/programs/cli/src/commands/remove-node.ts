@@ -32,9 +32,9 @@ interface Plan {
   readonly reductions: readonly Reduction[];
 }
 
-/** What the leaving nodes still are in their cluster. */
+/** What still ties the leaving nodes to their cluster: replicas, quorum membership and broker registration. */
 interface Ties {
-  /** The node of the command is the last one. So a repeated command still finds its host. */
+  /** The node named in the command comes last and is unregistered last, so a repeated command still finds its host. */
   readonly nodeIds: readonly number[];
   readonly partitions: number;
   readonly memberIds: readonly number[];
@@ -113,7 +113,7 @@ function mustBeRemovableAlone(nodeId: number, { brokers }: ClusterHealth): void 
     );
 }
 
-/** It comes before the plan, which fails if too few brokers would remain. A readmission needs no further machine. */
+/** Suggests `readmit` for a voter that is down. Call it before planning, which fails if too few brokers would remain. */
 function suggestReadmission(nodeId: number, { quorum, brokers }: ClusterHealth, flags: MoveFlags): void {
   const voter = quorum?.members.find(({ id, role }) => id === nodeId && role === 'voter');
   if (voter === undefined || flags.json === true) return;

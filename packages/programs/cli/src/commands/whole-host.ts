@@ -1,7 +1,7 @@
 /** A command that takes the first node of a host out of the cluster means the whole host, which cannot start without that node. */
 import type { ClusterHealth } from '@ottla/admin';
 
-/** The registered further brokers of these nodes. */
+/** The additional brokers (`ottla start --brokers`) that are registered on the hosts of these nodes. */
 export function furtherBrokersOf({ brokers }: ClusterHealth, ids: readonly number[]): readonly number[] {
   return brokers.filter(({ hostId }) => hostId !== undefined && ids.includes(hostId)).map(({ id }) => id);
 }
@@ -11,6 +11,7 @@ export function unregisteredWith(health: ClusterHealth, id: number): readonly nu
   const host = [...furtherBrokersOf(health, [id]), id];
   const isActive = (one: number): boolean => health.brokers.some((broker) => broker.id === one && !broker.fenced);
   const isMember = (one: number): boolean => health.quorum?.members.some((member) => member.id === one) ?? true;
-  // A removed broker that runs is fenced only a moment later. The cluster refuses it until then, so it is not left behind.
+  // Return only `id` if it is active, or if an active quorum member shares its host. An active broker outside the quorum is included: it
+  // was just removed, and is about to be fenced.
   return isActive(id) || host.some((one) => isActive(one) && isMember(one)) ? [id] : host;
 }

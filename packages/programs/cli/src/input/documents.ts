@@ -46,7 +46,7 @@ export async function* documentsOf(
   const find = newlines > 0 && !raw ? newlinesCut(newlines) : exactCut(delimiter);
   let rest: Buffer = Buffer.alloc(0);
   let searched = 0;
-  let isWhole = true;
+  let hasNoDelimiter = true;
   for await (const chunk of chunks) {
     rest = appended(rest, chunk);
     let start = 0;
@@ -54,7 +54,7 @@ export async function* documentsOf(
     while (typeof cut !== 'number') {
       if (cut.end > start || newlines < 2) yield rest.subarray(start, cut.end);
       start = cut.next;
-      isWhole = false;
+      hasNoDelimiter = false;
       cut = find(rest, start, start);
     }
     rest = rest.subarray(start);
@@ -66,7 +66,7 @@ export async function* documentsOf(
     }
   }
   const last = newlines > 0 ? withoutTrailingNewlines(rest, raw) : rest;
-  if (isWhole && newlines > 0 && !raw) refuseReturnsAlone(rest);
+  if (hasNoDelimiter && newlines > 0 && !raw) refuseReturnsAlone(rest);
   if (last.length > 0) yield last;
 }
 

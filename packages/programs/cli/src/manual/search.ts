@@ -5,9 +5,9 @@ import type { Topic } from './topics.ts';
 const fillers: ReadonlySet<string> = new Set('a an and do for how i in is my of on or the to with'.split(' '));
 
 /**
- * The topics with one of the words in their title, and the pages with one in their file name, the best first. A further word of a section
- * also counts if the name of its page has it. Among topics with as many words, a page about them wins, so "retry" begins with
- * `guides/retries`. Otherwise the guides come first.
+ * Finds the sections with a search word in their title, and the pages with one in their title or file name. They are ranked by the number
+ * of matching words, including those in the name of the page, and then by how much of that name matches: "retry" begins with
+ * `guides/retries`. In a tie, the guides come first.
  */
 export function searchTopics(topics: readonly Topic[], typed: string): readonly Topic[] {
   const wanted = stemsOf(typed);
@@ -29,7 +29,9 @@ export function searchTopics(topics: readonly Topic[], typed: string): readonly 
     .map(({ topic }) => topic);
 }
 
-/** The topics that have the text outside of their subsections, for the name of an option, which is in no title. */
+/**
+ * Full-text search, for words that are in no title, such as the name of an option. The text of subsections does not count for their parent.
+ */
 export function topicsWithText(topics: readonly Topic[], typed: string): readonly Topic[] {
   const wanted = typed.toLowerCase();
   const found = topics.flatMap((topic, index) => {

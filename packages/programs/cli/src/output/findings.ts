@@ -9,7 +9,7 @@ const marks = { ok: 'ok', warning: 'WARNING', problem: 'PROBLEM' } as const;
 /** A node that was left out must not look healthy, and operators run the command to learn whether they can stop a node. */
 const alwaysShown = new Set(['not examined', 'fault tolerance']);
 
-/** A finding that stands for the equal ones of these nodes. They are none for the whole cluster. */
+/** Equal findings of several nodes, merged into one. `nodes` is empty for a finding about the whole cluster. */
 interface Merged extends Omit<Finding, 'node'> {
   readonly nodes: readonly number[];
 }

@@ -18,7 +18,7 @@ export function stopWithOutput(stop: (() => void) | undefined): void {
 
 /**
  * Handles errors of both streams. A node continues without them, because its log has the same information and counts
- * lost lines. A command fails if its result cannot be written, and `tell` gets the error. A closed pipe (`| head`) is
+ * lost lines. A command fails if its result cannot be written, and `notify` gets the error. A closed pipe (`| head`) is
  * no failure.
  */
 export function watchOutput(

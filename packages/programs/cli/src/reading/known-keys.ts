@@ -10,7 +10,7 @@ export class KnownKeys {
   #isFirst = true;
   readonly #reportsFirst: boolean;
 
-  /** `tellsFirst`: existing keys at the start of the watch also count as changes. */
+  /** `reportsFirst`: existing keys at the start of the watch also count as changes. */
   constructor(reportsFirst: boolean) {
     this.#reportsFirst = reportsFirst;
   }

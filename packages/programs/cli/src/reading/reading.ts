@@ -14,7 +14,7 @@ import { UsageError } from '../usage-error.ts';
 export interface ReadingRange {
   /** A negative offset counts records back from the end of each partition. */
   readonly offset: number | undefined;
-  /** Given exactly with a negative offset. It has a consumer of its own. */
+  /** Finds where the last records start, with a consumer of its own. Set if and only if `offset` is negative. */
   readonly lastRecords?: LastRecords | undefined;
   readonly timestamp: number | undefined;
   /** Stop at the end offset that each partition had at the start. */
@@ -31,19 +31,19 @@ type AnyConsumer = Pick<
   'assign' | 'lookUp' | 'pause' | 'positionNow' | 'resume' | 'seek' | 'seekToEnd' | 'unreachable'
 >;
 
-type Asking = Promise<OffsetAndTimestamp | undefined> | undefined;
+type OffsetLookup = Promise<OffsetAndTimestamp | undefined> | undefined;
 
 export class Reading {
   readonly #consumer: AnyConsumer;
   readonly #partitions: readonly TopicPartition[];
   readonly #range: ReadingRange;
   readonly #giveUpMs: number;
-  readonly #begun = new Set<number>();
-  readonly #ends = new Map<number, number>();
+  readonly #startedPartitions = new Set<number>();
+  readonly #endOffsets = new Map<number, number>();
   readonly #failures = new Map<number, string>();
-  #mistake: Error | undefined;
+  #fatalError: Error | undefined;
   /** Partitions whose first record is after the offset, and that were not reported yet. */
-  #later: TopicPartition[] = [];
+  #startsAfterOffset: TopicPartition[] = [];
 
   /** Assigns the partitions and looks up their offsets. */
   constructor(
@@ -72,14 +72,14 @@ export class Reading {
 
   /** Whether a record is printed. */
   includes({ partition, offset }: TopicPartition & { readonly offset: number }): boolean {
-    return !this.#range.exitAtEnd || offset < (this.#ends.get(partition) ?? 0);
+    return !this.#range.exitAtEnd || offset < (this.#endOffsets.get(partition) ?? 0);
   }
 
   /** Whether all records that existed at the start were read. Throws if the offset was invalid. */
   isDone(): boolean {
-    if (this.#mistake !== undefined) throw this.#mistake;
-    this.#reportLater();
-    return this.#range.exitAtEnd && this.#left().length === 0;
+    if (this.#fatalError !== undefined) throw this.#fatalError;
+    this.#reportLaterStarts();
+    return this.#range.exitAtEnd && this.#unfinishedPartitions().length === 0;
   }
 
   /**
@@ -88,7 +88,7 @@ export class Reading {
   failIfUnavailable(): void {
     if (!this.#range.exitAtEnd) return;
     const unreachable = new Map(this.#consumer.unreachable().map((one) => [one.partition, one]));
-    const left = this.#left();
+    const left = this.#unfinishedPartitions();
     const lost = left.filter(({ partition }) => {
       return this.#failures.has(partition) || (unreachable.get(partition)?.forMs ?? 0) >= this.#giveUpMs;
     });
@@ -106,25 +106,25 @@ export class Reading {
   }
 
   /** Partitions that are not read to their end yet. */
-  #left(): readonly TopicPartition[] {
+  #unfinishedPartitions(): readonly TopicPartition[] {
     return this.#partitions.filter((topicPartition) => {
       const { partition } = topicPartition;
-      const end = this.#ends.get(partition);
-      if (end === undefined || !this.#begun.has(partition)) return true;
+      const end = this.#endOffsets.get(partition);
+      if (end === undefined || !this.#startedPartitions.has(partition)) return true;
       return (this.#consumer.positionNow(topicPartition) ?? -1) < end;
     });
   }
 
-  async #begin(topicPartition: TopicPartition, end: Asking, start: Asking): Promise<void> {
+  async #begin(topicPartition: TopicPartition, end: OffsetLookup, start: OffsetLookup): Promise<void> {
     const { offset, timestamp } = this.#range;
     try {
       const [endsAt, startsAt] = await Promise.all([end, start]);
-      if (endsAt !== undefined) this.#ends.set(topicPartition.partition, endsAt.offset);
+      if (endsAt !== undefined) this.#endOffsets.set(topicPartition.partition, endsAt.offset);
       if (offset !== undefined)
         await this.#seek(topicPartition, offset, { first: startsAt?.offset ?? 0, end: endsAt?.offset ?? offset });
       else if (startsAt !== undefined) this.#consumer.seek(topicPartition, startsAt.offset);
       else if (timestamp !== undefined) this.#consumer.seekToEnd([topicPartition]);
-      this.#begun.add(topicPartition.partition);
+      this.#startedPartitions.add(topicPartition.partition);
       this.#consumer.resume([topicPartition]);
       this.#checkOffset();
     } catch (error) {
@@ -138,24 +138,24 @@ export class Reading {
     offset: number,
     { first, end }: { readonly first: number; readonly end: number },
   ): Promise<void> {
-    if (offset >= 0 && offset < first) this.#later.push(topicPartition);
+    if (offset >= 0 && offset < first) this.#startsAfterOffset.push(topicPartition);
     const { lastRecords, exitAtEnd } = this.#range;
     const untilMs = exitAtEnd ? performance.now() + this.#giveUpMs : Infinity;
     const range = { ...topicPartition, startOffset: first, endOffset: end };
     const start = await lastRecords
       ?.startOf(range, -offset, () => performance.now() > untilMs)
       .catch((error: unknown) => {
-        // Without an end, no failure is reported later, and the partition would stay paused.
-        if (!exitAtEnd) this.#mistake = error as Error;
+        // Without `--exit-at-end`, nothing reports `#failures`, and the partition would stay paused. So fail the command.
+        if (!exitAtEnd) this.#fatalError = error as Error;
         throw error;
       });
     this.#consumer.seek(topicPartition, start ?? Math.max(first, Math.min(offset, end)));
   }
 
-  #reportLater(): void {
-    if (this.#later.length === 0) return;
-    const partitions = this.#later;
-    this.#later = [];
+  #reportLaterStarts(): void {
+    if (this.#startsAfterOffset.length === 0) return;
+    const partitions = this.#startsAfterOffset;
+    this.#startsAfterOffset = [];
     this.#range.notify?.(
       `offset ${this.#range.offset} is no longer there in ${partitionsText(partitions)}: reading begins with the first record`,
     );
@@ -163,9 +163,9 @@ export class Reading {
 
   #checkOffset(): void {
     const { offset } = this.#range;
-    if (offset === undefined || this.#ends.size < this.#partitions.length) return;
-    const last = Math.max(...this.#ends.values());
+    if (offset === undefined || this.#endOffsets.size < this.#partitions.length) return;
+    const last = Math.max(...this.#endOffsets.values());
     if (offset > last)
-      this.#mistake = new UsageError(`--offset ${offset} is behind the end of the topic, which is at ${last}`);
+      this.#fatalError = new UsageError(`--offset ${offset} is behind the end of the topic, which is at ${last}`);
   }
 }

@@ -15,7 +15,9 @@ type Definition = Pick<SettingDefinition, 'name'> & Partial<SettingDefinition>;
 
 const slowMs = 600_000;
 
-/** A worker shows masks for secrets, and keeps a secret whose mask returns. So a field that was not changed is sent as it came. */
+/**
+ * The worker masks secrets, and keeps a stored secret if it gets the mask back. So an unchanged field is sent exactly as it was received.
+ */
 export function ConnectorForm({
   existing,
   onClose,

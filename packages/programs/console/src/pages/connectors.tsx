@@ -21,7 +21,7 @@ function State({ state }: Pick<StateOf, 'state'>): ReactNode {
   return <Badge tone={tones[state] ?? 'warning'}>{state.toLowerCase()}</Badge>;
 }
 
-/** A connector is only as well as its tasks. */
+/** The state to show for a connector. If it is running, a failed task, or else one that is not running, determines the state. */
 function stateOf({ connector, tasks }: ConnectorStatus): string {
   if (connector.state !== 'RUNNING') return connector.state;
   return (tasks.find(({ state }) => state === 'FAILED') ?? tasks.find(({ state }) => state !== 'RUNNING') ?? connector)
@@ -36,8 +36,8 @@ const warningsOf = ({ tasks }: ConnectorStatus): string[] => [
 ];
 
 /**
- * A worker requires the write permission on the key `/connect/GROUP/access`. Its group shows only in the keys that it keeps there. If the
- * user sees those of several groups, any key is enough here, and the worker decides.
+ * The permission to manage connectors: `write` on the key `/connect/GROUP/access`. The group is inferred from the keys below `/connect/`.
+ * If it is not certain, `write` on any key enables the buttons, and the worker decides.
  */
 function useManagesConnectors(): readonly Permission[] {
   const listed = useApi<RestResponse<'listKeys'>>('api/v1/keys?prefix=/connect/', permissionsRefreshMs).data;

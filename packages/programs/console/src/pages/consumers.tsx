@@ -10,7 +10,7 @@ import { HistoryChart, useHistory } from './history.tsx';
 import { QueueList, type Queues } from './queues.tsx';
 import { type GroupLag, type Lags, lagColumnsOf } from './summaries.ts';
 
-/** Each request visits every group. */
+/** The refresh interval. It is long, because each request visits every group. */
 const slowMs = 5_000;
 
 export function Consumers({ topic }: { readonly topic: string }): ReactNode {

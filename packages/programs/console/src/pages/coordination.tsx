@@ -222,7 +222,7 @@ function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode
                 ],
                 ['Token', ({ leader }) => count(leader.token), 'number'],
                 ['Waiting', ({ waitingCount }) => count(waitingCount), 'number'],
-                // Another session is another button, so that an open dialog cannot end the successor.
+                // Keyed by session, so that an open dialog closes when the holder changes, and cannot end the next holder's session.
                 [
                   'Actions',
                   (contest) => <EndSession key={contest.leader.sessionId} kind={kind} contest={contest} />,
@@ -237,7 +237,7 @@ function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode
   );
 }
 
-/** A user who may take the lock or campaign may be the owner of the session, who can always end it. */
+/** Also offered to users who may take the lock or campaign, because they may own the session, and an owner can always end it. */
 function EndSession({
   kind,
   contest: { name, leader },

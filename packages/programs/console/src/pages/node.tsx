@@ -19,7 +19,7 @@ type Node = RestResponse<'describeNode'>;
 type Replica = RestResponse<'listNodePartitions'>['partitions'][number];
 
 const tabs = { summary: 'Summary', partitions: 'Partitions', configs: 'Configs' };
-/** One request syncs the disk of the node, and the other visits every partition. */
+/** The refresh interval. It is long, because one request syncs the node's disk, and the other visits every partition. */
 const slowMs = 15_000;
 
 export function NodePage({ id, view }: { readonly id: string; readonly view: string }): ReactNode {

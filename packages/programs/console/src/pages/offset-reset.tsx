@@ -77,7 +77,7 @@ function ResetDialog({ group, partitions, only, onClose }: ResetProps & { readon
     const preview = await send<Plan>('POST', target, {
       body: { to: to as Target, ...chosen, preview: true } satisfies RestInput<'resetOffsets'>,
     });
-    // A late response must not stand below other values.
+    // Discard the preview if the form was changed while it was being loaded.
     if (changes.current === asked) setPlan(preview);
     return undefined;
   };

@@ -214,7 +214,7 @@ function OptionFields({ schedule }: { readonly schedule: Schedule | undefined })
   );
 }
 
-/** The node checks their shape. */
+/** Only parses the JSON. The node validates the shape of the headers. */
 function headersIn(text: string): unknown {
   try {
     return JSON.parse(text.trim() || '{}');
@@ -223,7 +223,7 @@ function headersIn(text: string): unknown {
   }
 }
 
-/** A text field would drop carriage returns. */
+/** Switches to base64 if the value has a carriage return, which a text field would drop. */
 function editable(data: Data): Data {
   return data.value?.includes('\r') === true ? { value: base64Of(bytesOf(data)), valueEncoding: 'base64' } : data;
 }

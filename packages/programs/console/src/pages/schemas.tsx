@@ -68,7 +68,7 @@ function Latest({
 export function SubjectPage({ name }: { readonly name: string }): ReactNode {
   const versions = useApi<readonly number[]>(path`subjects/${name}/versions`);
   const newest = useSchema(name, versions.data?.at(-1)).data;
-  // An open dialog must stay while a version of somebody else loads.
+  // Keep the last loaded schema, so that an open dialog stays mounted while another user's new version loads.
   const [kept, keep] = useState(newest);
   if (newest !== undefined && newest !== kept) keep(newest);
   const latest = newest ?? (kept?.subject === name ? kept : undefined);

@@ -129,7 +129,7 @@ function Pair(site: Site): ReactNode {
   );
 }
 
-/** The findings have only the first of the problems. */
+/** `findings` includes only the first of `problems`, so the others are added here. */
 function Findings({ findings, problems }: Site): ReactNode {
   const further: Site['findings'] = problems.slice(1).map((found) => ({ level: 'problem', found }));
   const open = [...findings.filter(({ level }) => level !== 'ok'), ...further];

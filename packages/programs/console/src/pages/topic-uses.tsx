@@ -50,7 +50,7 @@ export function TopicAction(props: TopicFormProps & Omit<Parameters<typeof Opene
   return <Opener {...props}>{(close) => <TopicForm {...props} onClose={close} />}</Opener>;
 }
 
-/** It asks again when the form is sent, and acts only if the user has seen all consequences. So a fast Enter passes no warning. */
+/** Previews the consequences again on submit and acts only if the user has seen them all, so a quick Enter cannot skip a warning. */
 function TopicForm(props: TopicFormProps & { readonly onClose: () => void }): ReactNode {
   const { topic, operation, isForKeep = false, submit, children } = props;
   const [shown, setShown] = useState<Affected>({ consequences: [] });

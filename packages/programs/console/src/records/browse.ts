@@ -86,8 +86,8 @@ export interface Live {
 }
 
 /**
- * Asks for the newest records behind the previous response, and counts those that did not fit. So the work of the page and the node does
- * not grow beyond a limit with the rate of the topic, and a broken connection leaves no uncounted gap.
+ * Polls for the newest records since the previous response, and counts those that did not fit. This bounds the work of the page and the
+ * node however busy the topic is, and a broken connection leaves no uncounted gap.
  */
 export function useLive(topic: string, parameters: Parameters): Live {
   const [live, setLive] = useState<Live>({ shown: 0, skipped: 0 });

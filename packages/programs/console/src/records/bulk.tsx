@@ -33,7 +33,7 @@ interface BulkProps {
   readonly selected: readonly ShownRecord[];
 }
 
-/** It stops at the present end, so that resending to the same topic ends too. */
+/** Yields the selected records, or else all matching ones. Stops at the current end, so that resending to the same topic ends too. */
 async function* chosenRecords(
   { topic, scope, selected }: BulkProps,
   signal: AbortSignal,
@@ -182,7 +182,9 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
   );
 }
 
-/** Throws before anything is written if a record cannot be resent. With a target, no origin is used. */
+/**
+ * Returns the topics that the records came from, or none if `target` is set. Throws if a record cannot be resent, before any is written.
+ */
 async function checkedOrigins(props: BulkProps, target: string, signal: AbortSignal): Promise<string[]> {
   const origins = new Set<string>();
   for await (const { records } of chosenRecords(props, signal))

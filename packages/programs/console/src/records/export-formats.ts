@@ -3,7 +3,7 @@ import { base64Of, bytesOf, type Data, type Decoded, formatOf, isBinary } from '
 import { isJson } from '../text/json.ts';
 import { keyOf, type ShownRecord } from './record.ts';
 
-/** What a file does not have as the user may expect it. */
+/** Counts of values that were exported differently than the user may expect. */
 export interface Tally {
   /** Keys and values whose schema or format did not fit. */
   undecoded: number;

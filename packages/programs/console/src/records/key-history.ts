@@ -24,7 +24,7 @@ export interface Lookup {
 }
 
 export interface KeyPage extends RestResponse<'readHistoryOfKey'> {
-  /** Of the key, also if it is on another page. */
+  /** The key's last record, even if it is on another page. */
   readonly last?: ShownRecord | undefined;
 }
 

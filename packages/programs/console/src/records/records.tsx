@@ -53,7 +53,7 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
   );
 }
 
-/** Counts the reasons to read again: calls of the function, and records that the user has produced. */
+/** Returns a counter that triggers a reload, and a function that increments it. It also grows when the user produces a record. */
 export function useRound(): readonly [number, () => void] {
   const [round, setRound] = useState(0);
   useEffect(() => {
@@ -274,7 +274,7 @@ function Progress({ search, isFiltered }: { readonly search: Search; readonly is
 
 interface TurnProps {
   readonly page: RecordPage | undefined;
-  /** In which the page was read. */
+  /** The direction in which the page was read. */
   readonly direction: string;
   readonly to: 'forward' | 'backward';
 }

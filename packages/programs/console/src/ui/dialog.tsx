@@ -147,7 +147,10 @@ interface OpenerProps extends Guarded {
   readonly about?: string;
 }
 
-/** Without the permission, it only shows the reason. It is not `disabled`, so that a keyboard and a finger can still ask for that. */
+/**
+ * If the user lacks the permission, a click only shows why. The button is not `disabled`, so keyboard and touch users can get the reason
+ * too.
+ */
 function GuardedButton(props: OpenerProps & { readonly onClick: (event: MouseEvent) => void }): ReactNode {
   const { label, variant, about, onClick } = props;
   const refusal = useRefusal(props);

@@ -14,7 +14,7 @@ type Login = Pick<SignIn, 'authorization'> | SignIn;
 interface SealedLogin {
   readonly iv: Uint8Array;
   readonly bytes: ArrayBuffer;
-  /** On the wall clock, like the expiry of a token. Infinity without a refresh token. */
+  /** When to renew the token, on the wall clock. Infinity without a refresh token. */
   readonly renewAtMs: number;
 }
 
@@ -38,7 +38,7 @@ interface OpenedSession {
 interface Identity {
   readonly caller: Caller;
   readonly authorization: string | undefined;
-  /** Set if the caller has sent a cookie. A stream must not outlast a logout, for example in another tab. */
+  /** Tells whether the session has ended, so that a stream does not outlast a logout. Undefined if the login is not from a cookie. */
   readonly hasSessionEnded: (() => boolean) | undefined;
 }
 
@@ -168,7 +168,7 @@ export class LoginSessions {
     return `${this.#nameOf(request)}=${value}; Path=/; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
   }
 
-  /** Browsers share cookies among the ports of a host, and among the nodes behind one address. */
+  /** The cookie's name. It includes the node and port, because browsers share cookies among ports, and among nodes behind one address. */
   #nameOf({ localPort }: Incoming): string {
     return `ottla-${this.#node.nodeId}-${localPort}`;
   }
@@ -189,7 +189,7 @@ function keyOf(secret: string): ReturnType<typeof crypto.subtle.importKey> {
   return crypto.subtle.importKey('raw', Buffer.from(secret, 'hex'), cipherName, false, ['encrypt', 'decrypt']);
 }
 
-/** A browser opens its own dialog for the challenge `Basic`. A page that has a form gets the accepted schemes in another one. */
+/** Replaces the `Basic` challenge, for which a browser would open its own dialog, by `Form`, which lists the accepted schemes. */
 function withoutDialog(
   { message, details }: HttpError,
   { signInProvider, nodeId }: NodeAccess,

@@ -4,7 +4,7 @@ import { livePartBytesMax } from './limits.ts';
 /** All readers of a key share the bytes of its event. */
 export interface SharedEvent {
   readonly bytes: Uint8Array;
-  /** The buffers that have it. */
+  /** The number of buffers that hold this event. */
   holders: number;
 }
 

@@ -1,7 +1,7 @@
-/** The text of the stream of a key. */
+/** Formats the server-sent events that a client gets while it follows a key, and parses their ids. */
 import { HttpError } from '@ottla/http-guards';
 
-/** Where a reader continues. A key that has no record yet has no partition. */
+/** Where a reader continues. `lifeId` names the topic's incarnation. A key that has no record yet has no partition. */
 export interface Cursor {
   readonly lifeId: string;
   readonly partition: number | undefined;
@@ -22,7 +22,7 @@ export function cursorOf(text: string): Cursor {
     : { lifeId, partition: Number(partition), offset: Number(offset) };
 }
 
-/** Records have no name. Without data, it is a keep-alive, which only moves the cursor of the client. */
+/** Formats one event. The event of a record has no `name`. An event without `data` is a keep-alive, which only moves the cursor. */
 export function eventText(cursor: Cursor | undefined, name?: 'live' | 'deleted' | 'failure', data?: object): string {
   const lines =
     (name === undefined ? '' : `event: ${name}\n`) +

@@ -19,7 +19,7 @@ import { liveCheckMs, liveLagBytesMax, liveQueueBytesMax, liveQuietMsMax, liveSt
 export interface ReaderSource {
   readonly clock: Clock;
   readonly unsent: Unsent;
-  /** By partition. All records below them were offered. */
+  /** The next offset of the feed in each partition. All records below it have been offered to the readers. */
   readonly offsets: readonly number[];
   /** Gives the reader its next page of the index, or fails it. */
   catchUp(reader: LiveReader): Promise<void>;
@@ -65,7 +65,7 @@ export class LiveReader implements PulledBody {
     return this.#failure;
   }
 
-  /** Undefined if no events wait. */
+  /** When the client last took a part, if events are waiting for it; otherwise undefined. */
   get pausedSinceMs(): number | undefined {
     return this.#buffer.bytes > 0 ? this.#takenAtMs : undefined;
   }

@@ -27,7 +27,7 @@ export class LiveReaders implements FeedOwner {
   readonly #feeds = new Map<string, TopicFeed>();
   readonly #readers = new Set<LiveReader>();
   readonly #countsByToken = new Map<string, number>();
-  /** Since the last report. Undefined if nothing has changed. */
+  /** The reasons of the cut-offs since the last report of metrics. Undefined while no report is scheduled. */
   #cutOffs: CutOffReason[] | undefined;
   /** Runs while there are readers. */
   #timer: Timer | undefined;
@@ -70,7 +70,7 @@ export class LiveReaders implements FeedOwner {
     this.#readers.add(reader);
     this.#countToken(terms, 1);
     this.#checkLater();
-    this.#report();
+    this.#scheduleReport();
     reader.send(this.retryHint());
     await feed.add(reader, caller);
     if (reader.isOpen()) return reader;
@@ -78,7 +78,9 @@ export class LiveReaders implements FeedOwner {
     throw reader.failure ?? new HttpError(503, 'too many events wait for their readers on this node; try again');
   }
 
-  /** Frees a quarter, so that the readers are not sorted again for each event. */
+  /**
+   * If the buffers exceed their limit, cuts off the longest-paused readers. It frees a quarter, so that it need not sort for each event.
+   */
   limitUnsent(): void {
     if (this.unsent.bytes <= liveUnsentBytesMax) return;
     const paused = [...this.#readers].filter(({ pausedSinceMs }) => pausedSinceMs !== undefined);
@@ -89,12 +91,12 @@ export class LiveReaders implements FeedOwner {
   readerEnded(reader: LiveReader, cutOff: CutOffReason | undefined): void {
     this.#readers.delete(reader);
     this.#countToken(reader.terms, -1);
-    this.#report(cutOff);
+    this.#scheduleReport(cutOff);
   }
 
   feedEnded({ topicId }: TopicFeed): void {
     this.#feeds.delete(topicId);
-    this.#report();
+    this.#scheduleReport();
   }
 
   close(): void {
@@ -121,7 +123,7 @@ export class LiveReaders implements FeedOwner {
     });
   }
 
-  #report(cutOff?: CutOffReason): void {
+  #scheduleReport(cutOff?: CutOffReason): void {
     if (this.#cutOffs === undefined)
       this.node.platform.timers.soon(() => {
         this.node.reportLive({ readers: this.#readers.size, topics: this.#feeds.size, cutOffs: this.#cutOffs ?? [] });

@@ -37,7 +37,7 @@ export function addSettingsRoutes(app: Hono<HttpEnv>): void {
     const validateNewSchemas = await c.var.node.registry.validatesNewSchemas(c.var.caller, subjectIn(c));
     const unset = configNames.filter((name) => name !== 'validateNewSchemas' || validateNewSchemas !== undefined);
     const { before } = await change(c, { kind: 'setConfig', config: {}, unset });
-    if (!hasConfig(before)) mustBeRegistry(c);
+    if (!hasConfig(before)) throwUnlessWholeRegistry(c);
     return respond(c, configFields(hasConfig(before) ? before : defaults));
   });
   app.get('/mode/:subject?', async (c) => {
@@ -52,7 +52,7 @@ export function addSettingsRoutes(app: Hono<HttpEnv>): void {
   });
   app.delete('/mode/:subject?', async (c) => {
     const { before } = await change(c, { kind: 'setMode', mode: undefined, force: false });
-    if (before.mode === undefined) mustBeRegistry(c);
+    if (before.mode === undefined) throwUnlessWholeRegistry(c);
     return respond(c, { mode: before.mode ?? defaults.mode });
   });
 }
@@ -77,8 +77,8 @@ async function change(
   return settings ?? { before: {}, after: {} };
 }
 
-/** A subject had nothing to delete. The registry always has its defaults. */
-function mustBeRegistry(c: Call): void {
+/** Called if there was no setting to delete. A subject then counts as not found; the whole registry falls back to its defaults. */
+function throwUnlessWholeRegistry(c: Call): void {
   const { code, message } = subjectNotFound(subjectIn(c));
   if (subjectIn(c) !== wholeRegistry) throw new RegistryError(code, message);
 }

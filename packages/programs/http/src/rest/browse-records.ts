@@ -87,16 +87,18 @@ export const browseRecords: Operation = {
   },
 };
 
-/** A record above the share of its partition is not kept. It is read again when its turn comes. */
-interface Held {
+/**
+ * A record that was read ahead. `record` is undefined if it exceeds the byte budget of its partition; it is then read again when needed.
+ */
+interface ReadAhead {
   readonly offset: number;
   readonly timestamp: number;
   readonly record: StoredRecord | undefined;
 }
 
-/** A scan with the records that were read and are on no page yet, the next one last. */
-interface Queue extends Scan {
-  held: Held[];
+/** The scan of one partition, with the records that were read ahead. The next record for the page is the last one in `held`. */
+interface BufferedScan extends Scan {
+  held: ReadAhead[];
 }
 
 async function browse(
@@ -114,7 +116,7 @@ async function browse(
   const share = Math.ceil((2 * (input.limit ?? 50)) / partitions.length);
   const window = Math.min(stepRecords(input, partitions.length), isSearch(input) ? Infinity : share);
   let opposite = 0;
-  const queues = partitions.map((topicPartition, index): Queue => {
+  const queues = partitions.map((topicPartition, index): BufferedScan => {
     const [first, end] = [firsts[index]?.offset ?? 0, ends.get(topicPartition.partition) ?? 0];
     const within = (offset: number): number => Math.min(Math.max(offset, first), end);
     const position = within(next.get(topicPartition.partition) ?? 0);
@@ -127,15 +129,16 @@ async function browse(
     return { topicPartition, position, goal, window, held: [] };
   });
   const page = await decodedPage(search, await merge(reader, queues, call, search), queues);
-  const to = ({ held, position }: Queue): number => {
+  const to = ({ held, position }: BufferedScan): number => {
     const nearest = held.at(-1);
     return nearest === undefined ? position : nearest.offset + Number(isBackward);
   };
-  const sum = (of: (queue: Queue) => number): number => queues.reduce((total, one) => total + Math.abs(of(one)), 0);
+  const sum = (of: (queue: BufferedScan) => number): number =>
+    queues.reduce((total, one) => total + Math.abs(of(one)), 0);
   const rest = queues.map((queue) => ({ ...queue, position: to(queue) }));
   const stops: Offsets = new Map(rest.map(({ topicPartition, position }) => [topicPartition.partition, position]));
   const remaining = sum((queue) => queue.goal - to(queue));
-  // A scan backward has ended at the start of the log, and not at `until`.
+  // A finished backward scan stops short of `until` if retention has deleted those records. Report that range as a gap.
   for (const { topicPartition, goal } of isBackward && remaining === 0 ? queues : [])
     gaps.add({
       ...topicPartition,
@@ -143,7 +146,7 @@ async function browse(
       continuesAt: goal,
     });
   const missed = gaps.take((gap) => isOnPage(gap, from, stops));
-  // The next page reads the records behind the cursor again.
+  // Count only the undecoded records on this page. The next page reads those beyond the cursor again.
   const undecoded = search.undecoded
     .splice(0)
     .filter(({ partition, offset }) => offset >= (stops.get(partition) ?? 0) === isBackward);
@@ -163,7 +166,7 @@ async function browse(
   };
 }
 
-/** The scan reads ahead of the page. A later page reports the gaps that it has found there. */
+/** Whether a gap touches this page. The scan reads ahead, and gaps beyond the page are left for a later one. */
 function isOnPage({ partition, offset, continuesAt }: MissedOffsets, from: Offsets, to: Offsets): boolean {
   const bounds = [from.get(partition) ?? 0, to.get(partition) ?? 0];
   return offset < Math.max(...bounds) && continuesAt >= Math.min(...bounds);
@@ -173,7 +176,7 @@ function isOnPage({ partition, offset, continuesAt }: MissedOffsets, from: Offse
 async function decodedPage(
   search: Search,
   found: readonly StoredRecord[],
-  queues: readonly Queue[],
+  queues: readonly BufferedScan[],
 ): Promise<DecodedRecord[]> {
   const page: DecodedRecord[] = [];
   for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax; ) {
@@ -193,16 +196,16 @@ async function decodedPage(
 
 const isSearch = ({ filter = '' }: Browsing): boolean => filter.trim() !== '';
 
-/** A search reads many records for each that it finds. */
+/** The most records to read from one partition in a step. A search reads more, because few of them match. */
 function stepRecords(input: Browsing, partitions: number): number {
   const { limit = 50 } = input;
   return isSearch(input) ? Math.ceil(Math.max(limit, 4_000) / partitions) : limit;
 }
 
-/** Takes the next record only when each partition has shown its own next one, or has none. */
+/** Merges the partitions by timestamp. It picks a record only when every unfinished partition has a candidate in `held`. */
 async function merge(
   reader: Consumer,
-  queues: readonly Queue[],
+  queues: readonly BufferedScan[],
   { c, input }: Call<Browsing>,
   search: Search,
 ): Promise<StoredRecord[]> {
@@ -239,7 +242,12 @@ async function merge(
 }
 
 /** Takes one step in each queue. */
-async function refill(reader: Consumer, queues: readonly Queue[], search: Search, options: StepOptions): Promise<void> {
+async function refill(
+  reader: Consumer,
+  queues: readonly BufferedScan[],
+  search: Search,
+  options: StepOptions,
+): Promise<void> {
   for (let waiting = queues; waiting.length > 0; ) {
     const read = await step(reader, waiting, options);
     const matching = new Set(await search.among([...read.values()].flat()));
@@ -256,8 +264,8 @@ async function refill(reader: Consumer, queues: readonly Queue[], search: Search
   }
 }
 
-function nextOf(queues: readonly Queue[], isBackward: boolean): Queue | undefined {
-  let best: { readonly queue: Queue; readonly timestamp: number } | undefined;
+function nextOf(queues: readonly BufferedScan[], isBackward: boolean): BufferedScan | undefined {
+  let best: { readonly queue: BufferedScan; readonly timestamp: number } | undefined;
   for (const queue of queues) {
     const timestamp = queue.held.at(-1)?.timestamp;
     if (timestamp !== undefined && (best === undefined || timestamp >= best.timestamp === isBackward))

@@ -22,7 +22,7 @@ export interface Formats extends Readonly<Record<Part, Format>> {
   readonly internal: InternalRecords | string | undefined;
 }
 
-/** A guess has a problem too, if its bytes also look like those of a schema. */
+/** A decoded key or value. It can have both `json` and `problem`: a guess, for bytes that also seem to name an unknown schema. */
 type Decoded = NonNullable<RestResponse<'browseRecords'>['records'][number]['decodedValue']>;
 
 export interface DecodedRecord {
@@ -45,7 +45,7 @@ export const decoded: Shape = members({
 
 const decodedNames = { key: 'decodedKey', value: 'decodedValue' } as const;
 
-/** The first of the records, at least one: as many as one job decodes. */
+/** Decodes a prefix of `records`: at least one, and at most what fits one decoding job. The caller passes the rest again. */
 export async function decodeRecords(
   c: Context<HttpEnv>,
   records: readonly StoredRecord[],
@@ -90,7 +90,10 @@ export async function decodeRecords(
   return all;
 }
 
-/** An integer of eight bytes begins like a value with a schema. A part that certainly has an unknown schema speaks against that. */
+/**
+ * Guesses a number for each part with an unknown schema id, because an 8-byte integer also begins with the byte 0. Guesses nothing if any
+ * of these parts cannot be a number: the record then really has an unknown schema.
+ */
 function guessIntegers(one: DecodedRecord, unknown: readonly Part[], formats: Formats): void {
   const guesses = unknown.map((part) => guessOf(one.record, part, formats));
   if (guesses.includes(undefined)) return;
@@ -120,6 +123,7 @@ function guessOf(record: StoredRecord, part: Part, formats: Formats): Decoded | 
 function framedValue(record: StoredRecord, part: Part): FramedValue | undefined {
   const bytes = record[part];
   const header = record.headers.findLast(({ key }) => key === schemaHeaderNames[part])?.value ?? undefined;
+  // Confluent's framing begins with the byte 0 (an id) or 1 (a GUID).
   if (bytes === null || ((header ?? bytes)[0] ?? 2) > 1) return undefined;
   try {
     const { id, guid = '' } = readFrame(bytes, header);

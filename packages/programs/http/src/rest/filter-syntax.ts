@@ -15,7 +15,7 @@ export type Alternatives = readonly (readonly (Condition | { readonly alternativ
 type Token = Condition | '(' | ')' | 'or';
 
 const quoted = String.raw`"(?:[^"\\]|\\.)*"`;
-/** A comma ends a word, unless it stands inside of it, as in `1,5`. */
+/** One character of an unquoted word. A comma ends the word, unless it is inside it, as in `1,5`. */
 const bare = String.raw`(?:[^\s,]|,(?!\s|$|(?:key|value|header)\b|\(+(?:key|value|header)\b))`;
 const field = String.raw`(?:key|value)(?:\.[^\s=!<>~]+)?|header\.[^\s=!<>~]+`;
 const condition = String.raw`(${field})\s*(==?|!=|<=?|>=?|~)\s*(${quoted}|${bare}*)|${quoted}|\(|(?:[aA][nN][dD]|[oO][rR])(?=\()|${bare}+`;
@@ -50,7 +50,7 @@ function tokensOf(filter: string): Token[] {
   return tokens;
 }
 
-/** Up to the first bracket that the word closes without having opened it. So `exit(1)` is one word. */
+/** The length of the word up to its first unmatched `)`. So `exit(1)` stays one word. */
 function lengthInBrackets(word: string): number {
   if (/^".*"$/s.test(word)) return word.length;
   for (let [at, depth] = [0, 0]; at < word.length; at += 1) {
@@ -63,7 +63,7 @@ function lengthInBrackets(word: string): number {
 const hasStrayBracket = (token: Token): boolean =>
   typeof token === 'object' && lengthInBrackets(token.operand) < token.operand.length;
 
-/** At the start or the end of plain words, `and` and `or` are words too. */
+/** Turns the word `or` into an operator, and drops `and`. Both stay search words at the start or end of the filter, beside a plain word. */
 function withJoins(tokens: readonly Token[]): Token[] {
   const isWord = (token: Token | undefined): token is Condition =>
     typeof token === 'object' && token.field === undefined;

@@ -153,7 +153,7 @@ function storedOf({ param }: Call<Reading>, key: Uint8Array, record: KeyRecord<B
   return { ...record, topic: param('topic'), key, offset: record.position };
 }
 
-/** The first records as JSON. Decoded values can be far larger than their bytes, so the others may be left for the next page. */
+/** Converts a prefix of the records to JSON. Decoded values can be far larger than their bytes, so the rest may wait for the next page. */
 async function shown({ c, input }: Call<Reading>, found: readonly StoredRecord[]): Promise<ShownRecord[]> {
   const formats = { key: input.keyFormat ?? 'schema', value: input.valueFormat ?? 'schema', internal: undefined };
   const page: ShownRecord[] = [];
@@ -211,7 +211,7 @@ const append: Operation = {
   },
 };
 
-/** Each request has its own client. That has returned no position before, so it cannot refuse ambiguous ones. */
+/** Runs `use` with a new client. That client cannot know where a position came from, so it only flags an ambiguous one as `mayBeStale`. */
 async function withTopic<Result>(
   { c, param, input }: Call<Reading>,
   use: (topic: KeyedTopic<Bytes>, remarks: Remarks) => Promise<Result>,

@@ -35,7 +35,7 @@ const describeUsage: Operation = {
   }),
   run: async ({ c, input }) => {
     const topics = await c.var.clients.admin.describeTopics(input.topic ?? []);
-    // The other topics of an application are part of the evidence.
+    // An owner can be recognized only from the list of all topics, so none is reported for named topics.
     const owners = ownersOf(input.topic === undefined ? topics : []);
     return { topics: topics.map((topic) => ({ ...usageOf(topic), usedBy: owners.get(topic.name) })) };
   },
@@ -124,13 +124,13 @@ const listConsumers: Operation = {
   },
 };
 
-/** If a limit may leave groups out, it must be the abandoned ones. */
+/** Moves empty groups to the end, so that a limit on the number of groups leaves those out first. */
 function liveFirst<Group extends { readonly state: string }>(groups: readonly Group[]): readonly Group[] {
   if (groups.length <= lagGroupsMax) return groups;
   return groups.toSorted((one, other) => Number(one.state === 'Empty') - Number(other.state === 'Empty'));
 }
 
-/** One by one, because a group may have been deleted meanwhile. */
+/** Describes groups with their lags. Each gets its own call, so that a group that was just deleted does not fail the others. */
 async function withLags(
   admin: Admin,
   ids: readonly string[],
@@ -139,13 +139,13 @@ async function withLags(
   const described = ids.slice(0, lagGroupsMax).map((id) =>
     admin.describeGroups([id]).catch((error: unknown) => {
       if (routeRefusalOf(error)?.status === 403) throw error;
-      return noted(error, problems);
+      return recordProblem(error, problems);
     }),
   );
   return { groups: (await Promise.all(described)).flat(), problems };
 }
 
-/** In one call, unless a group has been deleted, or may be listed but not described. */
+/** Describes groups in one call. Falls back to a call for each if one was deleted, or may be listed but not described. */
 async function withoutLags(
   admin: Admin,
   ids: readonly string[],
@@ -154,13 +154,13 @@ async function withoutLags(
   try {
     return await admin.describeGroups(ids, { lag: false });
   } catch (error) {
-    if (ids.length === 1 || (routeRefusalOf(error)?.status ?? 500) >= 500) return noted(error, problems);
+    if (ids.length === 1 || (routeRefusalOf(error)?.status ?? 500) >= 500) return recordProblem(error, problems);
     return (await Promise.all(ids.map((id) => withoutLags(admin, [id], problems)))).flat();
   }
 }
 
-/** A group that does not exist any more is no problem. */
-function noted(error: unknown, problems: string[]): [] {
+/** Adds a refusal to `problems`, unless the group no longer exists. Rethrows other errors. */
+function recordProblem(error: unknown, problems: string[]): [] {
   const refusal = routeRefusalOf(error);
   if (refusal === undefined) throw error;
   if (refusal.status !== 404) problems.push(refusal.message);

@@ -12,16 +12,16 @@ export interface Scan {
   position: number;
   /** Where the scan ends. */
   readonly goal: number;
-  /** The offsets of the next step backward. It doubles in a gap, such as one that compaction has left. */
+  /** How many offsets the next backward step reads. It doubles while steps find few records, as after compaction. */
   window: number;
 }
 
 export interface StepOptions {
   readonly isBackward: boolean;
-  /** Of each partition. The first record is read whatever its size. */
+  /** The limits for one partition in a step. Its first record is read whatever its size. */
   readonly recordsMax: number;
   readonly bytesMax: number;
-  /** Of all partitions together. Above: some of them are left for another step. */
+  /** The limit for all partitions together. Beyond it, some partitions are left for another step. */
   readonly allBytesMax: number;
   readonly clock: Clock;
   readonly deadlineMs: number;
@@ -93,7 +93,7 @@ export async function recordAt(
   return (await step(reader, [scan], { ...options, isBackward: false })).get(scan)?.[0];
 }
 
-/** Keeps the records that are nearest to the position. */
+/** Adds a record to the step. At a limit, narrows the step's range to the records that are nearest to the scan's position. */
 function take(one: Step, record: StoredRecord, { isBackward, recordsMax, bytesMax }: StepOptions): void {
   const { records } = one;
   records.push(withOwnBytes(record));

@@ -9,7 +9,7 @@ import { pollMs } from './read-records.ts';
 import type { Filter } from './record-filter.ts';
 import { bytesOf, type StoredRecord } from './record-shape.ts';
 
-/** A record that may match the filter: its bytes do not, and they could not be decoded. */
+/** A record that could not be decoded and did not match the filter. Its decoded form might have matched. */
 interface Undecoded {
   readonly partition: number;
   readonly offset: number;
@@ -28,7 +28,7 @@ export class Search {
     this.#matches = matches;
   }
 
-  /** The first of the records, at least one. */
+  /** Decodes a prefix of `records`, at least one. */
   decode(records: readonly StoredRecord[]): Promise<DecodedRecord[]> {
     return decodeRecords(this.#c, records, this.#formats);
   }

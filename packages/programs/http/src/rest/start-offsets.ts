@@ -28,7 +28,10 @@ export const startQuery: Readonly<Record<string, Shape>> = {
 /** The next offset to read, by partition. */
 export type Offsets = Map<number, number>;
 
-/** Writes and reads the cursors of one topic. They name its life, because a topic that is restored or created again has other records at the same offsets. */
+/**
+ * Writes and reads the cursors of one topic. A cursor includes the id of the topic's incarnation (its life), because a topic that is
+ * restored or created again has other records at the same offsets.
+ */
 export class Cursors {
   readonly #node: NodeAccess;
   readonly #topic: string;
@@ -46,7 +49,7 @@ export class Cursors {
     return `${this.#life.id}.${[...offsets].map(([partition, offset]) => `${partition}:${offset}`).join(',')}`;
   }
 
-  /** A cursor that a user has written needs no id. */
+  /** Parses and validates a cursor. One without a life id, as a user may write it, belongs to the current incarnation. */
   offsetsOf(cursor: string): Offsets {
     const [, lifeId = this.#life.id, positions = ''] = /^(?:([\w-]+)\.)?(.*)$/s.exec(cursor) ?? [];
     const pairs = positions.split(',').map((pair) => /^(\d{1,9}):(\d{1,15})$/.exec(pair));
@@ -121,7 +124,7 @@ export async function begin(
   const next: Offsets = new Map();
   const ends: Offsets = new Map();
   const { gaps } = start;
-  // `earliest`, `-10` and a time mean whatever is left.
+  // Only a cursor or an explicit offset can miss deleted records. `earliest`, `-10` and a time select among those that are left.
   const namesOffsets = cursor !== undefined || /^\d/.test(start.offset ?? '');
   reader.assign(partitions);
   for (const [index, topicPartition] of partitions.entries()) {

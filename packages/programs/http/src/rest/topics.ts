@@ -27,7 +27,7 @@ const listTopics: Operation = {
   },
 };
 
-/** None if one of them has just been deleted. */
+/** Describes these topics with their configs. Returns an empty list if one of them has just been deleted. */
 async function withConfigs(admin: Admin, names: readonly string[]): Promise<readonly TopicDescription[]> {
   if (names.length === 0) return [];
   return admin.describeTopics(names, { sizes: false }).catch((error: unknown) => {

@@ -6,9 +6,9 @@ import type { ClusterHealth, ExaminedNode } from '../types.ts';
 import { replacedBrokers, withRepairs } from './check-balancer.ts';
 import { type Finding, fine } from './finding.ts';
 
-/** Longer silence than this is no lost message. */
+/** A member that is silent for longer counts as down. A shorter silence may be only a lost message. */
 const silentMsMax = 5_000;
-/** The same for a node that is fenced, or that did not respond to the examination. */
+/** The lower limit for a node that is fenced, or that did not respond to the examination. */
 const suspectSilentMsMax = 1_000;
 /** Larger differences mix up the times of records and their retention. */
 const clockDifferenceMsMax = 1_000;
@@ -28,7 +28,7 @@ export function checkCluster(
   ];
 }
 
-/** The nodes on which the cluster cannot count now. */
+/** The ids of the nodes that are silent, fenced, shutting down or unreachable. An id may occur several times. */
 export function absentNodes({ quorum, brokers }: ClusterHealth, nodes: readonly ExaminedNode[]): readonly number[] {
   return [
     ...(quorum?.members ?? []).filter(({ silentMs = 0 }) => silentMs > silentMsMax),
@@ -58,7 +58,7 @@ function checkQuorum(
   const found = `leader ${quorum.leaderId}, ${voters.length} voter${voters.length === 1 ? '' : 's'}`;
   const lost = silent.find((id) => replaced.includes(id));
   const advice =
-    lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoter(String(lost));
+    lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoterAdvice(String(lost));
   if (silent.length > 0)
     return {
       level: 'warning',
@@ -96,14 +96,14 @@ function checkBrokers(
   const outOfService = (ids: readonly number[], remedy: Parameters<typeof problemOf>[2]): readonly Finding[] =>
     problemOf(`out of service: ${ids.join(', ')}`, ids, remedy).map((finding) => withRepairs(finding, balancer));
   return [
-    ...outOfService(down, quorum === undefined || down.some(isVoter) ? startThem : startLearners),
+    ...outOfService(down, quorum === undefined || down.some(isVoter) ? startVotersAdvice : startLearnersAdvice),
     ...outOfService(supervised, seeSupervisor),
     ...outOfService(hung, () => seeDisks),
-    ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
+    ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterAdvice),
     ...problemOf(
       `out of service, and without replicas: ${spare.join(', ')}`,
       spare,
-      spare.some(isVoter) ? replaceVoter : removeThem,
+      spare.some(isVoter) ? replaceVoterAdvice : removeAdvice,
     ).map((finding): Finding => ({ ...finding, level: 'warning' })),
   ];
 }
@@ -115,15 +115,15 @@ function hasHungDisk(nodes: readonly ExaminedNode[], id: number): boolean {
 const seeDisks = 'they run, and return by themselves when their disks work: see the row "disk"';
 const seeSupervisor = (id: string): string =>
   `their host runs, and starts them again or removes them after a drain. If this lasts, the log of the host has the reason. If the host has lost its disk and has returned with fewer brokers, run "ottla cluster remove ${id} --execute"`;
-const startThem = (id: string): string =>
+const startVotersAdvice = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: run "${plainJoinCommand}" on a new machine, then "ottla cluster remove ${id} --host --execute"`;
-const startLearners = (id: string): string =>
+const startLearnersAdvice = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is gone for good, run "ottla cluster remove ${id} --execute"`;
-const replaceVoter = (id: string): string =>
+const replaceVoterAdvice = (id: string): string =>
   `no standby has taken its vote (metadata.standby, metadata.voter.replacement.enable). Start node ${id}, or if it is gone for good, replace it by a new node: run "${plainJoinCommand}" on a new machine, then "ottla cluster remove ${id} --host --execute"`;
-const removeThem = (id: string): string =>
+const removeAdvice = (id: string): string =>
   `no partition depends on them. Start them, or if one is gone for good, run "ottla cluster remove ${id} --execute"`;
-const unregisterThem = (id: string): string =>
+const unregisterAdvice = (id: string): string =>
   `do not start them again. Run "ottla cluster decommission ${id} --execute" for each if partitions have replicas there, then "ottla cluster unregister ${id}"`;
 
 function problemOf(found: string, ids: readonly number[], remedyFor: (id: string) => string): readonly Finding[] {
@@ -133,8 +133,8 @@ function problemOf(found: string, ids: readonly number[], remedyFor: (id: string
 
 function checkClocks(nodes: readonly ExaminedNode[]): Finding {
   const check = 'clocks';
-  const known = nodes.flatMap(({ id, examination }) => (examination === undefined ? [] : [{ id, ...examination }]));
-  const wrong = known.filter(
+  const examined = nodes.flatMap(({ id, examination }) => (examination === undefined ? [] : [{ id, ...examination }]));
+  const wrong = examined.filter(
     ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) - clockErrorMs > clockDifferenceMsMax,
   );
   if (wrong.length === 0) return fine(check, undefined, 'equal to the clock of this machine');

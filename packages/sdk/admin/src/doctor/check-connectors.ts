@@ -30,7 +30,7 @@ export async function checkConnectors(coordination: Pick<Coordination, 'list'>):
     : [fine(check, undefined, `${counted(tasks, 'task')} without a warning`)];
 }
 
-/** The messages of a task have their own advice. They are warnings, because scripts take a problem for a fault of the cluster. */
+/** Each message contains its own remedy. The level is only `warning`, because scripts treat a `problem` as a fault of the cluster. */
 function findingsOf(subject: string, { state, trace, warnings }: Fields): Finding[] {
   const finding = (verb: string, message: unknown): Finding => ({
     level: 'warning',

@@ -13,7 +13,7 @@ const runbook = '"ottla manual a-damaged-partition"';
 const setAside = '"ottla manual records-that-were-set-aside"';
 const checkDisk = 'check the disk of the node, because damage often comes before a failure';
 
-/** For states of later versions too. */
+/** The texts for the state `waiting`, and for states that only a later version knows. */
 const waiting: Texts = { level: 'problem', what: 'is damaged', remedy: `the node copies it again; ${checkDisk}` };
 
 const textsByState: ReadonlyMap<string, Texts> = new Map<string, Texts>([

@@ -30,22 +30,22 @@ const waitForNodes = 'before you stop a node, start or replace those that are do
 const addReplicas = '"ottla topic replicate --all" gives three replicas to all topics that have fewer';
 const lowerMinimum = 'keep min.insync.replicas below the replication factor, with "ottla topic alter"';
 
-/** No row for a single host, or without a metadata leader. */
+/** Returns no finding if the cluster has a single host, or no metadata leader. */
 export function checkFaultTolerance(facts: ToleranceFacts): readonly Finding[] {
   const { brokers, voters, absent } = facts;
   const hosts = new Map(brokers.map(({ id, hostId }) => [id, hostId ?? id]));
   const hostOf: HostOf = (id) => hosts.get(id) ?? id;
   if (voters.length === 0 || new Set([...hosts.values(), ...voters.map(hostOf)]).size < 2) return [];
   const voting = voters.filter((id) => !absent.includes(id)).map(hostOf);
-  const ofQuorum = neededAmong(voting, Math.floor(voters.length / 2) + 1);
+  const hostsNeededByQuorum = neededAmong(voting, Math.floor(voters.length / 2) + 1);
   const weak = weakPartitions(facts, hostOf);
-  // Without the configs, two replicas that are both needed would pass for two of which one is enough.
-  if (ofQuorum.length === 0 && weak.length === 0)
+  // Without the brokers' configs, `min.insync.replicas` is unknown, so a partition that needs both its replicas would look safe.
+  if (hostsNeededByQuorum.length === 0 && weak.length === 0)
     return [fine(check, undefined, facts.configs.size === 0 ? unknownMinimum : 'any one node can be stopped now')];
   const effects = weak.length === 0 ? [] : [effectOn(weak)];
   const remedies = new Set(weak.map(({ remedy }) => remedy));
-  if (ofQuorum.length > 0) {
-    effects.push(`stopping ${anyOf(ofQuorum)} halts the metadata quorum`);
+  if (hostsNeededByQuorum.length > 0) {
+    effects.push(`stopping ${anyOf(hostsNeededByQuorum)} halts the metadata quorum`);
     remedies.add(
       voting.length < voters.length ? waitForNodes : 'the quorum needs three voters: see "ottla manual roles"',
     );

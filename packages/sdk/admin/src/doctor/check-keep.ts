@@ -1,4 +1,7 @@
-/** Ages of `keep` that the retention of their topic does not follow. The `worker` role may store an age, but may not change a topic. */
+/**
+ * Finds queues whose `keep` age is not applied to their topic's retention. A worker may be allowed to store the age, but not to alter the
+ * topic.
+ */
 import {
   deadLetterTopicOf,
   forEachParallel,
@@ -57,7 +60,10 @@ function agesOf(configs: readonly ConfigDescription[]): { kind: KeepKind; ageMs:
   });
 }
 
-/** A retention that somebody has chosen is no mistake. One from an earlier age has the `segment.ms` of `keep` beside it. */
+/**
+ * Whether the topic's retention differs from the age, although nobody has chosen it: it is still the initial one, or `keep` has set it for
+ * an earlier age. The latter shows in the `segment.ms` that `keep` sets too.
+ */
 function missesAge(kind: KeepKind, ageMs: number, configs: ReadonlyMap<string, string> | undefined): boolean {
   // The description has no configs if the user may not see them.
   if (configs === undefined || configs.size === 0) return false;

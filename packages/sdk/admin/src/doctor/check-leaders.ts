@@ -12,19 +12,19 @@ export function checkLeaders(health: ClusterHealth, topics: readonly TopicDescri
   );
   if (leaderless.length === 0) return [fine('leaders', undefined, 'every partition has one')];
   const active = new Set(health.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id));
-  const isHeld = (one: Leaderless): boolean => completeOf(one).some((id) => active.has(id));
-  const comparing = leaderless.filter((one) => one.awaitedReplicaIds !== undefined && isHeld(one));
-  const others = leaderless.filter((one) => one.awaitedReplicaIds === undefined || !isHeld(one));
-  const held = others.filter(isHeld);
-  const lost = others.filter((one) => !isHeld(one));
+  const hasActiveCompleteReplica = (one: Leaderless): boolean => completeReplicasOf(one).some((id) => active.has(id));
+  const comparing = leaderless.filter((one) => one.awaitedReplicaIds !== undefined && hasActiveCompleteReplica(one));
+  const others = leaderless.filter((one) => one.awaitedReplicaIds === undefined || !hasActiveCompleteReplica(one));
+  const withActiveReplica = others.filter(hasActiveCompleteReplica);
+  const lost = others.filter((one) => !hasActiveCompleteReplica(one));
   return [
-    ...(comparing.length > 0 ? [awaiting(comparing)] : []),
-    ...(held.length > 0 ? [unopened(held, active)] : []),
-    ...(lost.length > 0 ? [away(lost, active, health)] : []),
+    ...(comparing.length > 0 ? [electionWaitFinding(comparing)] : []),
+    ...(withActiveReplica.length > 0 ? [unopenedLogFinding(withActiveReplica, active)] : []),
+    ...(lost.length > 0 ? [outOfServiceFinding(lost, active, health)] : []),
   ];
 }
 
-function awaiting(comparing: readonly Leaderless[]): Finding {
+function electionWaitFinding(comparing: readonly Leaderless[]): Finding {
   const nodes = nodesText(comparing.flatMap(({ awaitedReplicaIds = [] }) => awaitedReplicaIds));
   return problem(
     `none for ${partitionsByTopicText(comparing)}: the election compares the logs of the replicas, and waits for ${nodes}`,
@@ -32,17 +32,21 @@ function awaiting(comparing: readonly Leaderless[]): Finding {
   );
 }
 
-/** A node that runs has all records, and cannot lead. */
-function unopened(held: readonly Leaderless[], active: ReadonlySet<number>): Finding {
-  const nodes = nodesText(held.flatMap(completeOf).filter((id) => active.has(id)));
+/** For partitions that have no leader although an active node has all their records. */
+function unopenedLogFinding(withActiveReplica: readonly Leaderless[], active: ReadonlySet<number>): Finding {
+  const nodes = nodesText(withActiveReplica.flatMap(completeReplicasOf).filter((id) => active.has(id)));
   return problem(
-    `none for ${partitionsByTopicText(held)}, although all records are on ${nodes}, in service`,
+    `none for ${partitionsByTopicText(withActiveReplica)}, although all records are on ${nodes}, in service`,
     `see why in the log of ${nodes}: "partition.offline" names a log that cannot be opened`,
   );
 }
 
-function away(lost: readonly Leaderless[], active: ReadonlySet<number>, { quorum }: ClusterHealth): Finding {
-  const complete = lost.flatMap(completeOf);
+function outOfServiceFinding(
+  lost: readonly Leaderless[],
+  active: ReadonlySet<number>,
+  { quorum }: ClusterHealth,
+): Finding {
+  const complete = lost.flatMap(completeReplicasOf);
   const canStart = complete.filter((id) => quorum === undefined || quorum.members.some((member) => member.id === id));
   const start = canStart.length === 0 ? '' : `start ${nodesText(canStart)}, or `;
   const alone = lost.filter(({ replicaIds }) => !replicaIds.some((id) => active.has(id)));
@@ -57,7 +61,7 @@ function away(lost: readonly Leaderless[], active: ReadonlySet<number>, { quorum
 }
 
 /** The replicas that have all records. */
-function completeOf({ inSyncReplicaIds, eligibleLeaderReplicaIds }: PartitionDescription): readonly number[] {
+function completeReplicasOf({ inSyncReplicaIds, eligibleLeaderReplicaIds }: PartitionDescription): readonly number[] {
   return [...inSyncReplicaIds, ...eligibleLeaderReplicaIds];
 }
 

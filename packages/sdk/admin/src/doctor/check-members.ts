@@ -24,7 +24,10 @@ export function checkMembers(
   return [...checkRacks(members, brokers), ...(skipped.length === 0 ? [] : [fine('not examined', undefined, found)])];
 }
 
-/** A vote that has moved to a standby during the outage of a rack does not move back. Only the racks of brokers are known. */
+/**
+ * Warns if one rack has a majority of the voters. That can follow the outage of a rack, because a vote that has moved to a standby does not
+ * move back. Only the racks of brokers are known.
+ */
 function checkRacks(members: readonly Member[], brokers: readonly Broker[]): Finding[] {
   const voters = members.filter(({ role }) => role === 'voter').map(({ id }) => id);
   const racks = new Set(brokers.filter(({ fenced }) => !fenced).flatMap(({ rack }) => rack ?? []));

@@ -29,7 +29,7 @@ function findingsOf(status: MirrorStatus): Finding[] {
   return [first, ...others];
 }
 
-/** One for each sentence, because all topics fail alike when the source is away. */
+/** One notice for each distinct problem text, because all topics report the same problem when the source is unreachable. */
 function topicProblems(topics: MirrorStatus['topics']): MirrorNotice[] {
   const partitionsByProblem = new Map<string, string[]>();
   for (const { name, partitions } of topics) {

@@ -44,7 +44,7 @@ async function checkKafkaAddress(
   const check = 'Kafka address';
   if (kafkaAddress === undefined) return fine(check, node, 'none');
   if (tryAddress === undefined) return fine(check, node, `${kafkaAddress}, not tried on a virtual network`);
-  // A port with logins would count the question as a failed one.
+  // Request metadata only on a port without logins. Any other would count the request as a failed login.
   const isOpen = openPorts.some((port) => port.startsWith('Kafka '));
   const reason = await tryAddress(kafkaAddress, isOpen ? node : undefined);
   if (reason === undefined) return fine(check, node, kafkaAddress);

@@ -26,7 +26,7 @@ interface Outbox {
 
 const check = 'outboxes';
 const prefix = '/ottla-outbox/';
-/** A relay that has just taken over may have rows as old as the lock of its predecessor. Older rows of another cluster are abandoned. */
+/** A row that waits longer counts as stuck. A shorter wait is normal while a relay waits for its predecessor's lock to expire. */
 const stuckSeconds = 30;
 
 export async function checkOutboxes(coordination: Pick<Coordination, 'list'>): Promise<Finding[]> {
@@ -43,7 +43,7 @@ export async function checkOutboxes(coordination: Pick<Coordination, 'list'>): P
   });
 }
 
-/** They are warnings, because scripts take a problem for a fault of the cluster. */
+/** All findings are only warnings, because scripts treat a `problem` as a fault of the cluster. */
 function findingsOf(outbox: Outbox): Finding[] {
   const { name, schema, rejected = 0, rejection, blocked = 0, abandoned = 0 } = outbox.report;
   const table = `"${schema}".outbox`;

@@ -166,7 +166,7 @@ function checkMinInsync(
   return [...findings, finding('warning', found, remedy)];
 }
 
-/** A topic that has the value 1 itself has chosen it. The cluster sets the value of its internal topics. */
+/** Warns of replicated topics that inherit `min.insync.replicas=1`. Skips topics with their own value, and internal ones. */
 function checkSingleCopies(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
   const name = 'min.insync.replicas';
   if (!valuesOf(name, configs).some(({ value }) => value === 1)) return [];
@@ -197,7 +197,7 @@ function checkBatchSizes(topics: readonly TopicDescription[], configs: BrokerCon
   );
 }
 
-/** Both settings are valid, and free no space. */
+/** Warns of two valid configurations in which `local.retention.*` does not free the space that the user expects. */
 function checkLocalRetention(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
   const fileSizes = valuesOf('log.segment.bytes', configs);
   const own = ({ configs: values }: TopicDescription, unit: string): number =>
@@ -223,7 +223,7 @@ function checkLocalRetention(topics: readonly TopicDescription[], configs: Broke
   ];
 }
 
-/** A retention on the topic itself is a decision. One from the brokers cuts histories although nobody has chosen that. */
+/** Warns if a retention inherited from the brokers deletes records of a topic with a key index. A topic's own retention is intended. */
 function checkKeyHistories(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
   const isCutBy = (own: ReadonlyMap<string, string>, broker: ReadonlyMap<string, string>): boolean => {
     const time = ['ms', 'minutes', 'hours'].map((unit) => broker.get(`log.retention.${unit}`)).find(Boolean);

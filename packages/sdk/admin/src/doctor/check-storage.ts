@@ -4,7 +4,7 @@ import type { BucketProblemCode, StorageDescription } from '../storage/storage-a
 import type { BrokerConfigs } from './check-replication.ts';
 import { type Finding, fine } from './finding.ts';
 
-/** A cluster without a bucket has no finding. A standby takes no backup points, so their age is none either. */
+/** Returns no finding for a cluster without a bucket. A standby takes no backup points, so their age is not checked there. */
 export function checkStorage(storage: StorageDescription, isStandby = false): readonly Finding[] {
   return storage.url === ''
     ? []
@@ -13,13 +13,13 @@ export function checkStorage(storage: StorageDescription, isStandby = false): re
       );
 }
 
-/** The configs of a broker that has the bucket and the backup, as far as any broker has them. */
+/** The configs of the broker with the most bucket and backup flags, which the other brokers should match. */
 export function modelConfigs(configs: BrokerConfigs): ReadonlyMap<string, string> {
   const [model] = [...configs.values()].sort((one, other) => bucketFlags(other).length - bucketFlags(one).length);
   return model ?? new Map();
 }
 
-/** A `StorageDescription` is the view of one node, which may be the very node that was started without these settings. */
+/** Finds brokers that lack the bucket or backup settings of the others. A `StorageDescription` cannot show this: it comes from one node. */
 export function checkStorageSettings(configs: BrokerConfigs): readonly Finding[] {
   const flags = bucketFlags(modelConfigs(configs));
   const remedy = `restart it with ${flags.join(' ')}`;

@@ -1,4 +1,4 @@
-/** Finds the harm of operations that did not consult the uses of a topic, such as those of Kafka's tools, and pauses of retention. */
+/** Finds paused retention, and topics that were deleted or given a retention although an application needs them, as Kafka's tools allow. */
 import { counted } from '@ottla/base';
 import type { TopicDescription } from '../types.ts';
 import { consequencesOf, titleOfUse } from '../uses/consequences.ts';
@@ -18,7 +18,7 @@ export function checkUses(topics: readonly Topic[], uses: readonly TopicUse[]): 
   return [...findings, ...pausedRetention(topics)];
 }
 
-/** It is no problem, because the application may be retired. */
+/** Only a warning, because the application may be retired. */
 function missingTopic(use: TopicUse): Finding[] {
   return consequencesOf({ kind: 'delete' }, [use]).map(({ message }) => ({
     level: 'warning',
@@ -29,7 +29,7 @@ function missingTopic(use: TopicUse): Finding[] {
   }));
 }
 
-/** The description has no configs if the user may not see them. */
+/** Reports a retention on a topic that holds the state of an application. `configs` is empty if the user may not see them. */
 function expiringState({ name, configs }: Topic, use: TopicUse): Finding[] {
   if (use.role !== 'owns' || configs.size === 0) return [];
   const operation = {

@@ -62,7 +62,7 @@ export async function describeGroups(
   });
   return Promise.all(
     groups.map(async ({ error: _, ...group }) => {
-      const offsets = withoutGaps(group);
+      const offsets = offsetsWithAssignedPartitions(group);
       const lagged = withLag
         ? await addLags(context, offsets)
         : offsets.map((offset) => ({ ...offset, endOffset: -1, lag: -1, lagMs: -1 }));
@@ -160,7 +160,7 @@ async function askCoordinators<Result>(
 }
 
 /** The committed offsets, and the assigned partitions without one. */
-function withoutGaps({ offsets, members }: Omit<WireGroup, 'error'>): readonly CommittedOffset[] {
+function offsetsWithAssignedPartitions({ offsets, members }: Omit<WireGroup, 'error'>): readonly CommittedOffset[] {
   const all = new Map<string, CommittedOffset>();
   for (const { topic, partition } of members.flatMap(({ partitions }) => partitions))
     all.set(`${topic}/${partition}`, { topic, partition, offset: -1, metadata: '' });

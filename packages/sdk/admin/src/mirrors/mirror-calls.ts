@@ -29,7 +29,7 @@ export class MirrorCalls {
     return { ...status, options: choice } as MirrorStatus;
   }
 
-  /** The first request is not repeated, so that a wrong address fails at once. */
+  /** Calls the broker that coordinates the mirrors, with retries. Its first lookup is not retried, so a wrong address fails at once. */
   async toCoordinator<Request, Response>(
     method: RpcMethod<Request, Response>,
     request: Request,
@@ -51,7 +51,7 @@ export class MirrorCalls {
     const node = nodes.find(({ id, host }) => id === nodeId && host !== '');
     if (node === undefined)
       throw new RequestFailedError(`${about}: no broker for it is in service`, { retriable: true });
-    // All other calls wait for the source.
+    // Only a plain status keeps the default timeout. Other calls may wait for the source cluster, and get a longer one.
     const isStatus =
       method.path === mirrorsService.describeMirror.path && (request as DescribeMirrorRequest).promotion === undefined;
     const timeoutMs = isStatus ? undefined : mirrorCallMsMax;

@@ -1,4 +1,4 @@
-/** Asks for the steps of a promotion until its topics take writes. */
+/** Promotes a mirror: repeats the request to its coordinator until the topics accept writes, or until progress stops. */
 import { messageOf, pollUntil } from '@ottla/base';
 import { type Duration, durationOption, flagOption, TimedOutError } from '@ottla/client-core';
 import { mirrorsService, type PromoteMirrorResponse } from '@ottla/rpc';
@@ -21,10 +21,10 @@ export async function promoteMirror(
     keepOffsets: flagOption('keepOffsets', options.keepOffsets ?? false),
     quietMs: durationOption('quietMs', options.quietMs ?? 5000, 0, Number.MAX_SAFE_INTEGER),
   };
-  const patienceMs =
+  const noProgressMsMax =
     request.quietMs + durationOption('timeoutMs', options.timeoutMs ?? 90_000, 0, Number.MAX_SAFE_INTEGER);
   let previous: PromoteMirrorResponse | undefined;
-  let advancedMs = 0;
+  let lastProgressMs = 0;
   return pollUntil(calls.platform, { intervalMs: promotionPollMs }, async () => {
     options.signal?.throwIfAborted();
     const attempt: string = previous?.attempt ?? '';
@@ -38,8 +38,8 @@ export async function promoteMirror(
       return { ...report, notices: [...report.notices, ...(await unknownSchemas(calls, name, options))] };
     }
     if (previous === undefined || step.lagRecords < previous.lagRecords || step.begun !== previous.begun)
-      advancedMs = clock.monotonicMs();
-    else if (clock.monotonicMs() - advancedMs > patienceMs) throw timeoutOf(step);
+      lastProgressMs = clock.monotonicMs();
+    else if (clock.monotonicMs() - lastProgressMs > noProgressMsMax) throw timeoutOf(step);
     options.onProgress?.(step.waitingFor);
     previous = step;
     return undefined;

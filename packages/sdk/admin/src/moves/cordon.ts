@@ -1,4 +1,4 @@
-/** Brokers that get no new replicas. */
+/** Cordons brokers, and finds the cordoned ones. A cordoned broker gets no new replicas. */
 
 import { alterConfigs, describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
@@ -7,7 +7,7 @@ import type { CordonOutcome } from './move-types.ts';
 
 const cordonConfig = 'cordoned.log.dirs';
 
-/** Otherwise new topics would be placed on the node during its decommission and afterwards. */
+/** Cordons a node, so that no new topic is placed on it during its decommission or afterwards. */
 export async function cordon(context: AdminContext, nodeId: number): Promise<CordonOutcome> {
   const { brokers } = await describeQuorum(context);
   if (!brokers.some(({ id }) => id === nodeId)) return 'notRegistered';
@@ -17,7 +17,7 @@ export async function cordon(context: AdminContext, nodeId: number): Promise<Cor
   return 'cordoned';
 }
 
-/** Asks each of these brokers. */
+/** Returns those of the given brokers that are cordoned. It reads the config from each of them. */
 export async function cordonedAmong(context: AdminContext, activeIds: readonly number[]): Promise<readonly number[]> {
   const described = await Promise.all(
     activeIds.map((id) => describeConfigs(context, { type: 'broker', name: String(id) }, [cordonConfig])),

@@ -25,7 +25,7 @@ const savedPrefix = `${root}/`;
 const claimsPrefix = `${root}-by/`;
 
 /** The values by config; null if none was set. */
-type OwnValues = Readonly<Record<string, string | null>>;
+type OperatorValues = Readonly<Record<string, string | null>>;
 
 interface Claim {
   readonly sessionId: number;
@@ -49,8 +49,8 @@ export class MoveThrottle {
   readonly #aims: string;
   readonly #bytesPerSecond: number | undefined;
   #session: Session | undefined;
-  /** The topics in this call's claim; undefined while a change is incomplete. */
-  #claimed: string | undefined = '';
+  /** The topics in this call's claim, joined by commas. Undefined forces a rewrite, after an incomplete change or a lost session. */
+  #claimedTopics: string | undefined = '';
 
   constructor(context: AdminContext, aims = '', bytesPerSecond?: number) {
     this.#context = context;
@@ -68,19 +68,19 @@ export class MoveThrottle {
     const topics = this.#bytesPerSecond === undefined ? [] : [...new Set(moving)].sort();
     if (this.#session?.isAlive === false) {
       await this.close();
-      this.#claimed = undefined;
+      this.#claimedTopics = undefined;
     }
     const { saved, others, ended } = await this.#read();
     const isUnclaimed = saved.length > 0 && others.length + topics.length === 0;
-    if (this.#claimed === topics.join() && ended.length === 0 && !isUnclaimed) return;
-    this.#claimed = undefined;
+    if (this.#claimedTopics === topics.join() && ended.length === 0 && !isUnclaimed) return;
+    this.#claimedTopics = undefined;
     try {
       await this.#change(topics);
     } catch (error) {
       if (!(error instanceof SessionLostError)) throw error;
       throw new TimedOutError(`change the throttle of moves: ${error.message}`, { cause: error });
     }
-    this.#claimed = topics.join();
+    this.#claimedTopics = topics.join();
   }
 
   /** Ends the session. A remaining claim is then that of an interrupted call. */
@@ -104,13 +104,13 @@ export class MoveThrottle {
     for (const key of keys.filter(({ path }) => path.startsWith(claimsPrefix))) {
       const claim = jsonOf(key) as Claim;
       if (claim.sessionId === this.#session?.id) continue;
-      if (await this.#counts(claim)) others.push(claim);
+      if (await this.#isInEffect(claim)) others.push(claim);
       else ended.push(key.path);
     }
     return { saved: keys.filter(({ path }) => path.startsWith(savedPrefix)), others, ended };
   }
 
-  async #counts({ sessionId, aims, topics }: Claim): Promise<boolean> {
+  async #isInEffect({ sessionId, aims, topics }: Claim): Promise<boolean> {
     if ((await this.#coordination.findSession(sessionId)) !== undefined) return true;
     return aims !== this.#aims && (await listReassignments(this.#context)).some(({ topic }) => topics.includes(topic));
   }
@@ -140,7 +140,7 @@ export class MoveThrottle {
     for (const topic of claims.flatMap(({ topics }) => topics)) wanted.set(`${savedPrefix}topic/${topic}`, '*');
     for (const [path, value] of wanted) await this.#set(path, value, saved).catch(unlessTopicDeleted);
     for (const key of saved.filter(({ path }) => !wanted.has(path))) {
-      await this.#alter(key.path, jsonOf(key) as OwnValues).catch(unlessTopicDeleted);
+      await this.#alter(key.path, jsonOf(key) as OperatorValues).catch(unlessTopicDeleted);
       await this.#coordination.delete(key.path);
     }
   }
@@ -150,13 +150,13 @@ export class MoveThrottle {
     const [names, source] = resource.type === 'topic' ? [replicaConfigs, 'topic'] : [rateConfigs, 'cluster'];
     const own = (await describeConfigs(this.#context, resource, names)).filter((config) => config.source === source);
     const present = names.map((name) => [name, own.find((config) => config.name === name)?.value ?? null] as const);
-    // With an existing key, the present values are not those of an operator.
+    // Save the operator's values only once. If the key exists, the present values are those of our own throttle.
     if (!saved.some((key) => key.path === path))
       await this.#coordination.compareAndSet(path, undefined, JSON.stringify(Object.fromEntries(present)));
     await this.#alter(path, Object.fromEntries(names.map((name) => [name, value])));
   }
 
-  #alter(path: string, values: OwnValues): Promise<void> {
+  #alter(path: string, values: OperatorValues): Promise<void> {
     const changes = Object.entries(values).map(
       ([name, value]): ConfigChange =>
         value === null ? { name, operation: 'delete' } : { name, operation: 'set', value },

@@ -15,7 +15,7 @@ export class RebalancePlan {
   readonly #context: AdminContext;
   #moves: readonly ProposedMove[] = [];
   /** The active and the cordoned brokers when the plan was made. */
-  #brokers = '';
+  #brokersAtPlanning = '';
 
   constructor(context: AdminContext) {
     this.#context = context;
@@ -28,19 +28,19 @@ export class RebalancePlan {
   ): Promise<readonly ProposedMove[]> {
     const brokers = JSON.stringify([activeIds, await cordonedAmong(this.#context, activeIds)]);
     const next = this.#moves.slice(0, movesInFlightMax);
-    const fits = brokers === this.#brokers && next.length > 0 && (await this.#fit(next, ongoing));
+    const fits = brokers === this.#brokersAtPlanning && next.length > 0 && (await this.#areStillValid(next, ongoing));
     if (!fits) this.#moves = await proposeMoves(this.#context, { kind: 'rebalance' });
-    this.#brokers = brokers;
+    this.#brokersAtPlanning = brokers;
     return this.#moves;
   }
 
-  /** The first moves have begun. */
+  /** Removes the first `count` moves from the plan, because they have been started. */
   begun(count: number): void {
     this.#moves = this.#moves.slice(count);
   }
 
   /** Whether these partitions still have the replicas from which their moves were planned. */
-  async #fit(moves: readonly ProposedMove[], ongoing: readonly OngoingReassignment[]): Promise<boolean> {
+  async #areStillValid(moves: readonly ProposedMove[], ongoing: readonly OngoingReassignment[]): Promise<boolean> {
     const names = [...new Set(moves.map(({ topic }) => topic))];
     const topics = await describeTopics(this.#context, names, false).catch(unlessTopicDeleted);
     return moves.every(({ topic, partition, presentReplicaIds }) => {

@@ -33,7 +33,7 @@ export async function runMoves(context: AdminContext, aims: readonly MoveAim[], 
     if (left === 0) return throttle.claim([]).then(() => true);
     const stalled = stalledMoves(ongoing, brokers);
     const copying = ongoing.length - stalled.withoutSource.length - stalled.withoutTarget.length;
-    // A node may only restart.
+    // Give up only after a while without progress, because the missing node may just be restarting.
     if (moves.length + copying > 0) progressMs = clock.monotonicMs();
     else if (clock.monotonicMs() - progressMs >= stalledMsMax) throw new MovesStalledError(stalled);
     total = Math.max(total, left);

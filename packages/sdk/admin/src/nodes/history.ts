@@ -41,16 +41,17 @@ export function sumOfHistories(histories: readonly NodeHistory[], problems: read
   const stepMs = histories[0]?.stepMs ?? 0;
   const endOf = ({ receivedMs, ageMs }: NodeHistory): number => receivedMs - ageMs;
   const endMs = Math.min(...histories.filter(({ records }) => records.length > 0).map(endOf));
-  const shares = histories.map((one) => ({
+  // `length` counts a node's samples up to the common end time.
+  const aligned = histories.map((one) => ({
     ...one,
     length: one.records.length && Math.max(0, one.records.length - Math.round((endOf(one) - endMs) / stepMs)),
   }));
-  const length = Math.max(0, ...shares.map((one) => one.length));
+  const length = Math.max(0, ...aligned.map((one) => one.length));
   const perSecond = (records: number): number => (records * 1000) / stepMs;
   const hasJobs = histories.some(({ jobs }) => jobs !== undefined);
   const points = Array.from({ length }, (_, index) => {
     const sum = (valuesOf: (one: NodeHistory) => readonly number[] | undefined): number =>
-      shares.reduce((total, one) => total + (valuesOf(one)?.[one.length - length + index] ?? 0), 0);
+      aligned.reduce((total, one) => total + (valuesOf(one)?.[one.length - length + index] ?? 0), 0);
     const jobSum = (figure: keyof JobHistory): number => sum((one) => one.jobs?.[figure]);
     const jobs = {
       completedPerSecond: perSecond(jobSum('completed')),
@@ -67,10 +68,10 @@ export function sumOfHistories(histories: readonly NodeHistory[], problems: read
   const reasons = [
     ...problems,
     // Nodes that start together may differ by a sample or two.
-    ...shares
+    ...aligned
       .filter((one) => one.length < length - 2)
       .map(({ nodeId }) => `node ${nodeId} has no samples from before its last start`),
-    ...shares
+    ...aligned
       .filter(({ isPartial }) => isPartial)
       .map(({ nodeId }) => `node ${nodeId} has left out some topics or groups`),
   ];

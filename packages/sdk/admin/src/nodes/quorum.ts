@@ -39,7 +39,7 @@ export async function describeCluster(context: AdminContext): Promise<ClusterDes
 }
 
 export async function describeQuorum(context: AdminContext): Promise<ClusterHealth> {
-  const response = await context.call(quorumService.describeQuorum, {}, 'describe the quorum', isOutsiders);
+  const response = await context.call(quorumService.describeQuorum, {}, 'describe the quorum', isFromNonMember);
   const { asked, quorum, error, brokers } = response;
   return {
     asked: nodeOf(asked),
@@ -114,17 +114,17 @@ export function nodeIdsArgument(name: string, ids: readonly number[]): readonly 
 }
 
 /** A node that is not a member knows nothing about the quorum. */
-function isOutsiders({ asked, quorum }: DescribeQuorumResponse): boolean {
+function isFromNonMember({ asked, quorum }: DescribeQuorumResponse): boolean {
   return quorum === undefined && asked?.role === WireRole.outsider;
 }
 
 function nodeOf(node: WireNode | undefined): QuorumNode {
-  const { role = WireRole.unspecified, ...rest } = node ?? nowhere;
+  const { role = WireRole.unspecified, ...rest } = node ?? unknownNode;
   return { ...rest, role: nodeRoles.get(role) ?? 'unknown' };
 }
 
 /** The values for a node that reports nothing about itself. */
-const nowhere = {
+const unknownNode = {
   nodeId: -1,
   term: 0,
   leaderId: -1,

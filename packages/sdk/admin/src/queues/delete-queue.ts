@@ -31,7 +31,7 @@ interface DescribedQueue extends Readonly<Record<'ready' | 'active' | 'delayed' 
 
 const refusal = (message: string): Error => new RequestFailedError(message, { outcome: 'definitelyFailed' });
 
-/** Undefined if the group does not exist. Rejects if it is no queue. */
+/** The number of the group's workers; undefined if the group does not exist. Rejects if it is not a queue. */
 export async function countWorkers(context: AdminContext, group: string): Promise<number | undefined> {
   const [found] = await describeGroups(context, [group], false).catch(noneIfMissing);
   if (found === undefined) return undefined;
@@ -53,10 +53,10 @@ export async function planDeletion(
     ...journals,
   ]);
   const { topics, hidden } = await findTopics(context, new Set([...ownNames, ...named]));
-  // A group "audit" on the topic "orders" only reads what others write, and producers leave no trace that could be checked.
+  // Delete only topics named after the group. A group "audit" only reads "orders", and we cannot tell who still writes there.
   const own = topics.filter((topic) => named.has(topic) && ownNames.includes(topic));
   const users = await otherUsers(context, group, own);
-  // The jobs of a topic that stays would repeat their steps.
+  // If the jobs' topic is kept, keep the journal of their steps too, or the jobs would run those steps again.
   if (users.has(group)) for (const journal of journals) users.set(journal, `topic ${group}`);
   const keptTopics = topics.flatMap((topic) => {
     if (!named.has(topic)) return { topic, reason: 'the queue does not use it now' };
@@ -83,7 +83,7 @@ async function hasJournal(context: AdminContext, group: string, queues: readonly
 }
 
 /**
- * The jobs are first: with the topic and without the group, the next worker would run all finished jobs again. The dead letters are
+ * Deletes the jobs' topic first: if it outlived the group, the next worker would run all finished jobs again. Deletes the dead letters
  * last, so that a queue whose deletion is denied still has them.
  */
 export async function performDeletion(context: AdminContext, plan: QueueDeletion): Promise<void> {

@@ -46,11 +46,11 @@ import {
 } from './job-types.ts';
 import { allParts } from './partial-changes.ts';
 
-interface JobName extends JobPosition {
+interface JobLocation extends JobPosition {
   readonly customId?: string;
 }
 
-/** A response, with the life of the topic that its offsets belong to. */
+/** A response, with the incarnation ("life") of the topic that its offsets belong to. A restore or re-creation starts a new one. */
 type InLife<Response> = Response & { readonly lifeId: string; readonly idOf: (offset: number) => string };
 
 export interface JobAdminOptions {
@@ -87,11 +87,11 @@ export class JobAdmin {
   get(id: string, options: { readonly record?: boolean } & AbortOptions = {}): Promise<JobDescription | undefined> {
     return this.#guard.read({ method: 'get', names: { record: true } }, options, async ({ record = true }) => {
       const found = await Promise.all(
-        (await this.#namesOf(id)).map(async (name) => {
+        (await this.#locationsOf(id)).map(async (name) => {
           const { job, idOf } = await this.#call(
             name.partition,
             jobsService.getJob,
-            (life) => ({ ...nameIn(life, name), omitsRecord: !record }),
+            (life) => ({ ...locationIn(life, name), omitsRecord: !record }),
             `get job ${id}`,
           );
           return job === undefined ? [] : [describedJob(idOf, job)];
@@ -100,7 +100,7 @@ export class JobAdmin {
       const jobs = found.flat();
       const unfinished = jobs.filter(({ state }) => unfinishedStates.includes(state));
       const candidates = unfinished.length > 0 ? unfinished : jobs;
-      // An id is in several partitions after a change of its key or of their number. Only the records tell which job is the newest.
+      // A `customId` can be in several partitions if its key or the partition count has changed. Only the records show the newest job.
       if (candidates.length > 1 && !record) return this.get(id);
       return candidates.sort((one, other) => addedMsOf(other) - addedMsOf(one))[0];
     });
@@ -229,6 +229,7 @@ export class JobAdmin {
     const action = `${change === 'cancel' ? 'drain' : change} the ${states.join(' and ')} jobs`;
     let count = 0;
     const changePartition = async (partition: number): Promise<void> => {
+      // Each response gives the `endOffset` for the next request; 0 means that the partition is done.
       for (let endOffset: number | undefined; endOffset !== 0; ) {
         if (endOffset !== undefined) onProgress?.(count);
         signal?.throwIfAborted();
@@ -385,11 +386,11 @@ export class JobAdmin {
 
   async #change(id: string, change: 'cancel' | 'promote' | 'freeId', active = false): Promise<boolean> {
     const responses = await allParts(
-      (await this.#namesOf(id)).map((name) =>
+      (await this.#locationsOf(id)).map((name) =>
         this.#call(
           name.partition,
           jobsService.changeJob,
-          (life) => ({ ...nameIn(life, name), change: JobChange[change], active: active || undefined }),
+          (life) => ({ ...locationIn(life, name), change: JobChange[change], active: active || undefined }),
           change === 'freeId' ? `free id ${id}` : `${change} job ${id}`,
         ),
       ),
@@ -398,8 +399,8 @@ export class JobAdmin {
     return responses.some(({ changed }) => changed);
   }
 
-  /** A job with a `customId` is in the partition of its key, so all partitions are asked. */
-  async #namesOf(id: string): Promise<JobName[]> {
+  /** Where a job may be. A `customId` gives all partitions, because the key that chose the partition is unknown here. */
+  async #locationsOf(id: string): Promise<JobLocation[]> {
     const position = parseJobId(textArgument('the id of a job', id));
     const known = this.#context.metadata.view.topics.get(this.#topic)?.partitions ?? [];
     if (position !== undefined && position.partition < known.length) return [position];
@@ -449,12 +450,18 @@ function statesArgument(value: string | readonly string[], allowed: readonly str
   return states;
 }
 
-/** The leader is also asked for a job that is gone, with an offset that has none. Only it knows whether this life is the present one. */
-function nameIn(life: TopicLife, name: JobName): { readonly offset: number; readonly customId: string | undefined } {
+/**
+ * The request fields for a job. A job that a restore has removed gets the offset -1, which matches none. The leader is still asked, because
+ * only it knows whether `life` is the topic's current incarnation.
+ */
+function locationIn(
+  life: TopicLife,
+  name: JobLocation,
+): { readonly offset: number; readonly customId: string | undefined } {
   return { offset: isJobOf(life, name) ? name.offset : -1, customId: name.customId };
 }
 
-/** The end of a job stands in for that time if retention has deleted its record. */
+/** When the job was added. Falls back to its finish time if retention has deleted its record. */
 function addedMsOf({ addedAt, finishedAt }: JobDescription): number {
   return (addedAt ?? finishedAt)?.getTime() ?? 0;
 }

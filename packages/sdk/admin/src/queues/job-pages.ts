@@ -65,7 +65,7 @@ export async function pageOfNewest(request: PageRequest): Promise<JobPage> {
   return { jobs, cursor: left.some((endOffset) => endOffset > 0) ? `n${left.join('.')}` : undefined };
 }
 
-/** Merges the partitions by the ends of their jobs. The cursor has the end, the partition and the offset of the next job. */
+/** Merges the partitions by their jobs' finish times. The cursor is `f`, then the finish time, partition and offset of the next job. */
 export async function pageOfLastFinished(request: PageRequest): Promise<JobPage> {
   const { cursor, partitionCount } = request;
   if (cursor !== undefined && !/^f\d{1,15}(\.\d{1,15}){2}$/.test(cursor)) throw wrongCursor(cursor);
@@ -128,7 +128,7 @@ function moveTo(remainder: Remainder, taken: number): void {
   remainder.start = headOf(remainder) ?? afterPage;
 }
 
-/** The end of a job stands in for that time if retention has deleted its record. */
+/** When the job was added. Falls back to its finish time if retention has deleted its record. */
 function addedMsOf({ record, finishedMs }: JobDetails): number {
   return record?.timestampMs ?? finishedMs ?? 0;
 }
@@ -137,7 +137,7 @@ function wrongCursor(cursor: string): Error {
   return new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
 }
 
-/** A listing cuts the value of a job, but its key and headers can have a megabyte. */
+/** Estimates a job's size in a page. A listing truncates the value, but the key and headers can have a megabyte. */
 function bytesOf({ record, progress = '', result = '', failures }: JobDetails): number {
   const textChars = progress.length + result.length + (failures === undefined ? 0 : JSON.stringify(failures).length);
   const parts = record === undefined ? [] : [record, ...record.headers];

@@ -17,7 +17,7 @@ interface JointRequest {
   readonly queues: Promise<readonly QueueDescription[]>;
 }
 
-/** The request that is not sent yet, by the client, or by the connection of an admin without one. */
+/** The shared request that calls can still join. The key is the client, or the connection of a standalone admin. */
 const unsentRequests = new WeakMap<object, JointRequest>();
 
 /** The queues of a group; with an empty id, those of all groups. `about` is the subject of an error. */
@@ -31,10 +31,10 @@ export async function readQueues(
   return (await connection.callAny(queuesService.describeQueues, { groupId, groupIds: [] }, about)).queues;
 }
 
-/** Empty if the group must be requested alone. */
+/** Reads a group's queues through the shared request. Returns an empty list if the caller must request the group alone. */
 async function readJointly(connection: Connection, groupId: string, about: string): Promise<QueueDescription[]> {
   const { sender, groupIds, queues } = unsentRequestOf(connection);
-  // Quotas depend on the client id.
+  // Share a request only with the same timeout and client id, because quotas depend on that id.
   const { clientId, requestTimeoutMs } = sender.settings;
   if (connection.settings.clientId !== clientId || connection.settings.requestTimeoutMs !== requestTimeoutMs) return [];
   groupIds.push(groupId);

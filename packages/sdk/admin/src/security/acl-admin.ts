@@ -95,7 +95,7 @@ export class AclAdmin {
       const names = listArgument('groups', groups).map((name) => textOf('group', name).replace(/^Group:/, ''));
       const request = { ...wireAcl(access), groups: names };
       const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, request, 'check a right');
-      return { allowed, reason: known(AccessReason, reason), acl: acl && aclOf(acl) };
+      return { allowed, reason: enumNameOf(AccessReason, reason), acl: acl && aclOf(acl) };
     });
   }
 }
@@ -157,16 +157,16 @@ function numberOf<Value extends number>(
 function aclOf({ principal, permission, operation, resourceType, resourceName, pattern, host }: WireAcl): Acl {
   return {
     principal,
-    permission: known(AclPermission, permission),
-    operation: known(AclOperation, operation),
-    resourceType: known(AclResourceType, resourceType),
+    permission: enumNameOf(AclPermission, permission),
+    operation: enumNameOf(AclOperation, operation),
+    resourceType: enumNameOf(AclResourceType, resourceType),
     resourceName,
     pattern: pattern === AclPattern.prefixed ? 'prefixed' : 'literal',
     host,
   };
 }
 
-function known<Name extends string>(table: Readonly<Record<Name, number>>, value: number): Exclude<Name, NoValue> {
+function enumNameOf<Name extends string>(table: Readonly<Record<Name, number>>, value: number): Exclude<Name, NoValue> {
   const name = nameOfValue(table, value);
   if (name === undefined || noValues.includes(name as NoValue))
     throw new RequestFailedError(`an ACL has a value that only a later version of this client knows`);

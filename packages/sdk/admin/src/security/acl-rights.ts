@@ -22,7 +22,7 @@ const operationsOf: Readonly<Record<AclResourceType, readonly AclOperation[]>> =
 
 type Role = Readonly<Partial<Record<AclResourceType, readonly AclOperation[]>>>;
 
-/** Without the values of keys, because the configs of connectors are among them and may contain passwords. */
+/** A viewer may not read the values of coordination keys, because they include connector configs, which may contain passwords. */
 const viewer: Role = {
   topic: ['read', 'describe', 'describeConfigs'],
   group: ['describe', 'describeConfigs'],
@@ -34,7 +34,7 @@ const viewer: Role = {
   election: ['describe'],
 };
 
-/** Without `alter` on the cluster, with which a user could grant itself everything else. */
+/** An operator lacks `alter` on the cluster, with which a user could grant itself everything else. */
 const operator: Role = {
   ...viewer,
   topic: operationsOf.topic,
@@ -76,14 +76,17 @@ const queueRoles: Readonly<Record<'adder' | 'worker' | 'watcher', Role>> = {
   watcher: { topic: ['read'], group: ['describe', 'describeConfigs'], subject: ['read'] },
 };
 
-/** On the journal of a queue with steps. A signal needs `write` and `read`. A worker deletes the steps of old jobs. */
+/**
+ * Each role's operations on the journal, the topic that stores the steps of a queue's jobs. Sending a signal needs `write` and `read`. A
+ * worker needs `delete` to remove the steps of old jobs.
+ */
 const journalRoles: Readonly<Record<keyof typeof queueRoles, readonly AclOperation[]>> = {
   adder: ['write'],
   worker: ['read', 'write', 'create', 'delete', 'describeConfigs'],
   watcher: ['read'],
 };
 
-/** The default ids of `client.transaction`. A worker adds children in a transaction. */
+/** The default transactional ids of `client.transaction`. A worker needs them, because it adds child jobs in a transaction. */
 const pooledIds: Target = { resourceType: 'transactionalId', resourceName: 'ottla-tx-', pattern: 'prefixed' };
 
 /**
@@ -112,7 +115,7 @@ function ofQueues(
   return rights;
 }
 
-/** No rule selects only the journals among the topics with a prefix, so a worker could write to and delete all of these. */
+/** The journal of a queue's topic. Rejects a prefix or `*`, which would let a worker write to and delete other topics too. */
 function journalOf(topic: Target): Target {
   if (topic.pattern === 'prefixed' || topic.resourceName === '*')
     throw new InvalidOptionError(

@@ -112,7 +112,7 @@ export class StandbyAdmin {
           'the sites are paired, but one does not reach the other; correct its addresses, and pair them again';
         const options = { timeoutMs: standbyWaits.contactMs, signal: addresses.signal };
         await this.#until(isInContact, options, unreached).catch(async (error: unknown) => {
-          // The first point has replaced the login of this client.
+          // The standby's first recovery point replaces its users, so our login there may fail. If the primary knows a point, go on.
           if ((await primary.status()).pointAgeMs === undefined) throw error;
         });
         return other.#until(isInContact, options, unreached);
@@ -134,7 +134,7 @@ export class StandbyAdmin {
           ({ phase, otherPhase }) => phase === 'primary' || otherPhase === 'primary',
           options,
         );
-        if (status.phase === 'primary') return acceptable(status, options);
+        if (status.phase === 'primary') return requireComplete(status, options);
         throw failure(
           'the standby has not got the last writes in time, so the primary is open again, and nothing has changed',
           status,
@@ -151,7 +151,7 @@ export class StandbyAdmin {
     return this.#guard.run(
       { method: 'promote', names: { onProgress: true, force: true, acceptIncomplete: true } },
       options,
-      async (options) => acceptable(await this.#change('promote', 'primary', options), options),
+      async (options) => requireComplete(await this.#change('promote', 'primary', options), options),
     );
   }
 
@@ -229,8 +229,8 @@ export class StandbyAdmin {
   }
 }
 
-/** Only the promotion itself finds a log whose replicas have all lost records since the point. */
-function acceptable(status: StandbyStatus, { acceptIncomplete }: StandbySwitchOptions): StandbyStatus {
+/** Throws if the new primary lacks records of its recovery point, unless that is accepted. Only the promotion reveals such a loss. */
+function requireComplete(status: StandbyStatus, { acceptIncomplete }: StandbySwitchOptions): StandbyStatus {
   if (status.incomplete.length === 0 || acceptIncomplete === true) return status;
   throw failure(
     `this site is the primary, but has lost records of its point in ${status.incomplete.join(', ')}. Check these topics before you start the applications`,

@@ -165,7 +165,7 @@ export class StorageAdmin {
         reported = problem ?? reported;
         failingMs = problem === undefined ? 0 : failingMs + backupPollMs;
         if (failingMs > backupProblemMsMax) throw new TimedOutError(`no backup point was completed: ${problem}`);
-        // Another node may take the points by now.
+        // Repeat the request now and then, because another node may coordinate the backup by now.
         if (polls % 40 === 0) await request();
         return undefined;
       });
@@ -188,6 +188,7 @@ export class StorageAdmin {
    */
   keepNewPoint(name: string, options: BackUpOptions = {}): Promise<BackupPoint> {
     return this.#guard.run({ method: 'keepNewPoint', names: { onProblem: true } }, options, async (options) => {
+      // The id 0 only validates the name.
       await this.#call(storageService.keepBackupPoint, { id: 0, name }, 'keep a new point');
       const point = await this.backUp(options);
       await this.keepPoint(point.id, name);

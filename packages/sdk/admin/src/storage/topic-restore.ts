@@ -124,12 +124,12 @@ export async function restoreTopic(
   options: RestoreTopicOptions,
 ): Promise<RestoreTopicResult> {
   const { signal, onProgress } = options;
-  const call = throughOutages(callOnce, time, signal);
+  const call = withRetries(callOnce, time, signal);
   const request = requestOf(topic, options);
   const { name } = request;
   const again = flagOption('again', options.again ?? false);
   const first = await begin(call, request, options);
-  // With the id, this request can be repeated too.
+  // `againTopicId` names the topic to replace, so a retry of this request cannot replace the newly restored one.
   const response =
     again && !first.begun ? await begin(call, { ...request, againTopicId: first.topicId }, options) : first;
   const { topicId, begun, expiredOffsets } = response;
@@ -162,7 +162,7 @@ export async function restoreTopic(
  * A restore may take hours, and one election of the metadata leader must not end it. Its requests can be repeated. Nothing is repeated
  * until a node has responded, so that a wrong address fails at once.
  */
-function throughOutages(call: Call, time: TimePorts, signal: RestoreTopicOptions['signal']): Call {
+function withRetries(call: Call, time: TimePorts, signal: RestoreTopicOptions['signal']): Call {
   let hasResponded = false;
   const shouldRetry = (error: unknown, attempt: number): boolean => {
     hasResponded ||= kafkaErrorOf(error) !== undefined;
@@ -187,11 +187,12 @@ async function begin(
     signal?.throwIfAborted();
     const response = await call(storageService.restoreTopic, { ...request, point }, `restore topic ${request.topic}`);
     if (!response.checking) return response;
+    // The id is 0 while the node checks the records, and is set while it takes the undo point.
     if (response.chosenPointId === 0) {
       onCheck?.(response.checkedBytes, response.allBytes);
       continue;
     }
-    // If another node gets the next request, it must not choose the point of the present as the newest one.
+    // Pin the chosen point. If another node gets the next request, it would otherwise choose the new undo point as the newest.
     point ||= String(response.chosenPointId);
     onUndoPoint?.(response.chosenPointId);
   }

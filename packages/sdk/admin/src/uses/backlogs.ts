@@ -1,4 +1,4 @@
-/** Finds accepted work that an operation would remove from a topic, while its reader goes on with a wrong result. */
+/** Finds unprocessed records that an operation would remove from a topic, so that their reader would silently get a wrong result. */
 import { counted, messageOf } from '@ottla/base';
 import type { GroupDescription, GroupListings } from '../groups/group-types.ts';
 import type { TopicDescription } from '../types.ts';
@@ -22,7 +22,7 @@ export async function endangeredBacklogs(
   uses: readonly TopicUse[],
 ): Promise<string[]> {
   const compacts = operations.some(setsCompaction);
-  // The source copies its table into the next topic, but that copy repeats no deletion of a row.
+  // A source connector copies its table again into a new topic, but that copy lacks the deletions of rows that a sink has not read.
   const losesChanges =
     operations.some(removesTopic) && uses.some(({ kind, role }) => kind === 'connector' && role === 'writes');
   const sentences: string[] = [];
@@ -81,7 +81,7 @@ async function hasUnfinishedJobs(admin: BacklogSource, { name, topic }: TopicUse
   return ready + active + delayed + blocked > 0;
 }
 
-/** A running reader nearly always has some lag, so it would make the command fail by chance. */
+/** Whether the reader's group has lag and no members. A running reader is ignored, because it nearly always has some lag. */
 async function isStoppedBehind(admin: BacklogSource, { kind, name, topic }: TopicUse): Promise<boolean> {
   const groupId = kind === 'connector' ? name.replace('/', '-') : name;
   if (!(await admin.listGroups()).groups.some((group) => group.groupId === groupId)) return false;
@@ -89,7 +89,7 @@ async function isStoppedBehind(admin: BacklogSource, { kind, name, topic }: Topi
     admin.describeGroups([groupId]),
     admin.describeTopics([topic], { sizes: false }),
   ]);
-  // Just after a restore, the group is at its offsets of the point. That must not prevent the undoing of the restore.
+  // For a connector, ignore lag within the restored records. It is normal after a restore, and must not prevent undoing it.
   const restoredEndOf = (partition: number): number =>
     Math.max(0, ...(described?.life.continues ?? []).map(({ endOffsets }) => endOffsets[partition] ?? 0));
   return (

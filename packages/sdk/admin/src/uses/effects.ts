@@ -3,7 +3,7 @@ import type { TopicOperation } from './use-types.ts';
 
 export type Effect =
   | Exclude<TopicOperation['kind'], 'configure'>
-  /** Groups return to their positions in a point. */
+  /** Groups return to their positions in a recovery point. */
   | 'rewind'
   /** Any change of a config. */
   | 'configure'
@@ -16,7 +16,9 @@ export type Effect =
 
 type Values = Readonly<Record<string, string | null | undefined>>;
 
-/** A description does not show which value a removal uncovers, so Kafka's defaults stand in for those of the brokers. */
+/**
+ * The values assumed when a topic's config is unset or removed. They are Kafka's defaults, because the brokers' values are unknown here.
+ */
 const defaults: Values = { 'cleanup.policy': 'delete', 'retention.ms': '604800000', 'retention.bytes': '-1' };
 
 export const keepConfig = 'retention.keep.unfinished';

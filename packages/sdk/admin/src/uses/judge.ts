@@ -10,7 +10,7 @@ import {
 } from './backlogs.ts';
 import type { Consequences, TopicOperation } from './use-types.ts';
 
-/** The reason with its remedy, or undefined. An operation for `keep` must have its `current` configs. */
+/** Why the operations are refused, with a remedy; undefined if they are safe. An operation for `keep` must have its `current` configs. */
 export async function refusalOf(
   admin: BacklogSource,
   topic: string,
@@ -29,7 +29,7 @@ export async function refusalOf(
   return risks.length === 0 ? undefined : risks.join('; ');
 }
 
-/** A queue that is missing from the list would lose its jobs. */
+/** Whether the operation needs a complete list of uses, because a queue that is missing from the list would lose its jobs. */
 export function needsAllUses(operation: TopicOperation): boolean {
   return removesTopic(operation) || setsCompaction(operation);
 }
@@ -42,7 +42,7 @@ function expiresByKeep(operation: TopicOperation): boolean {
   );
 }
 
-/** A group that has caught up counts too, because it falls behind in its next outage. */
+/** Describes the consumer groups that a shorter retention endangers. A group without lag counts too: it falls behind in its next outage. */
 async function endangeredGroups(admin: BacklogSource, topic: string): Promise<string[]> {
   const { readers, incompleteBecause } = await consumerGroupsOf(admin, topic);
   if (incompleteBecause !== undefined)

@@ -16,13 +16,13 @@ import { digitsMax } from '../limits.ts';
 import { defaultBytes } from './defaults.ts';
 import { dateMsMax, dayMs, isWrappedUnion, logicalOf, unionText } from './values.ts';
 
-/** By reader and writer. */
-const made = new WeakMap<AvroType, WeakMap<AvroType, Read>>();
+/** The read functions built so far, by the reader's type and then the writer's. */
+const readCache = new WeakMap<AvroType, WeakMap<AvroType, Read>>();
 
 /** A mismatch of the types throws only when a value meets it, because it may be in a branch that no record uses. */
 export function readOf(writer: AvroType, reader: AvroType): Read {
-  const ofReader = made.get(reader) ?? new WeakMap<AvroType, Read>();
-  made.set(reader, ofReader);
+  const ofReader = readCache.get(reader) ?? new WeakMap<AvroType, Read>();
+  readCache.set(reader, ofReader);
   const read = ofReader.get(writer) ?? resolve(writer, reader);
   ofReader.set(writer, read);
   return read;
@@ -196,9 +196,9 @@ interface FieldRead {
   readonly isKept: boolean;
 }
 
-/** The fields are prepared with the first value, so a recursive type ends. */
+/** Builds the reads of the fields lazily, at the first value. Otherwise a recursive type would recurse without end. */
 function recordRead(writer: AvroRecord, reader: AvroRecord): Read {
-  // A copy of it has the reader's order of fields, and an own property even for `__proto__`.
+  // Each record is a copy of this, so it has the reader's order of fields, and an own property even for `__proto__`.
   const template: Fields = Object.fromEntries(reader.fields.map(({ name }) => [name, null]));
   let fields: FieldRead[] | undefined;
   return (bytes) => {

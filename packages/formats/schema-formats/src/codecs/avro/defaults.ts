@@ -4,7 +4,7 @@ import { isList, isObject, type Json, JsonNumber } from '../../json-text.ts';
 import { type ByteWriter, written } from '../bytes.ts';
 import { fail } from '../codec.ts';
 
-const made = new WeakMap<AvroField, Uint8Array>();
+const bytesCache = new WeakMap<AvroField, Uint8Array>();
 
 /** Throws if the default does not fit the type, which a registry accepts. */
 export function defaultBytes(field: AvroField): Uint8Array {
@@ -12,8 +12,8 @@ export function defaultBytes(field: AvroField): Uint8Array {
     if (!writeDefault(writer, field.type, field.default))
       fail('this field is missing, and its default does not fit its type');
   };
-  const bytes = made.get(field) ?? new Uint8Array(written(write, undefined, undefined));
-  made.set(field, bytes);
+  const bytes = bytesCache.get(field) ?? new Uint8Array(written(write, undefined, undefined));
+  bytesCache.set(field, bytes);
   return bytes;
 }
 

@@ -21,7 +21,7 @@ import { decimalOf } from '../decimal.ts';
 import { defaultBytes } from './defaults.ts';
 import { dayMs, isWrappedUnion, kindOfType, type Logical, logicalOf, unionText, type ValueKind } from './values.ts';
 
-const made = new WeakMap<AvroType, Write>();
+const writeCache = new WeakMap<AvroType, Write>();
 
 export function encoderOf(root: AvroType): (value: unknown, prefix?: Uint8Array) => Uint8Array {
   const write = writeOf(root);
@@ -34,8 +34,8 @@ export function encoderOf(root: AvroType): (value: unknown, prefix?: Uint8Array)
 }
 
 function writeOf(type: AvroType): Write {
-  const write = made.get(type) ?? logicalWrite(type) ?? plainWrite(type);
-  made.set(type, write);
+  const write = writeCache.get(type) ?? logicalWrite(type) ?? plainWrite(type);
+  writeCache.set(type, write);
   return write;
 }
 
@@ -159,7 +159,7 @@ function mapWrite(write: Write): Write {
   };
 }
 
-/** The fields are prepared with the first value, so a recursive type ends. */
+/** Builds the writes of the fields lazily, at the first value. Otherwise a recursive type would recurse without end. */
 function recordWrite(type: AvroRecord): Write {
   const byName = new Map(type.fields.map((field) => [field.name, field]));
   let fields: { field: AvroField; write: Write; isInherited: boolean }[] | undefined;

@@ -50,14 +50,14 @@ function unionValue(type: AvroUnion, json: Json): unknown {
   const as = (branch: AvroType, one: Json): unknown =>
     new InBranch(type.branches.indexOf(branch), valueOfJson(branch, one));
   const others = type.branches.filter(({ kind }) => kind !== 'null');
-  const alike = others.filter((branch) => jsonKindOf(branch) === kindOfJson(json));
+  const sameKindBranches = others.filter((branch) => jsonKindOf(branch) === kindOfJson(json));
   const [name, inner = null] = isObject(json) && json.size === 1 ? ([...json][0] ?? []) : [];
   const named = others.find((branch) => branchName(branch) === name);
-  const [plain] = alike;
+  const [plain] = sameKindBranches;
   const mayBePlain =
     plain?.kind === 'map' || (plain?.kind === 'record' && plain.fields.some((field) => field.name === name));
   if (named !== undefined && (isWrappedInJson(type) || !mayBePlain)) return as(named, inner);
-  const [only, second] = alike.length > 0 ? alike : others;
+  const [only, second] = sameKindBranches.length > 0 ? sameKindBranches : others;
   if (only !== undefined && second === undefined) return as(only, json);
   const names = others.map(branchName);
   throw new CodecError(
@@ -77,7 +77,7 @@ const isWrappedInJson = ({ branches }: AvroUnion): boolean => new Set(branches.m
 
 const finders = new WeakMap<AvroUnion, ReturnType<typeof branchFinder>>();
 
-/** A date or a time beyond the range of `Date` is an integer, whose kind no branch has. */
+/** Finds the branch of a date or time beyond the range of `Date`. It is decoded as an integer, which `branchFinder` might not match. */
 function integerBranch({ branches }: AvroUnion, value: unknown): { index: number; isWrapped: false } | undefined {
   const kind = typeof value === 'bigint' ? 'long' : typeof value === 'number' ? 'int' : undefined;
   if (kind === undefined || branches.some((branch) => kindOfType(branch) === typeof value)) return undefined;
@@ -98,8 +98,8 @@ export function jsonOfValue(type: AvroType, value: unknown): string {
     const { index, isWrapped } = integerBranch(type, value) ?? find(value);
     const branch = type.branches[index] ?? type;
     const text = jsonOfValue(branch, isWrapped ? Object.values(value as Fields)[0] : value);
-    const isOdd = text.startsWith('"') !== (jsonKindOf(branch) === 'string');
-    return isWrappedInJson(type) || isOdd ? `{${JSON.stringify(branchName(branch))}:${text}}` : text;
+    const hasUnusualJsonKind = text.startsWith('"') !== (jsonKindOf(branch) === 'string');
+    return isWrappedInJson(type) || hasUnusualJsonKind ? `{${JSON.stringify(branchName(branch))}:${text}}` : text;
   }
   if (typeof value === 'bigint') return String(value);
   if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`;

@@ -32,7 +32,7 @@ class Match {
   readonly work: Work;
   at = 0;
   readonly #registers = new Map<number, number>();
-  /** Pairs: a step to try with its position, or a register with its earlier value. */
+  /** The backtracking stack. It holds pairs: a step to try with its position, or a register with the value to restore. */
   readonly #trail: (Step | number)[] = [];
 
   constructor(text: string, work: Work) {
@@ -89,7 +89,7 @@ class Match {
 /** Capture n has the registers 2n and 2n + 1. In a lookbehind, the steps read the text backwards. */
 class Linker {
   readonly #tree: PatternTree;
-  readonly #singles = new Map<string, RegExp>();
+  readonly #regExpCache = new Map<string, RegExp>();
   #registers: number;
 
   constructor(tree: PatternTree) {
@@ -101,7 +101,7 @@ class Linker {
     switch (node.kind) {
       case 'anchor':
       case 'character':
-        return this.#single(node.source, next, isBackward && node.kind === 'character');
+        return this.#characterOrAnchor(node.source, next, isBackward && node.kind === 'character');
       case 'backreference':
         return this.#backreference(node.group, next, isBackward);
       case 'choice':
@@ -126,10 +126,10 @@ class Linker {
     }
   }
 
-  #single(source: string, next: Step, isBackward: boolean): Step {
+  #characterOrAnchor(source: string, next: Step, isBackward: boolean): Step {
     const { isUnicode } = this.#tree;
-    const single = this.#singles.get(source) ?? new RegExp(source, isUnicode ? 'uy' : 'y');
-    this.#singles.set(source, single);
+    const single = this.#regExpCache.get(source) ?? new RegExp(source, isUnicode ? 'uy' : 'y');
+    this.#regExpCache.set(source, single);
     return (match) => {
       const { text, at } = match;
       const start = isBackward ? at - (isUnicode && isPairAt(text, at - 2) ? 2 : 1) : at;

@@ -5,7 +5,7 @@ import { valueDepthMax } from '../limits.ts';
 /** Why a value is invalid. The text is made only for the problem that is reported. */
 export interface Problem {
   readonly reason: () => string;
-  /** From the inside out. */
+  /** The keys and indexes that lead to the invalid value, the innermost first. */
   readonly path: (string | number)[];
 }
 
@@ -34,7 +34,7 @@ export class Work {
     if (this.#steps < 0) fail('the schema needs too many steps to check this value');
   }
 
-  /** A level of the value may pass through a `$ref` and a combination. */
+  /** Begins a nested check. The limit is tripled, because each level of the value may also pass through a `$ref` and a combination. */
   enter(): void {
     if (++this.depth > 3 * valueDepthMax)
       fail('the value is nested too deeply, or the schema refers to itself without end');

@@ -27,7 +27,7 @@ export function validatorOf(
 ): (value: unknown, bytes: number) => void {
   const references = new References(schema);
   const refHasSiblings = schema.draft === '2019-09' || schema.draft === '2020-12';
-  const made = new Map<unknown, Check>();
+  const checkCache = new Map<unknown, Check>();
   const compiler: Compiler = { checkOf, patternOf };
   const root = checkOf(references.root);
   return (value, bytes) => {
@@ -35,11 +35,11 @@ export function validatorOf(
     if (found !== undefined) throw errorOf(found);
   };
 
-  /** The keywords are prepared with the first value, so a recursive schema ends. */
+  /** Compiles the keywords lazily, at the first value. Otherwise a recursive schema would recurse without end. */
   function checkOf(one: unknown): Check {
     let prepared: Check | undefined;
     const check: Check =
-      made.get(one) ??
+      checkCache.get(one) ??
       ((value, work, seen) => {
         prepared ??= isFields(one)
           ? prepare(one)
@@ -50,7 +50,7 @@ export function validatorOf(
         work.depth--;
         return found;
       });
-    made.set(one, check);
+    checkCache.set(one, check);
     return check;
   }
 
@@ -112,7 +112,7 @@ function typedChecks(schema: Fields, compiler: Compiler): Check[] {
   ];
 }
 
-/** Only a schema that fits adds to what was evaluated. */
+/** Runs a check that may fail. Only if it passes are the properties and items that it has evaluated added to `seen`. */
 function attempt(check: Check, value: unknown, work: Work, seen: Seen): Problem | undefined {
   const own: Seen = seen && new Set();
   const found = check(value, work, own);

@@ -71,6 +71,7 @@ function readEntry(reader: ByteReader, field: FieldLayout, map: Fields): void {
   let key = field.key?.zero;
   let value: unknown;
   for (let tag = nextTag(reader, 0); tag !== 0; tag = nextTag(reader, 0)) {
+    // A tag is 8 times the field number plus the wire type. The key is field 1, and the value field 2.
     if (field.key !== undefined && tag === 8 + field.key.wire) key = field.key.read(reader);
     else if (tag === 16 + wireOf(field)) value = readOne(reader, field, value);
     else skip(reader, tag);

@@ -20,7 +20,7 @@ export interface FieldLayout {
   readonly isGroup: boolean;
   /** The zero value is not written, and a missing field reads as it. */
   readonly isImplicit: boolean;
-  /** Every object has a property of this name. */
+  /** Whether the name is also one of `Object.prototype`, such as `constructor`. Only an own property then counts. */
   readonly isInherited: boolean;
   /** The names of all members of its oneof. */
   readonly oneof: readonly string[] | undefined;
@@ -37,10 +37,10 @@ export interface MessageLayout {
   readonly template: Readonly<Record<string, unknown>>;
 }
 
-const made = new WeakMap<DescMessage, MessageLayout>();
+const layoutCache = new WeakMap<DescMessage, MessageLayout>();
 
 export function layoutOf(message: DescMessage): MessageLayout {
-  const known = made.get(message);
+  const known = layoutCache.get(message);
   if (known !== undefined) return known;
   const oneofs = new Map(message.oneofs.map((oneof) => [oneof, oneof.fields.map(({ jsonName }) => jsonName)]));
   const fields = message.fields.map((field) => fieldLayout(field, field.oneof && oneofs.get(field.oneof)));
@@ -53,7 +53,7 @@ export function layoutOf(message: DescMessage): MessageLayout {
     required: message.fields.filter((field) => presenceOf(field) === legacyRequired).map(({ jsonName }) => jsonName),
     template: Object.fromEntries(present.map(({ name, item }) => [name, item?.zero])),
   };
-  made.set(message, layout);
+  layoutCache.set(message, layout);
   return layout;
 }
 

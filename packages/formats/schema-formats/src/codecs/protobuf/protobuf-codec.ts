@@ -38,7 +38,7 @@ export function protobufCodec(
       return written((writer) => writer.raw(bytes), undefined, prefix);
     },
     decodeJson: (bytes, start) => {
-      // The library does not have our bounds.
+      // Decode with our own reader first, because the library does not enforce our limits.
       const value = decode(bytes, start);
       const { registry } = reader ?? schema;
       const parse = (binary: Uint8Array): Message => fromBinary(target, binary, { recursionLimit: 2 * valueDepthMax });
@@ -62,7 +62,10 @@ function refusing<Result>(convert: () => Result): Result {
   }
 }
 
-/** The clients for Python and Go count the entries of maps among the nested messages. An index that names such an entry does not count them. */
+/**
+ * The message at these indexes. Python and Go clients count map entries among the nested messages, and Java does not. So each index is
+ * first tried with the entries counted, and without them if that selects an entry.
+ */
 function messageAt({ file }: ProtobufSchema, indexes: readonly number[]): DescMessage {
   let message: DescMessage | undefined;
   for (const index of indexes) {

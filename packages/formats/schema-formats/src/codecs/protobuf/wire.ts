@@ -6,7 +6,7 @@ export const Wire = { varint: 0, fixed64: 1, sized: 2, groupStart: 3, groupEnd: 
 
 export const readLength = (reader: ByteReader): number => Number(reader.varint());
 
-/** 0 at the end of the message or group. */
+/** Reads the next tag. Returns 0 at the end of the message, or of the group with the field number `group`; pass 0 outside a group. */
 export function nextTag(reader: ByteReader, group: number): number {
   if (group === 0 && reader.at === reader.end) return 0;
   const tag = readLength(reader);

@@ -19,18 +19,18 @@ export function converted(bytes: Uint8Array, format: PlainFormat): Converted {
   return 'json' in result ? { ...result, format: `${format}${bytes.length * 8}` } : result;
 }
 
-/** Undefined for text, and for bytes that suggest nothing. */
+/** Guesses MessagePack, an integer or a float from the bytes. Undefined for text, and for bytes that suggest nothing. */
 export function guessed(bytes: Uint8Array): Converted | undefined {
   const packed = beginsWithContainer(bytes) && !isUtf8(bytes) ? converted(bytes, 'msgpack') : undefined;
   if (packed !== undefined && 'json' in packed) return packed;
   if (bytes.length !== 4 && bytes.length !== 8) return undefined;
   if (isUtf8(bytes) && !bytes.some((byte) => byte < 9 || (byte > 13 && byte < 32))) return undefined;
-  // As integers, these would be between 4.5e18 and 4.9e18, or as far below 0.
+  // Prefer a float of a plausible size. Read as an integer, its magnitude would be an unlikely 4.5e18 to 4.9e18.
   const size = bytes.length === 8 ? Math.abs(bufferOf(bytes).readDoubleBE()) : 0;
   return converted(bytes, size >= 1e-6 && size < 1e15 ? 'float' : 'int');
 }
 
-/** Undefined if `read` returns that. */
+/** Converts the data that `read` decodes from a stream application's store to JSON. Undefined if `read` returns undefined. */
 export function stored(bytes: Uint8Array, read: () => unknown): Converted | undefined {
   const result = attempt('streams', 'data of this stream application', bytes, () => {
     const data = read();
