@@ -6,12 +6,12 @@ import type { MembershipOptions } from '../cluster/membership.ts';
 import { StrandedPartitions } from '../cluster/stranded-partitions.ts';
 import { minInsyncReplicas } from '../workload/topic-configs.ts';
 
-/** `balancer.broker.away.ms` of the runs. */
+/** The `balancer.broker.away.ms` setting of the runs: how long a broker may be away before its replicas are replaced. */
 export const awayMs = 1500;
 
 const fates = ['dies', 'dies', 'stays away', 'stays away', 'joins', 'fills up', 'is cordoned'] as const;
 const repeatMs = 200;
-/** A node that was killed never responds. */
+/** The timeout of a request. It is needed because a node that was killed never responds. */
 const responseWithinMs = 5000;
 
 export class Fates {
@@ -37,7 +37,7 @@ export class Fates {
     const count = chance.between(3, 5);
     for (let number = 0; number < count; number += 1) {
       await pause(chance.between(1, swarm.safetyMs / count));
-      await this.#strike(chance.pick(fates), chance.pick(cluster.members));
+      await this.#applyFate(chance.pick(fates), chance.pick(cluster.members));
     }
     await Promise.all(this.#pending);
   }
@@ -46,11 +46,11 @@ export class Fates {
   async #grow(): Promise<void> {
     const { cluster, pause } = this.#options;
     await pause(repeatMs);
-    for (const spare of cluster.spares) if (!this.#joined.has(spare)) await this.#strike('joins', spare);
+    for (const spare of cluster.spares) if (!this.#joined.has(spare)) await this.#applyFate('joins', spare);
     await Promise.all(this.#pending);
   }
 
-  async #strike(fate: (typeof fates)[number], member: Member): Promise<void> {
+  async #applyFate(fate: (typeof fates)[number], member: Member): Promise<void> {
     const { cluster, note, history } = this.#options;
     const spare = cluster.spares.find((one) => !this.#joined.has(one));
     const isPossible = fate === 'joins' ? spare !== undefined : fate !== 'dies' || this.#mayDie(member);
@@ -78,7 +78,7 @@ export class Fates {
     );
   }
 
-  /** No system survives the loss of the only complete replica, so the machine lives until it has none. */
+  /** Kills the machine for good. It first waits until the machine has no partition's only complete replica. */
   async #die(member: Member): Promise<void> {
     this.#dead.push(member);
     await this.#withdraw(member);
@@ -100,7 +100,7 @@ export class Fates {
     return [...image.topics.values()].every(({ partitions }) => partitions.map(completeReplicas).every(survives));
   }
 
-  /** It may return before, during or after the replacement of its replicas. */
+  /** Powers the machine off for a while. It may return before, during or after the replacement of its replicas. */
   async #stayAway(member: Member): Promise<void> {
     const { chance, pause } = this.#options;
     await this.#withdraw(member);
@@ -123,7 +123,7 @@ export class Fates {
     this.#options.cluster.join(member);
   }
 
-  /** The volume may become completely full before its replicas have moved. */
+  /** Shrinks the volume for a while, so that it is 75% full. It may fill up completely before its replicas have moved. */
   async #fill(member: Member): Promise<void> {
     const { chance, pause, crashes } = this.#options;
     member.machine.disk.capacityBytes = Math.ceil(member.machine.disk.usedBytes / 0.75);
@@ -141,7 +141,7 @@ export class Fates {
     await submitted(this.#options, brokerConfig(String(id), 'cordoned.log.dirs', ''));
   }
 
-  /** A topic that is as uneven as it can be. */
+  /** Creates a manually placed topic that is as uneven as possible. The balancer may move it only for a repair. */
   #assignByHand(): Promise<void> {
     const replicas = [1, 2, 3] as BrokerId[];
     const assignments = [0, 1, 2].map((partition) => ({ partition: partition as PartitionIndex, replicas }));
@@ -169,7 +169,7 @@ export async function submitted(
   }
 }
 
-/** Of the running nodes. */
+/** The metadata service of the running node that has applied the most changes. */
 export function newestMetadata(
   members: readonly Member[],
 ): NonNullable<Member['machine']['node']>['metadata'] | undefined {

@@ -23,19 +23,19 @@ export class NoHarm implements ClusterInvariant {
   readonly #nowMs: () => number;
   #image = emptyImage;
   #position = -1;
-  /** A node that is starting can already lead the metadata, but shows no image. So a change may be as old as the last inspection without one. */
-  #allSeenMs = 0;
+  /** The last inspection at which no node was starting. A starting node can lead but shows no image, so a change may be this old. */
+  #lastFullInspectionMs = 0;
   readonly #awaySinceMs = new Map<BrokerId, number>();
   /** The last return of each broker. Its absences add up if it fails again soon. */
   readonly #returns = new Map<BrokerId, { readonly atMs: number; readonly awayMs: number }>();
-  /** Brokers that have been out of service for the whole time once. A plan may reach the log long after it was made. */
-  readonly #lost = new Set<BrokerId>();
-  /** The moves that have never had to wait for a broker. The others do not count for the limit. */
-  readonly #copying = new Map<string, PartitionState>();
+  /** Brokers that have ever been away for `awayMs`. They stay listed, because a repair may reach the log long after it was planned. */
+  readonly #everLostBrokers = new Set<BrokerId>();
+  /** The moves that count towards `movesMax`. A move stops counting once it has to wait for an inactive broker. */
+  readonly #countedMoves = new Map<string, PartitionState>();
   /** The members that a leader has found out of sync during a move, by `stateKey`. */
   readonly #lagging = new Map<string, readonly BrokerId[]>();
   /** Brokers whose volume has been made small, so that their logs may have failed. */
-  readonly #filled = new Set<number>();
+  readonly #brokersWithSmallVolume = new Set<number>();
 
   constructor(movesMax: number, nowMs: () => number) {
     this.#movesMax = movesMax;
@@ -54,10 +54,12 @@ export class NoHarm implements ClusterInvariant {
 
   inspect(view: ClusterView): void {
     const nowMs = this.#nowMs();
-    const earliestMs = this.#allSeenMs;
-    if (view.members.every(({ machine }) => machine.isDown || machine.node !== undefined)) this.#allSeenMs = nowMs;
+    const earliestMs = this.#lastFullInspectionMs;
+    if (view.members.every(({ machine }) => machine.isDown || machine.node !== undefined))
+      this.#lastFullInspectionMs = nowMs;
     this.#noteLost(nowMs);
-    for (const { id, machine } of view.members) if (machine.disk.capacityBytes < Infinity) this.#filled.add(id);
+    for (const { id, machine } of view.members)
+      if (machine.disk.capacityBytes < Infinity) this.#brokersWithSmallVolume.add(id);
     const metadata = newestMetadata(view.members);
     if (metadata === undefined || metadata.position() <= this.#position) return;
     const [before, image] = [this.#image, metadata.image()];
@@ -79,19 +81,19 @@ export class NoHarm implements ClusterInvariant {
       this.#awaySinceMs.delete(id);
     }
     for (const change of partitions) this.#check(change, before, view);
-    for (const [key, { leader, reassignment }] of this.#copying)
+    for (const [key, { leader, reassignment }] of this.#countedMoves)
       if (![leader, ...(reassignment?.adding ?? [])].every((id) => isActive(image.brokers.get(id))))
-        this.#copying.delete(key);
-    if (this.#copying.size > this.#movesMax)
+        this.#countedMoves.delete(key);
+    if (this.#countedMoves.size > this.#movesMax)
       view.report({
         invariant: 'few-moves',
-        message: `${this.#copying.size} moves run: ${[...this.#copying.keys()].join(', ')}`,
+        message: `${this.#countedMoves.size} moves run: ${[...this.#countedMoves.keys()].join(', ')}`,
       });
   }
 
   #noteLost(nowMs: number): void {
     for (const [id, sinceMs] of this.#awaySinceMs)
-      if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#lost.add(id);
+      if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#everLostBrokers.add(id);
   }
 
   #check(
@@ -101,12 +103,12 @@ export class NoHarm implements ClusterInvariant {
   ): void {
     const key = `${topicName}-${index}`;
     const violate = (invariant: string, what: string): void => view.report({ invariant, message: `${key}: ${what}` });
-    if (after?.reassignment === undefined) this.#copying.delete(key);
-    else if (this.#copying.has(key)) this.#copying.set(key, after);
+    if (after?.reassignment === undefined) this.#countedMoves.delete(key);
+    else if (this.#countedMoves.has(key)) this.#countedMoves.set(key, after);
     if (before === undefined || after === undefined) return;
     // A leader that cannot write hands over only to followers that have all committed records (`IsrKeeper`). That
     // ends a move away from it, and drops a dead follower as it would without the move.
-    const mayHaveFailed = after.leader !== before.leader && this.#filled.has(before.leader);
+    const mayHaveFailed = after.leader !== before.leader && this.#brokersWithSmallVolume.has(before.leader);
     const lagging = this.#lagging.get(stateKey(topicId, index, before)) ?? [];
     if (!mayHaveFailed && hasMoveReducedIsr(before, after, lagging))
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
@@ -117,9 +119,9 @@ export class NoHarm implements ClusterInvariant {
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
     if (origin === undefined || origin === 'hand' || origin === 'growth' || before.reassignment !== undefined) return;
     this.begun += 1;
-    this.#copying.set(key, after);
+    this.#countedMoves.set(key, after);
     view.history.tally.add(`move for ${origin}`);
-    if (origin === 'repair' && !removing.every((id) => this.#lost.has(id)))
+    if (origin === 'repair' && !removing.every((id) => this.#everLostBrokers.has(id)))
       violate('no-hasty-repair', `broker ${removing.join()} is replaced, and was never away for ${awayMs} ms`);
     if (origin !== 'repair' && before.placedByHand === true)
       violate('manual-placement-stays', `it is moved for ${origin}`);

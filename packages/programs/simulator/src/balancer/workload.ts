@@ -120,17 +120,17 @@ export class BalancerWorkload implements ClusterExtension {
       timer = control.time.timers.after(clusterSampleEveryMs, sample);
     };
     let timer = control.time.timers.after(0, sample);
-    const reach = async (invariant: string, problemOf: () => string | undefined): Promise<void> => {
+    const waitUntilSolved = async (invariant: string, problemOf: () => string | undefined): Promise<void> => {
       const isReached = (): boolean => problemOf() === undefined;
       if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, isReached)))
         control.report({ invariant, message: `${problemOf()}; the balancer says: ${statusOf(members)?.summary}` });
     };
-    await reach('fully-replicated', () => incomplete(members));
+    await waitUntilSolved('fully-replicated', () => incomplete(members));
     const { machine, host } = options.chance.pick(members);
     // A volume that shrinks is a fault: a copy to it may just have begun, and fail.
     if (options.swarm.faults.length > 0) machine.disk.capacityBytes = Math.ceil(machine.disk.usedBytes / 0.86);
     const calm = new Calm(members, noHarm, () => control.time.elapsedMs);
-    await reach('INV-BALANCE-2', () => calm.problem(control) ?? incomplete(members));
+    await waitUntilSolved('INV-BALANCE-2', () => calm.problem(control) ?? incomplete(members));
     timer.cancel();
     const isNamed = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
     const percent = (100 * machine.disk.usedBytes) / machine.disk.capacityBytes;
@@ -181,8 +181,8 @@ class Calm {
   readonly #members: readonly Member[];
   readonly #noHarm: NoHarm;
   readonly #nowMs: () => number;
-  #disks = '';
-  #begun = 0;
+  #lastDiskUsage = '';
+  #lastMoveCount = 0;
   #changedMs = 0;
   #isResting = false;
 
@@ -192,21 +192,21 @@ class Calm {
     this.#nowMs = nowMs;
   }
 
-  /** Undefined when the rest has lasted long enough. */
+  /** Returns the problem to report while the balancer is still active; undefined when it has rested long enough. */
   problem(control: RunControl): string | undefined {
     const disks = this.#members.map(({ machine }) => machine.disk.usedBytes).join();
-    const hasMoved = this.#noHarm.begun > this.#begun;
+    const hasMoved = this.#noHarm.begun > this.#lastMoveCount;
     if (hasMoved && this.#isResting)
       control.report({ invariant: 'INV-BALANCE-2', message: 'a move has begun at rest' });
-    if (hasMoved || disks !== this.#disks) this.#changedMs = this.#nowMs();
-    [this.#disks, this.#begun] = [disks, this.#noHarm.begun];
+    if (hasMoved || disks !== this.#lastDiskUsage) this.#changedMs = this.#nowMs();
+    [this.#lastDiskUsage, this.#lastMoveCount] = [disks, this.#noHarm.begun];
     const calmMs = this.#nowMs() - this.#changedMs;
     this.#isResting = calmMs >= 3 * intervalMs && isAtRest(statusOf(this.#members));
     return this.#isResting && calmMs >= 3 * intervalMs + restMs ? undefined : 'the balancer does not come to rest';
   }
 }
 
-/** A plan without the reports of all brokers is not complete. */
+/** Whether the plan has no moves, and is based on the disk reports of all brokers that are not lost. */
 function isAtRest(status: BalancerStatus | undefined): boolean {
   const isInformed = status?.brokers.every(({ state, diskPercent }) => state === 'lost' || diskPercent !== undefined);
   return isInformed === true && status?.moves.length === 0;

@@ -1,6 +1,6 @@
 /**
  * Committed offsets only grow, because each member continues where the last one has committed. So an offset that is lower
- * than an earlier one was lost, or a member has committed that had lost the partition.
+ * than an earlier one was lost, or was committed by a member that had lost the partition.
  */
 import type { PartitionKey } from '../history/operations.ts';
 import type { HistoryChecker, Violation } from './violation.ts';
@@ -10,11 +10,11 @@ export const committedOffsetBack: HistoryChecker = {
   rule: 'a member finds and commits at least the offset that was acknowledged or read before',
   check: ({ offsets }) => {
     const violations: Violation[] = [];
-    const known = new Map<PartitionKey, { endedAt: number; offset: number }[]>();
+    const highestByPartition = new Map<PartitionKey, { endedAt: number; offset: number }[]>();
     for (const { kind, member, key, offset, startedAt, endedAt } of offsets) {
-      const highest = known.get(key) ?? [];
-      known.set(key, highest);
-      // Only what had ended before the request began counts.
+      const highest = highestByPartition.get(key) ?? [];
+      highestByPartition.set(key, highest);
+      // Compare only with the operations that had ended before this request began.
       const before = highest.findLast((one) => one.endedAt < startedAt)?.offset ?? 0;
       if (offset < before)
         violations.push({

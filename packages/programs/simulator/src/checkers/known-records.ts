@@ -9,7 +9,7 @@ export interface LocatedRecord {
   readonly source: string;
 }
 
-/** All values of this partition with a known offset: polled records and acknowledged sends. */
+/** All values of the history with a known offset: polled records and acknowledged sends. */
 export function* locatedRecordsOf(history: History): Generator<readonly [key: PartitionKey, located: LocatedRecord]> {
   for (const poll of history.polls) {
     const source = `${poll.consumer} polled it`;

@@ -7,10 +7,10 @@ export const logStartBack: HistoryChecker = {
   invariant: 'log-start-back',
   rule: 'the log start offset in fetch responses never decreases; a new leader may not know a deletion that was not acknowledged',
   check: (history) => {
-    const isUnknown = ({ key, logStart }: PollOperation, index: number): boolean =>
+    const mayHaveMissedDeletion = ({ key, logStart }: PollOperation, index: number): boolean =>
       history.leadersChange &&
       history.recordDeletions.every((one) => one.key !== key || one.polls > index || one.logStart <= logStart);
-    return backSteps(history, 'log-start-back', (poll) => poll.logStart, isUnknown);
+    return backSteps(history, 'log-start-back', (poll) => poll.logStart, mayHaveMissedDeletion);
   },
 };
 
@@ -24,7 +24,7 @@ export const highWatermarkBack: HistoryChecker = {
 export const outsideOfLog: HistoryChecker = {
   invariant: 'outside-of-log',
   rule: 'INV-HW-1 as readers see it: log start <= offset < high watermark',
-  check: (history) => history.polls.flatMap(outsidersOf),
+  check: (history) => history.polls.flatMap(checkWithinBounds),
 };
 
 function backSteps(
@@ -48,11 +48,11 @@ function backSteps(
   return violations;
 }
 
-function outsidersOf(poll: PollOperation): Violation[] {
+function checkWithinBounds(poll: PollOperation): Violation[] {
   const { logStart, highWatermark, key } = poll;
   const outside = poll.records.find(({ offset }) => offset < logStart || offset >= highWatermark);
-  const isTurned = logStart > highWatermark;
-  if (outside === undefined && !isTurned) return [];
+  const areBoundsReversed = logStart > highWatermark;
+  if (outside === undefined && !areBoundsReversed) return [];
   const what = outside === undefined ? 'nothing' : `offset ${outside.offset}`;
   const message = `${poll.consumer} got ${what} of ${key}, whose bounds were ${logStart} and ${highWatermark}`;
   return [{ invariant: 'outside-of-log', message }];

@@ -256,7 +256,7 @@ export function restartFailed(members: readonly Member[]): void {
   }
 }
 
-/** A client lives as long as the run. */
+/** The simulated process of the clients, which never ends during a run. */
 export const clientLife: Life = new Life();
 
 function hostOf(id: number, { hostPrefix = 'n' }: ClusterOptions): string {

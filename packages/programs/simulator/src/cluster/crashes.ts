@@ -99,8 +99,8 @@ export class Crashes {
 
   #restart(member: Member, down: () => Promise<unknown>, withinMs?: number): Promise<void> {
     const { chance, pause } = this.#options;
-    const known = this.#restarts.get(member);
-    if (known !== undefined) return known;
+    const runningRestart = this.#restarts.get(member);
+    if (runningRestart !== undefined) return runningRestart;
     // A node that was removed does not start again.
     if (!this.#options.cluster.members.includes(member)) return Promise.resolve();
     const restart = async (): Promise<void> => {

@@ -22,7 +22,7 @@ export interface ClusterExtension {
   /** Called before the nodes start, if they have a bucket. */
   bucket?(time: VirtualTime): BucketOfProcess;
   start(clients: Clients, context: Context, members: () => readonly Member[]): void;
-  /** Changes the machines during the faults, in place of `changeMembership`. */
+  /** Changes the machines during the faults, instead of `changeMembership`. */
   operate?(options: MembershipOptions, nowMs: () => number): Promise<void>;
   /** Called with each check of the invariants. */
   inspect?(view: ClusterView): void;

@@ -19,7 +19,7 @@ import type { ClusterSwarm } from './swarm.ts';
 
 const hostCount = foundersCount + 1;
 const pauseMsMax = 600;
-/** A node that was killed never responds. */
+/** The timeout of a request. It is needed because a node that was killed never responds. */
 const responseWithinMs = 1000;
 
 export class HostsWorkload implements ClusterExtension {
@@ -94,7 +94,7 @@ export class HostsWorkload implements ClusterExtension {
   }
 }
 
-/** The brokers of a host. One with many is more likely. */
+/** The brokers of a random host. A host with many brokers is more likely. */
 function anyHost({ cluster, chance }: MembershipOptions): readonly Member[] {
   const { hostId } = chance.pick(cluster.members);
   return cluster.members.filter((member) => member.hostId === hostId);

@@ -38,7 +38,7 @@ export async function changeToLateSuccessor(
   const successor = others.length < 2 ? undefined : chance.pick(others);
   const third = others.find((other) => other !== successor);
   if (leader === undefined || successor === undefined || third === undefined) return;
-  // The successor must not learn of its election as late as of the high watermark.
+  // Make the successor the metadata leader, so that the slow link delays only the high watermark and not the news of its election.
   void successor.machine.node?.metadata.quorum.transferLeadership(successor.id);
   const order = [successor.id as BrokerId, ...replicas.filter((id) => id !== successor.id)];
   const partition = { topic: topicOf(key), partition: indexOf(key) };
@@ -48,7 +48,7 @@ export async function changeToLateSuccessor(
     allowReplicationFactorChange: false,
   });
   await pause(behindMs);
-  const ends = [third, successor].map(({ host }) => cluster.slow([leader.host, host], behindMs));
+  const endSlowdowns = [third, successor].map(({ host }) => cluster.slow([leader.host, host], behindMs));
   await pause(2 * behindMs);
   const epoch = registrationOf(successor, third)?.epoch;
   crashes.kill(third, 5);
@@ -63,7 +63,7 @@ export async function changeToLateSuccessor(
     partitions: [partition],
   });
   await pause(behindMs);
-  for (const end of ends) end();
+  for (const end of endSlowdowns) end();
 }
 
 /** The registration of `other` in the metadata of `member`. */

@@ -23,7 +23,7 @@ export interface MembershipOptions {
 type Metadata = NonNullable<Member['machine']['node']>['metadata'];
 
 const repeatMs = 300;
-/** A node that was killed never responds. */
+/** The timeout of a request. It is needed because a node that was killed never responds. */
 const responseWithinMs = 10_000;
 /** The longest time between the two changes. */
 const betweenMsMax = 2000;
@@ -40,7 +40,7 @@ export async function changeMembership(options: MembershipOptions): Promise<void
   await removeNode(options, chance.pick(cluster.members));
 }
 
-/** A node that is only a broker joins by itself. */
+/** Starts the new node. A voter is also added to the quorum; a node that is only a broker joins by itself. */
 async function addNode(options: MembershipOptions, newcomer: Member): Promise<void> {
   const { cluster, swarm, history } = options;
   const running = newcomer.supervisor.up();
@@ -83,7 +83,7 @@ async function removeNode(options: MembershipOptions, leaver: Member): Promise<v
   history.tally.add('node removed');
 }
 
-const done: ReadonlySet<number> = new Set([
+const successCodes: ReadonlySet<number> = new Set([
   ErrorCode.NONE,
   // An earlier request without a response was successful.
   ErrorCode.VOTER_NOT_FOUND,
@@ -102,7 +102,7 @@ async function untilDone(
     if (metadata !== undefined) {
       const outcome = await Promise.race([request(metadata), pause(responseWithinMs)]);
       note(`${what}: ${outcome?.code ?? 'no answer'} ${outcome?.message ?? ''}`);
-      if (outcome !== undefined && done.has(outcome.code)) return;
+      if (outcome !== undefined && successCodes.has(outcome.code)) return;
     }
     await pause(repeatMs);
   }
@@ -140,7 +140,7 @@ function hasReplicas({ topics }: MetadataImage, id: BrokerId): boolean {
   return false;
 }
 
-/** Of a node that stays. */
+/** The metadata service of a random running node that is not being removed. */
 export function anyMetadata({ cluster, chance }: MembershipOptions): Metadata | undefined {
   const nodes = cluster.members.flatMap(({ id, machine }) => (id === cluster.leaving ? [] : (machine.node ?? [])));
   return nodes.length === 0 ? undefined : chance.pick(nodes).metadata;

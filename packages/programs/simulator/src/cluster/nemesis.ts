@@ -78,7 +78,7 @@ export class ClusterNemesis {
     for (const member of cluster.members) await this.#repair(member);
   }
 
-  /** A node has taken a step. The trap for it, if there is one, closes. */
+  /** Called after a step of a node. If a `Trap` waits for this kind of step, its victims lose power. */
   stepped(member: Member, step: Step): void {
     const trap = this.#trap;
     if (trap === undefined || trap.kind !== step.kind) return;
@@ -114,7 +114,7 @@ export class ClusterNemesis {
     const { cluster, chance, note, history, clients, killClient, time, swarm } = this.#options;
     if (fault !== 'short-lag' && fault !== 'planned-restart') history.disturbed = true;
     history.leadersChange = true;
-    const victim = this.#victim();
+    const victim = this.#pickVictim();
     const { machine, host } = victim;
     note(`${fault} ${host}`);
     history.tally.add(fault);
@@ -147,12 +147,12 @@ export class ClusterNemesis {
         return;
       case 'pause':
         machine.pause();
-        this.#later(() => machine.resume());
+        this.#endFaultLater(() => machine.resume());
         return;
       case 'hung-disk':
         machine.freezeDisk();
         // `heal` has thawed the disks of the members. A late thaw would end the freeze of `checkHungDisk`.
-        this.#later(() => {
+        this.#endFaultLater(() => {
           if (!this.#isOver || !cluster.members.includes(victim)) machine.thawDisk();
         });
         return;
@@ -204,11 +204,11 @@ export class ClusterNemesis {
       void changeToLateSuccessor({ ...this.#options, crashes: this.#crashes }, key, state);
   }
 
-  /** Often the leader of a partition. */
-  #victim(): Member {
+  /** Picks a random node, with a bias towards the leaders of partitions. */
+  #pickVictim(): Member {
     const { cluster, chance, states, keys } = this.#options;
-    const known = keys();
-    const state = known.length > 0 && chance.chance(0.5) ? states.of(chance.pick(known)) : undefined;
+    const partitionKeys = keys();
+    const state = partitionKeys.length > 0 && chance.chance(0.5) ? states.of(chance.pick(partitionKeys)) : undefined;
     return cluster.members.find(({ id }) => id === state?.leader) ?? chance.pick(cluster.members);
   }
 
@@ -222,7 +222,7 @@ export class ClusterNemesis {
       return;
     }
     if (fault === 'slow-link') {
-      this.#later(cluster.slow([host, other], chance.pick([20, 100, 1000])));
+      this.#endFaultLater(cluster.slow([host, other], chance.pick([20, 100, 1000])));
       return;
     }
     const isBoth = fault === 'isolate' || (fault === 'one-link' && chance.chance(0.5));
@@ -230,7 +230,7 @@ export class ClusterNemesis {
     const all = fault === 'one-link' ? [other] : chance.chance(0.5) ? [...others, ...clients()] : others;
     const out = isBoth || isOut ? all.map((one): Link => [host, one]) : [];
     const back = isBoth || !isOut ? all.map((one): Link => [one, host]) : [];
-    this.#later(cluster.stall([...out, ...back]));
+    this.#endFaultLater(cluster.stall([...out, ...back]));
   }
 
   #disturbDisk(fault: 'slow-disk' | 'disk-error' | 'full-disk', member: Member): void {
@@ -253,7 +253,7 @@ export class ClusterNemesis {
         on: (path) => path.startsWith('/data/logs'),
       });
     }
-    this.#later(() => {
+    this.#endFaultLater(() => {
       member.machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
       if (!this.#isOver && !this.#crashes.isDown(member) && !member.supervisor.isWell) this.#crashes.kill(member);
     });
@@ -266,7 +266,7 @@ export class ClusterNemesis {
     await member.supervisor.up();
   }
 
-  #later(end: () => void): void {
+  #endFaultLater(end: () => void): void {
     const { chance, pause } = this.#options;
     void pause(chance.between(100, chance.pick([1000, 4000, 12_000]))).then(end);
   }

@@ -1,9 +1,12 @@
 /**
- * A replica that loses power just after the creation of its topic returns without a directory. The directory might also have been deleted
- * with records, so the replica is not eligible. If the only complete replica is then lost for good, the partition needs an unclean election.
+ * Triggers unclean elections, as an operator would, for partitions that wait for a broker that is lost for good.
  *
- * If that replica was the only member of the ISR, the logs are compared. The comparison waits up to five minutes for a lost replica
- * (`unclean.recovery.timeout.ms`, see docs/operations/durability.md), which has no limit by default.
+ * A replica that loses power just after the creation of its topic returns without a directory. The directory might also have been
+ * deleted with records, so the replica is not eligible. If the only complete replica is then lost for good, the partition needs an
+ * unclean election.
+ *
+ * If that replica was the only member of the ISR, the logs are compared. The comparison waits for the lost replica for
+ * `unclean.recovery.timeout.ms` (see docs/operations/durability.md).
  *
  * The simulated operator elects only in partitions that have never committed a record. Any other partition without a leader fails the run.
  */
@@ -14,10 +17,10 @@ import type { MembershipOptions } from './membership.ts';
 
 export class StrandedPartitions {
   /** The partitions that have committed a record, as `topicId/index`. */
-  readonly #used = new Set<string>();
+  readonly #withCommittedRecords = new Set<string>();
   /** The complete replicas of the partitions whose logs were compared, until they have two again. Empty during the comparison. */
   readonly #compared = new Map<string, readonly number[]>();
-  #lost: readonly Member[] = [];
+  #lostBrokers: readonly Member[] = [];
 
   /**
    * A comparison elects the longest log. The others may be old copies, so they cannot lead until they have its end, even if that was never
@@ -29,25 +32,25 @@ export class StrandedPartitions {
   }
 
   lose(brokers: readonly Member[]): void {
-    this.#lost = [...this.#lost, ...brokers];
+    this.#lostBrokers = [...this.#lostBrokers, ...brokers];
   }
 
   inspect({ cluster, note }: MembershipOptions): void {
     for (const { machine } of cluster.all)
       for (const { topicId, partition, highWatermark } of machine.node?.logs.logs.values() ?? [])
-        if (highWatermark > 0) this.#used.add(`${topicId}/${partition}`);
+        if (highWatermark > 0) this.#withCommittedRecords.add(`${topicId}/${partition}`);
     const metadata = cluster.members.find(({ machine }) => machine.node !== undefined)?.machine.node?.metadata;
     if (metadata === undefined) return;
     const compared = new Set(this.#compared.keys());
     this.#compared.clear();
-    const isLost = (id: number): boolean => this.#lost.some((member) => member.id === id);
+    const isLost = (id: number): boolean => this.#lostBrokers.some((member) => member.id === id);
     for (const { id, name: topic, partitions } of metadata.image().topics.values()) {
       for (const [index, state] of partitions.entries()) {
         const key = `${id}/${index}`;
         if (state.comparison !== undefined) this.#compared.set(key, []);
         else if (compared.has(key) && completeReplicas(state).length < 2)
           this.#compared.set(key, completeReplicas(state));
-        if (this.#lost.length === 0 || state.leader >= 0 || this.#used.has(key)) continue;
+        if (this.#lostBrokers.length === 0 || state.leader >= 0 || this.#withCommittedRecords.has(key)) continue;
         const awaitsLost = state.comparison !== undefined && state.replicas.some(isLost);
         if (!awaitsLost && !completeReplicas(state).every(isLost)) continue;
         note(`elects a leader of ${topic}-${index}, which waits for a lost replica`);

@@ -29,7 +29,7 @@ export async function runCommand(wanted: SimulateArguments, context: CommandCont
       context,
     );
   if (wanted.workers > 1)
-    return shareOut(
+    return runInWorkers(
       wanted,
       wanted.plant === undefined ? [] : wanted.plant === 'all' ? scenario.plants : [wanted.plant],
       context,
@@ -38,7 +38,7 @@ export async function runCommand(wanted: SimulateArguments, context: CommandCont
   for (const name of names) {
     if (name === undefined || (wanted.plant !== 'all' && wanted.seedFirst === wanted.seedLast))
       return runSeeds(scenario, wanted, context);
-    if (!(await hunt(scenario, name, wanted, context))) code = 1;
+    if (!(await searchForPlant(scenario, name, wanted, context))) code = 1;
   }
   return code;
 }
@@ -55,7 +55,7 @@ function unknown(what: string, known: readonly { readonly name: string }[], cont
 const sharesPerWorker = 8;
 
 /** Each process takes a share of the seeds, or one planted bug. Their output is printed in order. */
-async function shareOut(
+async function runInWorkers(
   wanted: SimulateArguments,
   plants: readonly string[],
   context: CommandContext,
@@ -63,27 +63,27 @@ async function shareOut(
   const startedMs = context.nowMs();
   const shares =
     plants.length > 0 ? plants.map((name) => ['--plant', name, '--seeds', rangeOf(wanted)]) : seedShares(wanted);
-  const ended: { readonly code: number; readonly lines: readonly string[] }[] = [];
+  const results: { readonly code: number; readonly lines: readonly string[] }[] = [];
   let next = 0;
   let printed = 0;
   const work = async (): Promise<void> => {
     for (let share = shares[next]; share !== undefined; share = shares[next]) {
       const at = next;
       next += 1;
-      ended[at] = await context.elsewhere([
+      results[at] = await context.elsewhere([
         '--scenario',
         wanted.scenario,
         ...share,
         ...(wanted.json ? ['--json'] : []),
       ]);
-      for (let one = ended[printed]; one !== undefined; one = ended[printed]) {
-        for (const line of one.lines) if (!isSum(line)) context.print(line);
+      for (let one = results[printed]; one !== undefined; one = results[printed]) {
+        for (const line of one.lines) if (!isSummaryLine(line)) context.print(line);
         printed += 1;
       }
     }
   };
   await Promise.all(Array.from({ length: wanted.workers }, work));
-  const code = Math.max(0, ...ended.map((one) => one.code));
+  const code = Math.max(0, ...results.map((one) => one.code));
   const seconds = ((context.nowMs() - startedMs) / 1000).toFixed(1);
   if (!wanted.json && plants.length === 0)
     context.print(`${countOf(wanted)} seeds in ${seconds} s, ${code === 0 ? 'no violation' : 'violations, see above'}`);
@@ -107,7 +107,7 @@ function countOf({ seedFirst, seedLast }: SimulateArguments): number {
   return seedLast - seedFirst + 1;
 }
 
-function isSum(line: string): boolean {
+function isSummaryLine(line: string): boolean {
   return / seeds in [\d.]+ s, /.test(line);
 }
 
@@ -144,7 +144,7 @@ async function runOne(
 }
 
 /** Searches for the first seed that finds a planted bug. */
-async function hunt(
+async function searchForPlant(
   scenario: Scenario,
   plant: string,
   wanted: SimulateArguments,

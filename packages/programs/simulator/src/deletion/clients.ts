@@ -90,7 +90,7 @@ export class LedgerWriter extends BaseActor {
     const isTombstone = ledger.isCompacted && this.random.chance(0.3);
     const value = isTombstone ? null : JSON.stringify(`${serial} ${'.'.repeat(this.random.below(400))}`);
     const sentMs = clock.wallMs();
-    // A log with the state of a producer has maintenance to do in each second.
+    // Every eighth batch has a producer id, because producer state makes the log run its maintenance every second.
     const producer =
       serial % 8 === 0 ? { producerId: (1e6 + serial) as ProducerId, producerEpoch: 0, baseSequence: 0 } : noProducer;
     const builder = new RecordBatchBuilder({ batchBytesMax: 1000, producer });

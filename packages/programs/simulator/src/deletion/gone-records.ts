@@ -1,4 +1,4 @@
-/** Each acknowledged record that a replica or the bucket has given up had a reason, by the true time and the configs. */
+/** Checks that each acknowledged record that a replica or the bucket has deleted was due, by the true time and the topic's configs. */
 import { type Offset, releaseAll } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { archiveOf, type MetadataImage } from '@ottla/metadata-core';
@@ -26,25 +26,25 @@ export class GoneRecords {
   readonly #context: Context;
   readonly #view: ClusterView;
   readonly #marks: readonly Marks[];
-  readonly #watched: readonly Watched[];
-  /** Of compacted logs. One that has shrunk is read. */
+  readonly #nodes: readonly Watched[];
+  /** The last size of each compacted log. When a log shrinks, it is read to check what compaction has removed. */
   readonly #sizes = new WeakMap<PartitionLog, number>();
 
   constructor(ledgers: readonly Ledger[], context: Context, view: ClusterView) {
     this.#context = context;
     this.#view = view;
     this.#marks = ledgers.map((ledger) => ({ ledger, goneEnd: 0, uploadedEnd: 0 }));
-    this.#watched = view.members.map((member) => ({ member, logs: new KnownLogs(member), archives: undefined }));
+    this.#nodes = view.members.map((member) => ({ member, logs: new KnownLogs(member), archives: undefined }));
   }
 
   /** Called after each event of the simulation. */
   step(): void {
-    for (const watched of this.#watched) this.#checkMetadata(watched);
-    for (const { member, logs } of this.#watched) {
+    for (const watched of this.#nodes) this.#checkMetadata(watched);
+    for (const { member, logs } of this.#nodes) {
       for (const marks of this.#marks) {
         const log = logs.get(marks.ledger.key);
         if (log === undefined) continue;
-        if (log.startOffset > marks.uploadedEnd) this.#gone(marks, log.startOffset, member.host);
+        if (log.startOffset > marks.uploadedEnd) this.#checkDeletedBelow(marks, log.startOffset, member.host);
         if (!marks.ledger.isCompacted) continue;
         if (log.sizeBytes < (this.#sizes.get(log) ?? 0)) void this.#checkCompacted(marks.ledger, log, member.host);
         this.#sizes.set(log, log.sizeBytes);
@@ -82,11 +82,11 @@ export class GoneRecords {
       if (topicId === undefined || !marks.ledger.isTiered) continue;
       const { isTiered, startOffset, endOffset } = archiveOf(image, topicId, 0);
       if (isTiered) marks.uploadedEnd = Math.max(marks.uploadedEnd, endOffset);
-      this.#gone(marks, startOffset, 'the metadata');
+      this.#checkDeletedBelow(marks, startOffset, 'the metadata');
     }
   }
 
-  #gone(marks: Marks, endOffset: number, where: string): void {
+  #checkDeletedBelow(marks: Marks, endOffset: number, where: string): void {
     if (endOffset <= marks.goneEnd) return;
     const { ledger } = marks;
     const { clock, history } = this.#context;

@@ -2,7 +2,7 @@
 import { partitionKey } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 
-/** A node with a wrong clock stamps records with the time of the others, which it knows to within a round trip. */
+/** The tolerance for timestamps. A node with a wrong clock uses the time of the others, which it knows only to within a round trip. */
 const stampErrorMs = 500;
 
 export interface SentRecord {
@@ -10,9 +10,9 @@ export interface SentRecord {
   /** Null for a tombstone. */
   readonly value: string | null;
   readonly sentMs: number;
-  /** Of its batch. */
+  /** The size of its batch. */
   readonly bytes: number;
-  /** Undefined unless it was acknowledged. */
+  /** The record's offset; undefined unless it was acknowledged. */
   offset?: number;
   /** Without a response, it may have arrived after later records. */
   hasResponse?: boolean;
@@ -48,7 +48,7 @@ export class Ledger {
     return this.configs.has('retention.keep.unfinished');
   }
 
-  /** Infinity if there is none. */
+  /** The value of a numeric config such as `retention.ms`; Infinity if it is unset or negative. */
   limit(name: string): number {
     const value = Number(this.configs.get(name) ?? -1);
     return value < 0 ? Infinity : value;
@@ -59,26 +59,27 @@ export class Ledger {
     this.present.set(offset, record);
   }
 
-  /** Why a start may be above this record; undefined if it must not be. */
+  /** The reason why the log start may have passed this record; undefined if the record must still exist. */
   reasonToDelete(record: SentRecord, nowMs: number): string | undefined {
     if ((record.offset ?? Infinity) < this.requestedStart) return 'request';
     if (this.isQueue && !this.finished.has(record.value)) return undefined;
     if (nowMs - record.sentMs + stampErrorMs > this.limit('retention.ms')) return 'age';
-    const laterBytes = this.#maybeLater(record).reduce((sum, { bytes }) => sum + bytes, 0);
+    const laterBytes = this.#possiblyLaterRecords(record).reduce((sum, { bytes }) => sum + bytes, 0);
     return laterBytes >= this.limit('retention.bytes') ? 'size' : undefined;
   }
 
-  /** Whether this record may be missing above the start. */
+  /** Whether compaction may have removed this record. */
   mayBeCompacted(record: SentRecord, nowMs: number): boolean {
     if (!this.isCompacted) return false;
     const ageMs = nowMs - record.sentMs + stampErrorMs;
     if (record.value === null && ageMs > this.limit('delete.retention.ms')) return true;
     return (
-      ageMs > this.limit('min.compaction.lag.ms') && this.#maybeLater(record).some(({ key }) => key === record.key)
+      ageMs > this.limit('min.compaction.lag.ms') &&
+      this.#possiblyLaterRecords(record).some(({ key }) => key === record.key)
     );
   }
 
-  #maybeLater(record: SentRecord): SentRecord[] {
+  #possiblyLaterRecords(record: SentRecord): SentRecord[] {
     const own = this.sent.indexOf(record);
     return this.sent.filter(({ offset, hasResponse }, index) =>
       offset === undefined ? index > own || hasResponse !== true : offset > (record.offset ?? 0),

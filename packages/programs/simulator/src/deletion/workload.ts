@@ -32,7 +32,7 @@ export class DeletionWorkload implements ClusterExtension {
   readonly #settings: ClusterSwarm['settings'];
   readonly #ledgers: readonly Ledger[];
   #context: Context | undefined;
-  #gone: GoneRecords | undefined;
+  #deletionCheck: GoneRecords | undefined;
   #isHealed = false;
   #firstUploadMs = 0;
 
@@ -127,24 +127,24 @@ export class DeletionWorkload implements ClusterExtension {
 
   step(view: ClusterView): void {
     if (this.#context === undefined) return;
-    this.#gone ??= new GoneRecords(this.#ledgers, this.#context, view);
-    this.#gone.step();
+    this.#deletionCheck ??= new GoneRecords(this.#ledgers, this.#context, view);
+    this.#deletionCheck.step();
   }
 
   healed(): void {
     this.#isHealed = true;
   }
 
-  /** A node that deleted nothing would pass all other checks. */
+  /** Checks that expired records are deleted in the end. A node that deleted nothing would pass all other checks. */
   async settle(control: RunControl, view: ClusterView): Promise<void> {
     const aging = this.#ledgers.filter((ledger) => !ledger.isQueue && ledger.configs.get('retention.ms') === shortMs);
     const hasFiles = ({ key }: Ledger): boolean =>
       view.members.some((member) => (logOn(member, key)?.sizeBytes ?? 0) > 0);
-    const kept = (): Ledger | undefined => aging.find((ledger) => ledger.present.size > 0 || hasFiles(ledger));
-    if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => kept() === undefined)))
+    const findUnexpired = (): Ledger | undefined => aging.find((ledger) => ledger.present.size > 0 || hasFiles(ledger));
+    if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => findUnexpired() === undefined)))
       view.report({
         invariant: 'expired-records-stay',
-        message: `${kept()?.key} has records long after their retention`,
+        message: `${findUnexpired()?.key} has records long after their retention`,
       });
   }
 
@@ -153,7 +153,7 @@ export class DeletionWorkload implements ClusterExtension {
       this.#ledgers.map(async (ledger) => {
         const reader = new LedgerReader(`final-${ledger.topic}-${context.history.finalReads}`, context, ledger);
         await reader.run();
-        this.#gone?.compare(ledger, reader.batches, Infinity, 'the final read');
+        this.#deletionCheck?.compare(ledger, reader.batches, Infinity, 'the final read');
       }),
     );
   }

@@ -36,7 +36,7 @@ export class Outage {
   readonly #options: OutageOptions;
   readonly #victims: readonly Victim[];
   readonly #files: ReplicaFiles;
-  readonly #committed: number[] = [];
+  readonly #committedEpochs: number[] = [];
 
   /** The partition must be settled. */
   constructor(options: OutageOptions, fates: readonly Fate[], isLeaderLast: boolean) {
@@ -60,7 +60,8 @@ export class Outage {
     const { control, chance, write } = this.#options;
     const stopWriting = write();
     await control.pass(500);
-    for (const victim of this.#victims) if (victim.files.startsWith('older')) await this.#await(this.#copy(victim));
+    for (const victim of this.#victims)
+      if (victim.files.startsWith('older')) await this.#await(this.#copyFiles(victim));
     control.onStep = () => this.#noteCommitted();
     await control.pass(1500);
     for (const victim of this.#victims) {
@@ -69,7 +70,7 @@ export class Outage {
     }
     for (const victim of this.#victims) await this.#await(this.#changeFiles(victim));
     control.onStep = undefined;
-    await this.#return();
+    await this.#bringNodesBack();
     await control.pass(1000);
     stopWriting();
     await untilSettled(this.#options);
@@ -77,7 +78,7 @@ export class Outage {
   }
 
   /** A copy of the directory of a killed node is like a snapshot of its volume. */
-  async #copy(victim: Victim): Promise<void> {
+  async #copyFiles(victim: Victim): Promise<void> {
     const { machine, supervisor, files } = victim;
     if (files === 'older-directory' && this.#options.chance.chance(0.5)) machine.kill();
     else await machine.stop();
@@ -86,7 +87,7 @@ export class Outage {
   }
 
   #noteCommitted(): void {
-    const committed = this.#committed;
+    const committed = this.#committedEpochs;
     for (const victim of this.#victims) {
       const log = logOn(victim, this.#options.key);
       if (log === undefined) continue;
@@ -108,12 +109,12 @@ export class Outage {
     victim.held = machine.isDown ? await this.#files.epochs(machine, control.time) : epochsOf(logOn(victim, key));
     control.timeline.note(
       host,
-      `files: ${files}, with ${victim.held.length} records; ${this.#committed.length} are committed`,
+      `files: ${files}, with ${victim.held.length} records; ${this.#committedEpochs.length} are committed`,
     );
   }
 
-  /** Any node may be killed once more meanwhile, also the metadata leader. */
-  async #return(): Promise<void> {
+  /** Starts the victims in random order, the late one last. Any node may be killed once more meanwhile, also the metadata leader. */
+  async #bringNodesBack(): Promise<void> {
     const { control, chance, cluster } = this.#options;
     const order = this.#shuffled(this.#victims).sort(
       (one, other) => Number(one.isLate === true) - Number(other.isLate === true),
@@ -124,12 +125,12 @@ export class Outage {
       machine.resume();
       void supervisor.up();
       await control.pass(chance.pick(pausesMs));
-      const again = chance.pick(cluster.members);
-      if (!chance.chance(0.15) || again.machine.node === undefined || again.machine.isPaused) continue;
-      again.machine.kill();
+      const killedAgain = chance.pick(cluster.members);
+      if (!chance.chance(0.15) || killedAgain.machine.node === undefined || killedAgain.machine.isPaused) continue;
+      killedAgain.machine.kill();
       for (const other of order)
-        if (other.id === again.id && order.some((one) => one.putBack)) other.missedRestore = true;
-      void control.pause(1).then(() => again.supervisor.up());
+        if (other.id === killedAgain.id && order.some((one) => one.putBack)) other.missedRestore = true;
+      void control.pause(1).then(() => killedAgain.supervisor.up());
     }
     await this.#await(cluster.up());
   }
@@ -143,12 +144,12 @@ export class Outage {
         !this.#mayLoseToOlderCopy(victim) &&
         victim.isLate !== true &&
         (victim.missedRestore !== true || victim.putBack !== undefined);
-      const violation = checkHeld(this.#committed, epochsOf(logOn(victim, key)), { ...victim, counts, setAside });
+      const violation = checkHeld(this.#committedEpochs, epochsOf(logOn(victim, key)), { ...victim, counts, setAside });
       if (violation !== undefined) control.report(violation);
     }
   }
 
-  /** Without comparisons, eligible leaders cover fewer losses than `min.insync.replicas`. Each crash with `flush.policy=os` is one. */
+  /** Whether the election must keep all committed records. Without log comparisons, it needs `flush.policy=group` and few lost replicas. */
   get #isProtected(): boolean {
     const { configs, comparesLogs } = this.#options.setup;
     if (configs['unclean.leader.election.enable'].value === 'true') return false;

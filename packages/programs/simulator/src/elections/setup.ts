@@ -52,6 +52,7 @@ export interface Fate {
 
 /** In the order in which the brokers fail. At most one is late, and at most one gets an older copy. */
 export function drawFates(chance: SeededRandomness, { metadataNodes }: Setup): readonly Fate[] {
+  // The indexes of the late broker and of the one with an older copy. A value outside 0 to 2 means that there is none.
   const late = chance.below(12);
   const restored = chance.pick([-1, -1, -1, -1, 0, 1, 2, 2]);
   return [0, 1, 2].map((index): Fate => {

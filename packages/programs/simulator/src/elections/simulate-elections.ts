@@ -1,6 +1,6 @@
 /**
- * Outages in which any replicas lose power or files, while a producer writes. Committed records may then be on no disk, which the checkers of
- * the other scenarios would report. So this one compares the partition with what each replica still held (`held-records.ts`).
+ * Outages in which any replicas lose power or files, while a producer writes. Committed records may then be on no disk, which the checkers
+ * of the other scenarios would report. So this one compares the partition with what each replica still held (`held-records.ts`).
  */
 import { messageOf, silentLogger } from '@ottla/base';
 import { ConfigResourceType, type MetadataCommand } from '@ottla/metadata-core';
@@ -115,7 +115,7 @@ async function createTopic({ cluster, control, setup }: OutageOptions): Promise<
       await control.pause(200);
 }
 
-/** A send may fail, because the partition may lose the state of its producer. */
+/** Starts a producer, and returns a function that stops it. A send may fail, because the partition may lose the producer's state. */
 function startWriting({ control, cluster, chance }: OutageOptions, acknowledged: () => void): () => void {
   const { clock, timers, elapsedMs } = control.time;
   const name = `producer-${elapsedMs}`;

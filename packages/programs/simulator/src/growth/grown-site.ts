@@ -52,13 +52,13 @@ export class GrownSite {
   readonly members: [Member, ...Member[]];
   /** The ids of the committed topics, by name. Each has one partition. */
   readonly topics: Map<string, string> = new Map();
-  #used = 0;
+  #usedMachines = 0;
 
   constructor(options: GrownSiteOptions) {
     const { control, chance, way, plant, settings = {} } = options;
     this.options = options;
     const earlier = way === 'old' || way === 'upgraded' ? plannerAtLevel(levelOf('bootstrapIds') - 1) : plan;
-    // A later bootstrap is by this version.
+    // Only the first bootstrap uses the earlier feature level. Once a topic exists, the current planner is used.
     const metadataPlanner: MetadataPlanner = (...input) => (this.topics.size === 0 ? earlier : plan)(...input);
     this.cluster = new Cluster({
       control,
@@ -73,7 +73,7 @@ export class GrownSite {
     this.writers = new Writers({ control, chance, cluster, ledger, hostPrefix: 'n', bootstrapServers });
   }
 
-  /** Any of the machines may lose power on the way. */
+  /** Starts the first node and a producer, and adds two more nodes. Any of the machines may lose power on the way. */
   async grow(): Promise<void> {
     const { chance, way } = this.options;
     const [first] = this.members;
@@ -100,9 +100,9 @@ export class GrownSite {
   }
 
   newMachine(): Member {
-    const member = this.cluster.all[this.#used];
+    const member = this.cluster.all[this.#usedMachines];
     if (member === undefined) throw new Error('no machine is left');
-    this.#used += 1;
+    this.#usedMachines += 1;
     return member;
   }
 
@@ -162,7 +162,7 @@ export class GrownSite {
     });
   }
 
-  /** For a settled cluster without writers. */
+  /** Checks that each node has all acknowledged records. The cluster must be settled, and the writers stopped. */
   async check(): Promise<void> {
     for (const { machine } of this.members) {
       const records = await this.await(recordsOn(machine.snapshot().disk, [...this.topics.values()], false));

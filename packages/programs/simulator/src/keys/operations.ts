@@ -12,7 +12,7 @@ interface ScannedRecord<Value> {
   readonly value: Value;
 }
 
-/** Rejects with each error but a conflict. */
+/** Appends with a condition, and records the outcome in the ledger. A conflict is a result; any other error rejects. */
 export async function recordedAppend(
   keyed: KeyedTopic<KeyEvent>,
   key: string,

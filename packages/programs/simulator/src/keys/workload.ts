@@ -173,7 +173,7 @@ export class KeysWorkload implements ClusterExtension {
       if (difference !== undefined) this.#history.report('key-rows', difference);
   }
 
-  /** Of the running nodes. */
+  /** The replicas with a key index on the running nodes. */
   #replicas(): KeyedReplica[] {
     return this.#members().flatMap(({ machine }) =>
       this.#partitions.flatMap((partition) => machine.node?.broker.services.keys.indexes.of(partition) ?? []),

@@ -47,7 +47,7 @@ class RestoresSimulation {
   readonly #backups: Backup[] = [];
   #history = this.#newHistory();
   #generation = 0;
-  #keys = 0;
+  #keyCount = 0;
 
   constructor(options: Options) {
     const control = new RunControl(options);
@@ -101,18 +101,18 @@ class RestoresSimulation {
       () => this.#damageLearner(),
     ];
     for (let count = 0; count < proceduresPerRun; count += 1) {
-      await this.#liveAndCopy();
+      await this.#backUpDuringWork();
       await this.#chance.pick(procedures)();
       await this.#converge();
     }
-    await this.#liveAndCopy();
+    await this.#backUpDuringWork();
     await this.#restoreWithoutGeneration();
     await this.#converge();
     await this.#stopAll('the end');
   }
 
-  /** "Copy a node" for each node, between changes and crashes. None of that may look like a fork. */
-  async #liveAndCopy(): Promise<void> {
+  /** Follows the runbook's "Copy a node" for each node, between changes and crashes. No node may mistake that for a fork. */
+  async #backUpDuringWork(): Promise<void> {
     const resets = this.#resets;
     const backup = new Map<ManagedNode, DiskImage>();
     for (const node of this.#nodes) {
@@ -122,12 +122,12 @@ class RestoresSimulation {
       await this.#write(this.#chance.below(3));
     }
     this.#backups.push(backup);
-    await this.#work(this.#nodes);
+    await this.#writeWithCrashes(this.#nodes);
     await this.#converge();
     if (this.#resets > resets) this.#report('false-alarm', 'a store was set aside, although none was restored');
   }
 
-  /** "Start the nodes from their copies". With one voter, it is "A damaged metadata store" on a host of several brokers. */
+  /** Follows the runbook's "Start the nodes from their copies", or with one voter "A damaged metadata store". */
   async #restoreCluster(): Promise<void> {
     const chance = this.#chance;
     this.#generation += chance.pick([1, 20_261_225]);
@@ -140,11 +140,11 @@ class RestoresSimulation {
     const running = this.#nodes.filter((node) => majority.includes(node) || chance.chance(0.3));
     for (const node of running) node.start();
     for (const node of this.#nodes.filter((one) => !running.includes(one))) {
-      await this.#work(running);
+      await this.#writeWithCrashes(running);
       node.start();
       running.push(node);
     }
-    await this.#work(running);
+    await this.#writeWithCrashes(running);
   }
 
   /** The operator forgets `--cluster-generation`, so both histories have the same terms. */
@@ -153,12 +153,12 @@ class RestoresSimulation {
     const majority = this.#drawMajority();
     for (const node of majority) this.#restore(node, this.#backups.at(-1));
     for (const node of majority) node.start();
-    await this.#work(majority);
+    await this.#writeWithCrashes(majority);
     await this.#converge(majority);
     for (const node of this.#nodes) if (!majority.includes(node)) node.start();
   }
 
-  /** "Restore one node". The copy may be of a history that a later restore has abandoned. */
+  /** Follows the runbook's "Restore one node". The copy may be of a history that a later restore has abandoned. */
   async #restoreOne(): Promise<void> {
     const node = this.#chance.pick(this.#voters.length > 1 ? this.#nodes : this.#learners);
     this.#control.timeline.note('operator', `restores ${node.machine.host}`);
@@ -192,7 +192,7 @@ class RestoresSimulation {
   }
 
   /** Changes, snapshots and power losses. Their numbers vary, so either history may be the longer one or have the higher term. */
-  async #work(running: readonly ManagedNode[]): Promise<void> {
+  async #writeWithCrashes(running: readonly ManagedNode[]): Promise<void> {
     const chance = this.#chance;
     for (let rounds = chance.between(1, 4); rounds > 0; rounds -= 1) {
       await this.#write(chance.pick([0, 1, 3, 12]));
@@ -208,8 +208,8 @@ class RestoresSimulation {
 
   async #write(count: number): Promise<void> {
     for (let left = count; left > 0; left -= 1) {
-      this.#keys += 1;
-      const path = `/k/${this.#keys}`;
+      this.#keyCount += 1;
+      const path = `/k/${this.#keyCount}`;
       const put = { kind: 'put', path, sequential: false, value: Uint8Array.of(1), session: undefined } as const;
       await this.#until(`the write of ${path}`, async () => {
         const { serving, machine } = this.#chance.pick(this.#nodes);

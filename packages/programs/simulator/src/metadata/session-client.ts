@@ -20,7 +20,7 @@ export async function sessionClient(name: string, context: ClientContext, chance
     context.acknowledged.given(`session ${sessionId}`, `${name} at ${sentAtMs}`);
     // The response may arrive long after the commit, so the time of the request counts.
     context.sessions.opened(sessionId, timeoutMs, sentAtMs);
-    await live(name, context, chance, { sessionId, timeoutMs });
+    await runSession(name, context, chance, { sessionId, timeoutMs });
   }
 }
 
@@ -30,20 +30,25 @@ interface Session {
 }
 
 /** Uses a session until it has expired, or until its owner closes or abandons it. */
-async function live(name: string, context: ClientContext, chance: SeededRandomness, session: Session): Promise<void> {
+async function runSession(
+  name: string,
+  context: ClientContext,
+  chance: SeededRandomness,
+  session: Session,
+): Promise<void> {
   const { sessionId, timeoutMs } = session;
-  const life = { isGone: false };
-  const keeping = keep(context, chance.stream(`keep ${sessionId}`), session, life);
+  const sessionState = { isGone: false };
+  const keeping = sendKeepAlives(context, chance.stream(`keep ${sessionId}`), session, sessionState);
   const actions = chance.between(2, 30);
-  for (let action = 0; action < actions && !life.isGone && !context.isOver(); action += 1) {
+  for (let action = 0; action < actions && !sessionState.isGone && !context.isOver(); action += 1) {
     await context.pause(chance.below(context.swarm.thinkMs * 4));
     await useSession(name, context, chance, sessionId);
   }
-  const isLeftAlone = chance.chance(0.4);
-  if (!isLeftAlone && !life.isGone) await close(context, chance, sessionId);
-  life.isGone = true;
+  const isAbandoned = chance.chance(0.4);
+  if (!isAbandoned && !sessionState.isGone) await close(context, chance, sessionId);
+  sessionState.isGone = true;
   await keeping;
-  if (isLeftAlone) await context.pause(timeoutMs / 4);
+  if (isAbandoned) await context.pause(timeoutMs / 4);
 }
 
 async function close(context: ClientContext, chance: SeededRandomness, sessionId: SessionId): Promise<void> {
@@ -54,21 +59,24 @@ async function close(context: ClientContext, chance: SeededRandomness, sessionId
 }
 
 /** Sends keep-alives at a third of the session timeout. */
-async function keep(
+async function sendKeepAlives(
   context: ClientContext,
   chance: SeededRandomness,
   { sessionId, timeoutMs }: Session,
-  life: { isGone: boolean },
+  sessionState: { isGone: boolean },
 ): Promise<void> {
-  const isGone = (): boolean => life.isGone;
+  const isGone = (): boolean => sessionState.isGone;
   while (!isGone()) {
     await context.pause(timeoutMs / 3);
     const node = anyNode(context, chance);
     if (node === undefined || isGone()) continue;
     const sentAtMs = context.time.elapsedMs;
-    const sign = await Promise.race([node.access.keepAlive(sessionId), node.ended.then(() => 'notLeader' as const)]);
-    if (sign === 'alive') context.sessions.confirmed(sessionId, sentAtMs);
-    if (sign === 'gone') life.isGone = true;
+    const keepAliveResult = await Promise.race([
+      node.access.keepAlive(sessionId),
+      node.ended.then(() => 'notLeader' as const),
+    ]);
+    if (keepAliveResult === 'alive') context.sessions.confirmed(sessionId, sentAtMs);
+    if (keepAliveResult === 'gone') sessionState.isGone = true;
   }
 }
 
@@ -114,6 +122,7 @@ async function useSession(
     value: new Uint8Array(1),
     wait,
   });
+  // The token is 0 if the session did not get the lock.
   if (result?.kind !== 'committed' || result.reply.token === 0) return;
   context.tokens.reported(election, sessionId, result.reply.token);
   if (chance.chance(0.5)) {

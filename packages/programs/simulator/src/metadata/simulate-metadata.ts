@@ -63,11 +63,11 @@ class MetadataSimulation {
   readonly #served = new Set<string>();
   readonly #context: ClientContext;
   readonly #standbys: Standbys;
-  readonly #states = equalStates((invariant, message) => this.#report(invariant, message));
+  readonly #checkEqualStates = equalStates((invariant, message) => this.#report(invariant, message));
   readonly #clients: Promise<void>[] = [];
-  readonly #names: string[] = [];
+  readonly #clientsToServe: string[] = [];
   #moment = 0;
-  #lives = 0;
+  #startCount = 0;
   #isOver = false;
 
   constructor(options: MetadataSimulationOptions) {
@@ -142,7 +142,7 @@ class MetadataSimulation {
       calls: history.length,
       responded: this.#recorder.responded,
       nodes: this.#cluster.all.length,
-      lives: this.#lives,
+      lives: this.#startCount,
       replacedVoters: this.#standbys.replacements,
       faults: this.#swarm.faults,
       timeline,
@@ -160,9 +160,12 @@ class MetadataSimulation {
     await control.within(metadataRecoverWithinMs, 'heal', Promise.all([this.#nemesis.heal(), faults]));
     if (standbys > 0) await control.within(metadataRecoverWithinMs, 'replacement', this.#standbys.loseVoters(standbys));
     this.#served.clear();
-    const isServed = await this.#until(() => this.#names.every((name) => this.#served.has(name)));
+    const isServed = await this.#until(() => this.#clientsToServe.every((name) => this.#served.has(name)));
     if (!isServed)
-      this.#report('liveness', `not served again: ${this.#names.filter((name) => !this.#served.has(name)).join(', ')}`);
+      this.#report(
+        'liveness',
+        `not served again: ${this.#clientsToServe.filter((name) => !this.#served.has(name)).join(', ')}`,
+      );
     if (!(await this.#until(() => this.#recorder.responded >= metadataCallsMin)))
       this.#report('traffic', `only ${this.#recorder.responded} calls had a response`);
     this.#isOver = true;
@@ -183,7 +186,7 @@ class MetadataSimulation {
     ] as const;
     for (const [index, kind] of wanted.entries()) {
       const name = `${kind}${index}`;
-      if (kind !== 'watcher') this.#names.push(name);
+      if (kind !== 'watcher') this.#clientsToServe.push(name);
       this.#clients.push(kinds[kind as keyof typeof kinds](name, this.#context, this.#chance.stream(name)));
     }
   }
@@ -202,9 +205,9 @@ class MetadataSimulation {
   /** Sessions without keep-alives expire. Then all nodes must have the same state. */
   async #settle(): Promise<void> {
     const images = () => this.#cluster.members.flatMap(({ machine }) => machine.node?.metadata.image() ?? []);
-    const left = () => Math.max(0, ...images().map((image) => image.coordination.sessions.size));
-    if (!(await this.#until(() => left() === 0)))
-      this.#report('sessions', `${left()} sessions without keep-alives have not ended`);
+    const openSessions = () => Math.max(0, ...images().map((image) => image.coordination.sessions.size));
+    if (!(await this.#until(() => openSessions() === 0)))
+      this.#report('sessions', `${openSessions()} sessions without keep-alives have not ended`);
     const hashes = () => new Set(images().map(imageHash));
     if (!(await this.#until(() => hashes().size === 1)))
       this.#report('equal-states', `in the end there are ${hashes().size} different images`);
@@ -223,12 +226,12 @@ class MetadataSimulation {
 
   /** The invariants get each image of each process, also those from the replay of its log. */
   #watchImages(node: number, service: MetadataService, log: ReplicatedLog): void {
-    this.#lives += 1;
-    const life = this.#lives;
+    this.#startCount += 1;
+    const life = this.#startCount;
     const { tokens, sessions, revisions } = this.#context;
     service.subscribe((delta, image, position) => {
       const published = { node, life, position, image, delta };
-      this.#states(published);
+      this.#checkEqualStates(published);
       if (this.#options.hasStandbys === true) this.#standbys.check(log);
       tokens.published(published);
       sessions.published(published);

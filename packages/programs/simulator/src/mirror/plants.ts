@@ -1,4 +1,4 @@
-/** Known bugs of mirrors, as changed rules. */
+/** Known bugs of mirrors, as changed rules. Ids such as M1 refer to the list in packages/broker/mirror/README.md. */
 import { resetProducerId } from '@ottla/log';
 import { type MirrorRules, mirrorRules } from '@ottla/mirror';
 import { batchIsControl, batchSizeBytes } from '@ottla/record-batch';

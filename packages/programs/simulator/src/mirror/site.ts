@@ -34,7 +34,7 @@ export interface SiteOptions {
 
 /** Each site has one link, to the other one. */
 const link = 'other';
-/** A node that was killed never responds. */
+/** The timeout of a request. It is needed because a node that was killed never responds. */
 const responseWithinMs = 3000;
 
 const security: MirrorContext['security'] = {
@@ -103,7 +103,7 @@ export class Site {
     return topicByName(this.image, name);
   }
 
-  /** Known only after `linkTo`. */
+  /** The open replicas of a partition on the running nodes. The list is empty before `linkTo`. */
   replicas(topic: string, index = 0): Partition[] {
     return [...this.#processes.values()]
       .flatMap(({ life, partitions }) => (life.ended ? [] : (partitions.topicNamed(topic)?.partitions[index] ?? [])))
@@ -143,7 +143,7 @@ export class Site {
       throw new Error(outcome.message);
   }
 
-  /** With `sourceTopicId`, the topic is a mirror. */
+  /** Creates a topic. With `sourceTopicId`, the topic is a mirror. */
   async create(
     name: string,
     configs: Readonly<Record<string, string>>,

@@ -22,9 +22,9 @@ export class SourcePartition {
   readonly topic: string;
   readonly index: number;
   readonly #isCompacted: boolean;
-  /** By offset and leader epoch, committed or not. */
+  /** All appended entries, committed or not, by offset and leader epoch. */
   readonly #appended = new Map<string, Entry>();
-  /** By offset. */
+  /** The committed entries, by offset. */
   readonly #committed: Entry[] = [];
   #writes = 0;
   #deletedEnd = 0;
@@ -92,7 +92,7 @@ export class SourcePartition {
     this.#followedEnd = this.#deletedEnd;
   }
 
-  /** The first fault of a replica of the mirror. From `copiedEnd` on, it has its own records. */
+  /** Compares a replica of the mirror with the source, and returns the first violation. From `copiedEnd` on, it has its own records. */
   check(copy: Contents, copiedEnd: number): Violation | undefined {
     const violation = (invariant: string, text: string): Violation => ({
       invariant,
@@ -132,7 +132,7 @@ export class SourcePartition {
     );
   }
 
-  /** Markers stay, because no run lasts for `delete.retention.ms`. */
+  /** Whether compaction may have removed this entry. Markers stay, because no run lasts for `delete.retention.ms`. */
   #mayBeCompacted(offset: number, entry: Entry, copiedEnd: number): boolean {
     if (!this.#isCompacted || entry.key === undefined) return false;
     if (this.#outcomeOf(offset, entry, copiedEnd) !== 'commit') return true;
@@ -141,7 +141,7 @@ export class SourcePartition {
     );
   }
 
-  /** Undefined if the transaction of the record is open at `endOffset`. */
+  /** `commit` or `abort` for the record's transaction; undefined if it is still open at `endOffset`. */
   #outcomeOf(offset: number, { transactionOf }: Entry, endOffset = Infinity): string | undefined {
     if (transactionOf === undefined) return 'commit';
     return this.#committed

@@ -19,7 +19,7 @@ export function valueOf(topic: string, count: number): string {
 
 export class Ledger {
   /** The records that the cluster must serve. */
-  readonly #owed = new Set<RecordId>();
+  readonly #expectedRecords = new Set<RecordId>();
   #count = 0;
 
   get acknowledgedRecords(): number {
@@ -27,18 +27,18 @@ export class Ledger {
   }
 
   acknowledged(offset: number, value: string): void {
-    this.#owed.add(`${offset}:${value}`);
+    this.#expectedRecords.add(`${offset}:${value}`);
     this.#count += 1;
   }
 
   /** A directory is taken out of service. Returns the records that are on none of the other disks, and no longer expects them. */
   excuseAllBut(held: readonly ReadonlySet<RecordId>[]): readonly RecordId[] {
-    const excused = [...this.#owed].filter((id) => !held.some((records) => records.has(id)));
-    for (const id of excused) this.#owed.delete(id);
+    const excused = [...this.#expectedRecords].filter((id) => !held.some((records) => records.has(id)));
+    for (const id of excused) this.#expectedRecords.delete(id);
     return excused;
   }
 
-  /** `served` has the records of all replicas, which must be in sync. */
+  /** Reports the acknowledged records that no replica has. `served` has the records of all replicas, which must be in sync. */
   check(served: readonly ReadonlySet<RecordId>[]): Violation | undefined {
     return lostFrom('the partitions', this.excuseAllBut(served));
   }

@@ -74,7 +74,7 @@ async function revert(site: Site): Promise<void> {
   await returnAfterOutage(site, () => site.victim.machine.revertTo(image));
 }
 
-/** As if the volume of the logs were not mounted. */
+/** The victim restarts without its logs, as if their volume were not mounted. */
 function missingLogs(site: Site): Promise<void> {
   return returnAfterOutage(site, () => site.await(site.victim.machine.disk.removeDirectory('/data/logs')));
 }
@@ -94,7 +94,9 @@ async function fullDisk(site: Site): Promise<void> {
   machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
 }
 
-/** A node of another cluster with the same cluster id and node id gets the `metadata.nodes` of this cluster. It must keep its records too. */
+/**
+ * A node of another cluster with the same cluster id and node id gets the `metadata.nodes` of this cluster. It must keep its records too.
+ */
 async function otherCluster(site: Site): Promise<void> {
   const { control, chance } = site.options;
   const other = new Site({
@@ -169,7 +171,7 @@ async function revertedVoter(site: Site): Promise<void> {
     control.report({ invariant: 'INV-COPY-3', message: `the committed topic ${name} is missing in the metadata` });
 }
 
-/** Nothing can keep the copy from leading then. It must give up when it meets the others, or the operator puts the newer directory back. */
+/** Starts the old copy while it is cut off, so it leads. It must stop when it reaches the others. The newer directory may then return. */
 async function leadWhileCutOff(site: Site, newer: DiskImage): Promise<void> {
   const { control } = site.options;
   const { machine, supervisor, host } = site.victim;
@@ -217,7 +219,7 @@ async function returnAfterOutage(site: Site, changeFiles: () => unknown): Promis
   }
 }
 
-/** `start`: that of the process, unless it runs. */
+/** Reports a violation unless the process stops as a duplicate. `start` is its pending start; undefined if it already runs. */
 async function mustStop(
   site: Site,
   { machine, host }: Member,

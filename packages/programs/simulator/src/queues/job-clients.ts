@@ -48,7 +48,7 @@ export class JobAdder extends JobClient {
     transactionTimeoutMs: 3_000,
   });
   #added = 0;
-  /** Until then, half of the steps try to, so that a short run has an aborted job too. */
+  /** Until the first abort, half of the steps use a transaction, so that even a short run has an aborted job. */
   #hasAborted = false;
 
   override get acknowledged(): number {
@@ -105,14 +105,14 @@ export class JobAdder extends JobClient {
 export class JobOperator extends JobClient {
   async step(): Promise<void> {
     const { random, queue } = this;
-    const known = [...this.setting.history.jobs.values()].filter(({ id }) => id !== undefined);
+    const addedJobs = [...this.setting.history.jobs.values()].filter(({ id }) => id !== undefined);
     await this.pause(100);
-    if (!this.isWorking() || known.length === 0) return;
+    if (!this.isWorking() || addedJobs.length === 0) return;
     if (random.chance(0.2)) await this.#cancelRunning();
-    const job = random.pick(known.slice(-12));
+    const job = random.pick(addedJobs.slice(-12));
     const id = job.id as string;
     const { state } = (await queue.getJob(id)) ?? {};
-    if (unfinished.includes(state)) await this.#checkTwin(job, known);
+    if (unfinished.includes(state)) await this.#checkNoUnfinishedDuplicate(job, addedJobs);
     if (state === 'dead' && job.options.customId === undefined && !job.requested.has('redrive')) {
       job.requested.add('redrive');
       if ((await queue.redrive(id)) > 0) this.context.history.tally.add('job redriven');
@@ -134,11 +134,11 @@ export class JobOperator extends JobClient {
     this.context.history.tally.add('running job cancelled');
   }
 
-  /** The job is unfinished, so the one before it with its id must have ended. */
-  async #checkTwin({ id, options }: TrackedJob, known: readonly TrackedJob[]): Promise<void> {
+  /** This job is unfinished, so the previous job with the same custom id must have ended. */
+  async #checkNoUnfinishedDuplicate({ id, options }: TrackedJob, addedJobs: readonly TrackedJob[]): Promise<void> {
     const offsetOf = (jobId = ''): number => Number(jobId.split('-')[1]);
     if (options.customId === undefined || options.keepOneMore === true) return;
-    const twin = known.findLast(
+    const twin = addedJobs.findLast(
       (other) => other.options.customId === options.customId && offsetOf(other.id) < offsetOf(id),
     );
     // A job behind an open transaction is not decided yet.

@@ -17,11 +17,11 @@ export interface TrackedJob {
   readonly requested: Set<'cancel' | 'promote' | 'redrive'>;
   /** When `cancel` has confirmed. */
   cancelledMs?: number;
-  /** The same with `active`. The attempt whose delivery was on its way may still begin, but no further one. */
+  /** When `cancel` with `active` has confirmed. An attempt whose delivery was in flight may still begin, but no later one. */
   abortedMs?: number;
   /** What `result` has returned during the faults. */
   awaited?: unknown;
-  /** From each final read. */
+  /** The job's status in each final read. */
   readonly ends: (JobStatus | undefined)[];
 }
 
@@ -33,7 +33,7 @@ export interface JobAttempt {
   /** The highest wall time until then. */
   readonly wallMs: number;
   endedMs: number;
-  /** Unique. */
+  /** The value that the handler returned, which is unique to this attempt. */
   result?: string;
 }
 
@@ -58,7 +58,7 @@ export class JobHistory {
     return job;
   }
 
-  /** A `keyConcurrency` of 1 means order by key. */
+  /** Returns all violations. A `keyConcurrency` of 1 means order by key. */
   check(keyConcurrency: number): Violation[] {
     const violations = [...this.violations];
     const violate: Violate = (invariant, { options, id }, message) =>

@@ -28,7 +28,7 @@ export class JobWorkload implements ClusterExtension {
   #context: Context | undefined;
   /** Listens from before the first job until the first final read. */
   #listening: Promise<Queue<string>> | undefined;
-  #reads = 0;
+  #finalReads = 0;
 
   /** A `keyConcurrency` of 1 means order by key. */
   constructor(keyConcurrency: number) {
@@ -71,18 +71,18 @@ export class JobWorkload implements ClusterExtension {
   /** Finishes all jobs, and looks each one up. After the loss of power, each must have the same end. */
   async readAll(context: Context): Promise<void> {
     const { history, options } = this.#setting;
-    this.#reads += 1;
+    this.#finalReads += 1;
     const listener = await this.#listening;
-    const queue = queueOf<string>(jobsTopic, `drainer-${this.#reads}`, context, options);
+    const queue = queueOf<string>(jobsTopic, `drainer-${this.#finalReads}`, context, options);
     workOn(queue, context, history, ({ key }) => (key === burstKey ? pause(context, 30) : Promise.resolve()));
     await this.#finishAll(context, queue);
-    if (this.#reads === 1) await this.#runBursts(context, queue);
+    if (this.#finalReads === 1) await this.#runBursts(context, queue);
     const jobs = [...history.jobs.values()].filter(({ id }) => id !== undefined);
     for (let from = 0; from < jobs.length; from += 50)
       await Promise.all(
         jobs
           .slice(from, from + 50)
-          .map(async (job) => job.ends.push(await persist(context, () => queue.getJob(job.id as string)))),
+          .map(async (job) => job.ends.push(await retryForever(context, () => queue.getJob(job.id as string)))),
       );
     // A call of the listener may still wait for its timeout.
     const isBehind = (): boolean =>
@@ -90,11 +90,11 @@ export class JobWorkload implements ClusterExtension {
         ({ id = '', ends: [end] }) =>
           history.events.get(id)?.at(-1)?.type !== (end?.state === 'dead' ? 'failed' : end?.state),
       );
-    for (let waits = 0; waits < 20 && this.#reads === 1 && isBehind(); waits += 1) await pause(context, 500);
+    for (let waits = 0; waits < 20 && this.#finalReads === 1 && isBehind(); waits += 1) await pause(context, 500);
     await Promise.all([queue.close(), listener?.close()]);
     for (const {
       ends: [end],
-    } of this.#reads === 1 ? jobs : []) {
+    } of this.#finalReads === 1 ? jobs : []) {
       context.history.tally.add(`job ${end?.state}`);
       if (end?.addedAt === undefined) context.history.tally.add('job deleted by retention');
     }
@@ -110,7 +110,7 @@ export class JobWorkload implements ClusterExtension {
     const { history, options } = this.#setting;
     const admin = new Admin(clientOptionsOf('listener', 'admin', context));
     const changes = Object.entries(retention).map(([name, value]) => ({ name, value, operation: 'set' as const }));
-    await persist(context, () => admin.alterConfigs({ type: 'topic', name: jobsTopic }, changes));
+    await retryForever(context, () => admin.alterConfigs({ type: 'topic', name: jobsTopic }, changes));
     await admin.close();
     const queue = queueOf<string>(jobsTopic, 'listener', context, options);
     const note = (event: QueueEvent): void => {
@@ -121,7 +121,7 @@ export class JobWorkload implements ClusterExtension {
           { ...event, seenMs: context.clock.monotonicMs() },
         ]);
     };
-    await persist(context, () => queue.listen(note));
+    await retryForever(context, () => queue.listen(note));
     this.#setting.isReady = true;
     return queue;
   }
@@ -140,7 +140,7 @@ export class JobWorkload implements ClusterExtension {
     await this.#runBurst(context, queue, undefined, 50);
   }
 
-  /** The last job is urgent. One whose `add` fails has no id and is not looked up, as in the faulty phase. */
+  /** Adds `length` jobs at once, of which the last is urgent, and waits until all have ended. A job whose `add` fails has no id. */
   async #runBurst(
     context: Context,
     queue: Queue<string>,
@@ -162,7 +162,7 @@ export class JobWorkload implements ClusterExtension {
   }
 
   async #finishAll(context: Context, queue: Queue<string>): Promise<void> {
-    while (!(await persist(context, () => this.#promoteAll(queue)))) await pause(context, 250);
+    while (!(await retryForever(context, () => this.#promoteAll(queue)))) await pause(context, 250);
   }
 
   /** Resolves with whether all jobs have ended. A clock that has gone back an hour would make delayed ones wait for that hour. */
@@ -179,8 +179,8 @@ export class JobWorkload implements ClusterExtension {
   }
 }
 
-/** The simulator ends a run whose cluster does not recover. */
-async function persist<Result>(context: Context, call: () => Promise<Result>): Promise<Result> {
+/** Repeats a call until it succeeds. It needs no limit, because the simulator ends a run whose cluster does not recover. */
+async function retryForever<Result>(context: Context, call: () => Promise<Result>): Promise<Result> {
   for (;;) {
     try {
       return await call();

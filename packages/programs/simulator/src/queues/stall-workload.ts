@@ -30,9 +30,9 @@ export class StallWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([[topic, partitions]]);
   readonly keys: ClusterExtension['keys'] = [partitionKey(topic, 0), partitionKey(topic, 1)];
   readonly #history = new StallHistory();
-  #reads = 0;
+  #finalReads = 0;
 
-  /** A job needs about four locks, one after another, to reach its limit. */
+  /** The run is longer than usual, because about four locks must expire, one after another, before a job exceeds `maxStalls`. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     return { ...new QueueWorkload({ orderByKey: true }).swarm(drawn), safetyMs: drawn.safetyMs + 14_000 };
   }
@@ -48,9 +48,12 @@ export class StallWorkload implements ClusterExtension {
 
   async readAll(context: Context): Promise<void> {
     const history = this.#history;
-    this.#reads += 1;
-    await drain(new WorkerProcess(`drainer-${this.#reads}`, context, history, () => Promise.resolve()).queue, context);
-    if (this.#reads > 1) return;
+    this.#finalReads += 1;
+    await drain(
+      new WorkerProcess(`drainer-${this.#finalReads}`, context, history, () => Promise.resolve()).queue,
+      context,
+    );
+    if (this.#finalReads > 1) return;
     for (const { hasCrashed } of history.starts) context.history.tally.add(hasCrashed ? 'job stalled' : 'job started');
     for (const _ of history.deaths) context.history.tally.add('job dead of stalls');
   }
@@ -81,7 +84,9 @@ class WorkerProcess {
     const { platform } = clientOptionsOf(name, `process of ${context.clock.monotonicMs()}`, context);
     this.queue = queueOf(topic, name, context, {
       ...options,
-      ...(platform && { platform: { ...platform, rpc: filteringRequests(platform.rpc, (one) => this.#sends(one)) } }),
+      ...(platform && {
+        platform: { ...platform, rpc: filteringRequests(platform.rpc, (one) => this.#observeRequest(one)) },
+      }),
     });
     const onError = (error: unknown, job: Job<Kind> | undefined): void => {
       context.timeline.note(name, `${job?.id ?? 'problem'}: ${messageOf(error)}`);
@@ -127,7 +132,7 @@ class WorkerProcess {
     if (this.#running.delete(start)) start.endedMs = this.#context.clock.monotonicMs();
   }
 
-  #sends({ outcomes }: WorkRequest): boolean {
+  #observeRequest({ outcomes }: WorkRequest): boolean {
     if (this.hasCrashed) return false;
     const { announcements } = this.#history;
     for (const { verdict, partition, startOffset, endOffset } of outcomes)

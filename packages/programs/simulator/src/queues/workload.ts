@@ -34,7 +34,7 @@ export class QueueWorkload implements ClusterExtension {
   readonly #history = new QueueHistory();
   readonly #jobOptions: QueueOptions;
   readonly #workersLive: boolean;
-  #reads = 0;
+  #finalReads = 0;
 
   /** With `workersLive`, no worker dies or loses a lock, and half of the jobs have one attempt. */
   constructor({ orderByKey, workersLive = false }: { readonly orderByKey: boolean; readonly workersLive?: boolean }) {
@@ -84,17 +84,20 @@ export class QueueWorkload implements ClusterExtension {
   /** Finishes all jobs, and reads the dead letters and the runs. After the loss of power, nothing may come again. */
   async readAll(context: Context): Promise<void> {
     const history = this.#history;
-    this.#reads += 1;
-    const client = `drainer-${this.#reads}`;
+    this.#finalReads += 1;
+    const client = `drainer-${this.#finalReads}`;
     const jobs = queueOf<JobData>(topic, client, context, this.#jobOptions);
     work(jobs, client, context, history, () => Promise.resolve());
     await drain(jobs, context);
-    const letters = queueOf<JobData>(`dlq.${topic}`, client, context, { deadLetterTopic: false, orderByKey: false });
-    letters.work(({ data, headers }) => {
+    const deadLetters = queueOf<JobData>(`dlq.${topic}`, client, context, {
+      deadLetterTopic: false,
+      orderByKey: false,
+    });
+    deadLetters.work(({ data, headers }) => {
       history.dead.add(data.name);
       history.attemptsOfDead.set(data.name, Number(headers['__dlq.errors.delivery.count']));
     });
-    await drain(letters, context);
+    await drain(deadLetters, context);
     const runs = queueOf<string>(runsTopic, client, context, { deadLetterTopic: false });
     runs.work(({ id, headers }) =>
       history.runs.set(id, {
@@ -102,14 +105,14 @@ export class QueueWorkload implements ClusterExtension {
         missed: Number(headers['ottla-missed-runs']),
       }),
     );
-    // A schedule that has stopped keeps the cluster from recovering.
+    // Wait for one more run of the schedule. If it has stopped, this loop never ends, and the final read fails by its timeout.
     const sinceMs = context.clock.wallMs();
     while (!history.hasRunSince(sinceMs) && (await runs.schedules().catch(() => undefined))?.length !== 0)
       await pause(context, recoveryCheckMs);
     while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryCheckMs);
     await drain(runs, context);
     const { tally } = context.history;
-    if (this.#reads > 1) return;
+    if (this.#finalReads > 1) return;
     for (const _ of history.added) tally.add('job added');
     for (const _ of history.dead) tally.add('job dead');
     for (const _ of history.runs) tally.add('schedule run');

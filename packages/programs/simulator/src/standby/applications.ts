@@ -10,7 +10,7 @@ import type { PairedSite, SiteClient } from './paired-site.ts';
 
 const writeEveryMs = 150;
 const slowWriteEveryMs = 400;
-/** A job that is active in a point waits for the end of its lock. */
+/** The lock is short, because a job that is active in a recovery point runs again only when its lock expires. */
 const queueOptions = { keepResults: '1h', lockDuration: '2s' } as const;
 
 export const drillPrefix = 'drill-';
@@ -32,7 +32,7 @@ export class Confirmed {
   readonly addedJobs: Map<string, number> = new Map();
   readonly finishedJobs: Map<string, number> = new Map();
 
-  /** What a point from this time must have. */
+  /** The confirmations before this time. A recovery point that was taken then must contain them. */
   before(wallMs: number): Confirmed {
     const kept = new Confirmed();
     for (const name of ['inputs', 'latest', 'addedJobs', 'finishedJobs'] as const)
@@ -54,7 +54,7 @@ interface ApplicationOptions {
 export class Applications {
   isWriting = true;
   readonly options: ApplicationOptions;
-  readonly #lives = new Set<Life>();
+  readonly #processes = new Set<Life>();
   #isKilled = false;
 
   constructor(options: ApplicationOptions) {
@@ -69,11 +69,11 @@ export class Applications {
 
   kill(): void {
     this.#isKilled = true;
-    for (const life of this.#lives) this.#end(life);
+    for (const life of this.#processes) this.#end(life);
   }
 
   #end(life: Life): void {
-    this.#lives.delete(life);
+    this.#processes.delete(life);
     life.end();
     void this.options.site.cluster.links.ended(life);
   }
@@ -83,7 +83,7 @@ export class Applications {
     const { site, control } = this.options;
     while (!this.#isKilled) {
       const life = new Life();
-      this.#lives.add(life);
+      this.#processes.add(life);
       const reason = await run(site.client(life)).then(() => undefined, messageOf);
       if (reason === undefined) return;
       control.timeline.note('client', reason);

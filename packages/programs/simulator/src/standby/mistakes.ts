@@ -20,7 +20,7 @@ const names: readonly Mistake['name'][] = [
   'same cluster id',
 ];
 
-/** Machines may be down afterwards. */
+/** Draws a mistake, and takes the copies of disks that it needs. Copying kills the machines, so they may be down afterwards. */
 export function prepareMistake(site: PairedSite, chance: SeededRandomness): Mistake {
   const name = chance.pick(names);
   const all = site.cluster.members.map(({ machine }) => machine);

@@ -1,4 +1,4 @@
-/** The faults of a link as a second site, planted into the points that a primary sends, and a standby that trusts every point. */
+/** Planted bugs of standby clusters: recovery points with the flaws of plain mirroring, and a standby that trusts every point. */
 import type { MetadataImage } from '@ottla/metadata-core';
 import type { SiteCut, TakeSitePointResponse } from '@ottla/rpc';
 import type { StandbyRules } from '@ottla/standby';

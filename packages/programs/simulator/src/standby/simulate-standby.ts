@@ -49,7 +49,7 @@ class StandbySimulation {
   #standby: PairedSite;
   #confirmed = new Confirmed();
   #applications: Applications | undefined;
-  #ids = 0;
+  #lastId = 0;
 
   constructor(options: StandbyOptions, plant: (() => StandbyPlant) | undefined) {
     const control = new RunControl(options);
@@ -106,25 +106,27 @@ class StandbySimulation {
     this.#applications = this.#start(this.#primary, this.#confirmed);
     await this.#standby.follow(this.#primary);
     await this.#withFaults('first copy', [this.#primary, this.#standby], () => Promise.resolve());
-    const operations = this.#onlyMistakes ? [] : [() => this.#switch(), () => this.#disaster(), () => this.#drill()];
+    const operations = this.#onlyMistakes
+      ? []
+      : [() => this.#plannedSwitch(), () => this.#disaster(), () => this.#drill()];
     const steps = [...operations, () => this.#mistake()];
     while (steps.length > 0) {
       await this.#control.pause(1000);
-      await this.#nextPoint();
+      await this.#waitForRecoveryPoint();
       await steps.splice(this.#chance.below(steps.length), 1)[0]?.();
     }
     await this.#untilExact(this.#applications);
-    await this.#nextPoint();
+    await this.#waitForRecoveryPoint();
     await this.#until('standby-equal', () => whyDifferent(this.#primary, this.#standby));
   }
 
-  async #switch(): Promise<void> {
+  async #plannedSwitch(): Promise<void> {
     const next = this.#standby;
     await this.#withFaults('switch', [this.#primary, next], async () => {
       await this.#command(next, 'primary', () => next.admin.standby.switchOver());
       this.#moveApplications();
     });
-    await this.#nextPoint();
+    await this.#waitForRecoveryPoint();
     if (this.#standby.image.standby?.setAside.size !== 0)
       this.#report('standby-switch', 'a planned switch has set records aside');
   }
@@ -135,7 +137,7 @@ class StandbySimulation {
     const next = this.#standby;
     const all = this.#confirmed;
     await this.#control.pause(this.#chance.between(0, 1500));
-    // The old site gives tokens until it is replaced. Soon after that, it has the revision of the new one.
+    // Track the old primary's highest revision, from which fencing tokens come. The new primary must start above it.
     let before = lost.image.coordination.revision;
     this.#control.onStep = () => {
       const { standby, coordination } = lost.image;
@@ -157,7 +159,7 @@ class StandbySimulation {
     });
     await lost.cluster.up();
     await this.#withFaults('way back', [lost, next], () => Promise.resolve());
-    await this.#nextPoint();
+    await this.#waitForRecoveryPoint();
     await this.#until('standby-set-aside', async () => {
       const kept = await valuesOf(next, 'inputs');
       const undone = [...all.inputs.keys()].filter((id) => !kept.includes(id)).length;
@@ -199,27 +201,27 @@ class StandbySimulation {
     const mistake = prepareMistake(site, this.#chance);
     await site.cluster.up();
     await this.#until('standby-liveness', () => this.#writeNewerTopic().then(() => undefined, messageOf));
-    await this.#nextPoint();
+    await this.#waitForRecoveryPoint();
     const step = `${mistake.name} on the ${isOnPrimary ? 'primary' : 'standby'}`;
     control.timeline.note('operator', step);
     this.#history.tally.add(step);
-    const inPoint = this.#confirmed.before(this.#standby.image.standby?.point?.takenAtMs ?? Infinity);
+    const confirmedInPoint = this.#confirmed.before(this.#standby.image.standby?.point?.takenAtMs ?? Infinity);
     const isForked = isOnPrimary && mistake.losesRecords;
     if (isForked) this.#applications?.kill();
     const correct = await mistake.make();
-    const ofFork = this.#confirmed.before(mistake.name === 'reverted site' ? preparedAtMs : 0);
+    const confirmedInFork = this.#confirmed.before(mistake.name === 'reverted site' ? preparedAtMs : 0);
     site.tryToStart();
-    if (isForked) this.#applications = this.#start(site, ofFork);
+    if (isForked) this.#applications = this.#start(site, confirmedInFork);
     await control.pause(mistakeMs);
     const isWell = site.cluster.members.every(({ supervisor }) => supervisor.isWell);
     const mustStop = isForked && isWell && mistake.name !== 'same cluster id';
     const isStopped = async (): Promise<boolean> => (await other.admin.standby.status()).isStopped;
     await this.#until('standby-stops', async () => {
-      const problem = await whyNotKept(other, inPoint.inputs.keys(), 'newer');
+      const problem = await whyNotKept(other, confirmedInPoint.inputs.keys(), 'newer');
       if (problem !== undefined) this.#fail('standby-mistake', `after a ${step}, ${problem}`);
       return !mustStop || (await isStopped()) ? undefined : `the standby has not stopped after a ${step}`;
     });
-    if (mustStop) return this.#decide(mistake, ofFork);
+    if (mustStop) return this.#resolveStoppedStandby(mistake, confirmedInFork);
     // A site may repair itself, for example when the other replicas fill a node with missing logs.
     if (!isWell || isForked || mistake.name === 'full disk' || mistake.name === 'same cluster id') correct();
     if (isForked) this.#applications?.kill();
@@ -234,11 +236,11 @@ class StandbySimulation {
     await producer.send({ topic: 'newer', value: 'newer' }).finally(() => producer.close());
   }
 
-  /** Takes one of the two ways out of a stop. `ofFork` is what the primary has confirmed in its second history. */
-  async #decide(mistake: Mistake, ofFork: Confirmed): Promise<void> {
+  /** Rewinds or promotes a standby that has stopped. `confirmedInFork` is what the primary has confirmed in its second history. */
+  async #resolveStoppedStandby(mistake: Mistake, confirmedInFork: Confirmed): Promise<void> {
     const site = this.#standby;
     if (mistake.name === 'reverted site' && this.#chance.chance(0.5)) {
-      this.#confirmed = ofFork;
+      this.#confirmed = confirmedInFork;
       await this.#withFaults('rewind', [this.#primary, site], () =>
         this.#until('standby-liveness', async () => {
           const reason = await site.admin.standby.rewind().then(() => 'the rewind has kept the topic', messageOf);
@@ -270,7 +272,7 @@ class StandbySimulation {
       confirmed,
       handledJobs,
       onlyWrites: this.#onlyMistakes,
-      nextId: () => `${prefix}${++this.#ids}`,
+      nextId: () => `${prefix}${++this.#lastId}`,
     });
   }
 
@@ -288,7 +290,7 @@ class StandbySimulation {
     });
   }
 
-  #nextPoint(): Promise<void> {
+  #waitForRecoveryPoint(): Promise<void> {
     const wallMs = this.#control.time.clock.wallMs();
     const site = this.#standby;
     return this.#until('standby-liveness', () =>

@@ -12,7 +12,7 @@ export interface Responses {
   readonly isFromBucket?: boolean;
 }
 
-/** The broker that takes itself for the leader. */
+/** A broker that is the leader according to its own metadata, which may be stale. */
 export interface Leader {
   readonly services: BrokerServices;
   readonly log: PartitionLog;
@@ -31,7 +31,7 @@ export class Twin {
     readonly currentLeaderEpoch: number;
   };
   /** The highest start that a leader has reported, and its epoch. An earlier leader may still report a lower one. */
-  #start = { offset: 0, leaderEpoch: 0 };
+  #highestStart = { offset: 0, leaderEpoch: 0 };
   /** The highest offset of a DeleteRecords request, whatever its outcome. */
   #requestedStart = 0;
 
@@ -58,7 +58,7 @@ export class Twin {
 
   /** Sends DeleteRecords for some of the oldest records. Resolves with whether it was acknowledged. */
   async deleteSome(leader: Leader, chance: SeededRandomness): Promise<boolean> {
-    const { offset } = this.#start;
+    const { offset } = this.#highestStart;
     const beforeOffset = offset + chance.below(1 + Math.floor(Math.max(0, this.log.endOffset - offset) / 2));
     this.#requestedStart = Math.max(this.#requestedStart, beforeOffset);
     const [result] = await leader.services.offsets.deleteRecords(nodeCaller, [
@@ -70,7 +70,7 @@ export class Twin {
 
   /** Why the start is higher than DeleteRecords and `retention.bytes` allow; undefined if it is not. */
   whyStartTooHigh(retentionBytes: number): string | undefined {
-    const { offset } = this.#start;
+    const { offset } = this.#highestStart;
     const bytes = [...this.#sizes].reduce((sum, [endOffset, size]) => sum + (endOffset > offset ? size : 0), 0);
     if (offset <= this.#requestedStart || bytes >= retentionBytes) return undefined;
     return `starts at ${offset} with ${bytes} bytes, but only the records before ${this.#requestedStart} were to be deleted`;
@@ -82,10 +82,12 @@ export class Twin {
    */
   async ask(leader: Leader, chance: SeededRandomness, atEnd = false): Promise<Responses | undefined> {
     const { log } = this;
-    const known = this.#start;
+    const previousStart = this.#highestStart;
     const start = await this.#startOn(leader);
-    if (start === undefined || (start < known.offset && leader.leaderEpoch < known.leaderEpoch)) return undefined;
-    if (start < known.offset) return { own: `the start ${start}`, expected: `at least ${known.offset}` };
+    if (start === undefined || (start < previousStart.offset && leader.leaderEpoch < previousStart.leaderEpoch))
+      return undefined;
+    if (start < previousStart.offset)
+      return { own: `the start ${start}`, expected: `at least ${previousStart.offset}` };
     this.#noteStart(start, leader);
     await log.sync();
     await log.deleteRecordsBefore(start as Offset);
@@ -115,7 +117,7 @@ export class Twin {
 
   /** The leader epochs of all offsets of a log that ends where the twin does. Without deletions also the producers. */
   historyOf(log: PartitionLog): string {
-    const { offset: start } = this.#start;
+    const { offset: start } = this.#highestStart;
     const epochs = Array.from({ length: this.log.endOffset - start }, (_, at) =>
       log.epochOfOffset((start + at) as Offset),
     );
@@ -127,7 +129,7 @@ export class Twin {
   }
 
   #noteStart(offset: number, { leaderEpoch }: Leader): void {
-    if (offset > this.#start.offset) this.#start = { offset, leaderEpoch };
+    if (offset > this.#highestStart.offset) this.#highestStart = { offset, leaderEpoch };
   }
 
   async #startOn({ services }: Leader): Promise<number | undefined> {

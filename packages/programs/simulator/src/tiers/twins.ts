@@ -1,4 +1,4 @@
-/** The twins of all tiered partitions of a run, and the rules that compare them with the cluster. */
+/** Compares each tiered partition of a run with its twin: an untiered log that has the same committed batches. */
 import type { PartitionIndex, Platform, TopicId } from '@ottla/base';
 import { openLogManager } from '@ottla/log';
 import { restoredLogSettings } from '@ottla/tiers';
@@ -15,7 +15,7 @@ export const agingTopic = 'topic-1';
 export const agingKey: PartitionKey = partitionKey(agingTopic, 0);
 export const tieredKeys: readonly PartitionKey[] = [...keysOf(ledgerTopic), ...keysOf(copiesTopic), agingKey];
 
-/** For each partition and final read. */
+/** The number of queries for each partition in each final read. */
 const finalQuestions = 6;
 /** A question that is repeated this often without faults must have a response. Until then, unused downloads may fill the small cache. */
 const attemptsMax = 20;

@@ -45,7 +45,7 @@ export class TiersWorkload extends TransactionWorkload {
   readonly #rules: TierRules | undefined;
   readonly #damaged = new Set<PartitionKey>();
   readonly #violations = new Map<string, string>();
-  readonly #restored = new Set<number>();
+  readonly #restoredPoints = new Set<number>();
   #world: { readonly store: VirtualObjectStore; readonly platform: Platform } | undefined;
   #members: () => readonly Member[] = () => [];
   #twins: Twins | undefined;
@@ -117,7 +117,7 @@ export class TiersWorkload extends TransactionWorkload {
     const violate = (invariant: string, message: string): void => this.#violate(invariant, message);
     const twins = new Twins({ context, members: this.#members, retentionBytes, violate });
     this.#twins = twins;
-    this.#world.store.fate = this.#fates(context, chance);
+    this.#world.store.fate = this.#drawRequestFaults(context, chance);
     await twins.open(this.#world.platform);
     for (let turn = 0; context.history.finalReads < 2; turn += 1) {
       await new Promise<void>((resolve) => void context.timers.after(turnMs, resolve));
@@ -127,7 +127,7 @@ export class TiersWorkload extends TransactionWorkload {
       const isTiered = node !== undefined && isAgingTiered(node.metadata.image());
       if (turn % 10 === 0 && !isTiered) void node?.metadata.submit(tieringCommand(retentionBytes));
       if (turn % 40 === 39 && isTiered) void twins.deleteSome();
-      if (turn % 60 === 59 && this.#restored.size < restoresMax - 1) void this.#restoreNewest(context);
+      if (turn % 60 === 59 && this.#restoredPoints.size < restoresMax - 1) void this.#restoreNewest(context);
       if (this.#hasFaults && chance.chance(0.02))
         this.#damage(chance.pick(tieredKeys), chance.pick(this.#members()), context);
       void twins.compare(chance.pick(tieredKeys));
@@ -135,7 +135,7 @@ export class TiersWorkload extends TransactionWorkload {
   }
 
   /** Single requests fail in all ways, and sometimes all of them fail for a while. */
-  #fates({ history, clock }: Context, chance: SeededRandomness): () => ObjectFate {
+  #drawRequestFaults({ history, clock }: Context, chance: SeededRandomness): () => ObjectFate {
     const [share, delayMsMax] = [chance.pick([0.02, 0.1, 0.25]), chance.pick([5, 60, 250])];
     const outageMs = clock.monotonicMs() + chance.between(1000, 15_000);
     return () => {
@@ -146,7 +146,9 @@ export class TiersWorkload extends TransactionWorkload {
     };
   }
 
-  /** As the scrubber reports it. The replica is then emptied and copied again. It happens once to a partition, with a full ISR. */
+  /**
+   * Marks a replica as damaged, as the scrubber would. It is then copied again. Each partition gets this once, and only with a full ISR.
+   */
   #damage(key: PartitionKey, member: Member, { history, timeline }: Context): void {
     const [state, log] = [stateOn(member, key), logOn(member, key)];
     if (log === undefined || (state?.isr.length ?? 0) < foundersCount || this.#damaged.has(key)) return;
@@ -158,7 +160,7 @@ export class TiersWorkload extends TransactionWorkload {
     log.noteDamage({ file: 'a segment', reason: 'a wrong checksum', endOffset: Number.MAX_SAFE_INTEGER });
   }
 
-  /** From a copy of the bucket, as if everything else were destroyed now. */
+  /** Restores the newest backup point from a copy of the bucket, as if everything else were destroyed now, and checks its transactions. */
   async #restoreNewest(context: Context): Promise<void> {
     if (this.#world === undefined) return;
     const { store, platform } = this.#world;
@@ -166,8 +168,8 @@ export class TiersWorkload extends TransactionWorkload {
     for (const [key, bytes] of store.objects) copy.objects.set(key, bytes);
     const backup = new Backup(copy, platform, 60_000);
     const point = (await backup.points()).at(-1);
-    if (point === undefined || this.#restored.has(point.id)) return;
-    this.#restored.add(point.id);
+    if (point === undefined || this.#restoredPoints.has(point.id)) return;
+    this.#restoredPoints.add(point.id);
     try {
       const history = new TransactionHistory();
       history.finalStates.push(await restoredState(backup, point.id, platform));

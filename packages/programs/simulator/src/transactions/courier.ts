@@ -18,7 +18,7 @@ export type Route = readonly [kind: 'partition' | 'group' | 'transaction', key: 
 export type Mischief = 'none' | 'prompt' | 'late';
 
 /** Errors after which the same call is repeated. */
-const passing: ReadonlySet<number> = new Set([
+const retriableErrors: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -55,8 +55,8 @@ export class Courier {
   async finalResponse<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
     const actor = this.#actor;
     for (let attempt = 1; attempt <= transactionAttemptsMax && !actor.isOver(); attempt += 1) {
-      const result = await this.#disturbed(route, call);
-      if (result !== undefined && !passing.has(result.errorCode)) return result;
+      const result = await this.#sendWithMischief(route, call);
+      if (result !== undefined && !retriableErrors.has(result.errorCode)) return result;
       await actor.pause(actor.random.between(1, 40 * attempt));
     }
     return undefined;
@@ -75,22 +75,25 @@ export class Courier {
     for (const connection of this.#connections.values()) connection.close();
   }
 
-  async #disturbed<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
+  async #sendWithMischief<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
     const { random, context } = this.#actor;
     if (this.#mischief === 'none' || random.chance(0.7)) return this.once(route, call);
     if (this.#mischief === 'prompt') {
       context.history.tally.add('doubled call');
-      const [result] = await Promise.all([this.once(route, call), this.#copy(route, call, random.between(0, 50))]);
+      const [result] = await Promise.all([
+        this.once(route, call),
+        this.#sendLateCopy(route, call, random.between(0, 50)),
+      ]);
       return result;
     }
-    void this.#copy(route, call, random.between(0, random.pick([50, 1000, lateCallMsMax])));
+    void this.#sendLateCopy(route, call, random.between(0, random.pick([50, 1000, lateCallMsMax])));
     const isDoubled = random.chance(0.7);
     context.history.tally.add(isDoubled ? 'doubled call' : 'delayed call');
     return isDoubled ? this.once(route, call) : undefined;
   }
 
-  /** On a connection of its own, so that it overtakes other calls, and arrives also after the end of its client. */
-  async #copy(route: Route, call: Call<Reply>, delayMs: number): Promise<void> {
+  /** Sends the call after a delay on a new connection, so that it can overtake other calls and outlive its client. */
+  async #sendLateCopy(route: Route, call: Call<Reply>, delayMs: number): Promise<void> {
     await this.#actor.pause(delayMs);
     if (this.#actor.context.phase() === 'over') return;
     let connection: KafkaClient | undefined;
@@ -110,7 +113,7 @@ export class Courier {
     const name = route.join(' ');
     let result: Result | undefined;
     try {
-      const host = this.#hosts.get(name) ?? (await this.#find(route));
+      const host = this.#hosts.get(name) ?? (await this.#findHost(route));
       this.#hosts.set(name, host);
       result = await connect(host).call(call);
       if (result.errorCode === ErrorCode.NONE) return result;
@@ -123,7 +126,7 @@ export class Courier {
     return result;
   }
 
-  async #find([kind, key]: Route): Promise<string> {
+  async #findHost([kind, key]: Route): Promise<string> {
     const { client, context } = this.#actor;
     const id =
       kind === 'partition'

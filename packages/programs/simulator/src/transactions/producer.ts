@@ -75,14 +75,14 @@ export class TransactionalProducer extends BaseActor {
     const parts = keys.map((key) => this.#write(transaction, key, aborts));
     if (keys.length === 0 || random.chance(0.5)) parts.push(this.#sendOffset(transaction));
     // Only a new epoch fences the writes that an abort overtakes.
-    const isHasty = aborts && this.#role.raisesEpoch && random.chance(0.5);
-    if (isHasty) await this.pause(random.between(1, 200));
-    const isWritten = !isHasty && (await Promise.all(parts)).every(Boolean);
+    const abortsBeforeWritesEnd = aborts && this.#role.raisesEpoch && random.chance(0.5);
+    if (abortsBeforeWritesEnd) await this.pause(random.between(1, 200));
+    const isWritten = !abortsBeforeWritesEnd && (await Promise.all(parts)).every(Boolean);
     if (random.chance(0.04)) await this.pause(transactionTimeoutMs + random.between(-1000, 1000));
-    // The coordinator must end what is open now.
+    // Leave the transaction open when the workload ends, so that the coordinator must abort it.
     if (!this.isWorking()) return;
     await this.#end(transaction, isWritten && !aborts);
-    // A call without success may still arrive, and must not find its epoch.
+    // A failed call may still arrive. Get a new epoch, so that it cannot join the next transaction.
     if (!this.#role.raisesEpoch && this.#courier.failures > failures) this.#needsInit = true;
     await this.#readOffset(this.#role.transactionalId);
   }

@@ -45,15 +45,15 @@ export class CommittedReader extends BaseActor {
     while (clock.monotonicMs() < untilMs) {
       const startedAt = history.moment();
       const before = [...this.#positions.values()].join();
-      const ends = await Promise.all(keys.map((key) => this.#poll(key, 1_000_000)));
+      const reachedEnds = await Promise.all(keys.map((key) => this.#poll(key, 1_000_000)));
       // A read from the bucket returns few batches.
-      if (ends.includes(false) && before !== [...this.#positions.values()].join()) {
+      if (reachedEnds.includes(false) && before !== [...this.#positions.values()].join()) {
         quietPasses = 0;
         continue;
       }
       const [copied, ...others] = await Promise.all([copiersGroup, ...groups].map((group) => this.#offsets(group)));
       const isQuiet =
-        !ends.includes(false) && !others.includes(undefined) && before === [...this.#positions.values()].join();
+        !reachedEnds.includes(false) && !others.includes(undefined) && before === [...this.#positions.values()].join();
       quietPasses = isQuiet && copied !== undefined ? quietPasses + 1 : 0;
       if (quietPasses < 2 || copied === undefined) {
         await this.pause(idlePauseMs);
@@ -88,7 +88,7 @@ export class CommittedReader extends BaseActor {
     if (reply?.errorCode !== ErrorCode.NONE) return false;
     const { lastStableOffset = 0, highWatermark = 0 } = reply;
     if (lastStableOffset < highWatermark) this.#history.blocked(`${key}@${lastStableOffset}`, clock.monotonicMs());
-    const records = this.#committed(key, reply);
+    const records = this.#takeCommitted(key, reply);
     if (records.length > 0) {
       this.note(`${key}: ${records.map(({ value, offset }) => `${value}@${offset}`).join(' ')}`);
       this.#records.get(key)?.push(...records);
@@ -97,8 +97,10 @@ export class CommittedReader extends BaseActor {
     return (this.#positions.get(key) ?? 0) >= highWatermark;
   }
 
-  /** Also moves the position. An aborted transaction lasts from its first offset to the next marker of its producer. */
-  #committed(key: PartitionKey, data: Partial<FetchResponsePartitionData>): PolledRecord[] {
+  /**
+   * Returns the committed records and moves the position. An aborted transaction lasts from its first offset to its producer's next marker.
+   */
+  #takeCommitted(key: PartitionKey, data: Partial<FetchResponsePartitionData>): PolledRecord[] {
     const bytes = data.records ?? new Uint8Array(0);
     const position = this.#positions.get(key) ?? 0;
     const records: PolledRecord[] = [];

@@ -15,17 +15,17 @@ const configs: readonly (readonly [name: string, values: readonly string[]])[] =
 
 export class Administrator extends BaseActor {
   #serial = 0;
-  readonly #own: string[] = [];
+  readonly #createdTopics: string[] = [];
 
   override async step(): Promise<void> {
     if (!this.isWorking()) return;
     await this.pause(this.random.between(50, 800));
     if (!this.isWorking()) return;
-    const does = this.random.pick(['records', 'config', 'create', 'auto', 'delete'] as const);
-    if (does === 'records') await this.#deleteRecords();
-    else if (does === 'config') await this.#configure();
-    else if (does === 'create') await this.#create();
-    else if (does === 'auto') await this.#autoCreate();
+    const action = this.random.pick(['records', 'config', 'create', 'auto', 'delete'] as const);
+    if (action === 'records') await this.#deleteRecords();
+    else if (action === 'config') await this.#configure();
+    else if (action === 'create') await this.#create();
+    else if (action === 'auto') await this.#autoCreate();
     else await this.#delete();
   }
 
@@ -74,9 +74,9 @@ export class Administrator extends BaseActor {
   }
 
   async #delete(): Promise<void> {
-    if (this.#own.length < 2) return;
-    const topic = this.random.pick(this.#own);
-    this.#own.splice(this.#own.indexOf(topic), 1);
+    if (this.#createdTopics.length < 2) return;
+    const topic = this.random.pick(this.#createdTopics);
+    this.#createdTopics.splice(this.#createdTopics.indexOf(topic), 1);
     this.context.catalog.remove(topic);
     this.context.history.deletedTopics.add(topic);
     this.note(`deletes ${topic}`);
@@ -85,7 +85,7 @@ export class Administrator extends BaseActor {
   }
 
   #use(topic: string, partitions: number): void {
-    this.#own.push(topic);
+    this.#createdTopics.push(topic);
     this.context.catalog.add(topic, partitions);
     this.note(`uses ${partitionKey(topic, partitions)}`);
   }

@@ -22,7 +22,7 @@ export class ClusterClient {
   readonly #leaders = new Map<PartitionKey, KafkaClient>();
   #coordinator: KafkaClient | undefined;
   /** The index of the broker for requests that each broker can serve. */
-  #turn = 0;
+  #anyBrokerIndex = 0;
 
   constructor({ hosts, ...options }: ClusterClientOptions) {
     this.#brokers = hosts.map((host) => {
@@ -31,7 +31,7 @@ export class ClusterClient {
         host,
         port: kafkaPort,
         onDropped: () => {
-          this.#dropped(broker);
+          this.#onConnectionLost(broker);
         },
       });
       return broker;
@@ -40,12 +40,12 @@ export class ClusterClient {
 
   /** Sends a request that any broker can serve. */
   call<Result>(call: Call<Result>): Promise<Result> {
-    return this.#any.call(call);
+    return this.#anyBroker.call(call);
   }
 
   /** Sends a request to the coordinator of the group. Before it is known, any broker gets the request. */
   callCoordinator<Result>(call: Call<Result>): Promise<Result> {
-    return (this.#coordinator ?? this.#any).call(call);
+    return (this.#coordinator ?? this.#anyBroker).call(call);
   }
 
   /** The broker with this id coordinates the group; undefined if that is unknown. */
@@ -56,12 +56,12 @@ export class ClusterClient {
   /** Finds the leaders of these partitions and connects to them. Partitions without a leader remain unknown. */
   async prepare(keys: Iterable<PartitionKey>): Promise<void> {
     if (this.#brokers.length === 1) {
-      await this.#any.connect();
+      await this.#anyBroker.connect();
       return;
     }
     const wanted = [...new Set(keys)];
     const unknown = wanted.filter((key) => !this.#leaders.has(key));
-    if (unknown.length > 0) await this.#learn([...new Set(unknown.map(topicOf))]);
+    if (unknown.length > 0) await this.#fetchLeaders([...new Set(unknown.map(topicOf))]);
     const brokers = new Set(wanted.flatMap((key) => this.#leaders.get(key) ?? []));
     // The partitions of a broker that cannot be reached have to wait.
     await Promise.allSettled([...brokers].map((broker) => broker.connect()));
@@ -69,7 +69,7 @@ export class ClusterClient {
 
   /** The broker that leads the partition, as far as this client knows. */
   leaderOf(key: PartitionKey): KafkaClient | undefined {
-    return this.#brokers.length === 1 ? this.#any : this.#leaders.get(key);
+    return this.#brokers.length === 1 ? this.#anyBroker : this.#leaders.get(key);
   }
 
   /** The leader has refused a request, because it no longer is the leader. */
@@ -81,13 +81,13 @@ export class ClusterClient {
     for (const broker of this.#brokers) broker.close();
   }
 
-  get #any(): KafkaClient {
-    const broker = this.#brokers[this.#turn % this.#brokers.length];
+  get #anyBroker(): KafkaClient {
+    const broker = this.#brokers[this.#anyBrokerIndex % this.#brokers.length];
     if (broker === undefined) throw new Error('a cluster has a broker');
     return broker;
   }
 
-  async #learn(topics: readonly string[]): Promise<void> {
+  async #fetchLeaders(topics: readonly string[]): Promise<void> {
     const metadata = await this.call(metadataCall(topics, false));
     for (const { name, partitions } of metadata.topics) {
       for (const { partitionIndex, leaderId, errorCode } of partitions) {
@@ -98,8 +98,8 @@ export class ClusterClient {
     }
   }
 
-  #dropped(broker: KafkaClient): void {
-    if (broker === this.#any) this.#turn += 1;
+  #onConnectionLost(broker: KafkaClient): void {
+    if (broker === this.#anyBroker) this.#anyBrokerIndex += 1;
     if (broker === this.#coordinator) this.#coordinator = undefined;
     for (const [key, leader] of this.#leaders) if (leader === broker) this.#leaders.delete(key);
   }

@@ -48,7 +48,7 @@ async function beginnings(client: ClusterClient, catalog: Catalog): Promise<Map<
   const { topics } = await client.call(metadataCall(null, false));
   const positions = new Map<PartitionKey, number>();
   for (const { name, partitions, errorCode, isInternal } of topics) {
-    // The records of the consumer groups are those of the broker.
+    // Skip internal topics: the brokers write their records, so no send in the history matches them.
     if (isInternal) continue;
     if (name === null || errorCode !== ErrorCode.NONE || catalog.isHidden(name)) continue;
     for (const { partitionIndex } of partitions) positions.set(partitionKey(name, partitionIndex), 0);

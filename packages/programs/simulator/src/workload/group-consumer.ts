@@ -1,7 +1,7 @@
 /**
  * A consumer of the SDK that is a member of a group. It commits what it has read, and only that. So each record below a committed
  * offset was returned to a member, and each new owner of a partition finds the last committed offset. A member either polls and commits
- * itself, or processes records by key in `run` and lets the SDK commit.
+ * itself, or processes records in `run` and lets the SDK commit.
  */
 import { messageOf } from '@ottla/base';
 import { Consumer, serdes, type TopicPartition } from '@ottla/consumer';
@@ -18,18 +18,19 @@ const groupId = 'readers';
 
 export class GroupConsumer extends BaseActor {
   readonly #consumer: Consumer<string | null, string | null>;
-  /** Increases with every change of the assigned partitions. */
+  /** Tags each poll in the history. The checkers expect increasing offsets only among polls with the same value. */
   #assignment = 0;
   #isSubscribed = false;
-  readonly #runs: boolean;
+  /** True: the member calls `run` and the SDK commits. False: the member polls and commits itself. */
+  readonly #usesEachRecord: boolean;
   /** The next offset of each partition from which records were returned since the last commit. */
-  readonly #read = new Map<PartitionKey, number>();
+  readonly #uncommittedOffsets = new Map<PartitionKey, number>();
 
   constructor(name: string, context: Context) {
     super(name, context);
     const { clock, timers, tools } = context;
     const rpc = context.rpcOf(name);
-    this.#runs = this.random.chance(0.5);
+    this.#usesEachRecord = this.random.chance(0.5);
     this.#consumer = new Consumer<string | null, string | null>({
       bootstrapServers: context.brokers.bootstrapServers,
       clientId: name,
@@ -38,7 +39,7 @@ export class GroupConsumer extends BaseActor {
       valueDeserializer: serdes.string,
       groupId,
       sessionTimeoutMs: 2 * groupSessionMs,
-      enableAutoCommit: this.#runs,
+      enableAutoCommit: this.#usesEachRecord,
       autoCommitIntervalMs: 200,
       autoOffsetReset: 'earliest',
       isolationLevel: 'read_uncommitted',
@@ -60,7 +61,7 @@ export class GroupConsumer extends BaseActor {
 
   override async step(): Promise<void> {
     if (!this.#isSubscribed) this.#subscribe();
-    if (this.#runs) return this.#runForAWhile();
+    if (this.#usesEachRecord) return this.#runForAWhile();
     const records = await this.#consumer.poll(this.random.pick([0, 50, 300]));
     if (this.isKilled) return;
     const values = new Map<PartitionKey, { readonly offset: number; readonly value: string }[]>();
@@ -69,13 +70,13 @@ export class GroupConsumer extends BaseActor {
       const found = values.get(key) ?? [];
       values.set(key, found);
       found.push({ offset, value: textValue(name ?? '', value ?? '') });
-      this.#read.set(key, offset + 1);
+      this.#uncommittedOffsets.set(key, offset + 1);
     }
-    for (const [key, found] of values) this.#note(key, found);
-    if (this.#read.size > 0 && this.random.chance(0.5)) await this.#commit();
+    for (const [key, found] of values) this.#recordPoll(key, found);
+    if (this.#uncommittedOffsets.size > 0 && this.random.chance(0.5)) await this.#commit();
   }
 
-  /** Only finished records count as returned, also after a kill, because `close` commits them. */
+  /** Adds a record to the history when its handler finishes. It does so even after a kill, because `close` still commits the record. */
   async #runForAWhile(): Promise<void> {
     const consumer = this.#consumer;
     await runForAWhile(this, consumer, {
@@ -84,12 +85,12 @@ export class GroupConsumer extends BaseActor {
       eachRecord: async (record) => {
         if (!(await isFinished(this, consumer, record))) return;
         const { topic, partition, offset, key: name, value } = record;
-        // Records of different keys have no order.
+        // Records of different keys may finish in any order. A new assignment number for each one exempts them from the order check.
         this.#assignment += 1;
-        this.#note(partitionKey(topic, partition), [{ offset, value: textValue(name ?? '', value ?? '') }]);
+        this.#recordPoll(partitionKey(topic, partition), [{ offset, value: textValue(name ?? '', value ?? '') }]);
       },
     });
-    if (!this.isKilled) await this.#readOffsets(consumer.assignment());
+    if (!this.isKilled) await this.#recordCommittedOffsets(consumer.assignment());
   }
 
   #subscribe(): void {
@@ -97,19 +98,19 @@ export class GroupConsumer extends BaseActor {
     if (topics.length === 0) return;
     this.#isSubscribed = true;
     this.#consumer.subscribe(topics, {
-      assigned: (partitions) => this.#assigned(partitions),
-      revoked: (partitions) => this.#dropped(partitions),
-      lost: (partitions) => this.#dropped(partitions),
+      assigned: (partitions) => this.#onAssigned(partitions),
+      revoked: (partitions) => this.#onPartitionsRemoved(partitions),
+      lost: (partitions) => this.#onPartitionsRemoved(partitions),
     });
   }
 
-  /** Records the offsets at which this member continues. */
-  async #assigned(partitions: readonly TopicPartition[]): Promise<void> {
+  /** Adds the committed offsets, at which this member continues, to the history. */
+  async #onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
     this.#assignment += 1;
-    await this.#readOffsets(partitions);
+    await this.#recordCommittedOffsets(partitions);
   }
 
-  async #readOffsets(partitions: readonly TopicPartition[]): Promise<void> {
+  async #recordCommittedOffsets(partitions: readonly TopicPartition[]): Promise<void> {
     const { history } = this.context;
     if (partitions.length === 0) return;
     const startedAt = history.moment();
@@ -127,27 +128,27 @@ export class GroupConsumer extends BaseActor {
     }
   }
 
-  #dropped(partitions: readonly TopicPartition[]): void {
+  #onPartitionsRemoved(partitions: readonly TopicPartition[]): void {
     this.#assignment += 1;
-    for (const { topic, partition } of partitions) this.#read.delete(partitionKey(topic, partition));
+    for (const { topic, partition } of partitions) this.#uncommittedOffsets.delete(partitionKey(topic, partition));
   }
 
   async #commit(): Promise<void> {
     const { history } = this.context;
-    const offsets = [...this.#read];
+    const offsets = [...this.#uncommittedOffsets];
     const startedAt = history.moment();
     await this.#consumer.commit(
       offsets.map(([key, offset]) => ({ topic: topicOf(key), partition: indexOf(key), offset })),
     );
     if (this.isKilled) return;
     const endedAt = history.moment();
-    this.#read.clear();
+    this.#uncommittedOffsets.clear();
     for (const [key, offset] of offsets)
       history.offsets.push({ kind: 'committed', member: this.name, key, offset, startedAt, endedAt });
     this.note(`committed ${offsets.map((entry) => entry.join('@')).join(' ')}`);
   }
 
-  #note(key: PartitionKey, records: readonly { readonly offset: number; readonly value: string }[]): void {
+  #recordPoll(key: PartitionKey, records: readonly { readonly offset: number; readonly value: string }[]): void {
     const position = records[0]?.offset ?? 0;
     this.context.history.poll({
       consumer: this.name,
@@ -155,8 +156,10 @@ export class GroupConsumer extends BaseActor {
       key,
       position,
       records,
+      // `poll` does not return the bounds of the log. These values turn their checks off.
       logStart: -1,
       highWatermark: Number.MAX_SAFE_INTEGER,
+      // 0 marks a read during the workload, as opposed to a final read.
       finalRead: 0,
       group: groupId,
     });

@@ -1,5 +1,5 @@
 /**
- * A member of a consumer group. It counts instead of reading: each commit is one record further. So a committed offset
+ * A member of a consumer group. It reads no records, but raises its offsets by 1 with each commit. So a committed offset
  * that is lost or goes back is visible to the next member that reads it.
  *
  *   joining ── assignment ──▶ reading the offsets ──▶ committing ── rebalance, fenced ──▶ joining
@@ -79,13 +79,13 @@ abstract class GroupMember extends BaseActor {
     for (const { partitionIndex, committedOffset } of found) {
       const offset = Math.max(committedOffset, 0);
       this.positions.set(partitionIndex, offset);
-      this.#remember('read', partitionIndex, offset, startedAt);
+      this.#recordOffset('read', partitionIndex, offset, startedAt);
     }
     this.isStable = true;
     this.note(`generation ${this.generation}: ${[...this.positions].map((entry) => entry.join('@')).join(' ')}`);
   }
 
-  /** The group continues without this member, or needs it to join again. */
+  /** Handles an error from the coordinator: the member must join again, and may lose its partitions and its id. */
   refused(code: number): void {
     this.note(nameOf(code));
     this.isStable = false;
@@ -109,14 +109,14 @@ abstract class GroupMember extends BaseActor {
     let refusal: number = ErrorCode.NONE;
     for (const { partitionIndex, errorCode } of topics[0]?.partitions ?? []) {
       if (errorCode === ErrorCode.NONE)
-        this.#remember('committed', partitionIndex, offsets.get(partitionIndex) ?? 0, startedAt);
+        this.#recordOffset('committed', partitionIndex, offsets.get(partitionIndex) ?? 0, startedAt);
       else refusal = errorCode;
     }
     if (refusal === ErrorCode.NONE) this.#commits += 1;
     else this.refused(refusal);
   }
 
-  #remember(kind: 'read' | 'committed', partition: number, offset: number, startedAt: number): void {
+  #recordOffset(kind: 'read' | 'committed', partition: number, offset: number, startedAt: number): void {
     const { history } = this.context;
     const key = partitionKey(groupTopic, partition);
     history.offsets.push({ kind, member: this.name, key, offset, startedAt, endedAt: history.moment() });
@@ -166,24 +166,24 @@ export class ClassicMember extends GroupMember {
 /** A member with server-side assignment. */
 export class AssignedMember extends GroupMember {
   #topicId: TopicId | undefined;
-  #mustReport = true;
+  #mustReportOwned = true;
 
   override async join(): Promise<void> {
     if (this.memberId === '') this.memberId = `${this.name}-${this.random.below(1_000_000)}`;
     this.#topicId ??= topicIdsOf(await this.client.call(metadataCall([groupTopic], false))).get(groupTopic);
     if (this.generation === 0) this.positions.clear();
-    this.#mustReport = true;
+    this.#mustReportOwned = true;
     await this.beat();
   }
 
   override async beat(): Promise<void> {
     if (this.#topicId === undefined) return;
-    const owned = this.#mustReport ? [...this.positions.keys()] : undefined;
+    const owned = this.#mustReportOwned ? [...this.positions.keys()] : undefined;
     let response: ConsumerGroupHeartbeatResponse;
     try {
       response = await this.client.callCoordinator(consumerHeartbeatCall(this, this.#topicId, owned));
     } catch (error) {
-      this.#mustReport = true;
+      this.#mustReportOwned = true;
       throw error;
     }
     if (response.errorCode !== ErrorCode.NONE) {
@@ -191,7 +191,7 @@ export class AssignedMember extends GroupMember {
       return;
     }
     this.generation = response.memberEpoch;
-    this.#mustReport = response.assignment !== null;
+    this.#mustReportOwned = response.assignment !== null;
     if (response.assignment === null) this.isStable = true;
     else await this.take(response.assignment.topicPartitions.flatMap(({ partitions }) => partitions));
   }

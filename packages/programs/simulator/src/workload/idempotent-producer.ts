@@ -17,6 +17,7 @@ interface Identity {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly sequences: Map<PartitionKey, number>;
+  /** Numbers the producer ids of this client from 1. The history treats each as a separate producer. */
   readonly life: number;
 }
 
@@ -26,12 +27,12 @@ interface Outstanding {
   attempts: number;
 }
 
-/** The result of one attempt. */
+/** The result of one attempt. `code` is undefined if there was no response. */
 type Attempt = { readonly batch: Outstanding; readonly code: ErrorCode | undefined; readonly baseOffset: number };
 
 export class IdempotentProducer extends BaseActor {
   #identity: Identity | undefined;
-  #lives = 0;
+  #identityCount = 0;
   #outstanding: Outstanding[] = [];
   #serial = 0;
   #acknowledged = 0;
@@ -41,31 +42,31 @@ export class IdempotentProducer extends BaseActor {
   }
 
   override async step(): Promise<void> {
-    if (this.isWorking() && this.random.chance(0.01)) this.#restart('has had enough');
+    if (this.isWorking() && this.random.chance(0.01)) this.#abandonIdentity('has had enough');
     this.#identity ??= await this.#initialise();
     if (this.isOver()) return;
-    if (this.isWorking()) this.#fill(this.#identity);
-    if (this.#outstanding.length > 0) await this.#round();
+    if (this.isWorking()) this.#addBatches(this.#identity);
+    if (this.#outstanding.length > 0) await this.#sendOutstanding();
   }
 
   async #initialise(): Promise<Identity> {
     const { producerId, producerEpoch, errorCode } = await this.client.call(initProducerIdCall());
     if (errorCode !== ErrorCode.NONE)
       throw new CallFailed(`no producer id: ${describeError(errorCode as ErrorCode).name}`, true);
-    this.#lives += 1;
+    this.#identityCount += 1;
     this.note(`has producer id ${producerId}:${producerEpoch}`);
     this.context.history.grants.push({ producer: this.name, producerId, producerEpoch });
-    return { producerId, producerEpoch, sequences: new Map(), life: this.#lives };
+    return { producerId, producerEpoch, sequences: new Map(), life: this.#identityCount };
   }
 
   /** Adds new batches up to a random number in flight. */
-  #fill(identity: Identity): void {
+  #addBatches(identity: Identity): void {
     const depth = this.random.between(1, batchesInFlightMax);
     const { keys } = this.context.catalog;
-    while (this.#outstanding.length < depth && keys.length > 0) this.#outstanding.push(this.#make(identity, keys));
+    while (this.#outstanding.length < depth && keys.length > 0) this.#outstanding.push(this.#newBatch(identity, keys));
   }
 
-  #make(identity: Identity, keys: readonly PartitionKey[]): Outstanding {
+  #newBatch(identity: Identity, keys: readonly PartitionKey[]): Outstanding {
     const { swarm, history, clock, tools } = this.context;
     const key = this.random.pick(keys);
     const count = this.random.between(1, swarm.batchRecordsMax);
@@ -98,26 +99,26 @@ export class IdempotentProducer extends BaseActor {
   }
 
   /** Sends all unacknowledged batches in order, and handles all responses. */
-  async #round(): Promise<void> {
+  async #sendOutstanding(): Promise<void> {
     await this.client.prepare(this.#outstanding.map(({ operation }) => operation.key));
     const attempts = await Promise.all(this.#outstanding.map((batch) => this.#attempt(batch)));
     if (this.isKilled) return;
-    const behind = new Set<PartitionKey>();
-    const left: Outstanding[] = [];
+    const blockedPartitions = new Set<PartitionKey>();
+    const toRetry: Outstanding[] = [];
     let mustRestart = false;
     for (const attempt of attempts) {
-      const attemptOutcome = this.#attemptOutcomeOf(attempt, behind);
-      if (attemptOutcome === 'again') left.push(attempt.batch);
-      if (attemptOutcome !== 'done') behind.add(attempt.batch.operation.key);
+      const attemptOutcome = this.#attemptOutcomeOf(attempt, blockedPartitions);
+      if (attemptOutcome === 'again') toRetry.push(attempt.batch);
+      if (attemptOutcome !== 'done') blockedPartitions.add(attempt.batch.operation.key);
       mustRestart ||= attemptOutcome === 'lost';
     }
-    this.#outstanding = left;
-    if (mustRestart) this.#restart('was refused');
-    else if (left.length > 0) await this.pause(this.random.between(10, 150));
+    this.#outstanding = toRetry;
+    if (mustRestart) this.#abandonIdentity('was refused');
+    else if (toRetry.length > 0) await this.pause(this.random.between(10, 150));
   }
 
-  /** Handles a response. `behind` has the partitions in which an earlier batch of this round was not stored. */
-  #attemptOutcomeOf(attempt: Attempt, behind: ReadonlySet<PartitionKey>): 'done' | 'again' | 'lost' {
+  /** Handles a response. `blockedPartitions` have an earlier batch that was not stored. `lost`: the producer needs a new id. */
+  #attemptOutcomeOf(attempt: Attempt, blockedPartitions: ReadonlySet<PartitionKey>): 'done' | 'again' | 'lost' {
     const { batch, code, baseOffset } = attempt;
     const { operation } = batch;
     const [value = ''] = operation.values;
@@ -134,7 +135,7 @@ export class IdempotentProducer extends BaseActor {
     this.note(`${name} for ${value} to ${operation.key}`);
     const isGone = !this.context.catalog.topics.includes(topicOf(operation.key));
     if (isGone) return 'done';
-    if (code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && behind.has(operation.key)) return 'again';
+    if (code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && blockedPartitions.has(operation.key)) return 'again';
     if (retriable) return 'again';
     // After jumps of the wall clock, the timestamps of a batch can be too far from the time of the broker.
     if (code !== ErrorCode.INVALID_TIMESTAMP)
@@ -160,7 +161,7 @@ export class IdempotentProducer extends BaseActor {
     }
   }
 
-  #restart(why: string): void {
+  #abandonIdentity(why: string): void {
     this.note(why);
     this.#identity = undefined;
     this.#outstanding = [];

@@ -52,14 +52,14 @@ export class PlainProducer extends BaseActor {
       const { responses } = await leader.call(produceCall(input));
       const result = responses[0]?.partitionResponses[0];
       if (this.isKilled || result === undefined) return true;
-      return this.#take(operation, result.errorCode as ErrorCode, result.baseOffset);
+      return this.#handleResponse(operation, result.errorCode as ErrorCode, result.baseOffset);
     } catch (error) {
       if (error instanceof CallFailed) return false;
       throw error;
     }
   }
 
-  #take(operation: SendOperation, code: ErrorCode, baseOffset: number): boolean {
+  #handleResponse(operation: SendOperation, code: ErrorCode, baseOffset: number): boolean {
     const [value = ''] = operation.values;
     const { name, retriable } = describeError(code);
     if (code !== ErrorCode.NONE) {

@@ -29,17 +29,17 @@ export interface ReaderOptions {
 }
 
 /** The first version of Fetch with topic ids. */
-const idsFrom = 13;
+const firstVersionWithTopicIds = 13;
 
 /** A reader with assigned partitions. */
 export class Reader {
   readonly #options: ReaderOptions;
   readonly #positions = new Map<PartitionKey, number>();
-  readonly #ends = new Map<PartitionKey, number>();
-  /** Partitions whose position is out of range. The error contains no valid one. */
+  readonly #highWatermarks = new Map<PartitionKey, number>();
+  /** Partitions whose position is out of range. The error has no valid offset, so `#goToStart` asks for one. */
   readonly #outOfRange: PartitionKey[] = [];
   #assignment = 0;
-  #ids: ReadonlyMap<string, TopicId> = new Map();
+  #topicIds: ReadonlyMap<string, TopicId> = new Map();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -52,7 +52,7 @@ export class Reader {
   /** Whether every partition was read up to the last known high watermark. */
   get isAtEnd(): boolean {
     return [...this.#positions].every(([key, position]) => {
-      const end = this.#ends.get(key);
+      const end = this.#highWatermarks.get(key);
       return end !== undefined && position >= end;
     });
   }
@@ -61,11 +61,11 @@ export class Reader {
   async assign(positions: ReadonlyMap<PartitionKey, number>): Promise<void> {
     const topics = [...new Set([...positions.keys()].map(topicOf))];
     const metadata = await this.#options.client.call(metadataCall(topics, false));
-    this.#ids = topicIdsOf(metadata);
+    this.#topicIds = topicIdsOf(metadata);
     this.#assignment += 1;
     this.#positions.clear();
-    this.#ends.clear();
-    for (const [key, position] of positions) if (this.#ids.has(topicOf(key))) this.#positions.set(key, position);
+    this.#highWatermarks.clear();
+    for (const [key, position] of positions) if (this.#topicIds.has(topicOf(key))) this.#positions.set(key, position);
   }
 
   /** Removes a partition, for example after its topic was deleted. */
@@ -91,23 +91,30 @@ export class Reader {
   }
 
   async #fetch(leader: KafkaClient, requested: ReadonlyMap<PartitionKey, number>, form: FetchForm): Promise<number> {
-    const { responses, errorCode } = await leader.call(fetchCall(requestOf(requested, this.#ids, form), form.version));
+    const { responses, errorCode } = await leader.call(
+      fetchCall(requestOf(requested, this.#topicIds, form), form.version),
+    );
     if (errorCode !== ErrorCode.NONE) this.#note(`fetch: ${describeError(errorCode as ErrorCode).name}`);
-    const names = new Map([...this.#ids].map(([name, id]) => [id, name]));
+    const names = new Map([...this.#topicIds].map(([name, id]) => [id, name]));
     let records = 0;
     for (const { topic, topicId, partitions } of responses) {
-      const name = form.version >= idsFrom ? names.get(topicId) : topic;
+      const name = form.version >= firstVersionWithTopicIds ? names.get(topicId) : topic;
       if (name === undefined) continue;
-      for (const data of partitions) records += this.#take(partitionKey(name, data.partitionIndex), data, requested);
+      for (const data of partitions)
+        records += this.#handlePartition(partitionKey(name, data.partitionIndex), data, requested);
     }
     return records;
   }
 
-  #take(key: PartitionKey, data: FetchResponsePartitionData, requested: ReadonlyMap<PartitionKey, number>): number {
+  #handlePartition(
+    key: PartitionKey,
+    data: FetchResponsePartitionData,
+    requested: ReadonlyMap<PartitionKey, number>,
+  ): number {
     const position = requested.get(key);
     if (position === undefined) return 0;
     if (data.errorCode !== ErrorCode.NONE) {
-      this.#takeError(key, data, position);
+      this.#handleError(key, data, position);
       return 0;
     }
     const bytes = data.records ?? new Uint8Array(0);
@@ -125,7 +132,7 @@ export class Reader {
       highWatermark,
       finalRead,
     });
-    this.#ends.set(key, highWatermark);
+    this.#highWatermarks.set(key, highWatermark);
     const last = records.at(-1);
     if (last === undefined) return 0;
     this.#positions.set(key, last.offset + 1);
@@ -133,7 +140,7 @@ export class Reader {
     return records.length;
   }
 
-  #takeError(key: PartitionKey, data: FetchResponsePartitionData, position: number): void {
+  #handleError(key: PartitionKey, data: FetchResponsePartitionData, position: number): void {
     const { name } = describeError(data.errorCode as ErrorCode);
     this.#options.client.forget(key);
     this.#note(`${key}@${position}: ${name}, hw ${data.highWatermark}, start ${data.logStartOffset}`);
@@ -178,7 +185,7 @@ function requestOf(
   form: FetchForm,
 ): FetchRequestInput {
   const topics = [...new Set([...positions.keys()].map(topicOf))].map((topic) => ({
-    ...(form.version >= idsFrom ? { topicId: ids.get(topic) } : { topic }),
+    ...(form.version >= firstVersionWithTopicIds ? { topicId: ids.get(topic) } : { topic }),
     partitions: [...positions]
       .filter(([key]) => topicOf(key) === topic)
       .map(([key, fetchOffset]) => ({

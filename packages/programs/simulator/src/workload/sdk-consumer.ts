@@ -52,7 +52,7 @@ export class SdkConsumer extends BaseActor {
       if (before === undefined) byPartition.set(key, [record]);
       else before.push(record);
     }
-    for (const [key, found] of byPartition) this.#take(key, found);
+    for (const [key, found] of byPartition) this.#recordPoll(key, found);
   }
 
   override async run(): Promise<void> {
@@ -60,7 +60,7 @@ export class SdkConsumer extends BaseActor {
     await this.#consumer.close();
   }
 
-  /** Handlers pause their partition, fail, or seek back to their batch. The records that they finish have no gap nevertheless. */
+  /** The handlers sometimes pause their partition, fail, or seek back. The records that they finish must still have no gap. */
   #runForAWhile(): Promise<void> {
     const consumer = this.#consumer;
     return runForAWhile(this, consumer, {
@@ -68,7 +68,7 @@ export class SdkConsumer extends BaseActor {
       eachBatch: async (batch) => {
         const { topic, partition, records } = batch;
         if ((await isFinished(this, consumer, records[0])) && !this.isKilled)
-          this.#take(partitionKey(topic, partition), records);
+          this.#recordPoll(partitionKey(topic, partition), records);
       },
     });
   }
@@ -86,7 +86,7 @@ export class SdkConsumer extends BaseActor {
     this.note(`assigned ${keys.join(' ')}`);
   }
 
-  #take(key: PartitionKey, found: readonly ConsumerRecord<string | null, string | null>[]): void {
+  #recordPoll(key: PartitionKey, found: readonly ConsumerRecord<string | null, string | null>[]): void {
     const records: PolledRecord[] = found.map(({ offset, key: name, value }) => ({
       offset,
       value: textValue(name ?? '', value ?? ''),
@@ -101,6 +101,7 @@ export class SdkConsumer extends BaseActor {
       // After a deletion of records, a reset skips to a later offset. The skipped records are below the log start then.
       position: this.#isDeleted(key, first) ? first : position,
       records,
+      // `poll` does not return the bounds of the log. These values turn their checks off.
       logStart: -1,
       highWatermark: Number.MAX_SAFE_INTEGER,
       finalRead: 0,

@@ -4,7 +4,7 @@ import type { BaseActor } from './actor.ts';
 
 type Text = string | null;
 
-/** Ends after some time, or rejects if a handler fails. */
+/** Calls `consumer.run`, and stops it after a random time. Rejects if a handler fails. */
 export async function runForAWhile(
   actor: BaseActor,
   consumer: Consumer<Text, Text>,
@@ -20,7 +20,7 @@ export async function runForAWhile(
   }
 }
 
-/** The work of a handler that begins at this record. False: it has asked for the record again. May throw. */
+/** Simulates a handler whose first record is `first`. Returns false if it has sought back to that record. Sometimes throws. */
 export async function isFinished(
   actor: BaseActor,
   consumer: Consumer<Text, Text>,

@@ -1,6 +1,6 @@
 /**
- * A client that creates a topic, writes and reads it, deletes it, and creates it again under the same name. It uses topic ids, so each topic
- * must contain its own records and no others (FAULT-135).
+ * A client that creates a topic, writes and reads it, deletes it, and creates it again under the same name. It uses topic ids, so each
+ * topic must contain its own records and no others (FAULT-135).
  */
 import { CodecId, describeError, ErrorCode, type TopicId } from '@ottla/base';
 import { partitionKey } from '../history/history.ts';
@@ -19,17 +19,17 @@ import type { Context } from './surroundings.ts';
 import { replicationConfigs } from './topic-configs.ts';
 import { buildBatch, openBatches } from './values.ts';
 
-/** Values of one topic. */
+/** The number of values that are written to each incarnation of the topic. */
 const valuesMax = 8;
 const fetchVersion = 13;
 
 export class TopicRecreator extends BaseActor {
   readonly #topic: string;
   readonly #key: string;
-  readonly #earlier = new Set<TopicId>();
-  #life: TopicLife | undefined;
-  #isRead = false;
-  #done = 0;
+  readonly #seenTopicIds = new Set<TopicId>();
+  #incarnation: TopicLife | undefined;
+  #isFullyRead = false;
+  #completedOperations = 0;
   #serial = 0;
 
   constructor(name: string, context: Context) {
@@ -40,15 +40,15 @@ export class TopicRecreator extends BaseActor {
   }
 
   override get acknowledged(): number {
-    return this.#done;
+    return this.#completedOperations;
   }
 
   override async step(): Promise<void> {
     if (!this.isWorking()) return;
-    if (this.#life === undefined) await this.#create();
-    else if (this.#isRead) await this.#delete(this.#life);
-    else if (this.#life.sent.length < valuesMax) await this.#produce(this.#life);
-    else await this.#read(this.#life);
+    if (this.#incarnation === undefined) await this.#create();
+    else if (this.#isFullyRead) await this.#delete(this.#incarnation);
+    else if (this.#incarnation.sent.length < valuesMax) await this.#produce(this.#incarnation);
+    else await this.#read(this.#incarnation);
   }
 
   async #create(): Promise<void> {
@@ -62,13 +62,13 @@ export class TopicRecreator extends BaseActor {
     // An earlier request without a response may have created it.
     if (created?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
       topicId = topicIdsOf(await this.client.call(metadataCall([this.#topic], false))).get(this.#topic);
-    if (topicId === undefined || this.#earlier.has(topicId)) return;
-    this.#earlier.add(topicId);
-    this.#life = { name: this.#topic, topicId, sent: [], acknowledged: new Map(), found: [] };
-    this.#isRead = false;
-    history.topicLives.push(this.#life);
-    if (this.#earlier.size > 1) history.tally.add('topic created again');
-    this.note(`topic ${this.#earlier.size}: ${topicId}`);
+    if (topicId === undefined || this.#seenTopicIds.has(topicId)) return;
+    this.#seenTopicIds.add(topicId);
+    this.#incarnation = { name: this.#topic, topicId, sent: [], acknowledged: new Map(), found: [] };
+    this.#isFullyRead = false;
+    history.topicLives.push(this.#incarnation);
+    if (this.#seenTopicIds.size > 1) history.tally.add('topic created again');
+    this.note(`topic ${this.#seenTopicIds.size}: ${topicId}`);
   }
 
   async #produce({ topicId, sent, acknowledged }: TopicLife): Promise<void> {
@@ -81,11 +81,11 @@ export class TopicRecreator extends BaseActor {
     const { responses } = await leader.call(produceToIdCall(topicId, buildBatch(batch, tools)));
     const result = responses[0]?.partitionResponses[0];
     if (result?.errorCode !== ErrorCode.NONE) {
-      this.#refused(result?.errorCode);
+      this.#onRefusal(result?.errorCode);
       return;
     }
     acknowledged.set(result.baseOffset, value);
-    this.#done += 1;
+    this.#completedOperations += 1;
   }
 
   /** Reads on until it has the last acknowledged record. */
@@ -99,25 +99,25 @@ export class TopicRecreator extends BaseActor {
     const { responses } = await leader.call(fetchCall(request, fetchVersion));
     const result = responses[0]?.partitions[0];
     if (result?.errorCode !== ErrorCode.NONE) {
-      this.#refused(result?.errorCode);
+      this.#onRefusal(result?.errorCode);
       return;
     }
     const records = openBatches(result.records ?? new Uint8Array(0), this.context.tools);
     found.push(...records.filter(({ offset }) => offset >= fetchOffset));
     const end = (found.at(-1)?.offset ?? -1) + 1;
-    this.#isRead = end >= result.highWatermark && [...acknowledged.keys()].every((offset) => offset < end);
-    if (this.#isRead) this.#done += 1;
+    this.#isFullyRead = end >= result.highWatermark && [...acknowledged.keys()].every((offset) => offset < end);
+    if (this.#isFullyRead) this.#completedOperations += 1;
   }
 
   async #delete(life: TopicLife): Promise<void> {
     const { responses } = await this.client.call(deleteTopicCall(this.#topic));
     const code = responses[0]?.errorCode;
     if (code !== ErrorCode.NONE && code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-      this.#refused(code);
+      this.#onRefusal(code);
       return;
     }
     this.note(`deleted ${life.topicId}`);
-    this.#life = undefined;
+    this.#incarnation = undefined;
     this.client.forget(this.#key);
   }
 
@@ -126,7 +126,7 @@ export class TopicRecreator extends BaseActor {
     return this.client.leaderOf(this.#key);
   }
 
-  #refused(code: number | undefined): void {
+  #onRefusal(code: number | undefined): void {
     this.client.forget(this.#key);
     if (code === undefined) throw new CallFailed('the answer does not contain the topic', true);
     this.note(describeError(code as ErrorCode).name);

@@ -24,7 +24,7 @@ const entriesOfStart = 1;
 
 const noEpochs = { leaderEpoch: 0 as LeaderEpoch, partitionEpoch: 0 };
 
-/** Keeps its data over restarts of the node. */
+/** Remembers the last sample across restarts of the node, to compare the recovered state with it. */
 export class Sampler {
   readonly #report: (violation: Violation) => void;
   readonly #bounds = new Map<string, Bounds>();

@@ -21,7 +21,7 @@ const startsBeforeClearing = 3;
 /** Keeps one machine running. */
 export class Supervisor {
   readonly #options: SupervisorOptions;
-  #isUpPromised: Promise<void> | undefined;
+  #pendingStart: Promise<void> | undefined;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
@@ -29,10 +29,10 @@ export class Supervisor {
 
   /** Starts the node, with retries, until it runs. Concurrent calls wait for the same start. */
   up(): Promise<void> {
-    this.#isUpPromised ??= this.#startUntilUp().finally(() => {
-      this.#isUpPromised = undefined;
+    this.#pendingStart ??= this.#startUntilUp().finally(() => {
+      this.#pendingStart = undefined;
     });
-    return this.#isUpPromised;
+    return this.#pendingStart;
   }
 
   /** Whether the node runs and no part of it has stopped. */

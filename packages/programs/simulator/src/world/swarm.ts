@@ -45,7 +45,7 @@ export interface Swarm {
   readonly journalBytes: number;
   readonly idempotentProducers: number;
   readonly plainProducers: number;
-  /** The choices from which they draw the acks of each batch. Default: all kinds. */
+  /** The values from which plain producers draw the acks of each batch. Default: all kinds. */
   readonly plainAcks?: readonly ('all' | 'leader' | 'none')[];
   readonly consumers: number;
   readonly sdkProducers: number;
@@ -62,7 +62,7 @@ export interface Swarm {
   readonly assignedMembers: number;
 }
 
-const facedByGroupOnly: ReadonlySet<FaultKind> = new Set(['power-loss', 'sync-error']);
+const faultsNeedingGroupFlush: ReadonlySet<FaultKind> = new Set(['power-loss', 'sync-error']);
 
 /** Draws the parameters. */
 export function drawSwarm(randomness: SeededRandomness): Swarm {
@@ -70,7 +70,9 @@ export function drawSwarm(randomness: SeededRandomness): Swarm {
   const isWithoutFaults = randomness.chance(0.25);
   const likely = randomness.pick([0.25, 0.5, 0.8]);
   const drawn = faultKinds.filter(() => randomness.chance(likely));
-  const faults = drawn.filter((kind) => !isWithoutFaults && (flushPolicy === 'group' || !facedByGroupOnly.has(kind)));
+  const faults = drawn.filter(
+    (kind) => !isWithoutFaults && (flushPolicy === 'group' || !faultsNeedingGroupFlush.has(kind)),
+  );
   const slow = randomness.chance(0.3);
   return {
     flushPolicy,

@@ -10,11 +10,15 @@ import { revisionsSeen, writersOf } from './revisions-seen.ts';
 export function checkRevisions(history: readonly KeyCall[]): readonly string[] {
   const calls = [...history].sort((one, other) => one.calledAt - other.calledAt);
   const seen = revisionsSeen(calls);
-  return [...ownRevisions(calls, seen), ...realTime(calls), ...new Shown(calls, seen).problems()];
+  return [
+    ...checkUniqueRevisions(calls, seen),
+    ...checkRealTimeOrder(calls),
+    ...new ObservedKeysCheck(calls, seen).problems(),
+  ];
 }
 
 /** Two writes never have the same revision. */
-function ownRevisions(calls: readonly KeyCall[], seen: ReadonlyMap<number, number>): readonly string[] {
+function checkUniqueRevisions(calls: readonly KeyCall[], seen: ReadonlyMap<number, number>): readonly string[] {
   const owners = new Map<number, number>();
   const problems: string[] = [];
   for (const [number, revision] of seen) {
@@ -35,7 +39,7 @@ interface Ended {
 }
 
 /** A call that began after the end of another one has no lower revision, and a write has a higher one. */
-function realTime(calls: readonly KeyCall[]): readonly string[] {
+function checkRealTimeOrder(calls: readonly KeyCall[]): readonly string[] {
   const evaluated = calls.filter((call) => call.request.kind === 'transact' || !call.request.stale);
   const ended = evaluated.flatMap((call) => (call.returned === undefined ? [] : [endedOf(call, call.returned)]));
   ended.sort((one, other) => one.at - other.at);
@@ -71,7 +75,7 @@ interface Observation {
   readonly upTo: number;
 }
 
-class Shown {
+class ObservedKeysCheck {
   readonly #calls: readonly KeyCall[];
   readonly #writers: ReadonlyMap<string, number>;
   /** The changes with a known revision, by path and in order. */

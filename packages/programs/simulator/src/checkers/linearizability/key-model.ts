@@ -38,34 +38,34 @@ export class KeyModel {
     if (call === undefined) return undefined;
     const { request, returned } = call;
     if (request.kind !== 'transact')
-      return returned === undefined || this.#reads(state, request, returned.answer) ? state : undefined;
+      return returned === undefined || this.#matchesRead(state, request, returned.answer) ? state : undefined;
     const held = request.conditions.every((condition) => this.#holds(state.get(condition.path), condition));
     const chosen = held ? request.operations : request.otherwise;
-    if (returned !== undefined && !this.#fits(state, { held, chosen }, returned.answer)) return undefined;
+    if (returned !== undefined && !this.#matchesTransaction(state, { held, chosen }, returned.answer)) return undefined;
     return carriedOut(state, chosen, number);
   }
 
-  #reads(state: ModelState, request: Exclude<KeyRequest, TransactCall>, result: KeyResult): boolean {
-    if (request.kind === 'get') return result.kind === 'get' && this.#isSeen(state.get(request.path), result.key);
+  #matchesRead(state: ModelState, request: Exclude<KeyRequest, TransactCall>, result: KeyResult): boolean {
+    if (request.kind === 'get') return result.kind === 'get' && this.#matchesView(state.get(request.path), result.key);
     if (result.kind !== 'list') return false;
     const present = [...state.keys()].filter((path) => path.startsWith(request.prefix));
     return (
       present.length === result.keys.length &&
-      result.keys.every((view) => view.path.startsWith(request.prefix) && this.#isSeen(state.get(view.path), view))
+      result.keys.every((view) => view.path.startsWith(request.prefix) && this.#matchesView(state.get(view.path), view))
     );
   }
 
-  #fits(
+  #matchesTransaction(
     state: ModelState,
     { held, chosen }: { readonly held: boolean; readonly chosen: readonly CallOperation[] },
     result: KeyResult,
   ): boolean {
     if (result.kind !== 'transact' || result.held !== held || result.before.length !== chosen.length) return false;
-    return chosen.every(({ path }, at) => this.#isSeen(state.get(path), result.before[at] ?? null));
+    return chosen.every(({ path }, at) => this.#matchesView(state.get(path), result.before[at] ?? null));
   }
 
   /** Whether `view` in a response matches this key. */
-  #isSeen(key: ModelKey | undefined, view: KeyView | null): boolean {
+  #matchesView(key: ModelKey | undefined, view: KeyView | null): boolean {
     if (key === undefined || view === null) return key === undefined && view === null;
     return (
       key.value === view.value &&
@@ -83,7 +83,7 @@ export class KeyModel {
     return isEqual === (condition.is === 'equal');
   }
 
-  /** Undefined is equal to no number: no client can use a revision in a condition that it has never received. */
+  /** The number that a condition compares; 0 for a missing key. Undefined if no client has seen the revision, so no condition has it. */
   #numberOf(key: ModelKey | undefined, of: 'version' | 'createRevision' | 'modRevision'): number | undefined {
     if (key === undefined) return 0;
     if (of === 'version') return key.version;

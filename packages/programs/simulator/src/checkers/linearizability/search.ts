@@ -39,12 +39,12 @@ interface Frame {
 
 export class Search {
   readonly #options: SearchOptions;
-  readonly #completed: readonly number[];
-  readonly #pending: readonly number[];
-  readonly #isDone = new Set<number>();
-  readonly #seen = new Set<string>();
+  readonly #withResponse: readonly number[];
+  readonly #withoutResponse: readonly number[];
+  readonly #completedCalls = new Set<number>();
+  readonly #visitedStates = new Set<string>();
   readonly #frames: Frame[] = [];
-  /** All calls with a response before this position are completed. */
+  /** An index into `#withResponse`. All calls before it are completed, which means that they have their position in the order. */
   #firstOpen = 0;
   #furthest = -1;
   #stuck = -1;
@@ -52,19 +52,19 @@ export class Search {
   constructor(options: SearchOptions) {
     const { calls, numbers } = options;
     this.#options = options;
-    this.#completed = numbers.filter((number) => calls[number]?.returned !== undefined);
-    this.#pending = numbers.filter((number) => calls[number]?.returned === undefined);
+    this.#withResponse = numbers.filter((number) => calls[number]?.returned !== undefined);
+    this.#withoutResponse = numbers.filter((number) => calls[number]?.returned === undefined);
   }
 
   run(): SearchResult {
     this.#enter(new Map(), []);
     for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
-      if (this.#firstOpen >= this.#completed.length) return { kind: 'linearizable' };
+      if (this.#firstOpen >= this.#withResponse.length) return { kind: 'linearizable' };
       const number = frame.candidates[frame.next];
       frame.next += 1;
       if (number === undefined) this.#leave(frame);
       else this.#tryNext(frame, number);
-      if (this.#seen.size > this.#options.statesMax) return { kind: 'undecided' };
+      if (this.#visitedStates.size > this.#options.statesMax) return { kind: 'undecided' };
     }
     return { kind: 'illegal', stuck: this.#stuck };
   }
@@ -79,16 +79,16 @@ export class Search {
 
   /** Continues from a state, unless the search has done so before. */
   #enter(state: ModelState, done: number[]): void {
-    for (let idle = this.#idle(state); idle !== undefined; idle = this.#idle(state)) {
+    for (let idle = this.#nextNoOpCall(state); idle !== undefined; idle = this.#nextNoOpCall(state)) {
       this.#mark(idle);
       done.push(idle);
     }
     const key = this.#keyOf(state);
-    if (this.#seen.has(key)) {
+    if (this.#visitedStates.has(key)) {
       this.#unmark(done);
       return;
     }
-    this.#seen.add(key);
+    this.#visitedStates.add(key);
     this.#noteProgress();
     this.#frames.push({ state, done, candidates: this.#candidates(), next: 0 });
   }
@@ -99,28 +99,31 @@ export class Search {
   }
 
   #mark(number: number): void {
-    this.#isDone.add(number);
-    while (this.#firstOpen < this.#completed.length && this.#isDone.has(this.#completed[this.#firstOpen] ?? -1))
+    this.#completedCalls.add(number);
+    while (
+      this.#firstOpen < this.#withResponse.length &&
+      this.#completedCalls.has(this.#withResponse[this.#firstOpen] ?? -1)
+    )
       this.#firstOpen += 1;
   }
 
   #unmark(numbers: readonly number[]): void {
-    for (const number of numbers) this.#isDone.delete(number);
-    this.#firstOpen = this.#completed.findIndex((number) => !this.#isDone.has(number));
-    if (this.#firstOpen < 0) this.#firstOpen = this.#completed.length;
+    for (const number of numbers) this.#completedCalls.delete(number);
+    this.#firstOpen = this.#withResponse.findIndex((number) => !this.#completedCalls.has(number));
+    if (this.#firstOpen < 0) this.#firstOpen = this.#withResponse.length;
   }
 
   /** A call with a response that can come next, matches, and changes nothing. */
-  #idle(state: ModelState): number | undefined {
-    return this.#nextCompleted().find((number) => this.#options.model.after(state, number) === state);
+  #nextNoOpCall(state: ModelState): number | undefined {
+    return this.#nextWithResponse().find((number) => this.#options.model.after(state, number) === state);
   }
 
   #candidates(): readonly number[] {
     const { calls, hint } = this.#options;
-    const next = this.#nextCompleted();
+    const next = this.#nextWithResponse();
     const endsAt = Math.min(...next.map((number) => calls[number]?.returned?.at ?? Number.POSITIVE_INFINITY));
-    const open = this.#pending.filter(
-      (number) => !this.#isDone.has(number) && (calls[number]?.calledAt ?? 0) <= endsAt,
+    const open = this.#withoutResponse.filter(
+      (number) => !this.#completedCalls.has(number) && (calls[number]?.calledAt ?? 0) <= endsAt,
     );
     // Of the writes that nobody has seen, the latest most likely explains a response. Old writes that are tried first change other keys,
     // and the search then goes through all subsets of those writes.
@@ -128,15 +131,15 @@ export class Search {
   }
 
   /** The calls with a response that began before the end of every uncompleted one. */
-  #nextCompleted(): number[] {
+  #nextWithResponse(): number[] {
     const { calls } = this.#options;
     const next: number[] = [];
     let endsAt = Number.POSITIVE_INFINITY;
-    for (let at = this.#firstOpen; at < this.#completed.length; at += 1) {
-      const number = this.#completed[at] ?? -1;
+    for (let at = this.#firstOpen; at < this.#withResponse.length; at += 1) {
+      const number = this.#withResponse[at] ?? -1;
       const call = calls[number];
       if (call === undefined || call.calledAt > endsAt) break;
-      if (this.#isDone.has(number)) continue;
+      if (this.#completedCalls.has(number)) continue;
       next.push(number);
       endsAt = Math.min(endsAt, call.returned?.at ?? Number.POSITIVE_INFINITY);
     }
@@ -146,8 +149,8 @@ export class Search {
   /** The completed calls and the resulting state, exactly and not as a hash. */
   #keyOf(state: ModelState): string {
     const beyond: number[] = [];
-    for (const number of this.#isDone) {
-      const isBefore = number < (this.#completed[this.#firstOpen] ?? Number.POSITIVE_INFINITY);
+    for (const number of this.#completedCalls) {
+      const isBefore = number < (this.#withResponse[this.#firstOpen] ?? Number.POSITIVE_INFINITY);
       if (!isBefore || this.#options.calls[number]?.returned === undefined) beyond.push(number);
     }
     beyond.sort((one, other) => one - other);
@@ -158,6 +161,6 @@ export class Search {
   #noteProgress(): void {
     if (this.#firstOpen <= this.#furthest) return;
     this.#furthest = this.#firstOpen;
-    this.#stuck = this.#completed[this.#firstOpen] ?? -1;
+    this.#stuck = this.#withResponse[this.#firstOpen] ?? -1;
   }
 }

@@ -9,7 +9,7 @@ import { logOn } from '../replicas.ts';
 import type { ClusterInvariant, ClusterView } from './cluster-invariant.ts';
 
 /** A send without an outcome yet. */
-interface Open {
+interface PendingSend {
   readonly send: SendOperation;
   /** The machines that were down when it began, with their numbers of starts. */
   readonly down: ReadonlyMap<Member, number>;
@@ -21,34 +21,34 @@ interface Open {
 
 export class AcknowledgedOnDisks implements ClusterInvariant {
   /** The number of sends that were seen. */
-  #seen = 0;
-  #open: Open[] = [];
+  #seenSends = 0;
+  #pendingSends: PendingSend[] = [];
   /** The machines that were down at the last inspection. */
   #down: ReadonlyMap<Member, number> = new Map();
 
   inspect(view: ClusterView): void {
     const { sends } = view.history;
     const down = this.#down;
-    for (const send of sends.slice(this.#seen))
-      this.#open.push({
+    for (const send of sends.slice(this.#seenSends))
+      this.#pendingSends.push({
         send,
         down,
         starts: view.members.map(({ machine }) => machine.starts),
         replicas: view.states.of(send.key)?.replicas ?? [],
       });
-    this.#seen = sends.length;
+    this.#seenSends = sends.length;
     this.#down = new Map(
       view.members.filter(({ machine }) => machine.isDown).map((member) => [member, member.machine.starts]),
     );
-    const settled = this.#open.filter(({ send }) => send.outcome !== 'unknown');
+    const settled = this.#pendingSends.filter(({ send }) => send.outcome !== 'unknown');
     if (settled.length === 0) return;
-    this.#open = this.#open.filter(({ send }) => send.outcome === 'unknown');
+    this.#pendingSends = this.#pendingSends.filter(({ send }) => send.outcome === 'unknown');
     for (const one of settled) check(one, view);
   }
 }
 
 function check(
-  { send, down, starts, replicas: before }: Open,
+  { send, down, starts, replicas: before }: PendingSend,
   { members, states, history, report }: ClusterView,
 ): void {
   const { key, baseOffset, values } = send;
@@ -58,21 +58,23 @@ function check(
   if (before.some((id) => !replicas.includes(id))) return;
   const endOffset = baseOffset + values.length;
   const holders = members.filter(({ id }) => replicas.some((replica) => replica === id));
-  const ends = holders.map((member) => (isStillDown(member, down) ? 'down' : logOn(member, key)?.durableEndOffset));
+  const durableEnds = holders.map((member) =>
+    isStillDown(member, down) ? 'down' : logOn(member, key)?.durableEndOffset,
+  );
   // The disk of a machine that has crashed since then cannot be read.
-  if (ends.length === 0 || ends.includes(undefined)) return;
+  if (durableEnds.length === 0 || durableEnds.includes(undefined)) return;
   // A paused leader may respond after its followers have lost their unsynced copies.
   const mayHaveLost = (member: Member): boolean =>
     logOn(member, key)?.settings.flushPolicy === 'os' && member.machine.starts !== starts[members.indexOf(member)];
   const hosts = holders.flatMap((member, index) => {
-    const end = ends[index];
+    const end = durableEnds[index];
     return typeof end === 'number' && (end >= endOffset || mayHaveLost(member)) ? [member.hostId] : [];
   });
   const copies = new Set(hosts).size;
   if (copies >= minInsyncReplicasOf(members, topicOf(key))) return;
   report({
     invariant: 'acknowledged-on-disks',
-    message: `${values[0]} was acknowledged at ${key}@${baseOffset}, and the replicas end at ${ends.join(', ')}`,
+    message: `${values[0]} was acknowledged at ${key}@${baseOffset}, and the replicas end at ${durableEnds.join(', ')}`,
   });
 }
 

@@ -16,7 +16,7 @@ export class CommittedOnIsr implements ClusterInvariant {
     for (const key of keys()) {
       const state = states.of(key);
       if (state === undefined) continue;
-      // The last member has reported its loss, and stays listed only until the comparison ends. Its winner must have everything.
+      // The ISR counts as empty if its last member has reported a loss of data. That member stays listed until the logs have been compared.
       const isr = state.comparison?.awaitsAbsent === true ? [] : state.isr;
       const logs = this.#logs.map((known) => known.get(key));
       let highest = this.#highest.get(key) ?? 0;

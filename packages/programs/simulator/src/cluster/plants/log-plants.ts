@@ -5,7 +5,7 @@ import { skipFileSync, skipJournalSync } from '../../plants/file-plants.ts';
 import { type ClusterPlant, changed, longOutages, quickChanges } from './cluster-plant.ts';
 
 /** Leaders whose last response to a follower was that it must truncate its log. */
-const told = new WeakSet<EpochHistory>();
+const leadersThatDemandedTruncation = new WeakSet<EpochHistory>();
 
 /** As in Kafka before KIP-101: a follower first truncates to its own high watermark, also if its log agrees. */
 export const truncationByHighWatermark: ClusterPlant = {
@@ -14,9 +14,13 @@ export const truncationByHighWatermark: ClusterPlant = {
   rules: changed({
     findDivergence: (leader, follower) => {
       const divergence = replicationRules.findDivergence(leader, follower);
-      if (divergence !== undefined || follower.endOffset <= leader.startOffset || told.delete(leader))
+      if (
+        divergence !== undefined ||
+        follower.endOffset <= leader.startOffset ||
+        leadersThatDemandedTruncation.delete(leader)
+      )
         return divergence;
-      told.add(leader);
+      leadersThatDemandedTruncation.add(leader);
       return { leaderEpoch: follower.lastEpoch, endOffset: follower.endOffset };
     },
     truncationOffset: (log) => ('highWatermark' in log ? (log.highWatermark as Offset) : log.startOffset),

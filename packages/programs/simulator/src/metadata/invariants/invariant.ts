@@ -6,7 +6,7 @@ import type { MetadataDelta, MetadataImage } from '@ottla/metadata-core';
 /** A node has applied committed records. */
 export interface Published {
   readonly node: number;
-  /** Counts all restarts of all nodes. */
+  /** Identifies the process: each start of any node gets the next number. */
   readonly life: number;
   readonly position: number;
   readonly image: MetadataImage;

@@ -5,7 +5,7 @@
 import { clockRateMax } from '../../limits.ts';
 import type { Published, Report } from './invariant.ts';
 
-interface Kept {
+interface TrackedSession {
   readonly timeoutMs: number;
   /** The time at which the last confirmed keep-alive was sent. */
   sentAtMs: number;
@@ -13,7 +13,7 @@ interface Kept {
 }
 
 export class SessionsKept {
-  readonly #sessions = new Map<number, Kept>();
+  readonly #sessions = new Map<number, TrackedSession>();
   readonly #nowMs: () => number;
   readonly #report: Report;
 
@@ -27,26 +27,26 @@ export class SessionsKept {
   }
 
   confirmed(id: number, sentAtMs: number): void {
-    const kept = this.#sessions.get(id);
-    if (kept !== undefined) kept.sentAtMs = Math.max(kept.sentAtMs, sentAtMs);
+    const session = this.#sessions.get(id);
+    if (session !== undefined) session.sentAtMs = Math.max(session.sentAtMs, sentAtMs);
   }
 
   /** The owner has requested the end of the session, and may never get a response. */
   closing(id: number): void {
-    const kept = this.#sessions.get(id);
-    if (kept !== undefined) kept.isClosing = true;
+    const session = this.#sessions.get(id);
+    if (session !== undefined) session.isClosing = true;
   }
 
   published({ node, image, delta }: Published): void {
     for (const { key, after } of delta.coordination?.sessions ?? []) {
-      const kept = this.#sessions.get(key);
-      if (after !== undefined || kept === undefined) continue;
+      const session = this.#sessions.get(key);
+      if (after !== undefined || session === undefined) continue;
       this.#sessions.delete(key);
-      const livedMs = this.#nowMs() - kept.sentAtMs;
-      if (!kept.isClosing && livedMs * clockRateMax < kept.timeoutMs)
+      const livedMs = this.#nowMs() - session.sentAtMs;
+      if (!session.isClosing && livedMs * clockRateMax < session.timeoutMs)
         this.#report(
           'sessions',
-          `session ${key} ended on n${node} ${livedMs} ms after a keep-alive, and its timeout is ${kept.timeoutMs} ms`,
+          `session ${key} ended on n${node} ${livedMs} ms after a keep-alive, and its timeout is ${session.timeoutMs} ms`,
         );
     }
     for (const { after } of delta.coordination?.keys ?? [])

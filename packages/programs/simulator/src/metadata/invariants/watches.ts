@@ -29,11 +29,11 @@ export class RevisionsKnown {
   published({ node, image, delta }: Published): void {
     if (delta.coordination !== undefined) this.#noteState(node, image);
     for (const { revision, keys } of delta.revisions) {
-      const words = textOf(keys.filter(({ path }) => path.startsWith(this.#prefix)));
+      const text = textOf(keys.filter(({ path }) => path.startsWith(this.#prefix)));
       const other = this.#changeTexts.get(revision);
-      if (other !== undefined && other !== words)
-        this.#report('watches', `revision ${revision} changed [${words}] on n${node}, and [${other}] elsewhere`);
-      if (words !== '') this.#changeTexts.set(revision, words);
+      if (other !== undefined && other !== text)
+        this.#report('watches', `revision ${revision} changed [${text}] on n${node}, and [${other}] elsewhere`);
+      if (text !== '') this.#changeTexts.set(revision, text);
     }
   }
 
@@ -45,11 +45,11 @@ export class RevisionsKnown {
   #noteState(node: number, image: MetadataImage): void {
     const { revision } = image.coordination;
     const { keys } = listKeys(image, { prefix: this.#prefix, after: undefined, limit: Number.MAX_SAFE_INTEGER });
-    const words = stateOf(keys);
+    const text = stateOf(keys);
     const other = this.#states.get(revision);
-    if (other !== undefined && other !== words)
-      this.#report('watches', `at revision ${revision} n${node} has [${words}], and others had [${other}]`);
-    this.#states.set(revision, words);
+    if (other !== undefined && other !== text)
+      this.#report('watches', `at revision ${revision} n${node} has [${text}], and others had [${other}]`);
+    this.#states.set(revision, text);
   }
 
   /** All changes after one revision up to another one, as text. */
@@ -57,7 +57,7 @@ export class RevisionsKnown {
     const found = [...this.#changeTexts].filter(([revision]) => revision > after && revision <= upTo);
     return found
       .sort(([one], [other]) => one - other)
-      .map(([, words]) => words)
+      .map(([, text]) => text)
       .join('; ');
   }
 }
@@ -89,25 +89,25 @@ export class WatchRevisions {
       return;
     }
     const expected = this.#known.between(this.position, batch.revision);
-    const words = [...grouped(batch.keys)].map(textOf).join('; ');
+    const text = [...grouped(batch.keys)].map(textOf).join('; ');
     if (batch.revision < this.position)
       this.#report('watches', `a watch goes back from ${this.position} to ${batch.revision}`);
-    if (words !== expected)
+    if (text !== expected)
       this.#report(
         'watches',
-        `from ${this.position} to ${batch.revision} a watch gets [${words}] instead of [${expected}]`,
+        `from ${this.position} to ${batch.revision} a watch gets [${text}] instead of [${expected}]`,
       );
     this.position = batch.revision;
   }
 
   #restarted(revision: number): void {
-    const words = stateOf(this.#restart);
+    const text = stateOf(this.#restart);
     this.#restart = [];
     const expected = this.#known.at(revision);
     if (revision < this.position)
       this.#report('watches', `a watch restarts at ${revision}, but was at ${this.position}`);
-    if (words !== expected)
-      this.#report('watches', `a watch that restarts at ${revision} gets [${words}] instead of [${expected}]`);
+    if (text !== expected)
+      this.#report('watches', `a watch that restarts at ${revision} gets [${text}] instead of [${expected}]`);
     this.position = revision;
   }
 }
